@@ -123,6 +123,7 @@ internal static class Details
                 ? [.. accounts.Select(a => new AccountBalance(
                     a.Account.Id, a.Account.Asset, a.Account.Totals.Balance(a.Account.NormalSide), a.Available))]
                 : null,
+            Assets = view.Assets,
             Revision = view.Revision,
             Reversals = view.Reversals,
             OriginalReference = view.OriginalReference?.Value,
@@ -189,6 +190,7 @@ internal static class Details
                 creation.Id, happened.Transfers, creation.Reference.Value, happened.Metadata, creation.Original)
             {
                 PartOf = creation.Additions?.Capture?.Reservation,
+                Assets = happened.Assets,
                 OriginalReference = happened.OriginalReference?.Value,
             });
         }

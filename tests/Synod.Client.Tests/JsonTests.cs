@@ -13,8 +13,10 @@ public class JsonTests
     private const string Left = """{"account":"cash","asset":"USD/2","balance":"-2500","available":"-2600"}""";
     private const string Transfers = $$"""[{"debit":"cash","credit":"a/b","amount":"{{Most}}"}]""";
     private const string Ended = $$"""{"kind":"expired","transfers":{{Transfers}},"height":6,"index":12,"timestamp":"{{Time}}"}""";
-    private const string Moved =
-        $$"""{"id":"t-1","transfers":{{Transfers}},"reference":"r","metadata":{"a":"b"},"reverses":"t-0","partOf":"t-9"}""";
+    private const string Moved = $$"""
+        {"id":"t-1","transfers":{{Transfers}},"reference":"r","metadata":{"a":"b"},"reverses":"t-0","partOf":"t-9","assets":["USD/2"]}
+        """;
+
     private const string Opened = """{"id":"a/b","asset":"JPY/0","normalSide":"debit","overdraft":"7","metadata":null}""";
     private const string Reported = """{"group":"sales:","accounts":2,"amount":"-5"}""";
     private const string Section = $$"""{"lines":[{{Reported}}],"total":"-5"}""";
@@ -100,7 +102,7 @@ public class JsonTests
             {"id":"t-1","status":"voided","transfers":{{Transfers}},"reference":"2026/1","metadata":null,"metadataSalt":null,"shard":0,
             "height":4,"index":9,"timestamp":"{{Time}}","expiresAt":"{{Time}}","reverses":"t-0","reversedBy":null,
             "resolution":{{Ended}},"seen":{{Seen}},"effectiveAt":"{{Time}}","revision":2,"reversals":["t-2"],"pastOverdraft":true,
-            "partOf":"t-3","balances":[{{Left}}]}
+            "partOf":"t-3","assets":["USD/2"],"balances":[{{Left}}]}
             """,
         [typeof(AccountBalance)] = Left,
         [typeof(LedgerEvent)] = $$$"""

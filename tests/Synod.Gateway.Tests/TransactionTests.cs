@@ -32,7 +32,7 @@ public class TransactionTests(QuietHost quiet) : IClassFixture<QuietHost>
             "revision":0,"shard":0,"height":5,"index":4,"timestamp":"2026-01-31T12:00:05.000000Z",
             "effectiveAt":"2026-01-31T12:00:05.000000Z","expiresAt":null,"reverses":null,"reversedBy":null,
             "reversals":[],"pastOverdraft":false,"partOf":null,"resolution":null,
-            "seen":{"shard":0,"height":5,"hash":"{{{{FakeLedgers.Hash(5)}}}}"}}
+            "seen":{"shard":0,"height":5,"hash":"{{{{FakeLedgers.Hash(5)}}}}"},"assets":["USD/2"]}
             """.ReplaceLineEndings(""),
             await created.TextAsync());
 

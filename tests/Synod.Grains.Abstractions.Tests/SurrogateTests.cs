@@ -61,6 +61,7 @@ public class SurrogateTests
         new SumFilter("a:", 2, null, Noon) { MostSums = 7, EffectiveFrom = new(5), Under = new(["a:b"]) },
         new ListedAccount(3, Account, []),
         new EventFilter("a:", EventKinds.Posted | EventKinds.PendingExpired), new LedgerEvent(Place, Resolved, Posted, Words),
+        new LedgerEvent(Place, Resolved, Posted, Words) { Assets = Agreement.Assets },
         new TransactionFilter(), new ChainPlace(Noon, 255, ulong.MaxValue),
         new TransactionFilter
         {

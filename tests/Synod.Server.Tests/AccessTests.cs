@@ -233,6 +233,7 @@ public sealed class AccessTests : IAsyncLifetime
         }
 
         var paid = await PayAsync(HttpStatusCode.Created, Transfer("s-1", "sellers:1", "till"));
+        Assert.False(paid.TryGetProperty("assets", out _));
         Assert.False(paid.TryGetProperty("balances", out var hidden) && hidden.ValueKind != JsonValueKind.Null);
         await PayAsync(HttpStatusCode.Forbidden, Transfer("s-2", "till", "sellers:1"));
         await PayAsync(HttpStatusCode.Forbidden, Transfer("s-3", "sellers:1", "vault"));

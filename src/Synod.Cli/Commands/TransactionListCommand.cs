@@ -69,7 +69,11 @@ internal static class TransactionListCommand
     private static async Task ShowAsync(CommandSession session, TransactionDetails[] transactions, bool isByDate)
     {
         var transfers = transactions.SelectMany(t => t.Transfers, (transaction, transfer) => (transaction, transfer)).ToArray();
-        var moved = session.Output.IsJson ? null : await new AccountAssets(session).TryOfAsync([.. transfers.Select(t => t.transfer)]);
+
+        // A service of an older version does not name the assets.
+        var moved = session.Output.IsJson ? null
+            : transactions.All(t => t.Assets is not null) ? [.. transactions.SelectMany(t => t.Assets!)]
+            : await new AccountAssets(session).TryOfAsync([.. transfers.Select(t => t.transfer)]);
         var calendar = await session.ShownCalendarAsync();
         session.Output.Result(transactions, SynodJson.Default.IReadOnlyListTransactionDetails, console => console.WriteTable(
             ["time", "transaction", "status", "debit", "credit", ">amount", "reference"],

@@ -40,6 +40,10 @@ public sealed record TransactionDetails(
     /// <summary>The reservation of which it is a part; null for none.</summary>
     public TransactionId? PartOf { get; init; }
 
+    /// <summary>The asset of each transfer; null for a caller who may not read the ledger, and from an older service.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Asset>? Assets { get; init; }
+
     /// <summary>For a capture or a refund, the reference of the first transaction; null for all other transactions.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? OriginalReference { get; init; }

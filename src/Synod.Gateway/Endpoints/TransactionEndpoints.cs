@@ -121,7 +121,7 @@ internal static class TransactionEndpoints
         var body = TransactionBody.From(view);
         if (!call.Caller.May(Right.Read, ledger))
         {
-            body = body with { Balances = null };
+            body = body with { Assets = null, Balances = null };
         }
 
         return Answers.Written(

@@ -87,6 +87,10 @@ internal sealed record MovedTransactionBody(
     [property: Description("The reservation of which it is a part; null for none.")] string? PartOf)
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [Description("The asset of each transfer, in their order; left out if there are none.")]
+    public IReadOnlyList<string>? Assets { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     [Description("The reference of the first transaction; only in a capture or a refund.")]
     public string? OriginalReference { get; init; }
 
@@ -95,6 +99,7 @@ internal sealed record MovedTransactionBody(
         creation.Reference.Value, Words.Of(happened.Metadata), creation.Original?.Value,
         creation.Additions?.Capture?.Reservation.Value)
     {
+        Assets = happened.Assets is { } assets ? AgreementBody.Of(assets) : null,
         OriginalReference = happened.OriginalReference?.Value,
     };
 }

@@ -116,6 +116,10 @@ internal sealed record TransactionBody(
     SeenBody Seen)
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [Description("The asset of each transfer, in their order. Not for a caller who may not read the ledger.")]
+    public IReadOnlyList<string>? Assets { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     [Description("The current balances of its accounts. Not in lists, and without accounts on other shards.")]
     public IReadOnlyList<AccountBalanceBody>? Balances { get; init; }
 
@@ -136,6 +140,7 @@ internal sealed record TransactionBody(
             view.ReversedBy?.Value, [.. view.Reversals.Select(reversal => reversal.Value)], creation.Additions?.IsPastOverdraft ?? false,
             creation.Additions?.Capture?.Reservation.Value, ResolutionBody.From(view), SeenBody.From(view.Seen))
         {
+            Assets = view.Assets is { } assets ? AgreementBody.Of(assets) : null,
             OriginalReference = view.OriginalReference?.Value,
             Balances = view.Accounts is { } accounts ? [.. accounts.Select(AccountBalanceBody.From)] : null,
         };

@@ -7,7 +7,7 @@ internal record struct EventFilterSurrogate(string Prefix, EventKinds Kinds);
 
 [GenerateSerializer, Immutable, Alias("synod.LedgerEvent")]
 internal record struct LedgerEventSurrogate(
-    EntryPlace Place, Entry Entry, TransactionEntry? Creation, Metadata? Metadata, Reference? OriginalReference);
+    EntryPlace Place, Entry Entry, TransactionEntry? Creation, Metadata? Metadata, Reference? OriginalReference, Asset[]? Assets);
 
 [GenerateSerializer, Immutable, Alias("synod.EventPage")]
 internal record struct EventPageSurrogate(ulong[] From, LedgerEvent[] Events, ulong[] Next);
@@ -48,10 +48,14 @@ internal sealed class EventFilterConverter : IConverter<EventFilter, EventFilter
 internal sealed class LedgerEventConverter : IConverter<LedgerEvent, LedgerEventSurrogate>
 {
     public LedgerEvent ConvertFromSurrogate(in LedgerEventSurrogate surrogate) =>
-        new(surrogate.Place, surrogate.Entry, surrogate.Creation, surrogate.Metadata) { OriginalReference = surrogate.OriginalReference };
+        new(surrogate.Place, surrogate.Entry, surrogate.Creation, surrogate.Metadata)
+        {
+            OriginalReference = surrogate.OriginalReference,
+            Assets = surrogate.Assets is { } assets ? new ValueList<Asset>(assets) : null,
+        };
 
     public LedgerEventSurrogate ConvertToSurrogate(in LedgerEvent value) =>
-        new(value.Place, value.Entry, value.Creation, value.Metadata, value.OriginalReference);
+        new(value.Place, value.Entry, value.Creation, value.Metadata, value.OriginalReference, value.Assets?.ToArray());
 }
 
 [RegisterConverter]

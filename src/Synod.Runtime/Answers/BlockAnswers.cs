@@ -123,11 +123,24 @@ public static class FreshTransaction
         }
 
         var attachment = creation.MetadataCommitment is null ? null : block.Attachments.FirstOrDefault(a => a.Position == position);
+        var accounts = answers.AccountsOf(creation.Transfers);
         return new TransactionView(
             creation, done.Place, null, null, null, creation.MetadataCommitment is null ? Metadata.None : attachment?.Metadata,
             attachment?.Salt.ToArray(), answers.Seen)
         {
-            Accounts = answers.AccountsOf(creation.Transfers),
+            Accounts = accounts,
+            Assets = creation.Agreement?.Assets ?? AssetsOf(creation.Transfers, accounts),
         };
+    }
+
+    private static ValueList<Asset> AssetsOf(TransferList transfers, IReadOnlyList<ListedAccount> accounts)
+    {
+        if (transfers.Count == 1)
+        {
+            return new([accounts[0].Account.Asset]);
+        }
+
+        var assets = accounts.ToDictionary(listed => listed.Account.Id, listed => listed.Account.Asset);
+        return new([.. transfers.Select(transfer => assets[transfer.Debit])]);
     }
 }

@@ -59,6 +59,9 @@ public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry
         _ => new TransferList([]),
     };
 
+    /// <summary>The asset of each of the <see cref="Transfers"/>; null if there are none, and from a silo of an older version.</summary>
+    public ValueList<Asset>? Assets { get; init; }
+
     /// <summary>For a capture or a refund, the reference of the first transaction; null for all other transactions.</summary>
     public Reference? OriginalReference { get; init; }
 

@@ -35,9 +35,11 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
 
             foreach (var happened in (await EventsOfAsync(candidates, shard, cancellationToken)).Where(Filter.Fits))
             {
-                events.Add(happened.Creation is { Parent: not null } creation
-                    ? happened with { OriginalReference = await originals.OfAsync(creation, cancellationToken) }
-                    : happened);
+                events.Add(happened.Creation is not { } creation ? happened : happened with
+                {
+                    Assets = happened.Transfers.Count == 0 ? null : await shard.AssetsOfAsync(creation, cancellationToken),
+                    OriginalReference = creation.Parent is null ? null : await originals.OfAsync(creation, cancellationToken),
+                });
             }
         }
 

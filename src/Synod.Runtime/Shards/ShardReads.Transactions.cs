@@ -16,7 +16,12 @@ internal sealed partial class ShardReads
 
         var view = await ViewAsync(place, seen, size, cancellationToken);
         var original = await new OriginalReferences(this).OfAsync(view.Creation, cancellationToken);
-        return view with { Accounts = AccountsOf(BlockAnswers.IdsOf(view.Creation.Transfers)), OriginalReference = original };
+        return view with
+        {
+            Accounts = AccountsOf(BlockAnswers.IdsOf(view.Creation.Transfers)),
+            Assets = await AssetsOfAsync(view.Creation, cancellationToken),
+            OriginalReference = original,
+        };
     }
 
     /// <summary>The current state of accounts. Unknown accounts are left out.</summary>
@@ -133,12 +138,16 @@ internal sealed partial class ShardReads
     /// The asset of each transfer of a transaction. A part of a reservation has the reservation's assets, whose accounts may be on other
     /// shards.
     /// </summary>
-    private async ValueTask<ValueList<Asset>> AssetsOfAsync(TransactionEntry creation, CancellationToken cancellationToken)
+    public async ValueTask<ValueList<Asset>> AssetsOfAsync(TransactionEntry creation, CancellationToken cancellationToken)
     {
-        var agreement = creation.Additions?.Capture is { Reservation: var reservation }
-            ? (await CreationsOfAsync([reservation], cancellationToken))[reservation].Agreement
-            : creation.Agreement;
-        return agreement?.Assets ?? new ValueList<Asset>(
-            [.. creation.Transfers.Select(transfer => AssetOf(transfer.Debit).GetValueOrDefault())]);
+        if (creation.Agreement is { } agreement)
+        {
+            return agreement.Assets;
+        }
+
+        Asset?[] here = [.. creation.Transfers.Select(transfer => AssetOf(transfer.Debit) ?? AssetOf(transfer.Credit))];
+        return creation.Additions?.Capture is { Reservation: var reservation } && here.Contains(null)
+            ? (await CreationsOfAsync([reservation], cancellationToken))[reservation].Agreement!.Assets
+            : new ValueList<Asset>([.. here.Select(asset => asset.GetValueOrDefault())]);
     }
 }
