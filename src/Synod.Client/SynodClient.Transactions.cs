@@ -66,6 +66,9 @@ public sealed partial class SynodClient
         return ListOf<TransactionPage, TransactionDetails>(
             ApiPath.Transactions(ledger), WireJson.Default.TransactionPage, cancellationToken,
             [
+                // An empty list must be refused, and not be taken for "any".
+                .. query.Ids is [] ? ["id="] : (query.Ids ?? []).Select(id => Query("id", id.Value)),
+                query.Search is null ? "" : Query("search", query.Search),
                 query.Reference.Value.Length == 0 ? "" : Query("reference", query.Reference.Value),
                 query.OriginalReference.Value.Length == 0 ? "" : Query("originalReference", query.OriginalReference.Value),
                 .. query.Metadata.Pairs.Select(pair => Query("metadata." + Uri.EscapeDataString(pair.Key), pair.Value)),

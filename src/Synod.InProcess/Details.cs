@@ -67,6 +67,8 @@ internal static class Details
     /// <summary>Which transactions a client asks for.</summary>
     public static TransactionFilter FilterOf(TransactionQuery query) => new()
     {
+        Ids = query.Ids is { } ids ? new([.. ids]) : null,
+        Search = query.Search ?? "",
         Reference = query.Reference,
         OriginalReference = query.OriginalReference,
         Metadata = query.Metadata,

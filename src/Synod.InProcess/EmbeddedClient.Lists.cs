@@ -57,6 +57,8 @@ internal sealed partial class EmbeddedClient
         var filter = Details.FilterOf(query ?? new TransactionQuery());
         Failures.ThrowIfMalformed(filter.MinAmount > filter.MaxAmount ? "The least amount is more than the most." : null);
         Failures.ThrowIfMalformed(query?.Author is null || AccessKey.IsName(query.Author) ? null : FieldRules.Author + ".");
+        Failures.ThrowIfMalformed(filter.Ids?.Count is 0 or > TransactionFilter.MaxIds ? FieldRules.TransactionIds + "." : null);
+        Failures.ThrowIfMalformed(filter.Search.Length > TransactionFilter.MaxSearch ? FieldRules.TransactionSearch + "." : null);
         Failures.ThrowIfMalformed(Metadata.ProblemOfKeys(filter.Without));
         CheckDates(query?.EffectiveFrom, query?.EffectiveBefore);
         return new EmbeddedList<TransactionList, TransactionDetails>(

@@ -68,7 +68,7 @@ public class SurrogateTests
             Reference = Posted.Reference, Metadata = Words, Status = TransactionStatus.Expired, Account = Account.Id,
             Asset = Account.Asset, MinAmount = new Amount(1), MaxAmount = new Amount(UInt128.MaxValue),
             Dates = new DateRange(null, Noon), Heights = new([1, ulong.MaxValue]),
-            Authors = new([new AuthorId(UInt128.MaxValue), new AuthorId(5)]),
+            Authors = new([new AuthorId(UInt128.MaxValue), new AuthorId(5)]), Ids = new([Id]), Search = "ö",
         },
         new AccountSum("a:b", Account.Asset, 3, -1, UInt128.MaxValue) { Opening = -7 },
         new JournalEntry(new ChainPlace(Noon, 1, 2), Id, Hold.Transfers, Agreement.Assets, Posted.Reference, Words),

@@ -8,6 +8,9 @@ internal static class TransactionListCommand
 {
     public static Command Build(CommonOptions options)
     {
+        var ids = MetadataOption.CreateKeys("--id", "Only the transactions with these ids.");
+        ids.HelpName = "ID";
+        var search = Parsed.Option("--search", "TEXT", "Only transactions whose id, reference or metadata contains this.", text => text);
         var reference = Parsed.Option("--reference", "TEXT", "Only transactions with this reference.", Reference.Parse);
         var original = Parsed.Option(
             "--original-reference", "TEXT", "Only captures and refunds whose first transaction has this reference.", Reference.Parse);
@@ -31,8 +34,8 @@ internal static class TransactionListCommand
         var lines = new ListOptions("transactions");
         var command = new Command("list", "List transactions, newest first.")
         {
-            options.Ledger, reference, original, metadata, without, account, author, status, asset, least, most, dates.Period,
-            dates.From, dates.Before, order, lines.Limit, lines.Csv,
+            options.Ledger, ids, search, reference, original, metadata, without, account, author, status, asset, least, most,
+            dates.Period, dates.From, dates.Before, order, lines.Limit, lines.Csv,
         };
         return options.Online(command).Does(options, async session =>
         {
@@ -45,6 +48,8 @@ internal static class TransactionListCommand
 
             var query = new TransactionQuery
             {
+                Ids = session.Has(ids) ? [.. session.Get(ids).Select(IdOf)] : null,
+                Search = session.Get(search),
                 Reference = session.Get(reference),
                 OriginalReference = session.Get(original),
                 Metadata = session.MetadataOf(metadata),
@@ -84,6 +89,9 @@ internal static class TransactionListCommand
                 moved is null ? t.transfer.Amount.ToString() : Texts.Money(t.transfer.Amount, moved[i]), t.transaction.Reference,
             })));
     }
+
+    private static TransactionId IdOf(string text) =>
+        TransactionId.TryParse(text, out var id) ? id : throw CliException.Usage($"'{text}' is no id of a transaction.");
 
     private static Option<TypedAmount?> AmountOption(string name, string description) =>
         Parsed.Option<TypedAmount?>(name, "AMOUNT", description, TypedAmount.Parse);

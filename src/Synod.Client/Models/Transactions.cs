@@ -127,6 +127,12 @@ internal sealed record ItemResults(IReadOnlyList<ItemResult> Results);
 /// <summary>A filter for transactions. A transaction must match all conditions that are set.</summary>
 public sealed record TransactionQuery
 {
+    /// <summary>Only the transactions with these ids, 1 to 100; null for any. An unknown id finds nothing.</summary>
+    public IReadOnlyList<TransactionId>? Ids { get; init; }
+
+    /// <summary>A text that the id, the reference or a value of the newest metadata contains, in any case; null for any.</summary>
+    public string? Search { get; init; }
+
     /// <summary>The client's own reference; empty for any.</summary>
     public Reference Reference { get; init; }
 

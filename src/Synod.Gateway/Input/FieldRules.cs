@@ -13,6 +13,8 @@ internal static class FieldRules
     public const string Period = "A period is a day, month, quarter or year like 2026-11-30, 2026-11, 2026-Q4 or 2026, from 1970 on";
     public const string Under = "These are up to 100 beginnings of account ids, each 1 to 128 of A-Z a-z 0-9 : _ - . /";
     public const string Search = "A search is a part of an account id, up to 128 of A-Z a-z 0-9 : _ - . /";
+    public const string TransactionIds = "A list has 1 to 100 ids of transactions";
+    public const string TransactionSearch = "A search has at most 256 characters";
     public const string AccountId = "An account id is " + IdSyntax;
     public const string TransactionId = "A transaction id is " + IdSyntax;
     public const string LedgerName = "A ledger's name is 1 to 63 of a-z 0-9 - and begins with a letter or a digit";

@@ -35,6 +35,9 @@ internal sealed record QueryDoc(
     /// <summary>The filters of transactions.</summary>
     public static IReadOnlyList<QueryDoc> Transactions { get; } =
     [
+        new("id", "Only the transaction with this id, if there is one; as often as there are ids.", MaxTimes: TransactionFilter.MaxIds,
+            Pattern: Patterns.Id),
+        new("search", "Only transactions whose id, reference or a value of whose metadata contains this, in upper or lower case."),
         new("reference", "Only transactions with this reference."),
         new("originalReference", "Only captures and refunds whose first transaction has this reference."),
         new("metadata." + Key, "Only transactions whose metadata has this value for the key that is written in place of KEY."),

@@ -214,6 +214,8 @@ internal sealed class QueryInput
         var range = EffectiveDates(dates);
         var filter = new TransactionFilter
         {
+            Ids = TransactionIds(),
+            Search = TransactionSearch(),
             Reference = Reference("reference"),
             OriginalReference = Reference("originalReference"),
             Metadata = Metadata(),
@@ -317,6 +319,20 @@ internal sealed class QueryInput
         { Count: 0 } => null,
         var texts when SumAccounts.AreBeginnings(texts) => new([.. texts.OfType<string>()]),
         _ => Wrong<ValueList<string>>("under", FieldRules.Under),
+    };
+
+    private ValueList<TransactionId>? TransactionIds() => _query["id"] switch
+    {
+        { Count: 0 } => null,
+        { Count: > TransactionFilter.MaxIds } => Wrong<ValueList<TransactionId>>("id", FieldRules.TransactionIds),
+        var texts => new([.. texts.Select(text =>
+            TransactionId.TryParse(text, out var id) ? id : Wrong<TransactionId>("id", FieldRules.TransactionId))]),
+    };
+
+    private string TransactionSearch() => One("search") switch
+    {
+        { Length: > TransactionFilter.MaxSearch } => Wrong<string>("search", FieldRules.TransactionSearch) ?? "",
+        var text => text ?? "",
     };
 
     private Reference Reference(string name) => One(name) switch

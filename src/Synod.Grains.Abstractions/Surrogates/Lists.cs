@@ -28,7 +28,8 @@ internal record struct PostedLegSurrogate(
 [GenerateSerializer, Immutable, Alias("synod.TransactionFilter")]
 internal record struct TransactionFilterSurrogate(
     Reference Reference, Metadata? Metadata, TransactionStatus? Status, AccountId? Account, Asset? Asset, Amount? MinAmount,
-    Amount? MaxAmount, DateRange? Dates, ulong[]? Heights, UInt128[]? Authors, string[]? Without, Reference OriginalReference);
+    Amount? MaxAmount, DateRange? Dates, ulong[]? Heights, UInt128[]? Authors, string[]? Without, Reference OriginalReference,
+    TransactionId[]? Ids, string? Search);
 
 [GenerateSerializer, Immutable, Alias("synod.TransactionList")]
 internal record struct TransactionListSurrogate(TransactionView[] Transactions, ChainPlace? Next, ulong[]? Heights);
@@ -121,6 +122,8 @@ internal sealed class TransactionFilterConverter : IConverter<TransactionFilter,
 {
     public TransactionFilter ConvertFromSurrogate(in TransactionFilterSurrogate surrogate) => new()
     {
+        Ids = surrogate.Ids is { } ids ? new(ids) : null,
+        Search = surrogate.Search ?? "",
         Reference = surrogate.Reference,
         OriginalReference = surrogate.OriginalReference,
         Metadata = surrogate.Metadata ?? Metadata.None,
@@ -138,7 +141,7 @@ internal sealed class TransactionFilterConverter : IConverter<TransactionFilter,
     public TransactionFilterSurrogate ConvertToSurrogate(in TransactionFilter value) => new(
         value.Reference, value.Metadata.IsEmpty ? null : value.Metadata, value.Status, value.Account, value.Asset, value.MinAmount,
         value.MaxAmount, value.Dates, value.Heights?.ToArray(), value.Authors?.Select(author => author.Value).ToArray(),
-        [.. value.Without], value.OriginalReference);
+        [.. value.Without], value.OriginalReference, value.Ids?.ToArray(), value.Search);
 }
 
 [RegisterConverter]

@@ -19,6 +19,18 @@ public enum TransactionStatus
 /// <summary>A filter for transactions. A transaction must match all conditions that are set.</summary>
 public sealed record TransactionFilter
 {
+    /// <summary>The most <see cref="Ids"/> of a request.</summary>
+    public const int MaxIds = 100;
+
+    /// <summary>The most characters of a <see cref="Search"/>.</summary>
+    public const int MaxSearch = 256;
+
+    /// <summary>Only the transactions with these ids; null for any. An unknown id finds nothing.</summary>
+    public ValueList<TransactionId>? Ids { get; init; }
+
+    /// <summary>A text that the id, the reference or a value of the newest metadata contains, in any case; empty for any.</summary>
+    public string Search { get; init; } = "";
+
     /// <summary>The client's own reference; empty for any.</summary>
     public Reference Reference { get; init; }
 
@@ -71,6 +83,7 @@ public sealed record TransactionFilter
     /// <param name="assets">The asset of each of its transfers; null if the filter has no asset.</param>
     internal bool Fits(TransactionEntry entry, ValueList<Asset>? assets) =>
         (Reference == default || entry.Reference == Reference)
+        && Ids?.Contains(entry.Id) != false
         && ((Account is null && Asset is null && MinAmount is null && MaxAmount is null)
             || Enumerable.Range(0, entry.Transfers.Count).Any(i => Fits(entry.Transfers[i], assets?[i])));
 
@@ -78,7 +91,11 @@ public sealed record TransactionFilter
     internal bool Fits(TransactionView view) =>
         (Status is null || view.Status == Status)
         && Metadata.Pairs.All(pair => view.Metadata?.Pairs.Contains(pair) == true)
-        && !Without.Any(key => view.Metadata?.Has(key) == true);
+        && !Without.Any(key => view.Metadata?.Has(key) == true)
+        && (Search.Length == 0 || HasSearch(view.Creation.Id.Value) || HasSearch(view.Creation.Reference.Value)
+            || view.Metadata?.Pairs.Any(pair => HasSearch(pair.Value)) == true);
+
+    private bool HasSearch(string text) => text.Contains(Search, StringComparison.OrdinalIgnoreCase);
 
     // A part of a reservation lists the transfers that it leaves out with the amount 0.
     private bool Fits(Transfer transfer, Asset? asset) =>

@@ -122,9 +122,9 @@ internal sealed partial class ShardReads
     private async IAsyncEnumerable<ulong> CandidatesAsync(
         TransactionFilter filter, ulong before, ulong size, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        if (await FewDescendantsAsync(filter, size, cancellationToken) is { } descendants)
+        if (await FewNamedAsync(filter, size, cancellationToken) is { } named)
         {
-            foreach (var entry in descendants.Where(entry => entry < before))
+            foreach (var entry in named.Where(entry => entry < before))
             {
                 yield return entry;
             }
@@ -164,6 +164,18 @@ internal sealed partial class ShardReads
         {
             yield return entry;
         }
+    }
+
+    /// <summary>The entries of the transactions that the filter names by id or by their original, newest first; else null.</summary>
+    private async ValueTask<IReadOnlyList<ulong>?> FewNamedAsync(TransactionFilter filter, ulong size, CancellationToken cancellationToken)
+    {
+        if (filter.Ids is not { } ids)
+        {
+            return await FewDescendantsAsync(filter, size, cancellationToken);
+        }
+
+        var places = await PlacesOfAsync([.. ids.Distinct()], cancellationToken);
+        return [.. places.Values.Select(place => place.Creation).Where(entry => entry < size).OrderDescending()];
     }
 
     /// <summary>The entries of an account of this shard, or all, newest first.</summary>
@@ -274,7 +286,7 @@ internal sealed partial class ShardReads
     private async ValueTask<IEnumerable<DatedPlace>?> FewByDateAsync(
         TransactionFilter filter, DatedPlace before, ulong size, CancellationToken cancellationToken)
     {
-        var entries = await FewDescendantsAsync(filter, size, cancellationToken);
+        var entries = await FewNamedAsync(filter, size, cancellationToken);
         if (entries is null && TermOf(filter) is { } term
             && await _chain.Index.FindEntriesAsync(Key, term, size, MostSorted + 1, cancellationToken) is { From: 0 } found)
         {
