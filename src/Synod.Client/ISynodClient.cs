@@ -83,6 +83,11 @@ public interface ISynodClient
         LedgerName ledger, AccountId id, LedgerPeriod period, int limit = SynodClient.MaxStatementPage, string? cursor = null,
         CancellationToken cancellationToken = default) => throw HasNoPeriods();
 
+    /// <inheritdoc cref="SynodClient.ReadBalanceHistoryAsync"/>
+    ApiList<HistoryBalance> ReadBalanceHistoryAsync(
+        LedgerName ledger, AccountId id, HistoryStep by = HistoryStep.Day, LedgerPeriod period = default,
+        int pageSize = SynodClient.MaxPage, CancellationToken cancellationToken = default) => throw HasNoPeriods();
+
     /// <inheritdoc cref="SynodClient.ReadJournalAsync"/>
     ApiList<JournalLine> ReadJournalAsync(
         LedgerName ledger, LedgerPeriod period, int pageSize = SynodClient.MaxPage, CancellationToken cancellationToken = default) =>

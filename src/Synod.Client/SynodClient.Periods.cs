@@ -36,6 +36,19 @@ public sealed partial class SynodClient
         LedgerName ledger, AccountId id, LedgerPeriod period, int limit = MaxStatementPage, string? cursor = null,
         CancellationToken cancellationToken = default) => ReadSliceAsync(ledger, id, PeriodQuery(period), limit, cursor, cancellationToken);
 
+    /// <summary>An account's balance at the end of each day or month in which something was posted to it, newest first.</summary>
+    /// <param name="ledger">The ledger.</param>
+    /// <param name="id">The account.</param>
+    /// <param name="by">Days or months, in the ledger's time zone.</param>
+    /// <param name="period">The effective dates; all by default.</param>
+    /// <param name="pageSize">How many steps to ask for at a time, 1 to <see cref="MaxPage"/>.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    public ApiList<HistoryBalance> ReadBalanceHistoryAsync(
+        LedgerName ledger, AccountId id, HistoryStep by = HistoryStep.Day, LedgerPeriod period = default, int pageSize = MaxPage,
+        CancellationToken cancellationToken = default) => ListOf<HistoryPage, HistoryBalance>(
+            ApiPath.Account(ledger, id) + "/history", WireJson.Default.HistoryPage, cancellationToken,
+            by == HistoryStep.Month ? "by=month" : "", PeriodQuery(period), PageSizeQuery(pageSize));
+
     /// <summary>Two lines for each transfer that was posted in a period, the oldest date first, a page in memory at a time.</summary>
     /// <param name="ledger">The ledger.</param>
     /// <param name="period">The period, which need not be over.</param>

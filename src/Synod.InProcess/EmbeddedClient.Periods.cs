@@ -23,6 +23,27 @@ internal sealed partial class EmbeddedClient
         LedgerName ledger, AccountId id, LedgerPeriod period, int limit, string? cursor, CancellationToken cancellationToken) =>
         ReadSliceAsync(ledger, id, StatementOrder.NewestDateFirst, DatesOf(period), limit, cursor, cancellationToken);
 
+    public ApiList<HistoryBalance> ReadBalanceHistoryAsync(
+        LedgerName ledger, AccountId id, HistoryStep by, LedgerPeriod period, int pageSize, CancellationToken cancellationToken)
+    {
+        CheckPageSize(pageSize);
+        var dates = DatesOf(period);
+        return new EmbeddedList<BalanceHistory, HistoryBalance>(
+            token => PagesAsync<BalanceHistory, StatementPosition>(
+                (ledgers, place) => ReadAsync(ledgers, place, token),
+                page => page.Next is { } next ? new StatementPosition(next, page.Height) : null, token),
+            page => page.Steps.Select(step => new HistoryBalance(
+                step.Period, step.Totals.Debits, step.Totals.Credits, step.Totals.Closing.Balance(page.Account.NormalSide))),
+            (page, _) => new(CsvTables.History(page.Account).Write(page.Steps)), cancellationToken);
+
+        async ValueTask<BalanceHistory> ReadAsync(ILedgerService ledgers, StatementPosition? place, CancellationToken token)
+        {
+            var zone = (await CalendarOfAsync(ledger, token)).TimeZone;
+            var question = new ReadBalanceHistory(id, by == HistoryStep.Month, dates, pageSize, zone, place?.Position, place?.Height);
+            return await ledgers.AskAsync(ledger, question, token) ?? throw Failures.Of(Missing.Account(ledger, id));
+        }
+    }
+
     public ApiList<JournalLine> ReadJournalAsync(LedgerName ledger, LedgerPeriod period, int pageSize, CancellationToken cancellationToken)
     {
         CheckPageSize(pageSize);

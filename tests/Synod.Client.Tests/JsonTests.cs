@@ -80,6 +80,7 @@ public class JsonTests
             {"group":"sales","asset":"USD/2","accounts":3,"opening":"-{{Most}}0","debits":"1","credits":"{{Most}}0","balance":"-2",
             "closing":"-3"}
             """,
+        [typeof(HistoryBalance)] = $$"""{"period":"2026-11","debits":"{{Most}}","credits":"0","balance":"-{{Most}}"}""",
         [typeof(JournalLine)] = $$"""
             {"date":"2026-01-31","effectiveAt":"{{Time}}","transaction":"t-1","account":"a/b","debit":"{{Most}}","credit":"0",
             "currency":"USD","asset":"USD/2","reference":"r","text":"a=b"}

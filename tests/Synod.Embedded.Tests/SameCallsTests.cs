@@ -105,6 +105,9 @@ public sealed class SameCallsTests : IAsyncLifetime
         await AssertSameListAsync(client => client.ListAccountsAsync(Shop, "wallets:", Euro, 1));
         await AssertSameListAsync(client => client.SearchAccountsAsync(Shop, "ADA"));
         await AssertSameListAsync(client => client.ListTransactionsAsync(Shop, new TransactionQuery { Author = "shop" }));
+        await AssertSameListAsync(client => client.ListTransactionsAsync(Shop, new TransactionQuery { Ids = [held.Value.Id] }));
+        await AssertSameListAsync(client => client.ListTransactionsAsync(Shop, new TransactionQuery { Search = "VOICE" }));
+        await AssertSameListAsync(client => client.ReadBalanceHistoryAsync(Shop, Ada, HistoryStep.Month));
         await AssertSameListAsync(client => client.ReadBalancesAsync(Shop, group: 1));
         await AssertSameListAsync(client => client.ListTransactionsAsync(Shop, new TransactionQuery { Account = Ada }, 2));
         await AssertSameListAsync(client => client.ListTransactionsAsync(Shop, new TransactionQuery { Status = TransactionStatus.Voided }));

@@ -74,6 +74,7 @@ public class SurrogateTests
         new JournalEntry(new ChainPlace(Noon, 1, 2), Id, Hold.Transfers, Agreement.Assets, Posted.Reference, Words),
         new PostedLeg(9, 1, 8, Hold.Transfers, Agreement.Assets, Noon),
         new StatementEntry(Place, Posted, default, Totals),
+        new BalanceStep("2026-11", new StatementPeriod(default, Totals)),
         new TransactionView(Posted, Place, Resolved, Place, Id, Words, null, Seen),
         new TransactionView(Posted, Place, null, null, null, null, null, Seen),
         new LedgerCreation(new LedgerInfo(LedgerName.Parse("l"), 2, Noon), new CommandResult.Done(Place, false)),
@@ -159,6 +160,9 @@ public class SurrogateTests
         Assert.Equal((formulas, 9UL), (computed.Formulas, computed.Reserved![0]));
         var view = new TransactionView(Posted, Place, null, null, null, null, null, Seen) { Reversals = [Id] };
         Assert.Equal([Id], Travelled(view).Reversals);
+        var history = new BalanceHistory(Account, [new BalanceStep("2026-11", new StatementPeriod(default, Totals))], 7, 9);
+        Assert.Equal(history.Steps, Travelled(history).Steps);
+        Assert.Equal(history, Travelled(history) with { Steps = history.Steps });
         var order = Reference.Parse("ORD-1");
         Assert.Null(Travelled(view).OriginalReference);
         Assert.Equal(order, Travelled(view with { OriginalReference = order }).OriginalReference);
@@ -306,7 +310,7 @@ public class SurrogateTests
             typeof(StatementPage), typeof(LedgerView), typeof(CommandResult.Failed), typeof(AccountList),
             typeof(Past), typeof(PastAccounts), typeof(ShardSums), typeof(TransactionList), typeof(EventPage), typeof(ShardEvents),
             typeof(UnavailableException), typeof(OutcomeUnknownException), typeof(LedgerNotFoundException),
-            typeof(NotYetException), typeof(MetadataErasure), typeof(JournalPage),
+            typeof(NotYetException), typeof(MetadataErasure), typeof(JournalPage), typeof(BalanceHistory),
         ];
 
         var sampled = ((IEnumerable<object[]>)Samples).Select(s => s[0].GetType()).ToHashSet();

@@ -99,7 +99,8 @@ public sealed class AccessTests : IAsyncLifetime
             var isPublic = isOpen || id == "ListLedgers";
             await AssertAnswersAsync(elsewhere, isPublic, HttpStatusCode.Forbidden);
             var isOfSellers = isPublic || id == "CreateLedger"
-                || id is "GetAccount" or "GetAccounts" or "GetStatement" or "GetStatedBalances" or "SubmitTransactions";
+                || id is "GetAccount" or "GetAccounts" or "GetStatement" or "GetStatedBalances" or "GetBalanceHistory"
+                    or "SubmitTransactions";
             await AssertAnswersAsync(sellers, isOfSellers, HttpStatusCode.Forbidden);
 
             async Task AssertAnswersAsync(IEnumerable<string?> callers, bool may, HttpStatusCode otherwise)

@@ -14,6 +14,7 @@ internal static class AccountCommands
         BuildShow(options),
         BuildList(options),
         BuildEntries(options),
+        HistoryCommand.Build(options),
     };
 
     private static Command BuildOpen(CommonOptions options)

@@ -56,3 +56,30 @@ internal sealed record JournalSlice(IReadOnlyList<JournalLine> Lines, string? Ne
 {
     IReadOnlyList<JournalLine> IPage<JournalLine>.Items => Lines;
 }
+
+/// <summary>The length of a step in an account's history.</summary>
+public enum HistoryStep
+{
+    /// <summary>A day of the ledger.</summary>
+    Day,
+
+    /// <summary>A month of the ledger.</summary>
+    Month,
+}
+
+/// <summary>A day or a month in which something was posted to an account, in minor units.</summary>
+/// <param name="Period">Its name in the ledger's time zone: <c>2026-11-30</c> or <c>2026-11</c>.</param>
+/// <param name="Debits">Its debits.</param>
+/// <param name="Credits">Its credits.</param>
+/// <param name="Balance">The posted balance at its end, on the account's normal side.</param>
+public sealed record HistoryBalance(
+    string Period,
+    [property: JsonConverter(typeof(SignedAmountConverter))] BigInteger Debits,
+    [property: JsonConverter(typeof(SignedAmountConverter))] BigInteger Credits,
+    [property: JsonConverter(typeof(SignedAmountConverter))] BigInteger Balance);
+
+/// <summary>A page of an account's history, as the API wraps it.</summary>
+internal sealed record HistoryPage(IReadOnlyList<HistoryBalance> Balances, string? Next) : IPage<HistoryBalance>
+{
+    IReadOnlyList<HistoryBalance> IPage<HistoryBalance>.Items => Balances;
+}

@@ -100,6 +100,7 @@ internal static class AccountEndpoints
             Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound],
         });
         BalanceProofEndpoints.Map(routes);
+        HistoryEndpoints.Map(routes);
     }
 
     private static async Task<IResult> OpenAsync(string ledger, GatewayCall call)

@@ -105,6 +105,8 @@ internal sealed record QueryDoc(
         "order", "desc: as they were recorded, newest first. effective: posted transactions, by their effective date, newest first.",
         ListOrders.NewestFirst, ListOrders.OfTransactions);
 
+    public static QueryDoc By { get; } = new("by", "The length of a step, in the ledger's time zone.", "day", ["day", "month"]);
+
     public static QueryDoc Cursor { get; } = new("cursor", "The value of next from the previous page.");
 
     public static QueryDoc AfterEvent { get; } = new(

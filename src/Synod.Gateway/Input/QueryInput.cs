@@ -71,6 +71,14 @@ internal sealed class QueryInput
         _ => Wrong<string>("order", $"The order is {string.Join(" or ", orders)}") ?? ListOrders.NewestFirst,
     };
 
+    /// <summary>True if the steps of a history are months, false for days.</summary>
+    public bool IsByMonth() => One("by") switch
+    {
+        null or "day" => false,
+        "month" => true,
+        _ => Wrong<bool>("by", "A history is by day or by month"),
+    };
+
     public int Limit() => One("limit") switch
     {
         null => DefaultLimit,
@@ -189,6 +197,14 @@ internal sealed class QueryInput
 
     /// <summary>Where the page of a statement begins; null for the first page.</summary>
     public StatementPosition? Place(StatementCursor cursor) => Read<StatementPosition>("cursor", cursor.TryRead, CursorRule);
+
+    /// <summary>Where the page of a history begins; null for the first page.</summary>
+    public StatementPosition? Place(ListCursor cursor) => One("cursor") switch
+    {
+        null => null,
+        { } text when cursor.TryReadPosition(text, out var position, out var height) => new StatementPosition(position, height),
+        _ => Wrong<StatementPosition?>("cursor", CursorRule),
+    };
 
     /// <summary>Which accounts are to be added up.</summary>
     public SumFilter Sums(LedgerDates dates)

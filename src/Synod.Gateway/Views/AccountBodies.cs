@@ -196,3 +196,27 @@ internal sealed record StatedBalanceBody(
     ulong Height,
     [property: Description(Patterns.Time)] string Timestamp,
     [property: RegularExpression(Patterns.Signed), Description("The posted balance.")] string Balance);
+
+[Description("A page of an account's balance over time, newest first.")]
+internal sealed record HistoryBody(
+    [property: RegularExpression(Patterns.Id)] string Account,
+    [property: RegularExpression(Patterns.Asset)] string Asset,
+    IReadOnlyList<HistoryStepBody> Balances,
+    [property: Description("The cursor of the next page; null at the end.")] string? Next)
+{
+    public static HistoryBody From(BalanceHistory history, string? next) => new(
+        history.Account.Id.Value, history.Account.Asset.Value,
+        [
+            .. history.Steps.Select(step => new HistoryStepBody(
+                step.Period, Words.Of(step.Totals.Debits), Words.Of(step.Totals.Credits),
+                Words.Of(step.Totals.Closing.Balance(history.Account.NormalSide)))),
+        ],
+        next);
+}
+
+[Description("A day or a month in which something was posted to an account.")]
+internal sealed record HistoryStepBody(
+    [property: Description("2026-11-30 or 2026-11, in the ledger's time zone.")] string Period,
+    [property: RegularExpression(Patterns.Amount)] string Debits,
+    [property: RegularExpression(Patterns.Amount)] string Credits,
+    [property: RegularExpression(Patterns.Signed), Description("The posted balance at its end.")] string Balance);

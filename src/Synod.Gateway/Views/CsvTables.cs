@@ -34,6 +34,14 @@ internal static class CsvTables
         ("opening", (cells, sum) => cells.Amount(sum.Opening, sum.Asset)),
         ("closing", (cells, sum) => cells.Amount(sum.Closing, sum.Asset)));
 
+    /// <summary>The days or months of an account.</summary>
+    public static CsvTable<BalanceStep> History(Account account) => new(
+        ("period", (cells, step) => cells.Text(step.Period)),
+        ("asset", (cells, _) => cells.Text(account.Asset.Value)),
+        ("debits", (cells, step) => cells.Amount(step.Totals.Debits, account.Asset)),
+        ("credits", (cells, step) => cells.Amount(step.Totals.Credits, account.Asset)),
+        ("balance", (cells, step) => cells.Amount(step.Totals.Closing.Balance(account.NormalSide), account.Asset)));
+
     /// <summary>A line for each transfer of each transaction.</summary>
     public static CsvTable<(TransactionView View, int Transfer)> Transactions(LedgerCalendar calendar) => new(
         ("timestamp", (cells, row) => cells.Text(row.View.CreatedIn.Timestamp.ToString())),

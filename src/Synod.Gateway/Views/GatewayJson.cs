@@ -19,6 +19,7 @@ namespace Synod.Gateway;
 [JsonSerializable(typeof(BalancesBody))]
 [JsonSerializable(typeof(StatementBody))]
 [JsonSerializable(typeof(StatedBalancesBody))]
+[JsonSerializable(typeof(HistoryBody))]
 [JsonSerializable(typeof(TransactionRequestBody))]
 [JsonSerializable(typeof(PostRequestBody))]
 [JsonSerializable(typeof(ReverseRequestBody))]

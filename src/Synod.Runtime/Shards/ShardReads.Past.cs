@@ -93,13 +93,15 @@ internal sealed partial class ShardReads
         return dates == default ? page : page with { Period = await PeriodAsync(head, dates, cancellationToken) };
     }
 
+    /// <summary>An account's posted totals before a place in the order of dates.</summary>
+    public async ValueTask<Totals> TotalsBeforeAsync(StatementHead head, DatedPlace before, CancellationToken cancellationToken) =>
+        (await BeforeAsync(head.Named, before, head.Size, limit: 0, cancellationToken)).Totals;
+
     private async ValueTask<StatementPeriod> PeriodAsync(StatementHead head, DateRange dates, CancellationToken cancellationToken)
     {
-        var opening = await TotalsAsync(dates.Start);
-        return new StatementPeriod(opening, dates.Start.IsBefore(dates.End) ? await TotalsAsync(dates.End) : opening);
-
-        async ValueTask<Totals> TotalsAsync(DatedPlace before) =>
-            (await BeforeAsync(head.Named, before, head.Size, limit: 0, cancellationToken)).Totals;
+        var opening = await TotalsBeforeAsync(head, dates.Start, cancellationToken);
+        return new StatementPeriod(
+            opening, dates.Start.IsBefore(dates.End) ? await TotalsBeforeAsync(head, dates.End, cancellationToken) : opening);
     }
 
     /// <summary>

@@ -1,0 +1,42 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+
+namespace Synod.Gateway;
+
+/// <summary>An account's balance over time (docs/api.md, "Periods").</summary>
+internal static class HistoryEndpoints
+{
+    public static void Map(IEndpointRouteBuilder routes) =>
+        routes.MapGet("/v1/ledgers/{ledger}/accounts/{id}/history", ReadAsync).Produces<HistoryBody>().Document(new()
+        {
+            Id = "GetBalanceHistory",
+            ChecksCaller = true,
+            Tag = AccountEndpoints.Tag,
+            Summary = "Shows an account's balance at the end of each day or month in which something was posted, newest first",
+            OtherType = Answers.CsvType,
+            Query = [QueryDoc.By, QueryDoc.Period, QueryDoc.DatesFrom, QueryDoc.DatesBefore, QueryDoc.Limit, QueryDoc.Cursor],
+            Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound],
+        });
+
+    private static async Task<IResult> ReadAsync(string ledger, string id, GatewayCall call)
+    {
+        var (name, account, query) = (call.Path.Ledger(ledger), call.Path.Account(id), call.Query);
+        call.Caller.RequireFor([account.Value], Right.Read, name);
+        var calendar = await call.ReadCalendarAsync();
+        call.Dates.Know(calendar);
+        var cursors = query.CursorsOf(name, $"history {account}");
+        var place = query.Place(cursors);
+        var question = new ReadBalanceHistory(
+            account, query.IsByMonth(), query.EffectiveDates(call.Dates), query.Limit(), calendar.TimeZone, place?.Position, place?.Height);
+        if (await call.AskAsync(name, question) is not { } history)
+        {
+            return new ProblemAnswer(Missing.Account(name, account));
+        }
+
+        var next = history.Next is { } before ? cursors.Write(before, history.Height) : null;
+        return Answers.PrefersCsv(call.Http)
+            ? Answers.Csv(call.Http, CsvTables.History(history.Account), history.Steps, next)
+            : Answers.Json(HistoryBody.From(history, next), GatewayJson.Written.HistoryBody);
+    }
+}
