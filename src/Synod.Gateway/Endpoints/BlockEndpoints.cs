@@ -19,7 +19,11 @@ internal static class BlockEndpoints
                 Tag = Tag,
                 Summary = "Shows a shard's newest signed checkpoint",
                 Description = "A C2SP signed note (tlog-checkpoint). With old, the body of a request to a witness (tlog-witness).",
-                Query = [new("old", "The size of an earlier tree: the answer begins with the proof that the newest one continues it.")],
+                Query =
+                [
+                    new("old", "The size of an earlier tree: the answer begins with the proof that the newest one continues it."),
+                    new("height", "With old: the checkpoint of this block, in place of the newest."),
+                ],
                 Problems = [ProblemType.LedgerNotFound, ProblemType.ShardNotFound],
             });
         routes.MapGet("/v1/ledgers/{ledger}/shards/{shard}/blocks/{height}", BlockAsync)
@@ -37,7 +41,13 @@ internal static class BlockEndpoints
     private static async Task<IResult> CheckpointAsync(string ledger, string shard, GatewayCall call)
     {
         var (name, number, old) = (call.Path.Ledger(ledger), call.Path.Shard(shard), call.Query.Whole("old"));
-        ILedgerQuestion<string?> question = old is { } size ? new ProveCheckpoint(number, size) : new FindCheckpoint(number);
+        var height = call.Query.Whole("height");
+        if (height is not null && (old is null || height == 0))
+        {
+            call.Errors.AddAt("query.height", "This is a height from 1, and stands with old.");
+        }
+
+        ILedgerQuestion<string?> question = old is { } size ? new ProveCheckpoint(number, size, height) : new FindCheckpoint(number);
         try
         {
             return await call.AskAsync(name, question) is { } checkpoint

@@ -3,12 +3,13 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The newest signed checkpoint of a shard, with the proof that its tree continues an earlier one, as the text of a
+/// A signed checkpoint of a shard, with the proof that its tree continues an earlier one, as the text of a
 /// <see cref="CheckpointProof"/>; null if the ledger has no such shard.
 /// </summary>
 /// <param name="Shard">The shard's number.</param>
 /// <param name="OldSize">How many entries the earlier tree has. More than the shard has is a <see cref="NotYetException"/>.</param>
-public sealed record ProveCheckpoint(int Shard, ulong OldSize) : ShardQuestion<string?>, ILedgerQuestion<string?>
+/// <param name="Height">The block whose checkpoint is wanted; null for the newest. A later one is a <see cref="NotYetException"/>.</param>
+public sealed record ProveCheckpoint(int Shard, ulong OldSize, ulong? Height = null) : ShardQuestion<string?>, ILedgerQuestion<string?>
 {
     /// <inheritdoc/>
     public string Kind => "prove-checkpoint";
@@ -20,7 +21,8 @@ public sealed record ProveCheckpoint(int Shard, ulong OldSize) : ShardQuestion<s
     {
         // A deposed leader may have a smaller tree than the caller has seen, which would look like a loss of entries.
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
-        var note = SignedNote.Parse(await shard.CheckpointAsync(cancellationToken));
+        var note = SignedNote.Parse(
+            await (Height is { } height ? shard.CheckpointAsync(height, cancellationToken) : shard.CheckpointAsync(cancellationToken)));
         var size = Checkpoint.Parse(note.Text).TreeSize;
         if (OldSize > size)
         {

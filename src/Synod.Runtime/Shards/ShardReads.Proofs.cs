@@ -14,6 +14,13 @@ internal sealed partial class ShardReads
         return row?.Checkpoint ?? throw new CorruptRecordException($"The index of {Key} lacks block {height}.");
     }
 
+    /// <summary>The checkpoint of a block; that of the newest one if the block's key is gone.</summary>
+    /// <exception cref="NotYetException">The shard has no such block.</exception>
+    public async ValueTask<string> CheckpointAsync(ulong height, CancellationToken cancellationToken) =>
+        height <= _chain.Read(s => s.Height) && await _chain.Index.BlockAsync(Key, height, cancellationToken) is { } row
+            ? (await SignedFromAsync(row, cancellationToken)).Checkpoint
+            : throw new NotYetException($"Shard {Key.Number} has no block {height}.");
+
     /// <summary>The receipt of an entry, a tlog-proof.</summary>
     public async ValueTask<string> ReceiptAsync(ulong entry, CancellationToken cancellationToken)
     {
