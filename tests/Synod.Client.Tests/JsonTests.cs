@@ -135,6 +135,7 @@ public class JsonTests
         [typeof(EventType)] = "\"synod.account-opened\"",
         [typeof(EventData)] = $$"""{"account":{{Opened}}}""",
         [typeof(OpenedAccount)] = Opened,
+        [typeof(TransferSide)] = """{"account":"a/b","side":"debit","amount":"7","asset":"USD/2"}""",
         [typeof(MovedTransaction)] = Moved,
         [typeof(TransactionStatus)] = "\"pending\"",
         [typeof(ResolutionDetails)] = Ended,

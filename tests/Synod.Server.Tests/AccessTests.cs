@@ -100,7 +100,8 @@ public sealed class AccessTests : IAsyncLifetime
             await AssertAnswersAsync(elsewhere, isPublic, HttpStatusCode.Forbidden);
             var isOfSellers = isPublic || id == "CreateLedger"
                 || id is "GetAccount" or "GetAccounts" or "GetStatement" or "GetStatedBalances" or "GetBalanceHistory"
-                    or "SubmitTransactions";
+                    or "SubmitTransactions" or "GetBalanceProof" or "GetVerifierKeys" or "GetKeyChanges" or "GetKeyHistory"
+                    or "GetCheckpoint";
             await AssertAnswersAsync(sellers, isOfSellers, HttpStatusCode.Forbidden);
 
             async Task AssertAnswersAsync(IEnumerable<string?> callers, bool may, HttpStatusCode otherwise)
@@ -173,6 +174,7 @@ public sealed class AccessTests : IAsyncLifetime
         [
             "/", "/metrics", "/openapi/v1.json", "/nothing", "/v1/ledgers/bank/accounts?prefix=sellers:&limit=1",
             "/v1/ledgers/bank/accounts?id=sellers:1", "/v1/ledgers/bank/balances?prefix=sellers:&group=2",
+            "/v1/ledgers/bank/events?prefix=sellers:",
         ];
         foreach (var path in others)
         {
@@ -243,6 +245,44 @@ public sealed class AccessTests : IAsyncLifetime
 
         Task<JsonElement> PayAsync(HttpStatusCode status, string transaction) =>
             AssertAsync(status, "sellers", HttpMethod.Post, Bank + "transactions", transaction);
+    }
+
+    [Fact]
+    public async Task A_key_for_some_accounts_gets_their_proofs_and_events_without_the_other_side()
+    {
+        const string Bank = "/v1/ledgers/bank/";
+        await AssertAsync(HttpStatusCode.Created, "writer", HttpMethod.Post, Bank + "transactions", """
+            {"id":"split","metadata":{"payer":"till"},
+             "transfers":[{"debit":"till","credit":"vault","amount":"70"},{"debit":"till","credit":"sellers:1","amount":"9"}]}
+            """);
+
+        using var keys = await SendAsync(_keys["sellers"], HttpMethod.Get, Bank + "key", null);
+        using var proof = await SendAsync(_keys["sellers"], HttpMethod.Get, Bank + "accounts/sellers:1/proof", null);
+        var key = Proofs.VerifierKey.Parse((await keys.Content.ReadAsStringAsync()).Trim());
+        var proved = Ledger.LedgerStatement.Verify(await proof.Content.ReadAsByteArrayAsync(), [key]);
+        Assert.Equal("14", proved.End.Entry.Totals.CreditsPosted.ToString());
+
+        var events = await AssertAsync(HttpStatusCode.OK, "sellers", HttpMethod.Get, Bank + "events?prefix=sellers:");
+        Assert.Equal(
+            """[{"account":"sellers:1","side":"credit","amount":"9","asset":"USD/2"}]""",
+            events.GetProperty("events")[2].GetProperty("data").GetProperty("transaction").GetProperty("sides").GetRawText());
+        Assert.DoesNotMatch("till|vault", events.GetRawText());
+
+        using var http = new HttpClient { BaseAddress = new Uri(_server!.Addresses.Single()) };
+        http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", _keys["sellers"]);
+        http.DefaultRequestHeaders.Add("Accept", "text/event-stream");
+        using var stream = new StreamReader(await http.GetStreamAsync(Bank + "events?prefix=sellers:&kind=posted"));
+        Assert.Matches("^id: .*\"transfers\":\\[\\].*\"sides\"", await stream.ReadLineAsync() + await stream.ReadLineAsync());
+
+        string[] closed =
+        [
+            "accounts/till/proof", "accounts/sellers:1/statement", "transactions/split/receipt", "events?prefix=s",
+            "events?prefix=sellers:&kind=metadata-changed",
+        ];
+        foreach (var path in closed)
+        {
+            await AssertAsync(HttpStatusCode.Forbidden, "sellers", HttpMethod.Get, Bank + path);
+        }
     }
 
     [Fact]

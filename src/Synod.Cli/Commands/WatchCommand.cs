@@ -46,8 +46,12 @@ internal static class WatchCommand
             return $"{what}  {Texts.Pairs(transaction.Metadata)}".TrimEnd();
         }
 
-        var moved = await assets.TryOfAsync(transaction.Transfers);
-        var transfers = transaction.Transfers.Select((transfer, i) => Texts.Of(transfer, moved?[i]));
+        // A service of an older version does not name the assets.
+        var moved = transaction.Assets ?? await assets.TryOfAsync(transaction.Transfers);
+        var transfers = transaction.Sides?.Select(Describe) ?? transaction.Transfers.Select((one, i) => Texts.Of(one, moved?[i]));
         return $"{what}  {string.Join("; ", transfers)}  {transaction.Reference}".TrimEnd();
     }
+
+    private static string Describe(TransferSide side) => (side.Side == NormalSide.Debit ? "debit " : "credit ")
+        + $"{side.Account} {(side.Asset is { } asset ? Texts.Money(side.Amount, asset) : side.Amount)}";
 }

@@ -96,7 +96,18 @@ public sealed record MovedTransaction(
     /// <summary>For a capture or a refund, the reference of the first transaction; null for all other transactions.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? OriginalReference { get; init; }
+
+    /// <summary>For a key that may read only some accounts: their sides, in place of transfers and metadata. Otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<TransferSide>? Sides { get; init; }
 }
+
+/// <summary>One side of a transfer.</summary>
+/// <param name="Account">The account.</param>
+/// <param name="Side">Whether it is debited or credited.</param>
+/// <param name="Amount">How much, in minor units.</param>
+/// <param name="Asset">The asset; null while a silo of an older version leads the shard.</param>
+public sealed record TransferSide(AccountId Account, NormalSide Side, Amount Amount, Asset? Asset);
 
 /// <summary>A page of events, as the API wraps it.</summary>
 internal sealed record EventSlice(IReadOnlyList<LedgerEvent> Events, string Next);

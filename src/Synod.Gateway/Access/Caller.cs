@@ -23,6 +23,10 @@ internal sealed class Caller(string name, ValueList<Permission> may, bool hasTok
         (permission.Ledger is not { } of || ledger is null || of == ledger)
         && (permission with { Accounts = null }).Covers(right == Right.Write ? Right.Debit : right, permission.Ledger));
 
+    /// <summary>True if the caller may read an account.</summary>
+    public bool MayRead(LedgerName ledger, AccountId account) =>
+        may.Any(permission => permission.Covers(Right.Read, ledger, account.Value));
+
     /// <summary>The problem for a missing permission.</summary>
     public Problem Lacks(Permission permission) =>
         new(ProblemType.Forbidden, $"The {(hasToken ? "token of" : "key")} '{name}' lacks the permission {permission}.");
@@ -62,7 +66,7 @@ internal sealed class Caller(string name, ValueList<Permission> may, bool hasTok
         CommandResult WithoutTerms(CommandResult result, int i) =>
             result is CommandResult.Refused { Why: { Code: RefusalCode.InsufficientFunds or RefusalCode.AssetMismatch } why }
             && transactions[i].Transfers.SelectMany(transfer => new[] { transfer.Debit, transfer.Credit })
-                .Any(account => !may.Any(permission => permission.Covers(Right.Read, ledger, account.Value)))
+                .Any(account => !MayRead(ledger, account))
                 ? new CommandResult.Refused(why with { Detail = Outcomes.ProblemOf(why).Type.Title })
                 : result;
     }

@@ -12,6 +12,7 @@ internal static class BalanceProofEndpoints
         routes.MapGet("/v1/ledgers/{ledger}/accounts/{id}/proof", ProveAsync).Produces<string>(200, "text/plain").Document(new()
         {
             Id = "GetBalanceProof",
+            ChecksCaller = true,
             Writes = true,
             Tag = AccountEndpoints.Tag,
             Summary = "Proves an account's balance, for anyone to verify offline",
@@ -49,6 +50,7 @@ internal static class BalanceProofEndpoints
     private static async Task<IResult> ProveFromAsync(string ledger, string id, ulong? from, GatewayCall call)
     {
         var (name, account) = (call.Path.Ledger(ledger), call.Path.Account(id));
+        call.Caller.RequireFor([account.Value], Right.Read, name);
         switch (await call.AskAsync(name, new ProveBalance(account, from)))
         {
             case null:

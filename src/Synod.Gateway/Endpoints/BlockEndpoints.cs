@@ -16,6 +16,7 @@ internal static class BlockEndpoints
             .Produces<string>(200, "text/plain").Document(new()
             {
                 Id = "GetCheckpoint",
+                ChecksCaller = true,
                 Tag = Tag,
                 Summary = "Shows a shard's newest signed checkpoint",
                 Description = "A C2SP signed note (tlog-checkpoint). With old, the body of a request to a witness (tlog-witness).",

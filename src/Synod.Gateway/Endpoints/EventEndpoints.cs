@@ -17,6 +17,7 @@ internal static class EventEndpoints
         routes.MapGet("/v1/ledgers/{ledger}/events", ReadAsync).Produces<EventsBody>().Document(new()
         {
             Id = "GetEvents",
+            ChecksCaller = true,
             Tag = Tag,
             Summary = "Streams the events of a ledger",
             Description = "CloudEvents. As JSON a page of them, which waits for the first if there is none yet; as server-sent events "
@@ -32,18 +33,29 @@ internal static class EventEndpoints
         var (name, query) = (call.Path.Ledger(ledger), call.Query);
         var (cursors, filter) = (new ListCursor(name, "events"), new EventFilter(query.Prefix(), query.Kinds()));
         var (from, limit, wait) = (query.FirstEvent(cursors, call.Http.Request), query.Limit(), query.Wait());
+        call.Caller.RequireFor([filter.Prefix + "*"], Right.Read, name);
+        if (filter.Kinds.HasFlag(EventKinds.MetadataChanged))
+        {
+            call.Caller.Require(Right.Read, name);
+        }
+
         call.Http.Response.Headers.Vary = "Accept";
         if (!HeaderInput.Prefers(call.Http.Request, EventStream.MediaType))
         {
             return await call.AskWaitingAsync(name, new ReadEvents(filter, from, limit, wait)) is { } page
-                ? Answers.Json(EventsBody.From(page, name, cursors), GatewayJson.Written.EventsBody)
+                ? Answers.Json(new EventsBody([.. Show(page)], cursors.Write(page.Next)), GatewayJson.Written.EventsBody)
                 : throw new UnavailableException(UnavailableReason.Draining, "The server is shutting down.");
         }
 
         return new EventStream(
-            name, cursors, from,
+            Show, cursors, from,
             (next, patience) => call.AskWaitingAsync(name, new ReadEvents(filter, next, ReadStatement.MaxLimit, patience)),
             call.WaitAsync);
+
+        IEnumerable<EventBody> Show(EventPage page) => call.Caller.May(Right.Read, name)
+            ? EventBody.From(page, name, cursors)
+            : EventBody.From(page, name, cursors)
+                .Zip(page.Events, (body, happened) => body.Only(happened, account => call.Caller.MayRead(name, account)));
     }
 }
 
@@ -55,14 +67,14 @@ internal static class EventEndpoints
 /// A browser reconnects after a stream that ends, and gives up for good at any status but 200. So a stream opens although the ledger does
 /// not answer yet, and waits for it. Only permanent errors, such as an unknown ledger, are reported with a status.
 /// </remarks>
-/// <param name="ledger">The ledger.</param>
+/// <param name="show">The events of a page, as the caller may see them.</param>
 /// <param name="cursors">Writes the cursors.</param>
 /// <param name="from">Where to begin.</param>
 /// <param name="read">Reads a page, waiting up to the given time for its first event; null if the host stops.</param>
 /// <param name="wait">Waits; false if the host stops.</param>
 internal sealed class EventStream(
-    LedgerName ledger, ListCursor cursors, IReadOnlyList<ulong>? from, Func<IReadOnlyList<ulong>?, TimeSpan, Task<EventPage?>> read,
-    Func<TimeSpan, Task<bool>> wait) : IResult
+    Func<EventPage, IEnumerable<EventBody>> show, ListCursor cursors, IReadOnlyList<ulong>? from,
+    Func<IReadOnlyList<ulong>?, TimeSpan, Task<EventPage?>> read, Func<TimeSpan, Task<bool>> wait) : IResult
 {
     public const string MediaType = MediaTypeNames.Text.EventStream;
 
@@ -106,7 +118,7 @@ internal sealed class EventStream(
 
     private void Write(IBufferWriter<byte> output, EventPage page)
     {
-        foreach (var happened in EventBody.From(page, ledger, cursors))
+        foreach (var happened in show(page))
         {
             output.Write(Encoding.ASCII.GetBytes($"id: {happened.Cursor}\ndata: "));
             output.Write(JsonSerializer.SerializeToUtf8Bytes(happened, GatewayJson.Written.EventBody));

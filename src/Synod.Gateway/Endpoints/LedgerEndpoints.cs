@@ -54,9 +54,16 @@ internal static class LedgerEndpoints
             Tag = Tag,
             Summary = "Advances the time of all ledgers to the machines' clocks, however far ahead these are",
         });
+        MapKeys(routes);
+    }
+
+    // These say nothing of any account, so a key for some accounts may read them too.
+    private static void MapKeys(IEndpointRouteBuilder routes)
+    {
         routes.MapGet("/v1/ledgers/{ledger}/key", KeysAsync).Produces<string>(200, "text/plain").Document(new()
         {
             Id = "GetVerifierKeys",
+            ChecksCaller = true,
             Tag = Tag,
             Summary = "Shows the verifier keys, one a shard, a line each",
             Description = "C2SP verifier keys: <origin>+<key id>+<base64>.",
@@ -65,6 +72,7 @@ internal static class LedgerEndpoints
         routes.MapGet("/v1/ledgers/{ledger}/key/changes", KeyChangesAsync).Produces<string>(200, "text/plain").Document(new()
         {
             Id = "GetKeyChanges",
+            ChecksCaller = true,
             Tag = Tag,
             Summary = "Shows how the verifier keys changed: notes that each earlier key has signed for the next one",
             Description = "A file of trusted keys can have them after the keys that they begin with.",
@@ -73,6 +81,7 @@ internal static class LedgerEndpoints
         routes.MapGet("/v1/ledgers/{ledger}/key/history", KeyHistoryAsync).Produces<string>(200, "text/plain").Document(new()
         {
             Id = "GetKeyHistory",
+            ChecksCaller = true,
             Tag = Tag,
             Summary = "Shows the keys that verify every receipt of the ledger, old or new: a file of trusted keys",
             Description = "The first verifier key of each shard, and the signed changes that lead to the newest one.",

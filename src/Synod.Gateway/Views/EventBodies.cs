@@ -8,11 +8,7 @@ namespace Synod.Gateway;
 [Description("A page of events.")]
 internal sealed record EventsBody(
     IReadOnlyList<EventBody> Events,
-    [property: Description("The cursor after which to go on, even if there were no events.")] string Next)
-{
-    public static EventsBody From(EventPage page, LedgerName ledger, ListCursor cursors) =>
-        new([.. EventBody.From(page, ledger, cursors)], cursors.Write(page.Next));
-}
+    [property: Description("The cursor after which to go on, even if there were no events.")] string Next);
 
 [Description("Something that happened, as a CloudEvent (version 1.0).")]
 internal sealed record EventBody(
@@ -49,6 +45,12 @@ internal sealed record EventBody(
         "1.0", string.Create(CultureInfo.InvariantCulture, $"{happened.Place.Shard}.{happened.Place.Index}"), $"/v1/ledgers/{ledger}",
         "synod." + Words.Of(happened.Kind), SubjectOf(happened), happened.Place.Timestamp.ToString(), "application/json", cursor,
         EventDataBody.From(happened));
+
+    /// <summary>The event for a caller who may read some accounts: their sides of the transfers, and nothing of the other side.</summary>
+    public EventBody Only(LedgerEvent happened, Func<AccountId, bool> mayRead) => Data.Transaction is not { } transaction ? this : this with
+    {
+        Data = new(null, transaction with { Transfers = [], Assets = null, Metadata = null, Sides = SideBody.From(happened, mayRead) }),
+    };
 
     /// <summary>The account, or the transaction, that an event is about.</summary>
     public static string SubjectOf(LedgerEvent happened) => happened.Creation?.Id.Value ?? ((AccountOpened)happened.Entry).Id.Value;
@@ -94,6 +96,10 @@ internal sealed record MovedTransactionBody(
     [Description("The reference of the first transaction; only in a capture or a refund.")]
     public string? OriginalReference { get; init; }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [Description("Only for a caller who may read some accounts, in place of transfers and metadata: the sides of these accounts.")]
+    public IReadOnlyList<SideBody>? Sides { get; init; }
+
     public static MovedTransactionBody From(LedgerEvent happened, TransactionEntry creation) => new(
         creation.Id.Value, TransferBody.From(happened.Transfers),
         creation.Reference.Value, Words.Of(happened.Metadata), creation.Original?.Value,
@@ -102,4 +108,20 @@ internal sealed record MovedTransactionBody(
         Assets = happened.Assets is { } assets ? AgreementBody.Of(assets) : null,
         OriginalReference = happened.OriginalReference?.Value,
     };
+}
+
+[Description("One side of a transfer.")]
+internal sealed record SideBody(
+    [property: RegularExpression(Patterns.Id)] string Account,
+    [property: AllowedValues("credit", "debit")] string Side,
+    [property: RegularExpression(Patterns.Amount)] string Amount,
+    [property: RegularExpression(Patterns.Asset), Description("Null while a silo of an older version leads the shard.")] string? Asset)
+{
+    public static IReadOnlyList<SideBody> From(LedgerEvent happened, Func<AccountId, bool> mayRead) =>
+    [
+        .. happened.Transfers.SelectMany((transfer, i) =>
+            new[] { (Account: transfer.Debit, Side: NormalSide.Debit), (Account: transfer.Credit, Side: NormalSide.Credit) }
+                .Where(one => mayRead(one.Account))
+                .Select(one => new SideBody(one.Account.Value, Words.Of(one.Side), transfer.Amount.ToString(), happened.Assets?[i].Value))),
+    ];
 }
