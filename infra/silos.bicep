@@ -34,6 +34,12 @@ param audience string
 @description('The claim that names permissions; empty for scope.')
 param permissionsClaim string
 
+@description('The id of the public client as which the console signs people in; empty for none.')
+param consoleClientId string
+
+@description('The scopes that the console asks for; empty for openid.')
+param consoleScope string
+
 param environmentName string
 param containerAppsEnvironmentName string
 param identityName string
@@ -138,6 +144,8 @@ resource silos 'Microsoft.App/containerApps@2024-03-01' = [
               { name: 'SYNOD_ISSUER', value: issuer }
               { name: 'SYNOD_AUDIENCE', value: audience }
               { name: 'SYNOD_PERMISSIONS_CLAIM', value: permissionsClaim }
+              { name: 'SYNOD_CONSOLE_CLIENT_ID', value: consoleClientId }
+              { name: 'SYNOD_CONSOLE_SCOPE', value: consoleScope }
               { name: 'SYNOD_RATE_LIMIT', value: '10000' }
               { name: 'SYNOD_LOG', value: 'text' }
             ]

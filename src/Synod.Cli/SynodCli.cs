@@ -58,6 +58,7 @@ public static class SynodCli
             LedgerCommands.Build(options),
             ClockCommand.Build(options),
             KeyCommands.Build(options),
+            WhoAmICommand.Build(options),
             SigningKeyCommands.Build(options),
             AccountCommands.Build(options),
             BalancesCommand.Build(options),

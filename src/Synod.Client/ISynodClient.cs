@@ -229,6 +229,12 @@ public interface ISynodClient
     Task<string> ReadKeyHistoryAsync(LedgerName ledger, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException("This client has no history of keys.");
 
+    /// <inheritdoc cref="SynodClient.ReadCallerAsync"/>
+    Task<CallerDetails> ReadCallerAsync(CancellationToken cancellationToken = default) => throw HasNoKeys();
+
+    /// <inheritdoc cref="SynodClient.ReadProviderAsync"/>
+    Task<ProviderDetails?> ReadProviderAsync(CancellationToken cancellationToken = default) => throw HasNoKeys();
+
     /// <inheritdoc cref="SynodClient.ListKeysAsync"/>
     Task<IReadOnlyList<KeyDetails>> ListKeysAsync(CancellationToken cancellationToken = default) => throw HasNoKeys();
 

@@ -3,6 +3,26 @@ namespace Synod.Client;
 /// <content>Access keys.</content>
 public sealed partial class SynodClient
 {
+    /// <summary>The name and the permissions of this client's key or token.</summary>
+    public Task<CallerDetails> ReadCallerAsync(CancellationToken cancellationToken = default) =>
+        _sender.AskAsync(ApiRequest.Get("v1/caller"), SynodJson.Default.CallerDetails, cancellationToken);
+
+    /// <summary>Where callers get tokens; null if the service takes none, or is too old to say. It needs no key.</summary>
+    public async Task<ProviderDetails?> ReadProviderAsync(CancellationToken cancellationToken = default)
+    {
+        try
+        {
+            var resource = await _sender.AskAsync(
+                ApiRequest.Get(".well-known/oauth-protected-resource"), WireJson.Default.ProtectedResource, cancellationToken);
+            return resource.AuthorizationServers is [var issuer, ..] ? new ProviderDetails(issuer, resource.Audience) : null;
+        }
+        catch (SynodProblemException e) when (e.Status is 404 or 401)
+        {
+            // An older service that has keys asks for one at every unknown path.
+            return null;
+        }
+    }
+
     /// <summary>All keys of the service, by name.</summary>
     public async Task<IReadOnlyList<KeyDetails>> ListKeysAsync(CancellationToken cancellationToken = default) =>
         (await _sender.AskAsync(ApiRequest.Get(ApiPath.Keys), WireJson.Default.KeyList, cancellationToken)).Keys;

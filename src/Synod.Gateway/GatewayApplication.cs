@@ -64,6 +64,7 @@ public static class GatewayApplication
         else
         {
             StatusEndpoints.Map(all);
+            CallerEndpoints.Map(all);
             LandingPage.Map(all);
             all.MapOpenApi($"/openapi/{GatewayDocument.Name}.json").WithMetadata(new ForEveryCaller());
         }

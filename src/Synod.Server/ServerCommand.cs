@@ -79,6 +79,16 @@ public static class ServerCommand
         Description = "The claim of a token that names permissions, such as bank/write; scope by default.",
     };
 
+    private static readonly Option<string?> ConsoleClientId = new("--console-client-id")
+    {
+        Description = "The id of a public client at the --issuer, as which the console signs people in.",
+    };
+
+    private static readonly Option<string?> ConsoleScope = new("--console-scope")
+    {
+        Description = "The scopes that the console asks for, with blanks between them; openid by default.",
+    };
+
     private static readonly Option<int?> RateLimit = new("--rate-limit")
     {
         Description = "How many requests a caller may send in a second; any number by default.",
@@ -90,7 +100,7 @@ public static class ServerCommand
     public static IReadOnlyList<Option> Options { get; } =
     [
         Data, Urls, Certificate, CertificateKey, Acceptors, Origin, Stores, Key, ServiceId, PrivateWebhooks, Issuer,
-        Audience, PermissionsClaim, RateLimit, Log,
+        Audience, PermissionsClaim, ConsoleClientId, ConsoleScope, RateLimit, Log,
     ];
 
     /// <summary>Reads the options from a parsed command line.</summary>
@@ -109,6 +119,8 @@ public static class ServerCommand
             Issuer = parsed.GetValue(Issuer),
             Audience = parsed.GetValue(Audience),
             PermissionsClaim = parsed.GetValue(PermissionsClaim),
+            ConsoleClientId = parsed.GetValue(ConsoleClientId),
+            ConsoleScope = parsed.GetValue(ConsoleScope),
             Log = parsed.GetValue(Log),
         };
     }

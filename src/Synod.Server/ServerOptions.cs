@@ -33,6 +33,12 @@ public sealed record ServerOptions(string? Data, string Urls, int? Acceptors = n
     /// <summary>The claim of a token that names permissions, with <see cref="Issuer"/>; null for <c>scope</c>.</summary>
     public string? PermissionsClaim { get; init; }
 
+    /// <summary>The console's client id at the <see cref="Issuer"/>; null if the console takes only pasted keys.</summary>
+    public string? ConsoleClientId { get; init; }
+
+    /// <summary>The scopes that the console asks for; null for <c>openid</c>.</summary>
+    public string? ConsoleScope { get; init; }
+
     /// <summary>How the log is written.</summary>
     public LogFormat Log { get; init; }
 

@@ -64,7 +64,8 @@ public sealed class SynodServer : IAsyncDisposable
         {
             var certificate = CertificateFile.Open(
                 options.Certificate, options.CertificateKey, options.Urls, warning => output.WriteLine("Warning: " + warning));
-            var provider = ProviderOptions.Read(options.Issuer, options.Audience, options.PermissionsClaim);
+            var provider = ProviderOptions.Read(
+                options.Issuer, options.Audience, options.PermissionsClaim, options.ConsoleClientId, options.ConsoleScope);
             server = new SynodServer(options, certificate, provider, output);
             if (options.Stores.Count == 0)
             {

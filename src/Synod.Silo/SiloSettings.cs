@@ -46,6 +46,12 @@ public static class SiloSettings
     private static readonly Option<string?> PermissionsClaim = Text(
         "--permissions-claim", "The claim of a token that names permissions, such as bank/write; scope by default.");
 
+    private static readonly Option<string?> ConsoleClientId = Text(
+        "--console-client-id", "The id of a public client at the --issuer, as which the console signs people in.");
+
+    private static readonly Option<string?> ConsoleScope = Text(
+        "--console-scope", "The scopes that the console asks for, with blanks between them; openid by default.");
+
     private static readonly Option<LogFormat> Log = Of(new Option<LogFormat>("--log")
     {
         Description = "How the log is written: as text, or in JSON.",
@@ -94,6 +100,7 @@ public static class SiloSettings
     [
         Stores, Key, Data, Urls, Certificate, CertificateKey, Acceptors, Origin, ServiceId, Cluster, ClusterId, SiloPort, GatewayPort,
         Advertise, SiloTls, GatewayTls, IsAlone, PrivateWebhooks, FirstKey, Issuer, Audience, PermissionsClaim, RateLimit, Log,
+        ConsoleClientId, ConsoleScope,
     ];
 
     /// <summary>The environment variable of an option.</summary>
@@ -132,6 +139,8 @@ public static class SiloSettings
             Issuer = parsed.GetValue(Issuer),
             Audience = parsed.GetValue(Audience),
             PermissionsClaim = parsed.GetValue(PermissionsClaim),
+            ConsoleClientId = parsed.GetValue(ConsoleClientId),
+            ConsoleScope = parsed.GetValue(ConsoleScope),
             Log = parsed.GetValue(Log),
         };
     }

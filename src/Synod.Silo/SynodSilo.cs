@@ -70,7 +70,8 @@ public sealed class SynodSilo : IAsyncDisposable
                 throw new SiloStartException("--gateway-tls needs a --certificate, which client apps see.");
             }
 
-            var provider = ProviderOptions.Read(options.Issuer, options.Audience, options.PermissionsClaim);
+            var provider = ProviderOptions.Read(
+                options.Issuer, options.Audience, options.PermissionsClaim, options.ConsoleClientId, options.ConsoleScope);
             store = await TablesSiloStore.OpenAsync(
                 new TablesLocation(options.Stores, options.Key) { ServiceId = options.ServiceId },
                 new SynodSiloOptions { Data = options.Data, Acceptors = options.Acceptors, Origin = options.Origin }, options.SiloPort,

@@ -12,6 +12,23 @@ public sealed record ProviderOptions(string Issuer, string Audience, string Clai
     /// <summary>The claim that every provider has (RFC 9068, section 2.2.3).</summary>
     public const string DefaultClaim = "scope";
 
+    /// <summary>The id of the public client as which the console signs people in; null if the console takes only pasted keys.</summary>
+    public string? ConsoleClientId { get; init; }
+
+    /// <summary>The scopes that the console asks for, with blanks between them.</summary>
+    public string ConsoleScope { get; init; } = "openid";
+
+    /// <summary>Reads the options of the provider, with those of the console; null if no provider is configured.</summary>
+    /// <exception cref="FormatException">An option is missing or invalid.</exception>
+    public static ProviderOptions? Read(string? issuer, string? audience, string? claim, string? consoleClientId, string? consoleScope) =>
+        (Read(issuer, audience, claim), consoleClientId) switch
+        {
+            (_, null) when consoleScope is not null => throw new FormatException("--console-scope is for a --console-client-id."),
+            (null, not null) => throw new FormatException("--console-client-id is the console's name at an --issuer; there is none."),
+            (null, null) => null,
+            ({ } provider, _) => provider with { ConsoleClientId = consoleClientId, ConsoleScope = consoleScope ?? provider.ConsoleScope },
+        };
+
     /// <summary>Reads the options of the provider; null if none is configured.</summary>
     /// <exception cref="FormatException">An option is missing or invalid.</exception>
     public static ProviderOptions? Read(string? issuer, string? audience, string? claim)
@@ -41,6 +58,9 @@ public static class ProviderServices
     /// <summary>Makes the gateway accept a provider's tokens as well as keys.</summary>
     public static IServiceCollection AddSynodTokens(this IServiceCollection services, ProviderOptions options) => services
         .AddSingleton(options)
+        .AddSingleton(_ => new SignIn(
+            options.Issuer, options.Audience, options.ConsoleClientId,
+            options.ConsoleScope.Split(' ', StringSplitOptions.RemoveEmptyEntries)))
         .AddSingleton<TokenVerifier>()
         .AddSingleton<ITokenVerifier>(provider => provider.GetRequiredService<TokenVerifier>())
         .AddHostedService(provider => provider.GetRequiredService<TokenVerifier>());

@@ -121,6 +121,8 @@ public class JsonTests
         [typeof(KeyDetails)] =
             $$"""{"name":"shop","may":["bank/write"],"createdAt":"{{Time}}","author":"5f","secret":"synod_AAEC"}""",
         [typeof(AuthorDetails)] = """{"author":"5f","name":"shop"}""",
+        [typeof(CallerDetails)] = """{"kind":"key","name":"shop","may":["bank/write"]}""",
+        [typeof(ProviderDetails)] = """{"issuer":"https://id.example","audience":"ledger"}""",
         [typeof(MetadataHistory)] = $$"""{"versions":[{{Version}}]}""",
         [typeof(MetadataVersionDetails)] = Version,
         [typeof(ErasureDetails)] = """{"entries":2,"missingAcceptors":[3]}""",

@@ -88,7 +88,7 @@ public sealed class AccessTests : IAsyncLifetime
         Assert.InRange(operations.Count, 30, 100);
         foreach (var (id, method, path, hasBody) in operations)
         {
-            var isOpen = path.StartsWith("/health", StringComparison.Ordinal);
+            var isOpen = IsOpen(path);
             var body = hasBody ? "{}" : null;
             var isRead = (method == HttpMethod.Get && !OnlyForAdministrators.Contains(id)) || id == "CreateLedger";
             await AssertAnswersAsync(unknown, isOpen, HttpStatusCode.Unauthorized);
@@ -96,7 +96,7 @@ public sealed class AccessTests : IAsyncLifetime
             await AssertAnswersAsync(readers, isOpen || isRead, HttpStatusCode.Forbidden);
 
             // Of another ledger, and for some accounts of this one.
-            var isPublic = isOpen || id == "ListLedgers";
+            var isPublic = isOpen || id is "ListLedgers" or "GetCaller";
             await AssertAnswersAsync(elsewhere, isPublic, HttpStatusCode.Forbidden);
             var isOfSellers = isPublic || id == "CreateLedger"
                 || id is "GetAccount" or "GetAccounts" or "GetStatement" or "GetStatedBalances" or "GetBalanceHistory"
@@ -206,6 +206,36 @@ public sealed class AccessTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_caller_learns_its_permissions_and_anyone_where_to_sign_in()
+    {
+        _keys["ann"] = _provider.Token("ann", "bank/write");
+        Assert.Equal(
+            """{"kind":"key","name":"sellers","may":["bank/read:sellers:*","bank/debit:sellers:*","bank/credit:till"]}""",
+            (await AssertAsync(HttpStatusCode.OK, "sellers", HttpMethod.Get, "/v1/caller")).GetRawText());
+        Assert.Equal(
+            """{"kind":"token","name":"ann","may":["bank/write"]}""",
+            (await AssertAsync(HttpStatusCode.OK, "ann", HttpMethod.Get, "/v1/caller")).GetRawText());
+
+        using var answer = await SendAsync(null, HttpMethod.Get, "/.well-known/oauth-protected-resource", null);
+        Assert.Equal(
+            $$"""
+            {"resource":"{{_server!.Addresses.Single()}}","authorization_servers":["{{_provider.Issuer}}"],
+            "bearer_methods_supported":["header"],"audience":"{{TokenProvider.Audience}}"}
+            """.ReplaceLineEndings(""),
+            await answer.Content.ReadAsStringAsync());
+    }
+
+    [Theory]
+    [InlineData("console", null, "--console-client-id is the console's name at an --issuer; there is none.")]
+    [InlineData(null, "openid", "--console-scope is for a --console-client-id.")]
+    public async Task Options_of_the_console_without_their_provider_are_refused_in_words(string? id, string? scope, string why)
+    {
+        var options = new ServerOptions(Path.Combine(_root, "new"), "http://127.0.0.1:0") { ConsoleClientId = id, ConsoleScope = scope };
+        var refused = await Assert.ThrowsAsync<ServerStartException>(() => SynodServer.StartAsync(options, TextWriter.Null, default));
+        Assert.Equal(why, refused.Message);
+    }
+
+    [Fact]
     public async Task The_document_says_how_callers_say_who_they_are()
     {
         var document = await AssertAsync(HttpStatusCode.OK, "reader", HttpMethod.Get, "/openapi/v1.json");
@@ -214,7 +244,7 @@ public sealed class AccessTests : IAsyncLifetime
         Assert.Equal("""[{},{"key":[]},{"token":[]}]""", JsonSerializer.Serialize(document.GetProperty("security")));
         foreach (var path in document.GetProperty("paths").EnumerateObject())
         {
-            var isOpen = path.Name.StartsWith("/health", StringComparison.Ordinal);
+            var isOpen = IsOpen(path.Name);
             Assert.All(path.Value.EnumerateObject(), operation => Assert.Equal(isOpen, operation.Value.TryGetProperty("security", out _)));
         }
     }
@@ -448,6 +478,9 @@ public sealed class AccessTests : IAsyncLifetime
         request.Headers.Add("Sec-Fetch-Site", "cross-site");
         Assert.Equal(HttpStatusCode.OK, (await http.SendAsync(request)).StatusCode);
     }
+
+    private static bool IsOpen(string path) =>
+        path.StartsWith("/health", StringComparison.Ordinal) || path.StartsWith("/.well-known/", StringComparison.Ordinal);
 
     private static string Transfer(string id, string debit, string credit) =>
         $$"""{"id":"{{id}}","transfers":[{"debit":"{{debit}}","credit":"{{credit}}","amount":"5"}]}""";

@@ -12,6 +12,12 @@ internal sealed class Caller(string name, ValueList<Permission> may, bool hasTok
     /// <summary>The name of the key, or the subject of the token.</summary>
     public string Name => name;
 
+    /// <summary>The permissions.</summary>
+    public IReadOnlyList<Permission> Permissions => may;
+
+    /// <summary>True if the caller sent a token.</summary>
+    public bool HasToken => hasToken;
+
     /// <summary>A unique id of the caller: no key can have a name like a token's id.</summary>
     public string Id => hasToken ? "token of " + name : name;
 

@@ -45,6 +45,8 @@ namespace Synod.Gateway;
 [JsonSerializable(typeof(KeyBody))]
 [JsonSerializable(typeof(KeysBody))]
 [JsonSerializable(typeof(AuthorBody))]
+[JsonSerializable(typeof(CallerBody))]
+[JsonSerializable(typeof(ProtectedResourceBody))]
 [JsonSerializable(typeof(ErasureBody))]
 internal sealed partial class GatewayJson : JsonSerializerContext
 {

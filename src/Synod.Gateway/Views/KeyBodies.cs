@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.ComponentModel.DataAnnotations;
 using System.Text.Json.Serialization;
 
 namespace Synod.Gateway;
@@ -30,4 +31,26 @@ internal sealed record AuthorBody(
 {
     public static AuthorBody From(AuthorId author, AccessKeys? keys) =>
         author == AuthorId.None ? new(null, null) : new(author.ToString(), keys?.NameOf(author));
+}
+
+[Description("The caller of this request.")]
+internal sealed record CallerBody(
+    [property: AllowedValues("key", "token", "anyone"), Description("anyone: the service has no keys.")] string Kind,
+    [property: Description("The name of the key, or the subject of the token; null for anyone.")] string? Name,
+    [property: Description("The permissions.")] IReadOnlyList<string> May);
+
+[Description("Where callers get tokens for this service: protected resource metadata (RFC 9728).")]
+internal sealed record ProtectedResourceBody(
+    [property: Description("The address of this service.")] string Resource,
+    [property: JsonPropertyName("authorization_servers"), Description("The issuer.")] IReadOnlyList<string> AuthorizationServers,
+    [property: JsonPropertyName("bearer_methods_supported")] IReadOnlyList<string> BearerMethodsSupported,
+    [property: Description("The audience that tokens for this service name.")] string Audience)
+{
+    [JsonPropertyName("console_client_id"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [Description("The console's client id at the issuer; left out if it has none.")]
+    public string? ConsoleClientId { get; init; }
+
+    [JsonPropertyName("scopes_supported"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [Description("The scopes that the console asks for; left out if it has no client id.")]
+    public IReadOnlyList<string>? ScopesSupported { get; init; }
 }

@@ -1,0 +1,55 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Synod.Gateway;
+
+/// <summary>The caller's own name and permissions, and where to sign in (docs/api.md, "Keys").</summary>
+internal static class CallerEndpoints
+{
+    private const string Tag = "Keys";
+
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        routes.MapGet("/v1/caller", Read).Produces<CallerBody>().Document(new()
+        {
+            Id = "GetCaller",
+            Tag = Tag,
+            Summary = "Shows the name and the permissions of the key or token that was sent",
+        }).WithMetadata(new ForEveryCaller());
+        routes.MapGet("/.well-known/oauth-protected-resource", ReadProvider).Produces<ProtectedResourceBody>().Document(new()
+        {
+            Id = "GetProtectedResource",
+            Tag = Tag,
+            Summary = "Says where callers get tokens; it needs no key",
+            IsLocal = true,
+            Problems = [ProblemType.NotFound],
+        });
+    }
+
+    private static IResult Read(HttpContext http)
+    {
+        var caller = http.Features.Get<Caller>() ?? Caller.Anyone;
+        string[] may = [.. caller.Permissions.Select(permission => permission.ToString())];
+        http.Response.Headers.CacheControl = "no-store";
+        return Answers.Json(
+            caller == Caller.Anyone ? new("anyone", null, may) : new CallerBody(caller.HasToken ? "token" : "key", caller.Name, may),
+            GatewayJson.Written.CallerBody);
+    }
+
+    private static IResult ReadProvider(HttpContext http)
+    {
+        if (http.RequestServices.GetService<SignIn>() is not { } signIn)
+        {
+            return Answers.NotFound(ProblemType.NotFound, "This service takes no tokens: it has no --issuer.");
+        }
+
+        var body = new ProtectedResourceBody($"{http.Request.Scheme}://{http.Request.Host}", [signIn.Issuer], ["header"], signIn.Audience)
+        {
+            ConsoleClientId = signIn.ClientId,
+            ScopesSupported = signIn.ClientId is null ? null : signIn.Scopes,
+        };
+        return Answers.Json(body, GatewayJson.Written.ProtectedResourceBody);
+    }
+}
