@@ -29,6 +29,9 @@ internal sealed record OpenStore(
 {
     public const string DefaultData = "./data";
 
+    /// <summary>The note of its last backup.</summary>
+    public required IBackupNote? BackupNote { get; init; }
+
     /// <summary>Opens or creates the store that the command line names.</summary>
     /// <exception cref="StoreDirectoryException">The data directory cannot be used.</exception>
     /// <exception cref="ServerStartException">
@@ -75,7 +78,10 @@ internal sealed record OpenStore(
             directory.Processes,
             AccessIn(options),
             directory.Warnings,
-            directory.DisposeAsync);
+            directory.DisposeAsync)
+        {
+            BackupNote = new BackupNoteFile(directory.Root),
+        };
     }
 
     private static async Task<OpenStore> InTablesAsync(ServerOptions options, string key, CancellationToken cancellationToken)
@@ -108,7 +114,10 @@ internal sealed record OpenStore(
                 {
                     await index.DisposeAsync();
                     signer!.Dispose();
-                });
+                })
+            {
+                BackupNote = store.BackupNote,
+            };
         }
         catch (Exception error) when (error is AzureTablesStoreException or KeyFileException or StoreDirectoryException)
         {

@@ -25,7 +25,7 @@ public sealed class SynodServer : IAsyncDisposable
     private SynodServer(ServerOptions options, CertificateFile? certificate, ProviderOptions? provider, TextWriter output)
     {
         _access = new AccessControl(new CryptographicEntropy(), TimeProvider.System, isLocked: provider is not null);
-        _app = Build(options, certificate, provider, _starting, _access);
+        _app = Build(options, certificate, provider, _starting, _access, new LastBackup(() => _store?.BackupNote));
         _output = output;
         _turns = new LedgerTurns(
             stop => OpenStoreAsync(options, stop), _starting, TimeProvider.System,
@@ -121,7 +121,8 @@ public sealed class SynodServer : IAsyncDisposable
     }
 
     private static WebApplication Build(
-        ServerOptions options, CertificateFile? certificate, ProviderOptions? provider, StartingLedgers ledgers, AccessControl access)
+        ServerOptions options, CertificateFile? certificate, ProviderOptions? provider, StartingLedgers ledgers, AccessControl access,
+        LastBackup backup)
     {
         // Only the command line configures the server, never a file in the working directory.
         var builder = WebApplication.CreateBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
@@ -159,7 +160,7 @@ public sealed class SynodServer : IAsyncDisposable
             AllowsPrivateWebhooks = options.AllowsPrivateWebhooks,
             RequestsPerSecond = options.RateLimit,
         });
-        builder.Services.AddSingleton<ILedgerService>(ledgers);
+        builder.Services.AddSingleton<ILedgerService>(ledgers).AddSingleton(backup);
         var app = builder.Build();
         app.MapSynodGateway();
         app.MapImportPreview();

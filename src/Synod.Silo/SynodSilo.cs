@@ -31,7 +31,7 @@ public sealed class SynodSilo : IAsyncDisposable
         _access = access;
         _output = output;
         _silo = BuildSilo(options, store, access, certificate);
-        _gateway = BuildGateway(options, certificate, provider, access, _silo);
+        _gateway = BuildGateway(options, certificate, provider, access, _silo, new LastBackup(() => store.Tables.BackupNote));
 
         // If either host stops, the other stops too.
         var (one, other) = (LifetimeOf(_silo), LifetimeOf(_gateway));
@@ -134,7 +134,7 @@ public sealed class SynodSilo : IAsyncDisposable
     }
 
     private static WebApplication BuildGateway(
-        SiloOptions options, CertificateFile? certificate, ProviderOptions? provider, AccessControl access, IHost silo)
+        SiloOptions options, CertificateFile? certificate, ProviderOptions? provider, AccessControl access, IHost silo, LastBackup backup)
     {
         // Only the command line and the environment configure the silo, never a file in the working directory.
         var builder = WebApplication.CreateBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
@@ -158,7 +158,7 @@ public sealed class SynodSilo : IAsyncDisposable
             AllowsPrivateWebhooks = options.AllowsPrivateWebhooks,
             RequestsPerSecond = options.RateLimit,
         });
-        builder.Services.AddSingleton(silo.Services.GetRequiredService<ILedgerService>());
+        builder.Services.AddSingleton(silo.Services.GetRequiredService<ILedgerService>()).AddSingleton(backup);
         var gateway = builder.Build();
         gateway.MapSynodGateway();
         gateway.MapImportPreview();

@@ -38,7 +38,9 @@ public sealed class BackupTests : IDisposable
         {
             await AssertKnowsAsync(server, "first", "second");
             await server.RunAsync("transfer --debit cash --credit customers:42 --amount 1 --id third");
+            Assert.Null(await LastBackupAsync(server));
             await BackUpAsync(copied: 1, "--store", azurite.ConnectionString);
+            Assert.NotNull(await LastBackupAsync(server));
             Assert.Equal(ExitCode.Usage, (await RestoreAsync("--store", azurite.ConnectionString, "--acceptors", "3")).Code);
             await server.StopAsync();
         }
@@ -53,6 +55,29 @@ public sealed class BackupTests : IDisposable
 
         await CliRun.AssertAuditAsync(back);
         Assert.Equal(ExitCode.Ok, (await CliRun.Of(["receipt", "verify", receipt, "--key", vkey])).Code);
+    }
+
+    [Fact]
+    public async Task The_status_shows_the_last_complete_backup()
+    {
+        await using var server = await RunningServer.StartAsync(Data);
+        await server.OpenBankAsync();
+        Assert.Contains("backup   none is noted\n", (await server.RunAsync("status")).Out, StringComparison.Ordinal);
+        await BackUpAsync(copied: null, "--data", Data);
+        var noted = await LastBackupAsync(server);
+        Assert.Contains($"backup   {noted}\n", (await server.RunAsync("status")).Out, StringComparison.Ordinal);
+
+        // This folder has the chains of another store.
+        await using (var other = await RunningServer.StartAsync(_directory["other"]))
+        {
+            await CliRun.Of(["backup", "--data", _directory["other"], "-o", _directory["foreign"]]);
+        }
+
+        Assert.NotEqual(ExitCode.Ok, (await CliRun.Of(["backup", "--data", Data, "-o", _directory["foreign"]])).Code);
+        Assert.Equal(noted, await LastBackupAsync(server));
+
+        await File.WriteAllTextAsync(Path.Combine(Data, "synod.backup"), "yesterday");
+        Assert.Contains("The time of the last backup is not known", (await server.RunAsync("status")).Out, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -288,4 +313,7 @@ public sealed class BackupTests : IDisposable
     }
 
     private Task<CliRun> RestoreAsync(params string[] store) => CliRun.Of(["restore", Folder, .. store, "--key", Key, "--replace"]);
+
+    private static async Task<string?> LastBackupAsync(RunningServer server) =>
+        (await server.RunAsync("status --json")).Json.GetProperty("lastBackup").GetString();
 }

@@ -127,7 +127,8 @@ public class JsonTests
         [typeof(MetadataVersionDetails)] = Version,
         [typeof(ErasureDetails)] = """{"entries":2,"missingAcceptors":[3]}""",
         [typeof(ServiceDetails)] = $$"""
-            {"status":"no-quorum","reason":"x","warnings":["y"],"processes":[{{Process}}],"shards":[{{Shard}}]}
+            {"status":"no-quorum","reason":"x","warnings":["y"],"processes":[{{Process}}],"shards":[{{Shard}}],
+            "lastBackup":"{{Time}}"}
             """,
         [typeof(ProcessDetails)] = Process,
         [typeof(AcceptorDetails)] = Acceptor,

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Synod.Hosting;
+using Synod.Runtime;
 using Synod.Storage.AzureTables;
 using Synod.Storage.Sqlite;
 
@@ -35,7 +36,9 @@ internal static class BackupCommands
             }
 
             await using var directory = session.Get(data) is { } path ? SqliteStoreReader.Open(path) : null;
-            var store = directory is null ? AuditedStore.Of(await tables.OpenAsync(session)) : AuditedStore.Of(directory);
+            var inTables = directory is null ? await tables.OpenAsync(session) : null;
+            var store = inTables is null ? AuditedStore.Of(directory!) : AuditedStore.Of(inTables);
+            var began = Timestamp.From(session.Host.Clock.GetUtcNow());
             var run = new BackupRun(store, new BackupFolder(session.Get(folder)), session.Cancel);
             await run.RunAsync();
             foreach (var lost in store.Acceptors.Select(acceptor => acceptor.Lost).OfType<string>())
@@ -53,6 +56,7 @@ internal static class BackupCommands
             }
 
             Print(session, run.Faults, run.Report);
+            await NoteAsync(session, inTables?.BackupNote ?? new BackupNoteFile(directory!.Root), began);
         });
     }
 
@@ -117,6 +121,19 @@ internal static class BackupCommands
             var entries = audit.Verdicts.Sum(verdict => (long?)verdict.Report?.Entries ?? 0);
             Print(session, faults, new BackupReport(audit.Verdicts.Count, entries, written, run.InDoubt));
         });
+    }
+
+    // A backup needs only the right to read the store, and is complete without the note.
+    private static async Task NoteAsync(CommandSession session, IBackupNote note, Timestamp began)
+    {
+        try
+        {
+            await note.WriteAsync(began, session.Cancel);
+        }
+        catch (StoreException e)
+        {
+            session.Output.Note("The backup is complete, but synod status will not show it: " + e.Message);
+        }
     }
 
     private static (RestoreRun Run, AuditSession Audit) Audit(BackupFolder folder, ScratchFiles scratch)

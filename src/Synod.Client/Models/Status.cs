@@ -8,7 +8,11 @@ namespace Synod.Client;
 /// <param name="Shards">The shards of all ledgers.</param>
 public sealed record ServiceDetails(
     string Status, string? Reason, IReadOnlyList<string> Warnings, IReadOnlyList<ProcessDetails> Processes,
-    IReadOnlyList<ShardDetails> Shards);
+    IReadOnlyList<ShardDetails> Shards)
+{
+    /// <summary>When the last complete <c>synod backup</c> began; null if none is noted.</summary>
+    public Timestamp? LastBackup { get; init; }
+}
 
 /// <summary>A process of the service.</summary>
 /// <param name="Name">The address at which other silos reach it, or <c>server</c>.</param>

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Synod.Gateway;
 
@@ -72,13 +73,18 @@ internal static class StatusEndpoints
             Summary = "Shows the processes of the service, and all shards",
         });
 
-    private static async Task<IResult> ReadAsync(ILedgerService ledgers, AccessControl access, IServer server, HttpContext http)
+    private static async Task<IResult> ReadAsync(
+        ILedgerService ledgers, AccessControl access, IServer server, TimeProvider time, HttpContext http)
     {
-        // Concurrently, since either may block on a storage that hangs.
+        // Concurrently, since each may block on a storage that hangs.
         var here = ledgers.CheckAsync(http.RequestAborted).AsTask();
+        var noted = http.RequestServices.GetService<LastBackup>()?.ReadAsync(time, http.RequestAborted);
         var status = await ledgers.StatusAsync(http.RequestAborted);
         var danger = OpenDoor.Danger(access, server.Features.Get<IServerAddressesFeature>()?.Addresses ?? []);
-        IReadOnlyList<string> warnings = danger is null ? status.Warnings : [danger, .. status.Warnings];
-        return Answers.Json(StatusBody.From(status, await here, warnings), GatewayJson.Written.StatusBody);
+        var (backup, unread) = noted is null ? default : await noted;
+        string?[] warnings = [danger, .. status.Warnings, unread];
+        return Answers.Json(
+            StatusBody.From(status, await here, [.. warnings.OfType<string>()]) with { LastBackup = backup?.ToString() },
+            GatewayJson.Written.StatusBody);
     }
 }

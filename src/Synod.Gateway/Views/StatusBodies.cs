@@ -21,6 +21,9 @@ internal sealed record StatusBody(
     [property: Description("The server, or the silos of the cluster.")] IReadOnlyList<ProcessBody> Processes,
     IReadOnlyList<ShardStatusBody> Shards)
 {
+    [Description("When the last complete backup began: " + Patterns.Time + "; null if none is noted.")]
+    public string? LastBackup { get; init; }
+
     /// <param name="status">The status reported by the service's processes.</param>
     /// <param name="here">Why the process that was asked does not answer requests; null if it does.</param>
     /// <param name="warnings">The warnings.</param>

@@ -31,6 +31,9 @@ public sealed record AzureTablesStore(
     /// <summary>The keys of the services on the store.</summary>
     public required IAccessStore Access { get; init; }
 
+    /// <summary>The note of the last backup. Every store that was opened has it.</summary>
+    public IBackupNote? BackupNote { get; init; }
+
     /// <summary>The servers on the store, not counting silos. A caller that enters must dispose of this object.</summary>
     public required IStoreProcesses Processes { get; init; }
 

@@ -44,6 +44,7 @@ internal sealed class StoreTables(TableServiceClient service)
         {
             Format = new StoredFormat(services, first),
             Access = new AccessRow(services[0].Store),
+            BackupNote = new BackupNoteRow(services[0].Store),
             Processes = new TableProcesses(services[0].Store),
         };
     }

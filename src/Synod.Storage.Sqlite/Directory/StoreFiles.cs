@@ -22,6 +22,8 @@ internal sealed record StoreFiles(string Root)
 
     public string Access => Path.Combine(Root, "access.json");
 
+    public string LastBackup => Path.Combine(Root, "synod.backup");
+
     /// <summary>Names the silos that serve the directory together (<see cref="SiloSeat.Group"/>).</summary>
     public string SiloGroup => Path.Combine(Root, "silos.id");
 

@@ -1,0 +1,24 @@
+using Azure.Data.Tables;
+using Synod.Ledger;
+
+namespace Synod.Storage.AzureTables;
+
+/// <summary>When the last complete backup of a store began, in a row beside that of the first acceptor.</summary>
+/// <param name="table">The table with the acceptors' rows.</param>
+internal sealed class BackupNoteRow(StoreTable table) : IBackupNote
+{
+    private const string PartitionKey = "backup";
+    private const string RowKey = "last";
+    private const string Began = "Began";
+
+    public async ValueTask<Timestamp?> ReadAsync(CancellationToken cancellationToken) =>
+        (await table.GetAsync(PartitionKey, RowKey, cancellationToken))?.GetInt64(Began) is { } began ? new Timestamp(began) : null;
+
+    // If another backup writes the row meanwhile, its note stays.
+    public async ValueTask WriteAsync(Timestamp began, CancellationToken cancellationToken)
+    {
+        var row = await table.GetAsync(PartitionKey, RowKey, cancellationToken);
+        await table.WriteAsync(
+            new TableEntity(PartitionKey, RowKey) { [Began] = began.Microseconds }, row?.ETag.ToString(), cancellationToken);
+    }
+}
