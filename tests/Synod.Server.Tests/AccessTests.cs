@@ -101,7 +101,7 @@ public sealed class AccessTests : IAsyncLifetime
             var isOfSellers = isPublic || id == "CreateLedger"
                 || id is "GetAccount" or "GetAccounts" or "GetStatement" or "GetStatedBalances" or "GetBalanceHistory"
                     or "SubmitTransactions" or "GetBalanceProof" or "GetVerifierKeys" or "GetKeyChanges" or "GetKeyHistory"
-                    or "GetCheckpoint";
+                    or "GetCheckpoint" or "GetAccountReceipt";
             await AssertAnswersAsync(sellers, isOfSellers, HttpStatusCode.Forbidden);
 
             async Task AssertAnswersAsync(IEnumerable<string?> callers, bool may, HttpStatusCode otherwise)
@@ -307,7 +307,7 @@ public sealed class AccessTests : IAsyncLifetime
         string[] closed =
         [
             "accounts/till/proof", "accounts/sellers:1/statement", "transactions/split/receipt", "events?prefix=s",
-            "events?prefix=sellers:&kind=metadata-changed",
+            "events?prefix=sellers:&kind=metadata-changed", "accounts/till/receipt",
         ];
         foreach (var path in closed)
         {

@@ -19,6 +19,14 @@ internal static class BalanceProofEndpoints
             Description = "The receipt of an entry that states the balance. The entry is made now, unless one of today has this balance.",
             Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound],
         });
+        routes.MapGet("/v1/ledgers/{ledger}/accounts/{id}/receipt", ReceiptAsync).Produces<string>(200, "text/plain").Document(new()
+        {
+            Id = "GetAccountReceipt",
+            ChecksCaller = true,
+            Tag = AccountEndpoints.Tag,
+            Summary = "Shows the receipt of an account's opening, which proves its asset",
+            Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound],
+        });
         routes.MapGet("/v1/ledgers/{ledger}/accounts/{id}/statement", ProveStatementAsync)
             .Produces<string>(200, "text/plain").Document(new()
             {
@@ -40,6 +48,15 @@ internal static class BalanceProofEndpoints
             Query = [QueryDoc.Limit, QueryDoc.Cursor],
             Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound],
         });
+    }
+
+    private static async Task<IResult> ReceiptAsync(string ledger, string id, GatewayCall call)
+    {
+        var (name, account) = (call.Path.Ledger(ledger), call.Path.Account(id));
+        call.Caller.RequireFor([account.Value], Right.Read, name);
+        return await call.AskAsync(name, new FindOpeningReceipt(account)) is { } receipt
+            ? Answers.Text(receipt)
+            : new ProblemAnswer(Missing.Account(name, account));
     }
 
     private static Task<IResult> ProveAsync(string ledger, string id, GatewayCall call) => ProveFromAsync(ledger, id, null, call);

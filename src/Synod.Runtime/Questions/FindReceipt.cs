@@ -77,6 +77,22 @@ public sealed record FindReceipt(TransactionId Id, ReceiptOf Of = ReceiptOf.Late
     }
 }
 
+/// <summary>
+/// The receipt of the entry that opened an account; null if there is no such account. It proves the account's asset, which the entry of a
+/// transaction on one shard does not have.
+/// </summary>
+/// <param name="Id">The account.</param>
+public sealed record FindOpeningReceipt(AccountId Id) : ILedgerQuestion<string?>
+{
+    /// <inheritdoc/>
+    public string Kind => "find-opening-receipt";
+
+    async ValueTask<string?> ILedgerQuestion<string?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
+        await ledger.ShardOf(Id).AskAsync(new FindAccount(Id), cancellationToken) is { } view
+            ? await FindEntryReceipt.OfChosenAsync(ledger.ShardOf(Id), view.Account.OpenedAt, cancellationToken)
+            : null;
+}
+
 /// <summary>The receipt of an entry, a tlog-proof; null if there is none as far as the shard's process knows.</summary>
 /// <param name="Position">The entry's position in the shard's tree.</param>
 internal sealed record FindEntryReceipt(ulong Position) : ShardQuestion<string?>
