@@ -1,24 +1,76 @@
 // One part of a receipt: an entry is in a tree (RFC 9162), and a trusted key has signed that tree's checkpoint (C2SP).
 
-import { ProofError, readChange, readPart, splitKeys } from './text.js';
+import { ProofError, readChange, readCheckpointProof, readPart, splitKeys } from './text.js';
 
 const HALF_OF_ORDER = 0x7fffffff800000007fffffffffffffffde737d56d38bcf4279dce5617e3192a8n;
 
 /** Verifies a part by itself. */
 export async function verifyPart(text, keys) {
   const { bytes, index, path, note } = readPart(text);
-  await checkSignature(note, await readKeys(keys));
+  const keyId = await checkSignature(note, await readKeys(keys));
+  const steps = [];
   const leafHash = await sha256(Uint8Array.of(0), bytes);
-  if (index >= note.size || !equal(await climb(leafHash, index, note.size, path), note.root)) {
+  if (index >= note.size || !equal(await climb(leafHash, index, note.size, path, steps), note.root)) {
     throw new ProofError('the entry, its index and its path do not lead to the root that was signed: one of them was changed.');
   }
 
-  return { bytes, index, leafHash, origin: note.origin, treeSize: note.size, height: note.height };
+  return { bytes, index, leafHash, steps, keyId, origin: note.origin, treeSize: note.size, root: note.root, height: note.height };
+}
+
+/**
+ * Verifies the signature of a checkpoint that comes with a proof, as `GET …/checkpoint?old=` answers. {@link continues} checks the proof.
+ * @param {string | Uint8Array} file The answer.
+ * @param {string[]} keys The verifier keys that you trust, as for a receipt.
+ * @returns {Promise<import('./types.js').Checkpoint>} The checkpoint.
+ * @throws {ProofError} No trusted key has signed it.
+ */
+export async function verifyCheckpoint(file, keys) {
+  const { oldSize, path, note } = readCheckpointProof(file);
+  const keyId = await checkSignature(note, await readKeys(keys));
+  return { oldSize, path, keyId, origin: note.origin, treeSize: note.size, root: note.root, height: note.height };
+}
+
+/**
+ * Says whether a checkpoint's tree is an earlier one with entries appended and none changed (RFC 9162, section 2.1.4.2).
+ * @param {Pick<import('./types.js').Checkpoint, 'oldSize' | 'path' | 'treeSize' | 'root'>} later A verified checkpoint.
+ * @param {{treeSize: bigint, root: Uint8Array}} earlier The earlier tree, which is not empty.
+ * @returns {Promise<boolean>} False also if the proof begins with another size.
+ */
+export async function continues({ oldSize, path, treeSize, root }, earlier) {
+  if (oldSize !== earlier.treeSize || oldSize === 0n || oldSize >= treeSize) {
+    return oldSize === earlier.treeSize && oldSize === treeSize && path.length === 0 && equal(root, earlier.root);
+  }
+
+  // A tree whose size is a power of two is a node of the later one, and the proof leaves its root out.
+  const [start, ...siblings] = (oldSize & (oldSize - 1n)) === 0n ? [earlier.root, ...path] : path;
+  let [fn, sn, first, second] = [oldSize - 1n, treeSize - 1n, start ?? null, start];
+  while ((fn & 1n) === 1n) {
+    [fn, sn] = [fn >> 1n, sn >> 1n];
+  }
+
+  for (const sibling of siblings) {
+    if (sn === 0n) {
+      return false;
+    }
+
+    if ((fn & 1n) === 1n || fn === sn) {
+      [first, second] = [await sha256(Uint8Array.of(1), sibling, first), await sha256(Uint8Array.of(1), sibling, second)];
+      [fn, sn] = skipLoneLevels(fn, sn);
+    } else {
+      second = await sha256(Uint8Array.of(1), second, sibling);
+    }
+
+    [fn, sn] = [fn >> 1n, sn >> 1n];
+  }
+
+  return sn === 0n && equal(first, earlier.root) && equal(second, root);
 }
 
 /**
  * The keys of texts that have them, a line each, and those that signed changes lead to. A key that was replaced has `last`, the size of the
  * largest tree that it may sign. Changes that no trusted key has signed are ignored.
+ * @param {string[]} texts
+ * @returns {Promise<{name: string, id: number, last?: bigint}[]>}
  */
 export async function readKeys(texts) {
   const parts = texts.flatMap(splitKeys);
@@ -48,19 +100,19 @@ export function equal(left, right) {
   return left !== null && left.length === right.length && left.every((byte, i) => byte === right[i]);
 }
 
-// The names of the RFC: fn is the node's number in its level, sn the number of that level's last node.
-async function climb(leafHash, index, size, path) {
+// The names of the RFC: fn is the node's number in its level, sn that of the level's last node. Each step is added to `steps`.
+async function climb(leafHash, index, size, path, steps) {
   let [fn, sn, hash] = [index, size - 1n, leafHash];
   for (const sibling of path) {
     if (sn === 0n) {
       return null;
     }
 
-    if ((fn & 1n) === 1n || fn === sn) {
+    const isRight = (fn & 1n) === 1n || fn === sn;
+    steps.push({ hash, sibling, isRight });
+    if (isRight) {
       hash = await sha256(Uint8Array.of(1), sibling, hash);
-      while (fn !== 0n && (fn & 1n) === 0n) {
-        [fn, sn] = [fn >> 1n, sn >> 1n];
-      }
+      [fn, sn] = skipLoneLevels(fn, sn);
     } else {
       hash = await sha256(Uint8Array.of(1), hash, sibling);
     }
@@ -71,8 +123,13 @@ async function climb(leafHash, index, size, path) {
   return sn === 0n ? hash : null;
 }
 
+// The last node of a level that has no sibling moves up unchanged.
+function skipLoneLevels(fn, sn) {
+  return fn !== 0n && (fn & 1n) === 0n ? skipLoneLevels(fn >> 1n, sn >> 1n) : [fn, sn];
+}
+
 // A key's name is not part of what it signs, so that only a key with the name of the checkpoint's origin counts. Signatures by keys that
-// nobody trusts, such as those of witnesses, are ignored.
+// nobody trusts, such as those of witnesses, are ignored. Returns the id of a key that signed.
 async function checkSignature(note, keys) {
   const trusted = keys.filter(key => key.name === note.origin);
   const signatures = note.signatures.filter(one => one.name === note.origin && trusted.some(key => key.id === one.id));
@@ -93,6 +150,8 @@ async function checkSignature(note, keys) {
       throw new ProofError(`the key that signed was replaced: it signs trees of at most ${last} entries.`);
     }
   }
+
+  return signatures[0].id;
 }
 
 async function verify({ id, spki }, numbers, message) {
@@ -144,6 +203,7 @@ function concat(...pieces) {
   return whole;
 }
 
-function hex(bytes) {
+/** @param {Uint8Array} bytes */
+export function hex(bytes) {
   return Array.from(bytes, byte => byte.toString(16).padStart(2, '0')).join('');
 }

@@ -37,6 +37,16 @@ export function readPart(text) {
   return { bytes, index, path, note: readNote(text.slice(border + 2)) };
 }
 
+/** Reads a checkpoint with the proof that it continues an earlier tree. */
+export function readCheckpointProof(file) {
+  const text = typeof file === 'string' ? file : decodeUtf8(file);
+  const border = text.indexOf('\n\n');
+  const [first, ...hashes] = text.slice(0, Math.max(border, 0)).split('\n');
+  const oldSize = readNumber(after(first, 'old '));
+  require(hashes.length <= 64, 'it is no proof of a checkpoint.');
+  return { oldSize, path: hashes.map(readHash), note: readNote(text.slice(border + 2)) };
+}
+
 /** Reads a verifier key, `name+id+key`. */
 export function readKey(text) {
   const [name, id, ...rest] = text.trim().split('+');

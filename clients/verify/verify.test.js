@@ -3,10 +3,11 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import test from 'node:test';
-import { verifyPart } from './proof.js';
-import { ProofError, provesMetadata, verifyReceipt, verifyStatement } from './verify.js';
+import { sha256, verifyPart } from './proof.js';
+import { continues, ProofError, provesMetadata, verifyCheckpoint, verifyReceipt, verifyStatement } from './verify.js';
 
 const golden = name => readFile(new URL(`../../tests/Synod.Ledger.Tests/golden/${name}`, import.meta.url));
+const ofProofs = name => readFile(new URL(`../../tests/Synod.Proofs.Tests/golden/${name}`, import.meta.url), 'utf8');
 const { keys, parts, receipts } = JSON.parse(await golden('receipts.json'));
 const statement = await golden('statement.tlog-proof');
 const statementKeys = (await golden('statement.vkey')).toString().trim().split('\n');
@@ -94,5 +95,40 @@ test('a signed change leads to the next key, and ends the time of the one before
 
   for (const refused of changed.refusedKeys) {
     await assert.rejects(verifyReceipt(file(changed.receipts[0].text), [file(refused)]), ProofError);
+  }
+});
+
+test('the steps of a part lead from its leaf to its root', async () => {
+  for (const name of Object.keys(parts)) {
+    const { steps, leafHash, root } = await verifyPart(textOf([name]), keys);
+    const above = await Promise.all(steps.map(({ hash, sibling, isRight }) =>
+      sha256(Uint8Array.of(1), ...isRight ? [sibling, hash] : [hash, sibling])));
+    assert.deepEqual([...steps.map(step => step.hash), root], [leafHash, ...above], name);
+  }
+});
+
+test('a checkpoint counts only with its signature', async () => {
+  const file = `old 0\n\n${await ofProofs('checkpoint.note')}`;
+  const trusted = [await ofProofs('verifier.vkey')];
+  assert.equal(String((await verifyCheckpoint(file, trusted)).treeSize), file.split('\n')[3]);
+  await assert.rejects(verifyCheckpoint(file.replace('\nblock ', '\nblock 1'), trusted), /does not match/);
+  await assert.rejects(verifyCheckpoint(file, []), /no key that you trust/);
+  await assert.rejects(verifyCheckpoint(file.replace('old 0\n\n', ''), trusted), ProofError);
+});
+
+test('a tree continues an earlier one by its proof, and by no other', async () => {
+  const { roots, consistency } = JSON.parse(await ofProofs('merkle.json')).wellKnown;
+  const bytes = hex => Uint8Array.from(Buffer.from(hex, 'hex'));
+  const tree = size => ({ treeSize: BigInt(size), root: bytes(roots[size].root) });
+  const other = new Uint8Array(32);
+  for (const { first, second, path: hashes } of consistency.filter(proof => proof.first > 0)) {
+    const path = hashes.map(bytes);
+    const holds = (later, earlier) =>
+      continues({ ...tree(second), oldSize: BigInt(first), path, ...later }, { ...tree(first), ...earlier });
+    const wrong = [
+      holds({ root: other }), holds({}, { root: other }), holds({}, tree(first - 1)), holds({ path: [...path, other] }),
+      ...path.flatMap((_, i) => [holds({ path: path.with(i, other) }), holds({ path: path.slice(0, i) })]),
+    ];
+    assert.deepEqual([await holds(), (await Promise.all(wrong)).includes(true)], [true, false], `${first} to ${second}`);
   }
 });

@@ -1,0 +1,42 @@
+// The results of the verifier. Amounts are in minor units, times in microseconds since 1970.
+
+export interface Transfer { debit: string; credit: string; amount: bigint }
+
+/** The fields of accounts, transactions and balances. An entry has those of its kind (docs/formats.md, "Entry"). */
+export interface Entry {
+  kind: number;
+  timestamp: bigint;
+  id: string;
+  transfers?: Transfer[];
+  reference?: string;
+  commitment?: Uint8Array | null;
+  effectiveAt?: bigint;
+  expiry?: bigint;
+  reverses?: string;
+  isPastOverdraft?: true;
+  capture?: { reservation: string; isLast: boolean };
+  agreement?: { assets: string[] };
+  asset?: string;
+  normalSide?: 'debit' | 'credit';
+  debits?: bigint;
+  credits?: bigint;
+}
+
+/** A tree whose root a trusted key has signed. */
+export interface Tree { origin: string; treeSize: bigint; root: Uint8Array; height: bigint; keyId: number }
+
+/** A tree with the proof that it continues one of `oldSize` entries. */
+export interface Checkpoint extends Tree { oldSize: bigint; path: Uint8Array[] }
+
+/** An entry of a tree. Each of the `steps` hashes a node with its sibling, from the leaf up to the root. */
+export interface Part extends Tree {
+  entry: Entry;
+  index: bigint;
+  leafHash: Uint8Array;
+  steps: { hash: Uint8Array; sibling: Uint8Array; isRight: boolean }[];
+}
+
+/** `versions` are the entries that gave a transaction its metadata, by revision. */
+export interface Receipt { subject: Part; decision: Part | null; legs: Part[]; versions: Part[] }
+
+export interface Statement { begin: Part | null; postings: (Part & { debits: bigint; credits: bigint })[]; end: Part }
