@@ -144,6 +144,7 @@ resource silos 'Microsoft.App/containerApps@2024-03-01' = [
               { name: 'SYNOD_ISSUER', value: issuer }
               { name: 'SYNOD_AUDIENCE', value: audience }
               { name: 'SYNOD_PERMISSIONS_CLAIM', value: permissionsClaim }
+              { name: 'SYNOD_NO_CONSOLE', value: 'false' }
               { name: 'SYNOD_CONSOLE_CLIENT_ID', value: consoleClientId }
               { name: 'SYNOD_CONSOLE_SCOPE', value: consoleScope }
               { name: 'SYNOD_RATE_LIMIT', value: '10000' }

@@ -55,6 +55,7 @@ public static class SynodCli
             options.Json,
             ServeCommand.Build(options),
             StatusCommand.Build(options),
+            ConsoleCommand.Build(options),
             LedgerCommands.Build(options),
             ClockCommand.Build(options),
             KeyCommands.Build(options),

@@ -12,7 +12,7 @@ public static class GatewayApplication
 
     /// <summary>
     /// Maps the API of docs/api.md and the health checks; without <see cref="GatewayOptions.IsGuest"/> also the OpenAPI document and the
-    /// landing page. To be called once, and before the host adds anything that answers requests, since the gateway's errors are made by
+    /// console. To be called once, and before the host adds anything that answers requests, since the gateway's errors are made by
     /// middleware around it.
     /// </summary>
     /// <returns>A builder for all of these endpoints: <c>RequireAuthorization()</c>, for example, protects them all.</returns>
@@ -65,11 +65,23 @@ public static class GatewayApplication
         {
             StatusEndpoints.Map(all);
             CallerEndpoints.Map(all);
-            LandingPage.Map(all);
+            MapPages(all, app.Services);
             all.MapOpenApi($"/openapi/{GatewayDocument.Name}.json").WithMetadata(new ForEveryCaller());
         }
 
         return all;
+    }
+
+    private static void MapPages(IEndpointRouteBuilder routes, IServiceProvider services)
+    {
+        if (services.GetRequiredService<GatewayOptions>().HasConsole)
+        {
+            routes.MapSynodConsole(services.GetService<SignIn>() is { ClientId: not null, Issuer: var issuer } ? new Uri(issuer) : null);
+        }
+        else
+        {
+            LandingPage.Map(routes);
+        }
     }
 
     // Every route that answers GET answers HEAD (RFC 9110, section 9.3.2). The server leaves the body out.

@@ -7,6 +7,8 @@ namespace Synod.Import.Http;
 /// <summary>The preview of a bank's file (docs/import.md, "Preview"). It writes nothing.</summary>
 public static class PreviewEndpoint
 {
+    private const string RoomNeeded = "A preview needs some 200 MB there.";
+
     // A workbook's shared texts are in memory as a whole.
     private const int MaxUnpackedBytes = 64 << 20;
 
@@ -39,6 +41,31 @@ public static class PreviewEndpoint
             });
     }
 
+    /// <summary>Answers a request for a preview in an application without the gateway, whose only caller is the machine's user.</summary>
+    /// <param name="http">The request.</param>
+    /// <param name="calendar">The ledger's calendar.</param>
+    /// <param name="time">Says what day it is.</param>
+    public static async Task AnswerLocallyAsync(HttpContext http, LedgerCalendar calendar, TimeProvider time)
+    {
+        ArgumentNullException.ThrowIfNull(http);
+        ArgumentNullException.ThrowIfNull(time);
+        try
+        {
+            using var scratch = new ScratchFiles(Path.GetTempPath(), RoomNeeded, http.RequestAborted);
+            var form = await PreviewForm.ReadAsync(http.Request, scratch, http.RequestAborted);
+            var answer = await WriteAsync(form, scratch, calendar, time.GetUtcNow(), http.RequestAborted);
+            http.Response.ContentType = Answers.JsonType;
+            foreach (var part in answer)
+            {
+                await part.CopyToAsync(http.Response.Body, http.RequestAborted);
+            }
+        }
+        catch (ProblemException e)
+        {
+            await new ProblemAnswer(Outcomes.ProblemOf(e)).ExecuteAsync(http);
+        }
+    }
+
     private static async Task AnswerAsync(string ledger, GatewayCall call, GatewayParts parts, SemaphoreSlim places, SemaphoreSlim turn)
     {
         var name = call.Path.Ledger(ledger);
@@ -58,7 +85,7 @@ public static class PreviewEndpoint
         try
         {
             using var end = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, call.Http.RequestAborted);
-            using var scratch = new ScratchFiles(Path.GetTempPath(), "A preview needs some 200 MB there.", end.Token);
+            using var scratch = new ScratchFiles(Path.GetTempPath(), RoomNeeded, end.Token);
             var form = await PreviewForm.ReadAsync(call.Http.Request, scratch, end.Token);
             limit.CancelAfter(Timeout.InfiniteTimeSpan);
             await turn.WaitAsync(end.Token);

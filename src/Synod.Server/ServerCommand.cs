@@ -79,6 +79,8 @@ public static class ServerCommand
         Description = "The claim of a token that names permissions, such as bank/write; scope by default.",
     };
 
+    private static readonly Option<bool> NoConsole = new("--no-console") { Description = "Serve the API alone, without the web console." };
+
     private static readonly Option<string?> ConsoleClientId = new("--console-client-id")
     {
         Description = "The id of a public client at the --issuer, as which the console signs people in.",
@@ -100,7 +102,7 @@ public static class ServerCommand
     public static IReadOnlyList<Option> Options { get; } =
     [
         Data, Urls, Certificate, CertificateKey, Acceptors, Origin, Stores, Key, ServiceId, PrivateWebhooks, Issuer,
-        Audience, PermissionsClaim, ConsoleClientId, ConsoleScope, RateLimit, Log,
+        Audience, PermissionsClaim, NoConsole, ConsoleClientId, ConsoleScope, RateLimit, Log,
     ];
 
     /// <summary>Reads the options from a parsed command line.</summary>
@@ -119,6 +121,7 @@ public static class ServerCommand
             Issuer = parsed.GetValue(Issuer),
             Audience = parsed.GetValue(Audience),
             PermissionsClaim = parsed.GetValue(PermissionsClaim),
+            HasConsole = !parsed.GetValue(NoConsole),
             ConsoleClientId = parsed.GetValue(ConsoleClientId),
             ConsoleScope = parsed.GetValue(ConsoleScope),
             Log = parsed.GetValue(Log),

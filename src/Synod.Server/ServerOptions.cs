@@ -33,6 +33,9 @@ public sealed record ServerOptions(string? Data, string Urls, int? Acceptors = n
     /// <summary>The claim of a token that names permissions, with <see cref="Issuer"/>; null for <c>scope</c>.</summary>
     public string? PermissionsClaim { get; init; }
 
+    /// <summary>False to serve no web console.</summary>
+    public bool HasConsole { get; init; } = true;
+
     /// <summary>The console's client id at the <see cref="Issuer"/>; null if the console takes only pasted keys.</summary>
     public string? ConsoleClientId { get; init; }
 

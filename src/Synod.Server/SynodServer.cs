@@ -159,6 +159,7 @@ public sealed class SynodServer : IAsyncDisposable
         {
             AllowsPrivateWebhooks = options.AllowsPrivateWebhooks,
             RequestsPerSecond = options.RateLimit,
+            HasConsole = options.HasConsole,
         });
         builder.Services.AddSingleton<ILedgerService>(ledgers).AddSingleton(backup);
         var app = builder.Build();

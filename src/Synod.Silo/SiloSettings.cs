@@ -46,6 +46,8 @@ public static class SiloSettings
     private static readonly Option<string?> PermissionsClaim = Text(
         "--permissions-claim", "The claim of a token that names permissions, such as bank/write; scope by default.");
 
+    private static readonly Option<bool> NoConsole = Flag("--no-console", "Serve the API alone, without the web console.");
+
     private static readonly Option<string?> ConsoleClientId = Text(
         "--console-client-id", "The id of a public client at the --issuer, as which the console signs people in.");
 
@@ -100,7 +102,7 @@ public static class SiloSettings
     [
         Stores, Key, Data, Urls, Certificate, CertificateKey, Acceptors, Origin, ServiceId, Cluster, ClusterId, SiloPort, GatewayPort,
         Advertise, SiloTls, GatewayTls, IsAlone, PrivateWebhooks, FirstKey, Issuer, Audience, PermissionsClaim, RateLimit, Log,
-        ConsoleClientId, ConsoleScope,
+        NoConsole, ConsoleClientId, ConsoleScope,
     ];
 
     /// <summary>The environment variable of an option.</summary>
@@ -139,6 +141,7 @@ public static class SiloSettings
             Issuer = parsed.GetValue(Issuer),
             Audience = parsed.GetValue(Audience),
             PermissionsClaim = parsed.GetValue(PermissionsClaim),
+            HasConsole = !parsed.GetValue(NoConsole),
             ConsoleClientId = parsed.GetValue(ConsoleClientId),
             ConsoleScope = parsed.GetValue(ConsoleScope),
             Log = parsed.GetValue(Log),

@@ -157,6 +157,7 @@ public sealed class SynodSilo : IAsyncDisposable
         {
             AllowsPrivateWebhooks = options.AllowsPrivateWebhooks,
             RequestsPerSecond = options.RateLimit,
+            HasConsole = options.HasConsole,
         });
         builder.Services.AddSingleton(silo.Services.GetRequiredService<ILedgerService>()).AddSingleton(backup);
         var gateway = builder.Build();

@@ -194,7 +194,7 @@ public class ProblemTests(QuietHost quiet) : IClassFixture<QuietHost>
     [Fact]
     public async Task The_landing_page_points_to_the_rest()
     {
-        await using var host = await GatewayHost.StartAsync();
+        await using var host = await GatewayHost.StartAsync(new GatewayOptions { HasConsole = false });
         var response = await host.Client.GetAsync("/");
         Assert.Equal("text/html; charset=utf-8", response.Content.Headers.ContentType?.ToString());
         Assert.Contains("openapi/v1.json", await response.TextAsync(), StringComparison.Ordinal);

@@ -113,7 +113,7 @@ public sealed class AccessTests : IAsyncLifetime
             }
         }
 
-        foreach (var path in new[] { "/", "/metrics", "/openapi/v1.json", "/nothing" })
+        foreach (var path in new[] { "/metrics", "/openapi/v1.json", "/nothing" })
         {
             foreach (var caller in unknown)
             {

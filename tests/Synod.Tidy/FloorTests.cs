@@ -22,7 +22,7 @@ public class FloorTests
             "Options", "Problems", "Input", "Views", "OpenApi", "Requests", "Access", "Pipeline", "Webhooks", "Connections", "Endpoints",
             ".",
         ],
-        ["Synod.Cli"] = ["Host", "Import", "Audit", "Backup", "Mirror", "Bench", "Commands", "."],
+        ["Synod.Cli"] = ["Host", "Import", "Audit", "Backup", "Mirror", "Relay", "Bench", "Commands", "."],
     };
 
     // What stays, and why.

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Synod.Gateway;
 
-/// <summary>The page shown when the service is opened in a browser.</summary>
+/// <summary>The page that a browser gets from a service without the console.</summary>
 internal static class LandingPage
 {
     private const string Page = """

@@ -25,10 +25,13 @@ public sealed record GatewayOptions
     public int MaxQueuedRequests { get; init; } = 1_024;
 
     /// <summary>
-    /// True in an application that answers other requests too: then the gateway has no landing page and no OpenAPI document, and changes
+    /// True in an application that answers other requests too: then the gateway has no console and no OpenAPI document, and changes
     /// nothing outside <c>/v1/ledgers</c> and <c>/health</c>.
     /// </summary>
     public bool IsGuest { get; init; }
+
+    /// <summary>False to serve no console: <c>/</c> then has a few links, for callers with a key.</summary>
+    public bool HasConsole { get; init; } = true;
 
     /// <summary>How many clients may wait for events at the same time; over it the answer is 429 <c>overloaded</c>.</summary>
     public int MaxEventReaders { get; init; } = 1_024;

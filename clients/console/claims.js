@@ -1,0 +1,107 @@
+// @ts-check
+// Compares the service's answers with the entries that it has signed.
+
+import { Kind, provesMetadata } from '../verify/verify.js';
+import { money, timeOf, unit } from './format.js';
+
+/** @import { Entry, Part, Transfer } from '../verify/types.js' */
+/** @typedef {{what: string, said: string, signed: string}} Difference */
+
+/** @type {Record<number, string>} */
+const STATUS = {
+  [Kind.posted]: 'posted', [Kind.postedAcrossShards]: 'posted', [Kind.pendingPosted]: 'posted', [Kind.reserved]: 'pending',
+  [Kind.reservedAcrossShards]: 'pending', [Kind.pendingVoided]: 'voided', [Kind.pendingExpired]: 'expired',
+};
+
+/**
+ * The differences between a transaction as the service shows it and its entries.
+ * @param {string} id The transaction that was asked for.
+ * @param {Api.Transaction} shown
+ * @param {Part[]} versions The entry that made it, then those that changed its metadata.
+ * @param {Part} latest The entry that gave it its status.
+ * @param {(string | undefined)[]} assets The signed asset of each transfer.
+ * @returns {Promise<Difference[]>}
+ */
+export async function compareTransaction(id, shown, versions, latest, assets) {
+  const [{ entry, index, origin }, end] = [versions[0], latest.entry];
+  const isEnded = latest.index !== index;
+
+  // The last part of a reservation ends it, and is a transaction with its own id and amounts.
+  const endsByPart = isEnded && end.capture?.isLast === true;
+  const endsIt = !isEnded || (STATUS[entry.kind] === 'pending' && latest.index > index);
+  const posted = endsByPart ? entry.transfers?.map(one => ({ ...one, amount: 0n })) : isEnded ? end.transfers : [];
+  const hasMetadata = shown.metadata === null || await provesMetadata(versions[versions.length - 1], shown.metadata, shown.metadataSalt);
+  return differences([
+    ['Id', id, entry.id],
+    ['Id of its last entry', id, endsIt && latest.origin === origin && (endsByPart ? end.capture?.reservation : end.id)],
+    ...transfersOf('Transfer', shown.transfers, entry.transfers, shown.assets, assets),
+    ...transfersOf('Posted transfer', shown.resolution?.transfers, posted, shown.assets, assets),
+    ['Status', shown.status, STATUS[end.kind]],
+    ['Reference', shown.reference, entry.reference],
+    ['Recorded', shown.timestamp, timeOf(entry.timestamp)],
+    ['Effective', shown.effectiveAt, STATUS[end.kind] === 'posted' && timeOf(end.effectiveAt ?? end.timestamp)],
+    ['Expires', shown.expiresAt, entry.expiry ? timeOf(entry.expiry) : null],
+    ['Ended', shown.resolution?.timestamp, isEnded && timeOf(end.timestamp)],
+    ['Reverses', shown.reverses, entry.reverses],
+    ['Part of', shown.partOf, entry.capture?.reservation],
+    ['Past the overdraft', shown.pastOverdraft, entry.isPastOverdraft],
+    ['Changes of metadata', String(shown.revision), String(versions.length - 1)],
+    ['Metadata', 'as shown', hasMetadata ? 'as shown' : 'other pairs'],
+  ]);
+}
+
+/**
+ * The differences between an account as the service shows it and a balance that it has signed. Totals only grow, so those of a proof lie
+ * between those of an earlier and a later answer.
+ * @param {string} id The account that was asked for.
+ * @param {Api.Account} before The answer before the proof.
+ * @param {Entry} stated
+ * @param {Api.Account} after The answer after it.
+ * @returns {Difference[]}
+ */
+export function compareBalance(id, before, stated, after) {
+  const { debits = 0n, credits = 0n, asset = '' } = stated;
+  /** @param {Api.Account} one */
+  const totalsOf = one => ({ ...stated, debits: BigInt(one.debitsPosted), credits: BigInt(one.creditsPosted) });
+  const [low, high] = [totalsOf(before), totalsOf(after)];
+  const isBetween = low.debits <= debits && debits <= high.debits && low.credits <= credits && credits <= high.credits;
+  /** @param {string | bigint} minor */
+  const write = minor => `${money(minor, asset)} ${unit(asset)}`;
+  return differences([
+    ['Account', id, stated.id],
+    ['Asset', before.asset, asset],
+    ['Normal side', before.normalSide, stated.normalSide],
+    ['Balance', write(before.balance), write(balanceOf(isBetween ? low : stated))],
+    ['Debits', write(low.debits), write(isBetween ? low.debits : debits)],
+    ['Credits', write(low.credits), write(isBetween ? low.credits : credits)],
+  ]);
+}
+
+/**
+ * The balance that an entry states, on the account's normal side; zero for the opening of an account.
+ * @param {Entry} entry
+ */
+export const balanceOf = ({ debits = 0n, credits = 0n, normalSide }) => normalSide === 'debit' ? debits - credits : credits - debits;
+
+/** @typedef {[what: string, said: unknown, signed: unknown]} Pair */
+
+/**
+ * @param {string} name
+ * @param {Api.Transfer[]} [said]
+ * @param {Transfer[]} [signed]
+ * @param {string[] | null} [saidAssets]
+ * @param {(string | undefined)[]} [assets]
+ * @returns {Pair[]}
+ */
+function transfersOf(name, said = [], signed = [], saidAssets = null, assets = []) {
+  /** @type {(transfer: Api.Transfer | Transfer | undefined, asset: string | undefined) => string | undefined} */
+  const write = (transfer, asset = 'minor units') =>
+    transfer && `${money(transfer.amount, asset)} ${unit(asset)} from ${transfer.debit} to ${transfer.credit}`;
+  return Array.from({ length: Math.max(said.length, signed.length) }, (_, i) =>
+    [`${name} ${i + 1}`, write(said[i], saidAssets?.[i]), write(signed[i], saidAssets ? assets[i] : undefined)]);
+}
+
+/** @param {Pair[]} pairs Null, false and the empty text all stand for a value that is absent. */
+const differences = pairs => pairs
+  .map(([what, said, signed]) => ({ what, said: String(said || '—'), signed: String(signed || '—') }))
+  .filter((_, i) => (pairs[i][1] || null) !== (pairs[i][2] || null));

@@ -1,0 +1,79 @@
+// @ts-check
+// The ledger `demo`: three months of an invented marketplace, made by the same requests that any program sends.
+
+import { path, send } from './api.js';
+
+export const DEMO = 'demo';
+
+const DAYS = 90;
+const CUSTOMERS = Array.from({ length: 12 }, (_, i) => `customers:${1001 + i}`);
+const SELLERS = { 'sellers:bakery': 'Bread', 'sellers:books': 'Books', 'sellers:cycles': 'Repair', 'sellers:flowers': 'Bouquet' };
+
+/** Creates and fills the ledger. Ids are fixed, so a second run completes an interrupted one and repeats nothing. */
+export async function fillDemo() {
+  const asset = 'EUR/2';
+  await send('PUT', path(DEMO), { timeZone: 'UTC' });
+  await send('POST', path(DEMO, 'accounts'), [
+    ...['bank', 'expenses:hosting'].map(id => ({ id, asset, normalSide: 'debit' })),
+    ...['capital', 'income:fees', ...CUSTOMERS, ...Object.keys(SELLERS)].map(id => ({ id, asset })),
+  ]);
+  const invented = invent();
+  await send('POST', path(DEMO, 'transactions'), invented);
+  const order = invented.findLast(one => one.id.startsWith('order-'))?.id ?? '';
+  await send('POST', path(DEMO, 'transactions', order, 'reverse'), { id: 'refund-1', metadata: { reason: 'Returned unopened' } });
+  await send('POST', path(DEMO, 'transactions'), [
+    { id: 'top-up-today', transfers: [move('bank', CUSTOMERS[0], 150_00n)], reference: 'Card payment' },
+    { id: 'rental-deposit', transfers: [move(CUSTOMERS[0], 'sellers:cycles', 80_00n)], pending: {}, reference: 'Cargo bike' },
+    { id: 'order-today', transfers: sale(CUSTOMERS[0], 'sellers:flowers', 42_50n), reference: 'ORD-TODAY', metadata: { item: 'Tulips' } },
+  ]);
+}
+
+function invent() {
+  let seed = 7n;
+  /** @param {number} below */
+  const random = below => {
+    seed = BigInt.asUintN(64, seed * 6364136223846793005n + 1442695040888963407n);
+    return (seed >> 33n) % BigInt(below);
+  };
+
+  /** @type {Record<string, bigint>} */
+  const balances = {};
+  /** @type {{id: string, transfers: Api.Transfer[], effectiveAt: string, reference: string, metadata?: object}[]} */
+  const all = [];
+  for (let day = 0; day < DAYS; day++) {
+    const effectiveAt = new Date(Date.now() - (DAYS - day) * 86_400_000).toISOString().slice(0, 'yyyy-mm-dd'.length);
+    /** @type {(kind: string, transfers: Api.Transfer[], reference: string, metadata?: object) => void} */
+    const add = (kind, transfers, reference, metadata) => {
+      all.push({ id: `${kind}-${all.length + 1}`, transfers, effectiveAt, reference, metadata });
+      for (const { debit, credit, amount } of transfers) {
+        balances[debit] = (balances[debit] ?? 0n) - BigInt(amount);
+        balances[credit] = (balances[credit] ?? 0n) + BigInt(amount);
+      }
+    };
+    if (day % 30 === 0) {
+      add(day === 0 ? 'capital' : 'bill', [day === 0 ? move('bank', 'capital', 1_000_00n) : move('expenses:hosting', 'bank', 49_00n)],
+        day === 0 ? 'Paid-in capital' : 'Servers');
+    }
+
+    for (let orders = 1n + random(4); orders > 0n; orders--) {
+      const [customer, [seller, item]] = [CUSTOMERS[Number(random(CUSTOMERS.length))], Object.entries(SELLERS)[Number(random(4))]];
+      const price = 3_00n + 10n * random(900);
+      if ((balances[customer] ?? 0n) < price) {
+        add('top-up', [move('bank', customer, 100_00n + 50_00n * random(4))], 'Card payment');
+      }
+
+      add('order', sale(customer, seller, price), `ORD-${4000 + all.length}`, { item });
+    }
+
+    Object.keys(SELLERS).filter(seller => day % 14 === 13 && balances[seller] > 0n)
+      .forEach(seller => add('payout', [move(seller, 'bank', balances[seller])], 'Payout'));
+  }
+
+  return all;
+}
+
+/** @type {(debit: string, credit: string, amount: bigint) => Api.Transfer} */
+const move = (debit, credit, amount) => ({ debit, credit, amount: String(amount) });
+
+/** @type {(customer: string, seller: string, price: bigint) => Api.Transfer[]} */
+const sale = (customer, seller, price) => [move(customer, seller, price), move(seller, 'income:fees', price * 4n / 100n)];

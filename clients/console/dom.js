@@ -1,0 +1,154 @@
+// @ts-check
+// Elements. Text is only ever inserted as text: nothing here parses HTML, and the page's policy refuses it.
+
+/** @typedef {Record<string, string | number | boolean | null | undefined | ((event: any) => unknown)>} Attributes */
+
+/**
+ * An element: `h('a.quiet', { href, onclick }, 'text', child)`. Children that are null or false are left out, and lists are flattened.
+ * @param {string} name The tag, with classes after dots.
+ * @param {(Attributes | Child)[]} content
+ */
+export const h = (name, ...content) => fill(document.createElement(name.split('.')[0]), name, content);
+
+/**
+ * An element of a drawing.
+ * @param {string} name
+ * @param {(Attributes | Child)[]} content
+ */
+export const s = (name, ...content) => fill(document.createElementNS('http://www.w3.org/2000/svg', name.split('.')[0]), name, content);
+
+/**
+ * Replaces the children of an element.
+ * @param {Element} element
+ * @param {Child[]} children
+ */
+export const put = (element, ...children) => element.replaceChildren(fragment(children));
+
+/**
+ * An element that is there at once, and is filled when the promise resolves. A failure is shown in its place.
+ * @param {Promise<Child>} promise
+ * @param {string} waiting
+ * @param {(error: Error) => Child} failed
+ */
+export function later(promise, waiting = 'Loading …', failed = failure) {
+  const place = h('div', { 'aria-busy': 'true' }, h('p.quiet', waiting));
+  promise.catch(error => isAbort(error) ? null : failed(error)).then(child => {
+    put(place, child);
+    place.removeAttribute('aria-busy');
+  });
+  return place;
+}
+
+/**
+ * An error, in the words of the service where it has some.
+ * @param {Error & {title?: string}} error
+ */
+export const failure = (error, title = error.title ?? 'This did not work') =>
+  h('div.note.warning', { role: 'alert' }, h('strong', title), h('p', error.message));
+
+/** @param {unknown} error */
+export const isAbort = error => error instanceof DOMException && error.name === 'AbortError';
+
+/**
+ * A term and its value, for a `dl`.
+ * @param {Child} term
+ * @param {Child[]} value
+ */
+export const fact = (term, ...value) => h('div', h('dt', term), h('dd', value));
+
+/**
+ * A labelled input.
+ * @param {string} label
+ * @param {Attributes} attributes
+ */
+export const field = (label, attributes) => h('label', label, h('input', { autocomplete: 'off', spellcheck: 'false', ...attributes }));
+
+/**
+ * A labelled choice between values, each with its text.
+ * @param {string} label
+ * @param {string} name
+ * @param {string[][]} options
+ * @param {string | null} chosen
+ */
+export const choice = (label, name, options, chosen) => h('label', label,
+  h('select', { name }, options.map(([value, text]) => h('option', { value, selected: value === chosen }, text))));
+
+/**
+ * A form that is never sent: the action gets its filled fields, and its error is shown below them.
+ * @param {string} name The tag with classes.
+ * @param {(values: URLSearchParams) => unknown} action
+ * @param {Child[]} fields
+ */
+export function form(name, action, ...fields) {
+  const problem = h('div.problem');
+  /** @param {SubmitEvent} event */
+  const onsubmit = async event => {
+    event.preventDefault();
+    const values = [...new FormData(/** @type {HTMLFormElement} */ (event.target))].map(([key, value]) => [key, String(value).trim()]);
+    put(problem);
+    try {
+      await action(new URLSearchParams(values.filter(([, value]) => value !== '')));
+    } catch (error) {
+      put(problem, failure(/** @type {Error} */ (error)));
+    }
+  };
+  return h(name, { onsubmit }, fields, problem);
+}
+
+/**
+ * A button that saves a text as a file.
+ * @param {string} label
+ * @param {string} name
+ * @param {string} text
+ */
+export const saving = (label, name, text) => h('button', {
+  type: 'button',
+  onclick() {
+    const href = URL.createObjectURL(new Blob([text], { type: 'application/octet-stream' }));
+    h('a', { href, download: name.replaceAll(/[^\w.-]/g, '_') }).click();
+    setTimeout(() => URL.revokeObjectURL(href), 60_000);
+  },
+}, label);
+
+/**
+ * A place to drop a file on, or to choose one. The shell handles the dropping, for the whole page.
+ * @param {string} label
+ * @param {(file: File) => unknown} take
+ */
+export function dropZone(label, take) {
+  /** @param {{target: HTMLInputElement}} event */
+  const onchange = ({ target }) => target.files?.[0] && take(target.files[0]);
+  return h('label.drop', label, h('span.button', 'Choose a file'), h('input', { type: 'file', onchange }));
+}
+
+/**
+ * @template {Element} T
+ * @param {T} element
+ * @param {string} name
+ * @param {(Attributes | Child)[]} content
+ */
+function fill(element, name, content) {
+  element.classList.add(...name.split('.').slice(1).filter(Boolean));
+  const hasAttributes = content[0]?.constructor === Object;
+  for (const [key, value] of Object.entries(hasAttributes ? /** @type {Attributes} */ (content[0]) : {})) {
+    if (typeof value === 'function') {
+      element.addEventListener(key.slice('on'.length), value);
+    } else if (value !== null && value !== undefined && value !== false) {
+      element.setAttribute(key, value === true ? '' : String(value));
+    }
+  }
+
+  element.append(fragment(/** @type {Child[]} */ (content.slice(hasAttributes ? 1 : 0))));
+  return element;
+}
+
+/** @param {Child} child */
+function fragment(child, all = new DocumentFragment()) {
+  if (Array.isArray(child)) {
+    child.forEach(one => fragment(one, all));
+  } else if (child !== null && child !== undefined && child !== false) {
+    all.append(child instanceof Node ? child : String(child));
+  }
+
+  return all;
+}

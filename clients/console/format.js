@@ -1,0 +1,129 @@
+// @ts-check
+// Amounts and times as the browser's language writes them. Amounts are BigInts and strings, never floating-point numbers.
+
+import { h } from './dom.js';
+
+// Longer amounts may wrap.
+const MOST_UNBROKEN = 18;
+
+const whole = new Intl.NumberFormat();
+const point = whole.formatToParts(0.5).find(part => part.type === 'decimal')?.value ?? '.';
+
+/** @type {Map<number, Intl.NumberFormat>} */
+const byScale = new Map();
+let clocks = clocksOf('UTC');
+
+/** @param {string} asset */
+export const unit = asset => asset.split('/')[0];
+
+/** @param {string} asset */
+export const scaleOf = asset => Number(asset.split('/')[1] ?? 0);
+
+/** @param {number | bigint} value */
+export const count = value => whole.format(value);
+
+/**
+ * A number with its noun: "1 account", "2 accounts".
+ * @param {number | bigint} value
+ * @param {string} noun
+ */
+export const counted = (value, noun, plural = `${noun}s`) => `${count(value)} ${Number(value) === 1 ? noun : plural}`;
+
+/**
+ * Minor units as a number: "123456" of "EUR/2" is 1,234.56.
+ * @param {string | bigint} minor
+ * @param {string} asset
+ */
+export function money(minor, asset) {
+  const scale = scaleOf(asset);
+  const format = byScale.get(scale) ?? new Intl.NumberFormat(undefined, { minimumFractionDigits: scale, maximumFractionDigits: scale });
+  byScale.set(scale, format);
+
+  // Intl formats a numeric string exactly, at any length.
+  return format.format(/** @type {`${number}`} */ (`${BigInt(minor)}e-${scale}`)).replace('-', '\u2212');
+}
+
+/**
+ * The same as an element, for a column whose title names the currency.
+ * @param {string | bigint} minor
+ * @param {string} asset
+ */
+export function figure(minor, asset) {
+  const text = money(minor, asset);
+  return h(text.length > MOST_UNBROKEN ? 'span.long' : 'span', text);
+}
+
+/**
+ * An amount with its currency.
+ * @param {string | bigint} minor
+ * @param {string} [asset] A service of an older version may not name it.
+ */
+export const amount = (minor, asset = 'minor units') => [figure(minor, asset), '\u00a0', h('span.unit', unit(asset))];
+
+/**
+ * Reads an amount as people type it: 1,234.56, 1.234,56 or 1 234. A single separator before three digits is read by the browser's language.
+ * @param {string} text
+ * @param {string} asset
+ * @returns {bigint | null} Minor units; null if it is no amount of this asset.
+ */
+export function parseMoney(text, asset) {
+  const typed = text.replace(/[\s'’]/g, '');
+  const [, before, separator, after] = /^(\d[\d.,]*)([.,])(\d+)$/.exec(typed) ?? [];
+  const isFraction = separator !== undefined && !before.includes(separator)
+    && (after.length !== 3 || separator === point || /\D/.test(before));
+  const [integer, fraction] = isFraction ? [before, after] : [typed, ''];
+  return /^(\d+|\d{1,3}([.,]\d{2,3})*[.,]\d{3})$/.test(integer) && fraction.length <= scaleOf(asset)
+    ? BigInt(integer.replace(/\D/g, '') + fraction.padEnd(scaleOf(asset), '0'))
+    : null;
+}
+
+/**
+ * Shows all times in a ledger's time zone from now on.
+ * @param {string} timeZone
+ */
+export function useZone(timeZone) {
+  clocks = clocksOf(timeZone);
+}
+
+/** @param {string} text RFC 3339. */
+export const moment = text => clocks.full.format(new Date(text));
+
+/** @param {string} text */
+export const time = text => h('time', { datetime: text, title: text }, moment(text));
+
+/** @param {string} text */
+export const date = text => h('time', { datetime: text, title: text }, clocks.day.format(new Date(text)));
+
+/**
+ * The time of day if it is today, and else the date.
+ * @param {string} text
+ */
+export const recent = text => clocks.day.format(new Date(text)) === clocks.day.format(new Date())
+  ? h('time', { datetime: text, title: text }, clocks.hour.format(new Date(text)))
+  : date(text);
+
+/**
+ * A day or a month that the API names: 2026-11-30 or 2026-11.
+ * @param {string} name
+ */
+export const period = name => new Date(name).toLocaleDateString(
+  undefined, { timeZone: 'UTC', year: 'numeric', month: 'short', day: name.length > 'yyyy-mm'.length ? 'numeric' : undefined });
+
+/**
+ * The time of an entry as the API writes it.
+ * @param {bigint} microseconds
+ */
+export const timeOf = microseconds =>
+  new Date(Number(microseconds / 1000n)).toISOString().replace('Z', `${String(microseconds % 1000n).padStart(3, '0')}Z`);
+
+/** @param {number} id The id of a verifier key. */
+export const keyName = id => id.toString(16).padStart(8, '0');
+
+/** @param {string} timeZone */
+function clocksOf(timeZone) {
+  return {
+    full: new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'long', timeZone }),
+    day: new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeZone }),
+    hour: new Intl.DateTimeFormat(undefined, { timeStyle: 'medium', timeZone }),
+  };
+}

@@ -1,0 +1,134 @@
+// @ts-check
+// The newest events of a ledger, as they happen. It is a glimpse and not a log: of a busy ledger it shows a few each second.
+
+import { ask, path, pause, withQuery } from './api.js';
+import { failure, h, isAbort, put } from './dom.js';
+import { amount, recent } from './format.js';
+import { toAccount, toTransaction } from './links.js';
+
+const LINES = 10;
+const PAGE = 100;
+
+/** @type {Record<string, string>} */
+const WORDS = {
+  'synod.reserved': 'reserved', 'synod.pending-posted': 'reservation posted', 'synod.pending-voided': 'voided',
+  'synod.pending-expired': 'expired', 'synod.account-opened': 'account opened', pending: 'reserved', voided: 'voided', expired: 'expired',
+};
+
+/**
+ * @param {Page} page
+ * @param {string} prefix Only events of these accounts.
+ */
+export function live(page, prefix) {
+  const [lines, problem] = [h('ol.live', { 'aria-busy': 'true' }), h('div')];
+  const toggle = h('button.small', { type: 'button', onclick }, 'Pause');
+  let running = new AbortController();
+
+  function start() {
+    listen(page, prefix, lines, problem, AbortSignal.any([page.signal, running.signal])).catch(() => {});
+  }
+
+  function onclick() {
+    if (running.signal.aborted) {
+      running = new AbortController();
+      start();
+    } else {
+      running.abort();
+    }
+
+    put(toggle, running.signal.aborted ? 'Resume' : 'Pause');
+  }
+
+  start();
+  return h('section', h('div.heading', h('h2', 'Happening now'), toggle), problem, lines,
+    h('p.quiet.if-empty', 'Payments appear here as they happen.'));
+}
+
+/**
+ * Ends only by the signal. After an error it begins again.
+ * @param {Page} page
+ * @param {string} prefix
+ * @param {HTMLElement} lines
+ * @param {HTMLElement} problem
+ * @param {AbortSignal} signal
+ */
+async function listen({ ledger: { name: ledger }, rights }, prefix, lines, problem, signal) {
+  /** @type {(after: string, wait: number, until: AbortSignal) => Promise<Api.Events>} */
+  const read = (after, wait, until) => ask(withQuery(path(ledger, 'events'), { after, prefix, wait, limit: PAGE }), until);
+  /** @type {string | null} */
+  let after = null;
+  for (let delay = 0; ; await pause(delay, signal)) {
+    // A browser has six connections to a server for all its tabs, so a hidden tab gives its one up.
+    const visible = new AbortController();
+    const hide = () => document.hidden && visible.abort();
+    document.addEventListener('visibilitychange', hide);
+    try {
+      if (after === null) {
+        const { next } = await read('now', 0, signal);
+        put(lines, rights.readsAll ? await newest(ledger, signal) : [...lines.children]);
+        after = next;
+      } else {
+        const { events, next } = await read(after, 30, AbortSignal.any([signal, visible.signal]));
+        events.slice(-LINES).forEach(event => add(lines, lineOf(ledger, event)));
+        [after, delay] = [events.length < PAGE ? next : null, 1_000];
+      }
+
+      put(problem);
+    } catch (error) {
+      if (!isAbort(error)) {
+        put(problem, failure(/** @type {Error} */ (error)));
+        delay = 5_000;
+      }
+    }
+
+    document.removeEventListener('visibilitychange', hide);
+    lines.ariaBusy = null;
+  }
+}
+
+/**
+ * @param {string} ledger
+ * @param {AbortSignal} signal
+ */
+async function newest(ledger, signal) {
+  /** @type {Api.TransactionList} */
+  const { transactions } = await ask(withQuery(path(ledger, 'transactions'), { limit: LINES }), signal);
+  return transactions.map(one => line(one.id, one.timestamp, toTransaction(ledger, one.id), WORDS[one.status], one));
+}
+
+/**
+ * @param {string} ledger
+ * @param {Api.Events['events'][number]} event
+ */
+function lineOf(ledger, { type, time, subject, data: { transaction } }) {
+  const name = !transaction ? toAccount(ledger, subject) : transaction.sides ? subject : toTransaction(ledger, subject);
+  return line(transaction ? subject : `account ${subject}`, time, name, WORDS[type], transaction ?? { transfers: [] });
+}
+
+/**
+ * @param {string} id
+ * @param {string} time
+ * @param {Child} name
+ * @param {string | undefined} word
+ * @param {Pick<Api.MovedTransaction, 'transfers' | 'assets' | 'sides'>} moved
+ */
+function line(id, time, name, word, { transfers, assets, sides }) {
+  const moves = sides?.map(one => ({ ...one, text: `${one.side} ${one.account}` }))
+    ?? transfers.map((one, i) => ({ ...one, asset: assets?.[i], text: `${one.debit} → ${one.credit}` }));
+  const [first] = moves;
+  const about = [word, first?.text, moves.length > 1 && `and ${moves.length - 1} more`].filter(Boolean).join(' · ');
+  return h('li', { 'data-id': id }, h('span.name', name), h('span.number', first && amount(first.amount, first.asset ?? undefined)),
+    h('span.quiet.small.name', about), h('span.quiet.small.number', recent(time)));
+}
+
+/**
+ * A transaction has one line, that of its newest event.
+ * @param {HTMLElement} lines
+ * @param {HTMLElement} added
+ */
+function add(lines, added) {
+  [...lines.children].find(one => one.getAttribute('data-id') === added.dataset.id)?.remove();
+  added.classList.add('new');
+  lines.prepend(added);
+  lines.children[LINES]?.remove();
+}

@@ -1,0 +1,32 @@
+// @ts-check
+// The page of a service that wants a key or a token.
+
+import { askProvider, hasKey, Problem, server, useKey } from '../api.js';
+import { failure, field, form, h, later } from '../dom.js';
+import { signIn } from '../sign-in.js';
+import { canVerify } from '../trust.js';
+
+/**
+ * @param {Error} why The refusal of a request, or the failure of a sign-in.
+ * @param {() => unknown} retry
+ */
+export function door(why, retry) {
+  /** @param {URLSearchParams} values */
+  const paste = values => {
+    const key = values.get('key') ?? '';
+    if (!/^[!-~]+$/.test(key)) {
+      throw new Error('A key has only letters, digits and signs of ASCII, and no blanks.');
+    }
+
+    useKey(key);
+    return retry();
+  };
+  return h('div.door',
+    h('h1', 'Sign in'),
+    why instanceof Problem ? hasKey() && failure(why, 'The service does not accept this') : failure(why, 'You are not signed in'),
+    later(askProvider().then(provider => provider?.console_client_id && (canVerify
+      ? form('form', () => signIn(provider), h('button.primary', `Sign in at ${new URL(provider.authorization_servers[0]).host}`))
+      : h('p', 'Signing in at the provider needs HTTPS, or ', h('code', `synod console --server ${server}`), '.'))), ''),
+    form('form', paste, field('Key or token', { name: 'key', type: 'password', required: true }), h('button', 'Go on')),
+    h('p.quiet', `It is kept until you close this tab, and sent only to ${server}. `, h('code', 'synod key create'), ' makes one.'));
+}

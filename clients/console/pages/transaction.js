@@ -1,0 +1,167 @@
+// @ts-check
+// One transaction as the service shows it, compared with its receipt.
+
+import { hex } from '../../verify/proof.js';
+import { Kind, verifyReceipt } from '../../verify/verify.js';
+import { ask, askText, path, withQuery } from '../api.js';
+import { compareTransaction } from '../claims.js';
+import { fact, h, later, put, saving } from '../dom.js';
+import { amount, count, counted, date, keyName, time } from '../format.js';
+import { toAccount, toTransaction } from '../links.js';
+import { table } from '../table.js';
+import { Alarm, prove } from '../trust.js';
+import { contradiction, provenance, verified, verifying } from '../verdict.js';
+import { way } from '../way.js';
+
+/** @import { Entry, Part, Receipt } from '../../verify/types.js' */
+
+const MOST_READS = 3;
+
+/** @param {Page} page */
+export function transaction(page) {
+  const { ledger: { name: ledger }, id, signal } = page;
+  const [said, proof] = [h('div'), h('div')];
+  const read = () => /** @type {Promise<Api.Transaction>} */ (ask(path(ledger, 'transactions', id), signal));
+
+  /**
+   * @param {Api.Transaction} shown
+   * @returns {Promise<Child>}
+   */
+  async function verify(shown, reads = 1) {
+    const { versions, latest, file, keys } = await receiptsOf(page);
+    const differences = await compareTransaction(id, shown, versions, latest.subject, await assetsOf(page, versions[0].entry));
+    if (differences.length === 0) {
+      put(proof, receipt(ledger, shown, latest, file));
+      return verified('Verified in this browser', 'The ledger has signed this transaction as it stands below. ', provenance(ledger, keys));
+    }
+
+    // A reservation may have ended, or the metadata changed, between the two answers.
+    const again = await read();
+    if (again.status === shown.status && again.revision === shown.revision) {
+      said.classList.add('disputed');
+      return contradiction('transaction', differences);
+    }
+
+    if (reads === MOST_READS) {
+      throw new Error('The transaction changes faster than it can be verified.');
+    }
+
+    put(said, details(page, again));
+    return verify(again, reads + 1);
+  }
+
+  return [h('h1', id), later(read().then(shown => {
+    put(said, details(page, shown));
+    return [verifying(() => verify(shown)), said, proof];
+  }))];
+}
+
+/**
+ * The receipt of all versions of the metadata, which ends with the transaction's own entry, and that of its status.
+ * @param {Page} page
+ */
+async function receiptsOf({ ledger: { name: ledger }, id, signal }) {
+  /** @param {string} of */
+  const read = async of => {
+    const file = await askText(withQuery(path(ledger, 'transactions', id, 'receipt'), { of }), signal);
+    return { file, ...await prove(ledger, file, verifyReceipt, one => [one.subject, one.versions[0] ?? one.subject, ...one.legs]) };
+  };
+  const [{ proven: { versions } }, { proven: latest, file, keys }] = await Promise.all([read('metadata'), read('latest')]);
+  if (versions.length === 0) {
+    throw new Alarm('The service has sent another receipt', 'It is signed, but its entry makes no transaction.');
+  }
+
+  return { versions, latest, file, keys };
+}
+
+/**
+ * The signed asset of each transfer. On one shard an entry has only minor units, and the opening of either account has the asset.
+ * @param {Page} page
+ * @param {Entry} entry
+ */
+async function assetsOf({ ledger: { name: ledger }, signal }, { agreement, transfers = [] }) {
+  if (agreement !== undefined) {
+    return agreement.assets;
+  }
+
+  // The side that more transfers share needs fewer receipts.
+  const sides = Map.groupBy(transfers.flatMap(({ debit, credit }) => [debit, credit]), id => id);
+  const uses = (/** @type {string} */ id) => sides.get(id)?.length ?? 0;
+  const chosen = transfers.map(({ debit, credit }) => uses(credit) > uses(debit) ? credit : debit);
+  const files = await Promise.all([...new Set(chosen)].map(id => askText(path(ledger, 'accounts', id, 'receipt'), signal)));
+  const { proven } = await prove(ledger, files,
+    (all, keys) => Promise.all(all.map(async file => (await verifyReceipt(file, keys)).subject)), parts => parts);
+  return chosen.map(id => proven.find(({ entry }) => entry.kind === Kind.accountOpened && entry.id === id)?.entry.asset);
+}
+
+/**
+ * @param {Page} page
+ * @param {Api.Transaction} shown
+ */
+function details({ ledger: { name: ledger }, id, signal }, shown) {
+  const { transfers, assets, resolution, metadata } = shown;
+  const posted = resolution?.transfers.some(one => one.amount !== '0') ? resolution.transfers : [];
+  const to = (/** @type {string} */ other) => toTransaction(ledger, other);
+  const author = h('div', { hidden: true });
+  ask(path(ledger, 'transactions', id, 'author'), signal).then((/** @type {Api.Author} */ by) =>
+    by.author !== null && author.replaceWith(fact('Submitted by', by.name ?? h('code', by.author))), () => {});
+
+  /** @type {import('../table.js').Column<number>[]} */
+  const columns = [
+    ['Debit', 'name', i => toAccount(ledger, transfers[i].debit)],
+    ['Credit', '', i => toAccount(ledger, transfers[i].credit)],
+    [resolution || shown.status === 'pending' ? 'Reserved' : 'Amount', 'number', i => amount(transfers[i].amount, assets?.[i])],
+    ['Posted', 'number', i => amount(posted[i].amount, assets?.[i])],
+  ];
+  return [
+    table('table.transfers', columns.slice(0, posted.length === transfers.length ? 4 : 3), [...transfers.keys()]),
+    h('dl.facts',
+      fact('Status', shown.status, shown.pastOverdraft && ', past the overdraft'),
+      shown.effectiveAt && fact('Effective', date(shown.effectiveAt)),
+      fact('Recorded', time(shown.timestamp)),
+      resolution ? fact('Ended', time(resolution.timestamp)) : shown.expiresAt && fact('Expires', time(shown.expiresAt)),
+      shown.reference && fact('Reference', shown.reference),
+      shown.partOf && fact('Part of', to(shown.partOf)),
+      shown.reverses && fact('Reverses', to(shown.reverses)),
+      shown.reversals.length > 0
+        && fact(shown.reversedBy ? 'Reversed by' : 'Reversed in part by', shown.reversals.map((one, i) => [i > 0 && ', ', to(one)])),
+      author),
+    metadata === null ? h('p.quiet', 'Its metadata was erased.') : Object.keys(metadata).length > 0
+      && [h('h2', 'Metadata'), h('dl.facts', Object.entries(metadata).map(([key, value]) => fact(key, value)))],
+  ];
+}
+
+/**
+ * @param {string} ledger
+ * @param {Api.Transaction} shown
+ * @param {Receipt} proven
+ * @param {string} file
+ */
+function receipt(ledger, shown, { subject, legs }, file) {
+  const unsigned = [
+    shown.status === 'pending' && 'that the reservation is still open',
+    shown.metadata === null && 'the erasure of the metadata',
+    'who submitted it', 'whether it was reversed or marked later',
+  ].filter(one => one !== false);
+  return h('div.columns',
+    h('section',
+      h('h2', 'Receipt'),
+      h('ul.checks',
+        h('li', 'It has the accounts, amounts, dates, reference and status above.'),
+        h('li', 'The currency is the one that the accounts were opened with.'),
+        Object.keys(shown.metadata ?? {}).length > 0 && h('li', 'The metadata matches the hash that was signed.'),
+        legs.length > 0 && h('li', `The accounts on ${counted(legs.length, 'other shard')} have agreed to it.`),
+        h('li', `It is entry ${count(subject.index)} of a tree of ${count(subject.treeSize)}, whose root the ledger’s key has signed.`),
+        h('li', 'That tree is part of the chain that this browser follows.')),
+      h('p.quiet', `It does not prove ${new Intl.ListFormat('en', { type: 'disjunction' }).format(unsigned)}.`),
+      signature(subject),
+      h('p.actions', saving('Keep the receipt', `${shown.id}.tlog-proof`, file)),
+      h('p.quiet', 'The file verifies without this service: on ', h('a', { href: path(ledger, 'verify') }, 'Verify a file'), ', or by ',
+        h('code', 'synod receipt verify'), '.')),
+    way(subject));
+}
+
+/** @param {Part} part */
+export const signature = ({ origin, height, keyId, root }) => h('dl.facts',
+  fact('Chain', h('code', origin)), fact('Block', count(height)), fact('Key', h('code', keyName(keyId))),
+  fact('Signed root', h('code', hex(root))));

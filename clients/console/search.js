@@ -1,0 +1,145 @@
+// @ts-check
+// One search for everything: accounts by a part of their id; transactions by id, reference, amount or a part of their texts.
+
+import { ask, path, withQuery } from './api.js';
+import { assetsOf } from './assets.js';
+import { h, isAbort, put } from './dom.js';
+import { amount, parseMoney } from './format.js';
+
+const TYPING_MILLISECONDS = 150;
+const EACH = 5;
+const MOST_ASSETS = 4;
+const ID = /^[\w:./-]{1,128}$/;
+
+/** @typedef {{href: string, name: Child, about?: Child}} Found */
+
+/**
+ * The search field, a combobox (WAI-ARIA) whose options are links.
+ * @param {Page} page
+ */
+export function search(page) {
+  const [options, status] = [h('div', { role: 'listbox', id: 'found', 'aria-label': 'Found' }), h('p.quiet', { role: 'status' })];
+  const popup = h('div.found', { hidden: true, onmousedown: (/** @type {Event} */ event) => event.preventDefault() }, options, status);
+  const input = /** @type {HTMLInputElement} */ (h('input', {
+    type: 'search', role: 'combobox', autocomplete: 'off', spellcheck: 'false', maxlength: 256, 'aria-label': 'Search',
+    placeholder: page.rights.readsAll ? 'Account, payment or amount' : 'Account', 'aria-controls': 'found', 'aria-expanded': 'false',
+    'aria-autocomplete': 'list', 'aria-keyshortcuts': '/', oninput, onkeydown, onblur: close,
+  }));
+  let asking = new AbortController();
+  let chosen = 0;
+
+  /** @param {number} number */
+  function choose(number) {
+    chosen = number;
+    [...options.children].forEach((option, i) => option.setAttribute('aria-selected', String(i === chosen)));
+    input.setAttribute('aria-activedescendant', options.children[chosen]?.id ?? '');
+  }
+
+  /** @param {Found[]} found */
+  function show(found, said = '') {
+    // A slower answer must not move the choice to another option.
+    const kept = chosen > 0 ? options.children[chosen]?.getAttribute('href') : null;
+    put(options, found.map(({ href, name, about }, i) =>
+      h('a', { role: 'option', tabindex: -1, id: `found-${i}`, href }, h('span', name), h('span.quiet', about))));
+    put(status, said);
+    [options.hidden, popup.hidden] = [found.length === 0, found.length === 0 && said === ''];
+    input.ariaExpanded = String(found.length > 0);
+    choose(Math.max(0, found.findIndex(one => one.href === kept)));
+  }
+
+  function close() {
+    asking.abort();
+    show([]);
+  }
+
+  function oninput() {
+    close();
+    asking = new AbortController();
+    const [text, signal] = [input.value.trim(), AbortSignal.any([asking.signal, page.signal])];
+    setTimeout(() => text !== '' && !signal.aborted && find(page, text, signal, show), TYPING_MILLISECONDS);
+  }
+
+  /** @param {KeyboardEvent} event */
+  function onkeydown(event) {
+    const [step, length] = [{ ArrowDown: 1, ArrowUp: -1 }[event.key], options.childElementCount];
+    if (step !== undefined && length > 0) {
+      event.preventDefault();
+      choose((chosen + step + length) % length);
+    } else if (event.key === 'Enter') {
+      /** @type {HTMLElement | undefined} */ (options.children[chosen])?.click();
+    } else if (event.key === 'Escape') {
+      close();
+    }
+  }
+
+  return h('div.search', { role: 'search' }, input, h('kbd', { 'aria-hidden': 'true' }, '/'), popup);
+}
+
+/**
+ * Asks all questions at once, and shows the answers as they arrive, in the order of the questions.
+ * @param {Page} page
+ * @param {string} text
+ * @param {AbortSignal} signal
+ * @param {(found: Found[], said: string) => void} show
+ */
+function find(page, text, signal, show) {
+  const questions = questionsOf(page, text, signal);
+  /** @type {Found[][]} */
+  const answers = questions.map(() => []);
+  let [open, problem] = [questions.length, ''];
+  const update = () => {
+    const found = [...new Map(answers.flat().map(one => [one.href, one])).values()];
+    if (!signal.aborted) {
+      show(found, open > 0 ? 'Searching …' : problem || (found.length === 0 ? 'Nothing fits.' : ''));
+    }
+  };
+  update();
+  questions.forEach(async (question, i) => {
+    answers[i] = await question.catch(error => {
+      problem = isAbort(error) ? problem : error.message;
+      return [];
+    });
+    open--;
+    update();
+  });
+}
+
+/**
+ * @param {Page} page
+ * @param {string} text
+ * @param {AbortSignal} signal
+ * @returns {Promise<Found[]>[]}
+ */
+function questionsOf({ ledger: { name: ledger }, rights }, text, signal) {
+  /** @param {Record<string, string>} filter */
+  const accounts = async filter => {
+    /** @type {Api.AccountList} */
+    const page = await ask(withQuery(path(ledger, 'accounts'), { ...filter, limit: EACH }), signal);
+    return page.accounts.map(one => ({ href: path(ledger, 'accounts', one.id), name: one.id, about: amount(one.balance, one.asset) }));
+  };
+
+  // One request reads only the newest part of a long chain: the last option leads to the list, which reads on.
+  /** @type {(filter: Record<string, string | bigint>, rest?: Child) => Promise<Found[]>} */
+  const transactions = async (filter, rest) => {
+    /** @type {Api.TransactionList} */
+    const page = await ask(withQuery(path(ledger, 'transactions'), { ...filter, limit: EACH }), signal);
+    const found = page.transactions.map(({ id, transfers, assets }) =>
+      ({ href: path(ledger, 'transactions', id), name: id, about: amount(transfers[0].amount, assets?.[0]) }));
+    const all = { href: withQuery(path(ledger, 'transactions'), filter), name: ['All transactions with ', rest, ' …'] };
+    return page.next !== null && rest ? [...found, all] : found;
+  };
+  const byAmount = async () => {
+    const amounts = (await assetsOf(ledger)).map(asset => ({ asset, minor: parseMoney(text, asset) ?? 0n })).filter(one => one.minor > 0n);
+    return (await Promise.all(amounts.slice(0, MOST_ASSETS).map(({ asset, minor }) =>
+      transactions({ asset, minAmount: minor, maxAmount: minor }, amount(minor, asset))))).flat();
+  };
+  const isId = ID.test(text);
+  const own = rights.accounts.filter(id => id.toLowerCase().includes(text.toLowerCase()));
+  return [
+    ...rights.readsAll && isId ? [transactions({ id: text })] : [],
+    Promise.resolve(own.map(id => ({ href: path(ledger, 'accounts', id), name: id }))),
+    ...isId ? rights.prefixes.map(prefix => accounts({ prefix, search: text })) : [],
+    ...rights.readsAll && /^\d[\d\s.,'’]{0,24}$/.test(text) ? [byAmount()] : [],
+    ...rights.readsAll ? [transactions({ reference: text }), transactions({ search: text }, `‘${text}’`)] : [],
+  ];
+}

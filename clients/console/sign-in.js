@@ -1,0 +1,73 @@
+// @ts-check
+// Signs in at the service's OpenID Connect provider: an authorization code with PKCE (RFC 7636). The token is then used like a key.
+
+import { server, useKey } from './api.js';
+
+const BEGUN = `synod-sign-in ${server}`;
+const redirect = `${location.origin}/`;
+
+/**
+ * Leaves for the provider, which sends the browser back.
+ * @param {Api.ProtectedResource} resource
+ */
+export async function signIn({ authorization_servers: [issuer], console_client_id: client, scopes_supported: scopes, audience }) {
+  const provider = await read(`${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`);
+  const [verifier, state] = [random(), random()];
+  const to = location.pathname + location.search;
+  sessionStorage.setItem(BEGUN, JSON.stringify({ tokens: provider.token_endpoint, client, verifier, state, to }));
+  const challenge = base64url(new Uint8Array(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(verifier))));
+  const address = new URL(provider.authorization_endpoint);
+
+  // Some providers need the audience, and the others ignore it (RFC 6749, section 3.1).
+  Object.entries({
+    response_type: 'code', client_id: client, redirect_uri: redirect, scope: scopes?.join(' '), audience, state,
+    code_challenge: challenge, code_challenge_method: 'S256',
+  }).forEach(([name, value]) => address.searchParams.set(name, value ?? ''));
+  location.assign(address);
+}
+
+/** Gets the token if the provider has just sent the browser back. The code leaves the address before anything else happens. */
+export async function comeBack() {
+  const sent = new URLSearchParams(location.search);
+  if (!sent.has('state') && !sent.has('code')) {
+    return;
+  }
+
+  const begun = JSON.parse(sessionStorage.getItem(BEGUN) ?? 'null');
+  sessionStorage.removeItem(BEGUN);
+  history.replaceState(null, '', begun?.to ?? '/');
+  const code = sent.get('code');
+  if (begun === null || sent.get('state') !== begun.state) {
+    throw new Error('This tab did not begin that sign-in.');
+  }
+
+  if (code === null) {
+    throw new Error(sent.get('error_description') ?? sent.get('error') ?? 'The provider sent no code.');
+  }
+
+  const body = new URLSearchParams({
+    grant_type: 'authorization_code', client_id: begun.client, redirect_uri: redirect, code, code_verifier: begun.verifier,
+  });
+  useKey((await read(begun.tokens, { method: 'POST', body })).access_token);
+}
+
+/**
+ * @param {string} address
+ * @param {RequestInit} [options]
+ */
+async function read(address, options) {
+  const answer = await fetch(address, options).catch(() => {
+    throw new Error(`${address} does not answer this page. It must be on the issuer’s host, and allow the origin ${location.origin}.`);
+  });
+  const body = await answer.json().catch(() => ({}));
+  if (!answer.ok) {
+    throw new Error(body.error_description ?? body.error ?? `The provider answered with status ${answer.status}.`);
+  }
+
+  return body;
+}
+
+/** @param {Uint8Array} bytes */
+const base64url = bytes => btoa(String.fromCharCode(...bytes)).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+
+const random = () => base64url(crypto.getRandomValues(new Uint8Array(32)));

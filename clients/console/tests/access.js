@@ -1,0 +1,74 @@
+// Keys, tokens, and what each of them sees.
+
+import assert from 'node:assert/strict';
+import { has, promise } from './harness.js';
+import { keys, locked, provider, read, settled } from './world.js';
+
+const tabs = page => page.getByRole('navigation').getByRole('link').allInnerTexts();
+
+promise('a key is asked for, stays in its tab, and is in no address', async ({ visit }) => {
+  const [page, addresses] = [await visit(locked), []];
+  page.on('request', request => addresses.push(request.url()));
+  has(await read(page, '/ledgers/demo/transactions/order-today'), 'Sign in');
+  await page.getByLabel('Key or token').fill('synod_wrong');
+  await page.keyboard.press('Enter');
+  await page.getByText('The service does not accept this').waitFor();
+  await page.getByLabel('Key or token').fill(` ${keys.reader} `);
+  await page.keyboard.press('Enter');
+  await page.getByText('Submitted by').waitFor();
+  has(await settled(page), 'Verified in this browser', 'Submitted by admin');
+  assert.ok(!JSON.stringify([addresses, await page.context().storageState()]).includes(keys.reader));
+
+  has(await read(await page.context().newPage(), '/'), 'Sign in');
+  await page.getByRole('button', { name: 'Forget the key' }).click();
+  await page.getByRole('heading', { name: 'Sign in' }).waitFor();
+  assert.equal(await page.evaluate(() => sessionStorage.length), 0);
+});
+
+promise('a reader has every screen but the import, and a writer of one ledger not the service', async ({ visit }) => {
+  const [reader, writer] = [await visit(locked, { key: keys.reader }), await visit(locked, { key: keys.writer })];
+  assert.deepEqual(await tabs(reader), ['Overview', 'Accounts', 'Transactions', 'Verify a file', 'Service']);
+  assert.deepEqual(await tabs(writer), ['Overview', 'Accounts', 'Transactions', 'Import', 'Verify a file']);
+  await settled(writer);
+  assert.equal(await writer.getByRole('alert').count(), 0);
+  has(await read(reader, '/ledgers/demo/import'), 'needs the permission demo/write');
+  assert.doesNotMatch(await read(reader, '/ledgers'), /Make another/);
+});
+
+promise('a key for some accounts starts there, proves their balances, and learns nothing of the other side', async ({ visit }) => {
+  const [page, refused] = [await visit(locked, { key: keys.sellers }), []];
+  page.on('response', answer => answer.status() >= 400 && refused.push(answer.url()));
+  assert.equal(page.url(), `${locked.url}/ledgers/demo/accounts?prefix=sellers:`);
+  assert.deepEqual(await tabs(page), ['Accounts', 'Verify a file']);
+  has(await settled(page), 'Credit balance of 4 accounts');
+  const transfers = [{ debit: 'bank', credit: 'sellers:books', amount: '777' }];
+  await locked.send('POST', '/ledgers/demo/transactions', { id: 'grant', transfers }, keys.admin);
+  await page.getByRole('listitem').filter({ hasText: /7\.77\sEUR.*credit sellers:books/s }).waitFor();
+
+  await page.getByRole('link', { name: 'sellers:books' }).click();
+  await page.getByRole('button', { name: 'Prove the balance' }).click();
+  has(await settled(page), 'Balance verified in this browser');
+  assert.doesNotMatch(await settled(page), /bank|customers:|Proven statement/);
+  has(await read(page, '/ledgers/demo/accounts/sellers:books/statement'), 'name the other side');
+  assert.deepEqual(refused, []);
+  assert.equal((await visit(locked, { key: keys.bank })).url(), `${locked.url}/ledgers/demo/accounts/bank`);
+});
+
+promise('people sign in at the provider, and the code leaves the address first', async ({ visit }) => {
+  const page = await visit(locked);
+  const policy = (await page.goto('/ledgers/demo/accounts?prefix=income')).headers()['content-security-policy'];
+  has(policy, `connect-src 'self' ${provider.url};`);
+  await page.addInitScript(() => {
+    const { fetch } = window;
+    window.addresses = [];
+    window.fetch = (...request) => window.addresses.push(location.href) && fetch(...request);
+  });
+  await page.getByRole('button', { name: 'Sign in at 127.0.0.1' }).click();
+  await page.getByRole('link', { name: 'income:fees' }).waitFor();
+  has(await page.getByRole('banner').innerText(), 'ann', 'Sign out');
+  assert.deepEqual(new Set(await page.evaluate(() => window.addresses)), new Set([`${locked.url}/ledgers/demo/accounts?prefix=income`]));
+
+  const stranger = await visit(locked);
+  has(await read(stranger, '/?code=secret-code-0&state=guessed'), 'This tab did not begin that sign-in');
+  assert.equal(stranger.url(), `${locked.url}/`);
+});

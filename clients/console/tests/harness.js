@@ -1,0 +1,30 @@
+// A test with the tabs and the fronts that it opens. It fails also if a tab has had a fault.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { startFront } from './doubles.js';
+import { newPage, PATIENCE } from './world.js';
+
+export const promise = (name, check) => test(name, { timeout: 5 * PATIENCE }, async () => {
+  const [pages, fronts] = [[], []];
+  const kept = async (all, one) => all[all.push(await one) - 1];
+  try {
+    await check({
+      visit: (server, options) => kept(pages, newPage(server.url, options)),
+      frontOf: server => kept(fronts, startFront(server)),
+    });
+    assert.deepEqual(pages.flatMap(page => page.faults), []);
+  } finally {
+    await Promise.all(pages.map(page => page.context().close()));
+    fronts.forEach(front => front.stop());
+  }
+});
+
+/** Asserts that a text has these parts. */
+export const has = (text, ...parts) => parts.forEach(part => assert.ok(text.includes(part), `'${part}' is not in: ${text}`));
+
+/** Asserts that the page names a fault in red, and calls nothing verified. */
+export async function alarms(page, ...parts) {
+  assert.equal(await page.locator('.proved, .checks').count(), 0, await page.locator('main').innerText());
+  has((await page.locator('main .alarm').allInnerTexts()).join().replaceAll(/\s+/g, ' '), ...parts);
+}

@@ -1,0 +1,50 @@
+// The rules that hold on every screen.
+
+import assert from 'node:assert/strict';
+import { has, promise } from './harness.js';
+import { flawsOf, screens } from './screens.js';
+import { locked, newLedger, open, read } from './world.js';
+
+// pictures.js checks the other two combinations as well.
+for (const [width, colorScheme] of [[1280, 'light'], [390, 'dark']]) {
+  promise(`at ${width} pixels, ${colorScheme}: axe-core finds nothing, nothing scrolls sideways, no other host is asked`, async () => {
+    const found = [];
+    for await (const [name, page] of screens({ viewport: { width, height: 720 }, colorScheme })) {
+      found.push(...[...await flawsOf(page), ...page.faults.splice(0)].map(flaw => `${name}: ${flaw}`));
+    }
+
+    assert.deepEqual(found, []);
+  });
+}
+
+promise('the policy allows only the console’s own files, which need no key', async () => {
+  for (const { url } of [open, locked]) {
+    const answer = await fetch(url, { headers: { Connection: 'close' } });
+    const policy = answer.headers.get('Content-Security-Policy');
+    has(policy, 'default-src \'none\'; script-src \'self\'; style-src \'self\';', 'require-trusted-types-for \'script\'');
+    assert.doesNotMatch(policy, url === open.url ? /unsafe-|\*|http/ : /unsafe-|\*/);
+    assert.equal(answer.status, 200);
+  }
+});
+
+promise('users’ text stays text, and makes no link', async ({ visit, frontOf }) => {
+  const TEXT = '<b>=1+1</b><img src=x> https://elsewhere.example';
+  const [pay, front] = [await newLedger('texts'), await frontOf(open)];
+  await pay('javascript:alert', '1', { reference: TEXT, metadata: { [TEXT]: TEXT } });
+  await open.send('PATCH', '/ledgers/texts/accounts/ada', { metadata: { [TEXT]: TEXT } });
+  const page = await visit(front);
+  const check = async address => {
+    has(await read(page, `/ledgers/texts${address}`), TEXT);
+    assert.equal(await page.locator('main :is(b, img, a:not([href^="/ledgers/texts"]))').count(), 0, address);
+  };
+  for (const address of ['/transactions/javascript:alert', '/transactions', '/accounts/ada', '/accounts/ada/statement']) {
+    await check(address);
+  }
+
+  // No id has such characters. An address may, and so may the answer of a service that lies.
+  await check(`/accounts/${encodeURIComponent(TEXT)}`);
+  front.lie = (_, body) => body.replaceAll('"ada"', JSON.stringify(TEXT));
+  for (const address of ['', '/accounts']) {
+    await check(address);
+  }
+});

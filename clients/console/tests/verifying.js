@@ -1,0 +1,250 @@
+// The browser checks what the service says.
+
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { alarms, has, promise } from './harness.js';
+import { relay, scratch, serve, synod } from './synod.js';
+import { drop, locked, keys, newLedger, open, read, settled } from './world.js';
+
+const ORDER = '/ledgers/demo/transactions/order-today';
+
+const press = async (page, name) => {
+  await page.getByRole('button', { name }).click();
+  return settled(page);
+};
+
+promise('every kind of transaction verifies, on one shard and across shards', async ({ visit }) => {
+  const page = await visit(open);
+  for (const [name, shards] of [['one', 1], ['many', 7]]) {
+    const [pay, at] = [await newLedger(name, { shards }), `/ledgers/${name}/transactions`];
+    await pay('a/b', '2500', { reference: 'Miete März', metadata: { z: 'ü', a: '' }, effectiveAt: '2025-01-31', pastOverdraft: true });
+    await open.send('PATCH', `${at}/a%2Fb`, { metadata: { reconciled: 'yes' } });
+    await open.send('POST', `${at}/a%2Fb/reverse`, { id: 'refund', amounts: ['5'], pending: { timeout: 86_400 } });
+    await Promise.all(['voided', 'less', 'parted', 'erased'].map(id => pay(id, '900', { pending: {}, metadata: { name: 'Ada' } })));
+    await open.send('POST', `${at}/voided/void`);
+    await open.send('POST', `${at}/less/post`, { amounts: ['400'], effectiveAt: '2025-02-01' });
+    await open.send('POST', `${at}/parted/post`, { id: 'last-part' });
+    await open.send('DELETE', `${at}/erased/metadata`);
+    for (const id of ['a%2Fb', 'refund', 'voided', 'less', 'parted', 'last-part', 'erased']) {
+      has(await read(page, `${at}/${id}`), 'Verified in this browser');
+    }
+
+    assert.equal((await settled(page)).includes('1 other shard'), shards > 1);
+    has(await read(page, `/ledgers/${name}/accounts/ada/statement`), 'Statement verified in this browser', 'Balance 38.00 EUR');
+  }
+});
+
+promise('a first visit is not called verified, and a later one continues it', async ({ visit }) => {
+  const [pay, page] = [await newLedger('growing', { shards: 2 }), await visit(open)];
+  has(await read(page, '/ledgers/growing'), 'First visit', 'proves nothing about the key');
+  assert.equal(await page.locator('.proved').count(), 0);
+  await pay('later', '1');
+  has(await read(page, '/ledgers/growing'), 'Chain verified in this browser', 'all 2 shards continue');
+});
+
+promise('a service that lies about a transaction is named', async ({ visit, frontOf }) => {
+  const front = await frontOf(open);
+  const page = await visit(front);
+  const lies = [
+    ['"4250"', '"9250"', 'Transfer 1 92.50 EUR from customers:1001 to sellers:flowers 42.50 EUR from'],
+    [/"assets":\["EUR\/2"/, '"assets":["EUR/0"', 'Transfer 1 4,250 EUR from customers:1001 to sellers:flowers 42.50 EUR from'],
+    ['"credit":"income:fees"', '"credit":"bank"', 'Transfer 2'],
+    ['"status":"posted"', '"status":"voided"', 'Status voided posted'],
+    ['ORD-TODAY', 'ORD-1', 'Reference ORD-1 ORD-TODAY'],
+    ['Tulips', 'Roses', 'Metadata'],
+    [/"effectiveAt":"\d{4}/, '"effectiveAt":"1999', 'Effective 1999'],
+  ];
+  for (const [truth, lie, named] of lies) {
+    front.lie = (path, body) => path.endsWith('/order-today') ? body.replace(truth, lie) : body;
+    await read(page, ORDER);
+    await alarms(page, 'The service contradicts its own proof', named);
+  }
+
+  // A genuine transaction with its genuine receipt, but not the one that was asked for.
+  front.lie = (path, body) => path.includes('/order-today') ? open.send('GET', path.slice(3).replace('order-today', 'top-up-today'))
+    .then(other => typeof other === 'string' ? other : JSON.stringify(other)) : body;
+  await read(page, ORDER);
+  await alarms(page, 'Id order-today top-up-today');
+});
+
+promise('a change between the answer and its proof is no lie', async ({ visit, frontOf }) => {
+  const [pay, front] = [await newLedger('busy'), await frontOf(open)];
+  await pay('held', '700', { pending: {} });
+  front.lie = async (path, body) => {
+    await (path.endsWith('/held') ? open.send('POST', '/ledgers/busy/transactions/held/post') : null);
+    return body;
+  };
+  const page = await visit(front);
+  has(await read(page, '/ledgers/busy/transactions/held'), 'Verified in this browser', 'Status posted');
+  await read(page, '/ledgers/busy/accounts/ada');
+  await pay('meanwhile', '5');
+  has(await press(page, 'Prove the balance'), 'has signed 7.05 EUR', 'the figure above is not verified');
+});
+
+promise('a service that lies about a balance, or leaves a posting out, is named', async ({ visit, frontOf }) => {
+  const [pay, front] = [await newLedger('books'), await frontOf(open)];
+  await Promise.all([pay('one', '700'), pay('two', '55')]);
+  const page = await visit(front);
+  const lies = [['"balance":"755"', '"balance":"700"'], [/"755"/g, '"700"'], [/"755"/g, '"999"'], ['EUR/2', 'EUR/0']];
+  for (const [truth, lie] of lies) {
+    front.lie = (path, body) => path.endsWith('/ada') ? body.replace(truth, lie) : body;
+    await read(page, '/ledgers/books/accounts/ada');
+    await press(page, 'Prove the balance');
+    await alarms(page, 'The service contradicts its own proof', lie === 'EUR/0' ? 'Asset EUR/0 EUR/2' : '7.55 EUR');
+  }
+
+  for (const [omitted, named] of [[1, 'are missing'], [3, 'another statement']]) {
+    front.lie = (path, body) => path.endsWith('/statement') ? body.split(/^(?=c2sp)/m).toSpliced(omitted % 3, omitted).join('') : body;
+    await read(page, '/ledgers/books/accounts/ada/statement');
+    await alarms(page, named);
+  }
+});
+
+promise('a restored server, a rewritten chain and a second history are named; one can begin anew', async ({ visit, frontOf }) => {
+  const [pay, front] = [await newLedger('restored'), await frontOf(open)];
+  await pay('before', '1');
+  await synod('backup', '--data', scratch('open'), '-o', scratch('backup'));
+  await pay('after', '2');
+  const page = await visit(front);
+  await read(page, '/ledgers/restored');
+  has(await read(page, '/status'), 'restored/0 ready server 1 of 1');
+  assert.doesNotMatch(await page.getByRole('row', { name: 'restored/0' }).innerText(), /none/);
+
+  await synod('restore', scratch('backup'), '--data', scratch('older'), '--replace', '--key', scratch('open', 'signing.key'));
+  const older = await serve('older', '--no-console');
+  assert.equal((await fetch(`${older.url}/console/app.js`)).status, 404);
+  front.target = path => (path.startsWith('/v1/') ? older : open).url;
+  await read(page, '/ledgers/restored');
+  await alarms(page, 'The service has lost entries', 'restored from an older backup');
+
+  await pay('after', '999', {}, older);
+  await pay('more', '1', {}, older);
+  for (const address of ['/ledgers/restored', '/ledgers/restored/transactions/after']) {
+    await read(page, address);
+    await alarms(page, 'The service has rewritten its chain');
+  }
+
+  // The checkpoints are those of the known chain, and the payment is from the other one.
+  await pay('longer', '1');
+  front.target = path => (path.startsWith('/v1/ledgers/restored/transactions/') ? older : open).url;
+  await read(page, '/ledgers/restored/transactions/after');
+  await alarms(page, 'The service keeps two histories');
+
+  front.target = path => (path.startsWith('/v1/') ? older : open).url;
+  await read(page, '/ledgers/restored');
+  await page.getByText('I deleted or restored this data myself').click();
+  await page.getByRole('button', { name: 'Forget, and begin anew' }).click();
+  await page.getByText('First visit', { exact: true }).waitFor();
+  await older.stop();
+});
+
+promise('another key counts only by a signed change, or if it is pasted', async ({ visit, frontOf }) => {
+  const front = await frontOf(open);
+  const [page, other] = [await visit(front), await locked.send('GET', '/ledgers/demo/key', undefined, keys.admin)];
+  await read(page, '/ledgers/demo');
+  await page.evaluate(key => sessionStorage.setItem(`synod-key ${location.origin}`, key), keys.reader);
+  front.target = () => locked.url;
+  front.lie = (path, body) => path.endsWith('/key/changes') ? other : body;
+  await read(page, ORDER);
+  await alarms(page, 'The service does not sign with the known key');
+
+  await read(page, '/ledgers/demo/verify');
+  await page.getByLabel('Keys from elsewhere').fill('not a key');
+  await page.getByRole('button', { name: 'Trust these instead' }).click();
+  await page.getByText('These are no verifier keys').waitFor();
+  await page.getByLabel('Keys from elsewhere').fill(other);
+  await page.getByRole('button', { name: 'Trust these instead' }).click();
+  await page.getByText('was pasted on').waitFor();
+  has(await drop(page, 'r', await locked.send('GET', `${ORDER}/receipt`, undefined, keys.admin)), 'Genuine');
+});
+
+promise('a new user verifies a payment in two clicks, and a change of the signing key raises no alarm', async ({ visit, frontOf }) => {
+  let server = await serve('new');
+  const front = await frontOf(server);
+  const page = await visit(front);
+  has(await read(page, '/'), 'This service has no ledger yet', 'synod ledger create');
+  await page.getByRole('button', { name: 'Fill a demo ledger' }).click();
+  await page.getByRole('link', { name: 'order-today' }).click();
+  await page.getByText('The ledger has signed this transaction').waitFor();
+
+  await page.goto('/console/icon.svg');
+  await server.stop();
+  await synod('signing-key', 'change', '--data', scratch('new'));
+  server = await serve('new');
+  front.target = () => server.url;
+  await server.send('POST', '/ledgers/demo/accounts', { id: 'later', asset: 'EUR/2' });
+  has(await read(page, '/'), 'Chain verified in this browser', 'Debits equal credits');
+  has(await read(page, '/ledgers/demo/verify'), 'replaced');
+
+  front.lie = (path, body) => path === '/v1/ledgers' ? '{"ledgers":[]}' : body;
+  await read(page, '/');
+  await alarms(page, 'The service has lost a ledger');
+  await server.stop();
+});
+
+promise('a file is verified without being sent, and a changed one is refused', async ({ visit, frontOf }) => {
+  const front = await frontOf(open);
+  const page = await visit(front);
+  await read(page, ORDER);
+  const [saved] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Keep the receipt' }).click()]);
+  const receipt = await readFile(await saved.path(), 'utf8');
+  front.asked.length = 0;
+  has(await drop(page, 'mailed.txt', `\uFEFF${receipt.replaceAll('\n', '\r\n')}`), 'Genuine', 'order-today was posted', '4,250 minor');
+
+  const entry = Buffer.from(/^extra (.*)$/m.exec(receipt)[1], 'base64');
+  entry[entry.indexOf(Buffer.from([0x10, 0x9a]))]++;
+  await drop(page, 'changed.txt', receipt.replace(/^extra .*$/m, `extra ${entry.toString('base64')}`));
+  await alarms(page, 'This file proves nothing', 'do not lead to the root that was signed');
+  await drop(page, 'letter.txt', 'Dear Ada');
+  await alarms(page, 'This file proves nothing');
+  assert.deepEqual(new Set(front.asked.filter(one => one.includes('/v1/'))),
+    new Set(['GET /v1/ledgers', 'GET /v1/caller', 'GET /v1/ledgers/demo/key/changes']));
+});
+
+promise('the file of a statement gives the same paper, whose foot names entry, block, key and root', async ({ visit }) => {
+  const page = await visit(open);
+  await read(page, '/ledgers/demo/accounts/sellers:bakery/statement');
+  const [saved] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Keep the file' }).click()]);
+  const printed = await page.locator('.paper').innerText();
+  assert.match(printed, /Entry \d+ of \S+\/demo\/0, block \d+, key [0-9a-f]{8}, root [0-9a-f]{64}/);
+  await drop(page, 'statement.txt', await readFile(await saved.path(), 'utf8'));
+  assert.equal(await page.locator('.paper').innerText(), printed);
+  await page.emulateMedia({ media: 'print' });
+  assert.equal(await page.locator('header, button, input').filter({ visible: true }).count(), 0);
+});
+
+promise('over plain http the page says that it cannot verify, and names synod console', async ({ visit }) => {
+  const url = open.url.replace('127.0.0.1', 'ledger.internal');
+  const page = await visit({ url });
+  for (const address of ['/ledgers/demo', ORDER, '/ledgers/demo/verify']) {
+    has(await read(page, address), 'Not verified', `synod console --server ${url}`);
+    assert.equal(await page.locator('.proved').count(), 0);
+  }
+});
+
+promise('synod console verifies with its own code, keeps a bank’s file, and passes on only data', async ({ visit, frontOf }) => {
+  await (await newLedger('relayed'))('a/b', '700');
+  const front = await frontOf(open);
+  const local = await relay(front.url);
+  const page = await visit(local);
+  front.headers = { 'clear-site-data': '"storage"', 'content-type': 'text/html' };
+  has(await read(page, '/ledgers/relayed/transactions/a%2Fb'), 'Verified in this browser');
+  assert.deepEqual((await page.evaluate(() => Object.keys(localStorage))).sort(),
+    [`synod-trust ${front.url} relayed`, `synod-trust ${front.url} relayed 0`]);
+
+  front.headers = {};
+  await drop(page, 'april.csv', 'Date,Text,Amount,Currency\n2025-04-03,Salary,2400.00,EUR\n2025-04-05,Rent,-950.00,EUR\n');
+  await page.getByRole('button', { name: 'Import 2 transactions' }).click();
+  await page.getByText('2 new, 0 already there').waitFor();
+  assert.deepEqual(front.asked.filter(one => !/^\w+ \/(v1|\.well-known)\//.test(one) || one.includes('preview')), []);
+
+  const ask = headers => fetch(`${local.url}/v1/ledgers`, { headers });
+  assert.deepEqual([(await ask({})).status, (await ask({ 'Synod-Server': open.url })).status], [403, 403]);
+  assert.match((await ask({ 'Synod-Server': front.url })).headers.get('Content-Type'), /^text\/plain/);
+  const renamed = await visit({ url: local.url.replace('127.0.0.1', 'ledger.internal') });
+  assert.equal((await renamed.goto('/')).status(), 403);
+
+  front.stop();
+  has(await read(page, '/'), `${front.url} cannot be reached`);
+  await local.stop();
+});

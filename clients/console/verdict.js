@@ -1,0 +1,95 @@
+// @ts-check
+// The three outcomes of a verification as the page shows them: verified, contradicted, and not verified.
+
+import { path, server } from './api.js';
+import { failure, h, later } from './dom.js';
+import { count, date, time } from './format.js';
+import { table } from './table.js';
+import { Alarm, canVerify, follow, forget, keysOf } from './trust.js';
+
+/**
+ * The place of a verification. Where the browser cannot verify, nothing is asked, and the page says so.
+ * @param {() => Promise<Child>} verify
+ */
+export const verifying = verify => h('div.verdict', { 'aria-live': 'polite' }, canVerify
+  ? later(verify(), 'Verifying in this browser …', error => error instanceof Alarm ? alarm(error) : failure(error, 'Not verified'))
+  : h('div.note.warning', h('strong', 'Not verified'), h('p',
+    'Browsers verify only over HTTPS and on localhost. To verify this service, run ', h('code', `synod console --server ${server}`),
+    ' on your machine.')));
+
+/**
+ * @param {string} title
+ * @param {Child[]} text
+ */
+export const verified = (title, ...text) => h('div.note.proved', h('strong', title), h('p', text));
+
+/**
+ * @param {Alarm} error
+ * @param {Child} [details]
+ */
+export const alarm = ({ title, message, ledger }, details) => h('div.note.alarm', { role: 'alert' },
+  h('strong', title), h('p', message), details,
+  h('p', `Do not rely on ${server} until its operator has explained this.`), ledger !== undefined && beginAnew(ledger));
+
+/**
+ * The service's answer beside what it has signed.
+ * @param {string} thing
+ * @param {import('./claims.js').Difference[]} differences
+ */
+export const contradiction = (thing, differences) => alarm(
+  new Alarm('The service contradicts its own proof', `It shows this ${thing} differently from what it has signed.`),
+  table('table.stacked', [
+    ['Field', 'name', one => one.what], ['The service says', '', one => one.said], ['It has signed', '', one => one.signed],
+  ], differences));
+
+/**
+ * Where the trusted keys came from.
+ * @param {string} ledger
+ * @param {import('./trust.js').Keys} keys
+ */
+export const provenance = (ledger, { since, isPasted }) => [
+  h('a', { href: path(ledger, 'verify') }, 'The key'), isPasted ? ' was pasted on ' : ' is the one that this browser saw first, on ',
+  date(since), '.', !isPasted && Date.parse(since) > performance.timeOrigin && ' A first visit proves nothing about it.'];
+
+/**
+ * Whether the chains of a ledger continue those that this browser saw last.
+ * @param {Page} page
+ */
+export const chain = ({ ledger, signal }) => verifying(async () => {
+  const keys = await keysOf(ledger.name);
+
+  // The keys say how many shards there are, so that the service cannot leave one out.
+  const named = [...keys.text.matchAll(/^\S+\/(\d{1,3})\+/gm)].map(([, shard]) => Number(shard) + 1);
+  const shards = [];
+  while (shards.length < Math.max(ledger.shards, ...named)) {
+    signal.throwIfAborted();
+    shards.push(await follow(ledger.name, shards.length, keys));
+  }
+
+  const [{ head }] = shards;
+  const earlier = shards.flatMap(one => one.before ?? []);
+  if (earlier.length < shards.length) {
+    return h('div.note', h('strong', 'First visit'), h('p',
+      'This browser now remembers the ledger’s key and ', shards.length > 1 ? 'the newest blocks' : `block ${count(head.height)}`,
+      ', and will notice if the past changes. ', keys.isPasted ? provenance(ledger.name, keys) : [
+        'A first visit proves nothing about the key: if you have it from elsewhere, ',
+        h('a', { href: path(ledger.name, 'verify') }, 'paste it'), '.']));
+  }
+
+  const [{ seen, height }] = earlier;
+  return verified('Chain verified in this browser', shards.length > 1
+    ? [`The chains of all ${shards.length} shards continue those that this browser saw on `, time(seen), '. ']
+    : ['It continues the one that this browser saw on ', time(seen), `, at block ${count(BigInt(height))}. `],
+  provenance(ledger.name, keys));
+});
+
+/** @param {string} ledger */
+function beginAnew(ledger) {
+  const onclick = () => {
+    forget(ledger);
+    location.reload();
+  };
+  return h('details', h('summary', 'I deleted or restored this data myself'),
+    h('p', `This browser can forget the key and the checkpoints of ‘${ledger}’. It then trusts whatever the service shows next.`),
+    h('button', { type: 'button', onclick }, 'Forget, and begin anew'));
+}

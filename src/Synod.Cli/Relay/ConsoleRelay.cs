@@ -1,0 +1,116 @@
+using System.Net;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.DependencyInjection;
+using Synod.Client;
+using Synod.Gateway;
+using Synod.Import.Http;
+
+namespace Synod.Cli;
+
+/// <summary>
+/// Serves the console on this machine, and passes its requests on to a service. The service is not trusted: its answers arrive under the
+/// address at which the browser keeps its keys, so they must be data and nothing else.
+/// </summary>
+internal sealed class ConsoleRelay(Uri address, TimeProvider time) : IDisposable
+{
+    private const string Provider = "/.well-known/oauth-protected-resource";
+
+    // A page of another site cannot send this header. Its value also stops a tab that was opened for another service on this port.
+    private const string ServerHeader = "Synod-Server";
+
+    private readonly string _server = address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped)
+        .TrimEnd('/');
+
+    // A redirect would let the service send requests to other addresses of this machine.
+    private readonly SocketsHttpHandler _transport = new() { AllowAutoRedirect = false, UseCookies = false };
+
+    /// <summary>The application, not yet started.</summary>
+    /// <param name="port">The port on the loopback address; 0 for any.</param>
+    /// <param name="issuer">The service's provider of tokens; null for none.</param>
+    public WebApplication Build(int port, Uri? issuer)
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().ConfigureSynodKestrel().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, port));
+        builder.Services.AddRoutingCore();
+        var app = builder.Build();
+        app.Use(GuardAsync);
+        app.MapSynodConsole(issuer, _server);
+        app.MapPost("/v1/ledgers/{ledger}/imports/preview", PreviewAsync);
+        app.Map("/v1/{**path}", PassOnAsync);
+        app.MapGet(Provider, PassOnAsync);
+        return app;
+    }
+
+    public void Dispose() => _transport.Dispose();
+
+    private Task GuardAsync(HttpContext http, RequestDelegate next)
+    {
+        var request = http.Request;
+        var isApi = request.Path.StartsWithSegments("/v1") || request.Path.StartsWithSegments(Provider);
+        http.Response.Headers.XContentTypeOptions = "nosniff";
+
+        // Any other name may be that of a web site which leads here (DNS rebinding).
+        return request.Host.Host is not ("127.0.0.1" or "localhost") ? RefuseAsync(http, 403, "synod console answers only as 127.0.0.1.")
+            : isApi && request.Headers[ServerHeader] != _server
+                ? RefuseAsync(http, 403, $"synod console passes on only the requests of its page for {_server}. Load the page again.")
+            : next(http);
+    }
+
+    private async Task PassOnAsync(HttpContext http)
+    {
+        // The raw target keeps %2F in an id apart from a slash.
+        var target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+        using var request = new HttpRequestMessage(HttpMethod.Parse(http.Request.Method), $"{_server}/{target.TrimStart('/')}");
+        request.Headers.TryAddWithoutValidation("Authorization", http.Request.Headers.Authorization.AsEnumerable());
+        if (http.Request.ContentType is { } type)
+        {
+            request.Content = new StreamContent(http.Request.Body) { Headers = { ContentLength = http.Request.ContentLength } };
+            request.Content.Headers.TryAddWithoutValidation("Content-Type", type);
+        }
+
+        try
+        {
+            using var invoker = new HttpMessageInvoker(_transport, disposeHandler: false);
+            using var answer = await invoker.SendAsync(request, http.RequestAborted);
+
+            // No header is passed on: one could clear the browser's memory, or make the answer a page or a script.
+            http.Response.StatusCode = (int)answer.StatusCode;
+            http.Response.ContentType = "text/plain; charset=utf-8";
+            await answer.Content.CopyToAsync(http.Response.Body, http.RequestAborted);
+        }
+        catch (HttpRequestException e) when (!http.Response.HasStarted)
+        {
+            await RefuseAsync(http, 502, $"{_server} cannot be reached: {e.Message}");
+        }
+    }
+
+    // The service is asked only for the ledger's time zone. The file stays on this machine.
+    private async Task PreviewAsync(HttpContext http)
+    {
+        using var transport = new HttpClient(_transport, disposeHandler: false) { BaseAddress = new Uri(_server + "/") };
+        var key = http.Request.Headers.Authorization.ToString().Split(' ') is [_, var sent] ? sent : null;
+        try
+        {
+            var ledgers = await new SynodClient(transport, new SynodClientOptions { ApiKey = key, Retry = new() { MaxAttempts = 1 } })
+                .ListLedgersAsync(http.RequestAborted);
+            var zone = ledgers.FirstOrDefault(ledger => ledger.Name.Value.Equals(http.Request.RouteValues["ledger"]))?.TimeZone;
+            await (zone is null ? RefuseAsync(http, 404, "There is no such ledger.")
+                : LedgerCalendar.TryFind(zone, out var calendar) ? PreviewEndpoint.AnswerLocallyAsync(http, calendar, time)
+                : RefuseAsync(http, 503, $"This machine does not know the ledger's time zone, {zone}: its tzdata is missing."));
+        }
+        catch (Exception e) when (e is SynodException or ScratchException)
+        {
+            await RefuseAsync(http, (e as SynodProblemException)?.Status ?? 503, e.Message);
+        }
+    }
+
+    private static Task RefuseAsync(HttpContext http, int status, string detail)
+    {
+        http.Response.StatusCode = status;
+        return http.Response.WriteAsJsonAsync(
+            new Client.Problem(null, null, status, detail, null), SynodJson.Default.Problem, "application/problem+json");
+    }
+}

@@ -1,0 +1,84 @@
+using System.IO.Compression;
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+
+namespace Synod.Gateway;
+
+/// <summary>The web console (docs/console.md): the embedded files of <c>clients/console</c> and <c>clients/verify</c>.</summary>
+public static class ConsoleFiles
+{
+    private const string Page = "console/index.html";
+    private const string ServerTag = "<meta name=\"synod-server\" content=\"";
+    private const int BrotliQuality = 9;
+    private const int BrotliWindow = 18;
+
+    // The files have nothing of any ledger, and so need no key.
+    private static readonly OperationDoc Open = new() { Id = "GetConsole", Tag = "Console", Summary = "The console", IsLocal = true };
+
+    private static readonly Dictionary<string, string> Types = new()
+    {
+        [".html"] = "text/html; charset=utf-8",
+        [".js"] = "text/javascript; charset=utf-8",
+        [".css"] = "text/css; charset=utf-8",
+        [".svg"] = "image/svg+xml",
+    };
+
+    /// <summary>Serves the console at <c>/</c>, and at the other addresses of its pages.</summary>
+    /// <param name="routes">The application.</param>
+    /// <param name="issuer">The provider at which people sign in: the only other host that the page may ask. Null for none.</param>
+    /// <param name="server">The service that the application passes the API on to; null if it is the service itself.</param>
+    public static void MapSynodConsole(this IEndpointRouteBuilder routes, Uri? issuer, string? server = null)
+    {
+        var policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
+            + $"connect-src 'self'{(issuer is null ? "" : $" {issuer.Scheme}://{issuer.Authority}")}; "
+            + "form-action 'none'; base-uri 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
+        var files = typeof(ConsoleFiles).Assembly.GetManifestResourceNames().ToDictionary(
+            resource => resource, resource => new Lazy<ConsoleFile>(() => Load(resource, server)));
+        var group = routes.MapGroup("").WithMetadata(Open).ExcludeFromDescription();
+        foreach (var address in (string[])["/", "/status", "/ledgers/{**page}"])
+        {
+            group.MapGet(address, http => SendAsync(http, files[Page].Value, policy));
+        }
+
+        foreach (var folder in (string[])["console", "verify"])
+        {
+            group.MapGet($"/{folder}/{{**file}}", http => files.TryGetValue($"{folder}/{http.GetRouteValue("file")}", out var file)
+                ? SendAsync(http, file.Value, policy)
+                : TypedResults.NotFound().ExecuteAsync(http));
+        }
+    }
+
+    private static ConsoleFile Load(string resource, string? server)
+    {
+        using var reader = new StreamReader(typeof(ConsoleFiles).Assembly.GetManifestResourceStream(resource)!);
+        var text = reader.ReadToEnd();
+        var bytes = Encoding.UTF8.GetBytes(
+            resource == Page ? text.Replace(ServerTag, ServerTag + WebUtility.HtmlEncode(server), StringComparison.Ordinal) : text);
+        var packed = new byte[BrotliEncoder.GetMaxCompressedLength(bytes.Length)];
+        return new ConsoleFile(
+            Types[Path.GetExtension(resource)], bytes,
+            BrotliEncoder.TryCompress(bytes, packed, out var length, BrotliQuality, BrotliWindow) ? packed[..length] : null,
+            Convert.ToHexStringLower(SHA256.HashData(bytes), 0, 8));
+    }
+
+    private static Task SendAsync(HttpContext http, ConsoleFile file, string policy)
+    {
+        var packed = http.Request.GetTypedHeaders().AcceptEncoding.Any(one => one.Value == "br" && one.Quality != 0) ? file.Brotli : null;
+        var (headers, tag) = (http.Response.Headers, $"\"{file.Hash}{(packed is null ? "" : "-br")}\"");
+        (headers.ETag, headers.CacheControl, headers.Vary) = (tag, "no-cache", "Accept-Encoding");
+        (headers.ContentSecurityPolicy, headers.XContentTypeOptions, headers["Referrer-Policy"]) = (policy, "nosniff", "no-referrer");
+        if (HeaderInput.IsKnown(http.Request, tag))
+        {
+            return TypedResults.StatusCode(StatusCodes.Status304NotModified).ExecuteAsync(http);
+        }
+
+        headers.ContentEncoding = packed is null ? null : "br";
+        return TypedResults.Bytes(packed ?? file.Bytes, file.Type).ExecuteAsync(http);
+    }
+
+    private sealed record ConsoleFile(string Type, byte[] Bytes, byte[]? Brotli, string Hash);
+}
