@@ -14,7 +14,7 @@ internal static class BenchmarkProgram
         var root = new RootCommand("Measures Synod.")
         {
             LoadCommand.Build(), MatrixCommand.Build(), CompareCommand.Build(), ClusterCommand.Build(), MicroCommand.Build(),
-            ListsCommand.Build(), EventsCommand.Build(), GrowthCommand.Build(),
+            ListsCommand.Build(), EventsCommand.Build(), GrowthCommand.Build(), VersusCommand.Build(),
         };
         try
         {

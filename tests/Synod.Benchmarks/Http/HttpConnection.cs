@@ -38,7 +38,7 @@ internal sealed class HttpConnection : IDisposable
         _answers = loop.On(_socket);
         _head = Encoding.ASCII.GetBytes(
             $"POST {path} HTTP/1.1\r\nHost: {address.Url.Authority}\r\n"
-            + (ServerAddress.ApiKey is { } key ? $"Authorization: Bearer {key}\r\n" : "")
+            + (address.ApiKey is { } key ? $"Authorization: Bearer {key}\r\n" : "")
             + $"Content-Type: {contentType}\r\nAccept: {accept}\r\nContent-Length: ");
     }
 

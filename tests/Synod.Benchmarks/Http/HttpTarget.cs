@@ -48,7 +48,7 @@ internal sealed class HttpTarget : ILoadTarget
             ConnectCallback = (_, _) => new(new NetworkStream(_address.Connect(), ownsSocket: true)),
         };
         _http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
-        _http.DefaultRequestHeaders.Authorization = ServerAddress.ApiKey is { } key ? new AuthenticationHeaderValue("Bearer", key) : null;
+        _http.DefaultRequestHeaders.Authorization = address.ApiKey is { } key ? new AuthenticationHeaderValue("Bearer", key) : null;
     }
 
     public string Name => (_address.SocketFile is null ? "http, " : "http over a socket, ") + _kind.ToString().ToLowerInvariant();

@@ -10,8 +10,8 @@ internal sealed record ServerAddress(Uri Url, string? SocketFile = null)
 {
     private const string SocketPrefix = "http://unix:";
 
-    /// <summary>The key for a server that asks for one, from the variable of the terminal; null for none.</summary>
-    public static string? ApiKey { get; } = Environment.GetEnvironmentVariable("SYNOD_API_KEY");
+    /// <summary>The key for a server that asks for one, by default from the variable of the terminal; null for none.</summary>
+    public string? ApiKey { get; init; } = Environment.GetEnvironmentVariable("SYNOD_API_KEY");
 
     /// <summary>Reads the address that a server prints.</summary>
     public static ServerAddress Parse(string text) => text.StartsWith(SocketPrefix, StringComparison.Ordinal)

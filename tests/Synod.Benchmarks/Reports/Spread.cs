@@ -13,5 +13,9 @@ internal sealed record Spread(double Median, double Min, double Max)
     }
 
     /// <summary>"median (min..max)", whole numbers.</summary>
-    public override string ToString() => $"{Median:N0} ({Min:N0}..{Max:N0})";
+    public override string ToString() => ToString("N0");
+
+    /// <summary>"median (min..max)", in a format of numbers.</summary>
+    public string ToString(string format) =>
+        $"{Median.ToString(format, null)} ({Min.ToString(format, null)}..{Max.ToString(format, null)})";
 }

@@ -1,0 +1,69 @@
+using System.Diagnostics;
+
+namespace Synod.Benchmarks;
+
+/// <summary>The open connections of a load, which send it in parts. Each part continues with the transaction after the last one.</summary>
+/// <param name="target">The target, with its accounts opened.</param>
+/// <param name="plan">The load.</param>
+internal sealed class LoadSession(ILoadTarget target, LoadPlan plan) : IDisposable
+{
+    private readonly ILoadConnection[] _connections = [.. Enumerable.Range(0, plan.Connections).Select(_ => target.Connect())];
+
+    /// <summary>One past the last transaction that was sent.</summary>
+    public long Next { get; private set; }
+
+    /// <summary>The outcomes of all parts.</summary>
+    public Tally Tally { get; private set; }
+
+    /// <summary>Sends and measures a part.</summary>
+    /// <param name="end">The number after its last transaction, unless the time is over before.</param>
+    /// <param name="duration">The time after which nothing is sent; null for no limit.</param>
+    /// <param name="cancellationToken">Ends the part.</param>
+    public async Task<LoadMeasurement> SendAsync(long end, TimeSpan? duration, CancellationToken cancellationToken)
+    {
+        var (first, phase) = (Next, new LoadPhase(plan, _connections, Next, end, duration));
+        var (usage, own) = (target.Usage(), Usage.Own());
+        var started = Stopwatch.GetTimestamp();
+        await phase.RunAsync(cancellationToken);
+        var took = Stopwatch.GetElapsedTime(started);
+        var (usageAfter, ownAfter) = (target.Usage(), Usage.Own());
+        (Next, Tally) = (phase.Next, Tally + phase.Tally);
+        return new LoadMeasurement(phase.Tally.Created, took, phase.Latencies)
+        {
+            CrossShard = CrossShardBelow(Next) - CrossShardBelow(first),
+            Cpu = usageAfter?.Cpu - usage?.Cpu,
+            ClientCpu = ownAfter.Cpu - own.Cpu,
+            Memory = usageAfter?.Memory,
+            PeakMemory = usageAfter?.PeakMemory,
+        };
+    }
+
+    /// <summary>Checks that the target did the work that it acknowledged.</summary>
+    /// <exception cref="BenchmarkException">
+    /// A transaction was refused, or the accounts' totals do not match the accepted transactions.
+    /// </exception>
+    public async Task CheckAsync(CancellationToken cancellationToken)
+    {
+        if (Tally.Refused > 0)
+        {
+            throw new BenchmarkException($"{Tally.Refused} transactions were not created. The first: {Tally.Example}");
+        }
+
+        var (amount, sums) = (Tally.Amount, await target.SumTotalsAsync(cancellationToken));
+        if (sums.Debits != amount || sums.Credits != amount)
+        {
+            throw new BenchmarkException(
+                $"The accepted amounts sum to {amount}, but the accounts have debits of {sums.Debits} and credits of {sums.Credits}.");
+        }
+    }
+
+    public void Dispose()
+    {
+        foreach (var connection in _connections)
+        {
+            connection.Dispose();
+        }
+    }
+
+    private long CrossShardBelow(long number) => (long)(number * plan.CrossShardPercent / 100);
+}

@@ -1,0 +1,98 @@
+using Synod.Hosting;
+using Synod.Runtime;
+using Synod.Storage.Sqlite;
+
+namespace Synod.Benchmarks;
+
+/// <summary>
+/// Starts each build once, and gives each load a ledger there. The builds of a load are measured right after each other, so that the
+/// ratio of such a pair depends little on the machine's speed at that time.
+/// </summary>
+internal sealed class VersusBench : IAsyncDisposable
+{
+    private readonly Stack<Func<ValueTask>> _cleanUp = new();
+
+    /// <summary>Runs all rounds, and checks the books.</summary>
+    /// <exception cref="BenchmarkException">A program does not start, or did not do the work that it acknowledged.</exception>
+    public static async Task<VersusReport> RunAsync(VersusPlan plan, CancellationToken cancellationToken)
+    {
+        await using var bench = new VersusBench();
+        var builds = new List<Build>();
+        foreach (var program in plan.Programs)
+        {
+            builds.Add(await (VersusPlan.IsSilo(program)
+                ? bench.StartSiloAsync(program, plan, cancellationToken)
+                : bench.StartServerAsync(program, plan, cancellationToken)));
+        }
+
+        var sessions = new List<LoadSession>();
+        foreach (var (load, build) in plan.Loads.SelectMany(load => builds.Select(build => (load, build))))
+        {
+            sessions.Add(await bench.ConnectAsync(load, build, cancellationToken));
+        }
+
+        var all = await Rounds.RunAsync(
+            plan.WarmUp + plan.Rounds, sessions, session => session.SendAsync(long.MaxValue, plan.Duration, cancellationToken));
+        foreach (var session in sessions)
+        {
+            await session.CheckAsync(cancellationToken);
+        }
+
+        var byLoad = all.Select(rounds => rounds.Skip(plan.WarmUp).ToArray()).Chunk(builds.Count);
+        return new VersusReport(
+            MachineReport.Of(plan.Directory), plan.Programs, plan.Rounds,
+            [.. plan.Loads.Zip(byLoad).SelectMany(load => VersusRow.Of(load.First.Name, load.Second))]);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        while (_cleanUp.TryPop(out var cleanUp))
+        {
+            await cleanUp();
+        }
+    }
+
+    private static async Task<string> CreateKeyAsync(string data, CancellationToken cancellationToken)
+    {
+        var access = new AccessControl(new CryptographicEntropy(), TimeProvider.System);
+        await access.OpenAsync(new AccessFile(data), cancellationToken);
+        return (await access.CreateAsync("bench", [new Permission(Right.Administer, null, null)], cancellationToken))!.Value.Secret;
+    }
+
+    private async Task<Build> StartServerAsync(string program, VersusPlan plan, CancellationToken cancellationToken)
+    {
+        var data = Keep(BenchDirectory.Create(plan.Directory)).Root;
+        var key = plan.HasKeys ? await CreateKeyAsync(data, cancellationToken) : null;
+        var server = await ChildProgram.StartServerAsync(program, ["--data", data, "--urls", "http://127.0.0.1:0"], cancellationToken);
+        _cleanUp.Push(server.DisposeAsync);
+        return new Build(server.Address with { ApiKey = key }, server.Usage);
+    }
+
+    private async Task<Build> StartSiloAsync(string program, VersusPlan plan, CancellationToken cancellationToken)
+    {
+        var cluster = await BenchCluster.StartAsync(new ClusterPlan(plan.Directory, Acceptors: 1, program), silos: 1, cancellationToken);
+        _cleanUp.Push(cluster.DisposeAsync);
+        return new Build(cluster.Silos[0].Program.Address, cluster.Usage);
+    }
+
+    private async Task<LoadSession> ConnectAsync(VersusLoad load, Build build, CancellationToken cancellationToken)
+    {
+        var target = HttpTarget.At(load.Plan.Mix(), load.Body, build.Address, usage: build.Usage);
+        _cleanUp.Push(target.DisposeAsync);
+        await target.PrepareAsync(cancellationToken);
+        return Keep(new LoadSession(target, load.Plan));
+    }
+
+    private T Keep<T>(T thing)
+        where T : IDisposable
+    {
+        _cleanUp.Push(() =>
+        {
+            thing.Dispose();
+            return default;
+        });
+        return thing;
+    }
+
+    private sealed record Build(ServerAddress Address, Func<ResourceUsage> Usage);
+}

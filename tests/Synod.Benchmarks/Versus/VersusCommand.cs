@@ -1,0 +1,48 @@
+using System.CommandLine;
+
+namespace Synod.Benchmarks;
+
+/// <summary><c>versus</c>: measures small requests with several builds of the server or of the silo, in turn.</summary>
+internal static class VersusCommand
+{
+    public static Command Build()
+    {
+        var programs = new Argument<string[]>("programs")
+        {
+            Description = "The Synod.Server.dll or Synod.Silo.dll of each build. The others are compared with the first.",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        var only = LoadOptions.Of("--loads", "Only the loads whose names have one of these texts, with semicolons between them.", "");
+        var rounds = LoadOptions.Of("--rounds", "How often each build is measured with each load.", 10);
+        var seconds = LoadOptions.Of("--duration", "Seconds of one measurement.", 1.0);
+        var warmUp = LoadOptions.Of("--warm-up", "Rounds before those that are measured.", 3);
+        var keys = LoadOptions.Of("--keys", "Servers ask for an access key.", false);
+        var tracing = LoadOptions.Of("--tracing", "Traces are sent to a collector in this process, which drops them.", false);
+        var directory = LoadOptions.Of<string?>("--directory", "Where stores are made, on a disk. They are deleted afterwards.", null);
+        var json = LoadOptions.Of<string?>("--json", "A file for the result.", null);
+        var command = new Command("versus", "Small requests to several builds, which stay up and get short rounds in turn.")
+        {
+            programs, only, rounds, seconds, warmUp, keys, tracing, directory, json,
+        };
+        command.SetAction(async (parsed, stop) =>
+        {
+            var texts = parsed.GetRequiredValue(only).Split(';');
+            var plan = new VersusPlan(
+                parsed.GetRequiredValue(programs),
+                [.. VersusLoad.All.Where(load => texts.Any(text => load.Name.Contains(text, StringComparison.Ordinal)))],
+                Rounds.Checked(parsed.GetValue(rounds)), parsed.GetValue(warmUp), TimeSpan.FromSeconds(parsed.GetValue(seconds)),
+                parsed.GetValue(keys), parsed.GetValue(directory));
+            if (plan.Problem() is { } problem)
+            {
+                throw new BenchmarkException(problem, ExitCode.Usage);
+            }
+
+            await using var collector = parsed.GetValue(tracing) ? await TraceSink.StartAsync(stop) : null;
+            var report = await VersusBench.RunAsync(plan, stop);
+            collector?.RequireTraces();
+            report.WriteTo(parsed.InvocationConfiguration.Output);
+            await JsonFile.WriteAsync(parsed.GetValue(json), report, stop);
+        });
+        return command;
+    }
+}

@@ -1,0 +1,40 @@
+namespace Synod.Benchmarks;
+
+/// <summary>A comparison of builds.</summary>
+/// <param name="Programs">The program of each build, a server or a silo.</param>
+/// <param name="Loads">The loads.</param>
+/// <param name="Rounds">How often each build is measured with each load.</param>
+/// <param name="WarmUp">How many rounds come before these.</param>
+/// <param name="Duration">The time of one measurement.</param>
+/// <param name="HasKeys">True if the servers ask for an access key.</param>
+/// <param name="Directory">The parent of the stores' directories; null for the system's place.</param>
+internal sealed record VersusPlan(
+    IReadOnlyList<string> Programs, IReadOnlyList<VersusLoad> Loads, int Rounds, int WarmUp, TimeSpan Duration, bool HasKeys,
+    string? Directory)
+{
+    /// <summary>True if a program is a silo.</summary>
+    public static bool IsSilo(string program) => Path.GetFileName(program) == "Synod.Silo.dll";
+
+    /// <summary>Checks the plan. Returns what is wrong with it, or null.</summary>
+    public string? Problem() =>
+        Programs.FirstOrDefault(program => !File.Exists(program)) is { } missing ? $"There is no program {missing}."
+        : Loads.Count == 0 ? $"--loads matches none of: {string.Join("; ", VersusLoad.All.Select(load => load.Name))}."
+        : WarmUp < 0 ? "--warm-up is at least 0."
+        : Duration <= TimeSpan.Zero ? "--duration is over 0 seconds."
+        : HasKeys && Programs.Any(IsSilo) ? "--keys is for servers."
+        : null;
+}
+
+/// <summary>A load with a name.</summary>
+internal sealed record VersusLoad(string Name, BodyKind Body, LoadPlan Plan)
+{
+    /// <summary>The loads whose speed depends on the cost of a request and of a block, more than on that of a transaction.</summary>
+    public static IReadOnlyList<VersusLoad> All { get; } =
+    [
+        new("one by one, 64 connections", BodyKind.Json, new LoadPlan { Connections = 64 }),
+        new("one client, single payments", BodyKind.Json, new LoadPlan()),
+        new("one client, 10 at once", BodyKind.Json, new LoadPlan { Batch = 10 }),
+        new("one client, 100 at once", BodyKind.Json, new LoadPlan { Batch = 100 }),
+        new("one client, 1,000 in bytes", BodyKind.Binary, new LoadPlan { Batch = 1_000 }),
+    ];
+}
