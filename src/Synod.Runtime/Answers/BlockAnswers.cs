@@ -30,12 +30,8 @@ internal delegate IReadOnlyList<ListedAccount> AccountsOf(IEnumerable<AccountId>
 internal sealed class BlockAnswers(int shard, BlockDraft draft, AccountsOf accountsOf)
     : NewEntries(new EntryPlace(shard, draft.Height, draft.FirstIndex, draft.Block.Header.Timestamp), draft.LeafHashes)
 {
-    // In larger blocks nearly everything came in batches, whose answers show no accounts.
-    private const int MostLookedUpAtOnce = 2_048;
-
-    // Both are made once for all answers of a block. A race is harmless, since both threads compute the same value.
+    // Made once for all answers of a block. A race is harmless, since both threads compute the same value.
     private HashSet<TransactionId>? _changed;
-    private Dictionary<AccountId, ListedAccount>? _accounts;
 
     /// <summary>The block.</summary>
     public Block Block { get; } = draft.Block;
@@ -44,21 +40,7 @@ internal sealed class BlockAnswers(int shard, BlockDraft draft, AccountsOf accou
     public Seen Seen { get; } = new(shard, draft.Height, draft.BlockHash);
 
     /// <summary>The accounts of a transaction that are on this shard, as they are now.</summary>
-    public IReadOnlyList<ListedAccount> AccountsOf(TransferList transfers)
-    {
-        var ids = IdsOf(transfers);
-        if (Block.Entries.Count > MostLookedUpAtOnce)
-        {
-            return accountsOf(ids);
-        }
-
-        // One look-up for the whole block. Otherwise its callers, which are answered together, would contend for the state's lock for each
-        // account.
-        _accounts ??= accountsOf(Enumerable.Range(0, Block.Entries.Count)
-            .SelectMany(i => Block.Entries[i] is TransactionEntry entry ? IdsOf(entry.Transfers) : []).Distinct())
-            .ToDictionary(listed => listed.Account.Id);
-        return [.. ids.Where(_accounts.ContainsKey).Select(id => _accounts[id])];
-    }
+    public IReadOnlyList<ListedAccount> AccountsOf(TransferList transfers) => accountsOf(IdsOf(transfers));
 
     /// <summary>The accounts of transfers, each once.</summary>
     public static IEnumerable<AccountId> IdsOf(TransferList transfers) => transfers is [var (debit, credit, _)]
