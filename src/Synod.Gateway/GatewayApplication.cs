@@ -72,6 +72,13 @@ public static class GatewayApplication
         return all;
     }
 
+    /// <summary>
+    /// Answers single transactions ahead of routing, which saves processor time. These requests bypass all later middleware and the
+    /// conventions of endpoints, such as <c>RequireAuthorization()</c>: so it is only for a host whose access control is the gateway's own.
+    /// To be called before <see cref="MapSynodGateway"/>.
+    /// </summary>
+    internal static void UseSynodShortWay(this WebApplication app) => app.UseMiddleware<ShortWay>(GatewayParts.From(app.Services));
+
     private static void MapPages(IEndpointRouteBuilder routes, IServiceProvider services)
     {
         if (services.GetRequiredService<GatewayOptions>().HasConsole)

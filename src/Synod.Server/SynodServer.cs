@@ -163,6 +163,7 @@ public sealed class SynodServer : IAsyncDisposable
         });
         builder.Services.AddSingleton<ILedgerService>(ledgers).AddSingleton(backup);
         var app = builder.Build();
+        app.UseSynodShortWay();
         app.MapSynodGateway();
         app.MapImportPreview();
         app.MapMetrics();

@@ -161,6 +161,7 @@ public sealed class SynodSilo : IAsyncDisposable
         });
         builder.Services.AddSingleton(silo.Services.GetRequiredService<ILedgerService>()).AddSingleton(backup);
         var gateway = builder.Build();
+        gateway.UseSynodShortWay();
         gateway.MapSynodGateway();
         gateway.MapImportPreview();
         gateway.MapMetrics();

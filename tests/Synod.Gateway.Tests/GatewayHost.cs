@@ -34,7 +34,8 @@ internal sealed class GatewayHost : IAsyncDisposable
 
     public static async Task<GatewayHost> StartAsync(
         GatewayOptions? options = null, bool onKestrel = false, Action<KestrelServerOptions>? kestrel = null, TimeProvider? time = null,
-        ILedgerService? service = null, bool sendsWebhooks = true, Action<WebApplicationBuilder>? configure = null)
+        ILedgerService? service = null, bool sendsWebhooks = true, Action<WebApplicationBuilder>? configure = null,
+        Action<WebApplication>? ahead = null)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         configure?.Invoke(builder);
@@ -61,6 +62,7 @@ internal sealed class GatewayHost : IAsyncDisposable
         }
 
         var app = builder.Build();
+        ahead?.Invoke(app);
         app.MapSynodGateway();
         await app.StartAsync();
         var address = onKestrel ? new Uri(app.Urls.Single()) : null;

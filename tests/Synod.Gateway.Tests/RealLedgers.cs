@@ -27,11 +27,20 @@ internal sealed class RealLedgers : IAsyncDisposable
             NullLoggerFactory.Instance);
     }
 
-    /// <summary>A gateway over new ledgers, one of which is "bank" with cash (unlimited) and two customers.</summary>
-    public static async Task<(RealLedgers Ledgers, GatewayHost Host)> StartWithBankAsync(int shards, GatewayOptions? options = null)
+    public ILedgerService Service => _ledgers;
+
+    /// <summary>A new store without ledgers.</summary>
+    public static async Task<RealLedgers> StartAsync()
     {
         var ledgers = new RealLedgers(Directory.CreateTempSubdirectory("synod-gateway-").FullName);
         await ledgers._ledgers.StartAsync(default);
+        return ledgers;
+    }
+
+    /// <summary>A gateway over new ledgers, one of which is "bank" with cash (unlimited) and two customers.</summary>
+    public static async Task<(RealLedgers Ledgers, GatewayHost Host)> StartWithBankAsync(int shards, GatewayOptions? options = null)
+    {
+        var ledgers = await StartAsync();
         var host = await GatewayHost.StartAsync(options, service: ledgers._ledgers);
         await host.OpenBankAsync(shards);
         return (ledgers, host);

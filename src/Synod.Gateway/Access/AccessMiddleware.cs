@@ -63,7 +63,8 @@ internal sealed class AccessMiddleware(
                     "Send a key of this service, or a token of its provider, as 'Authorization: Bearer KEY-OR-TOKEN'."));
     }
 
-    private static string? SentBy(HttpContext httpContext)
+    /// <summary>The key or token of a request; null if it has none.</summary>
+    public static string? SentBy(HttpContext httpContext)
     {
         string? authorization = httpContext.Request.Headers.Authorization;
         return authorization?.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) == true ? authorization[Scheme.Length..].Trim() : null;

@@ -26,7 +26,7 @@ internal sealed class GatewayCall
     public QueryInput Query { get; }
 
     /// <summary>The caller.</summary>
-    public Caller Caller => Http.Features.Get<Caller>() ?? Caller.Anyone;
+    public Caller Caller => field ??= Http.Features.Get<Caller>() ?? Caller.Anyone;
 
     /// <summary>Reads the request's dates.</summary>
     public LedgerDates Dates { get; } = new();

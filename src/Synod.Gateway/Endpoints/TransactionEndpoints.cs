@@ -10,9 +10,15 @@ internal static class TransactionEndpoints
 {
     public const string Tag = "Transactions";
 
+    /// <summary>The route at which transactions are submitted and listed.</summary>
+    public const string Route = "/v1/ledgers/{ledger}/transactions";
+
+    /// <summary>The <see cref="GatewayRequest.Kind"/> of a submission.</summary>
+    public const string Kind = "submit-transactions";
+
     public static void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapPost("/v1/ledgers/{ledger}/transactions", SubmitAsync)
+        routes.MapPost(Route, SubmitAsync)
             .Produces<TransactionBody>(201).Produces<TransactionBody>().Produces<ResultsBody>(207).Document(new()
             {
                 Id = "SubmitTransactions",
@@ -36,7 +42,7 @@ internal static class TransactionEndpoints
                     ProblemType.Undecided, ProblemType.OutcomeUnknown,
                 ],
             });
-        routes.MapGet("/v1/ledgers/{ledger}/transactions", ListAsync).Produces<TransactionListBody>().Document(new()
+        routes.MapGet(Route, ListAsync).Produces<TransactionListBody>().Document(new()
         {
             Id = "GetTransactions",
             Tag = Tag,
@@ -83,9 +89,14 @@ internal static class TransactionEndpoints
 
     /// <summary>The answer to a command about one transaction.</summary>
     public static ValueTask<IResult> AnswerAsync(GatewayCall call, LedgerName ledger, TransactionId id, CommandResult result) =>
+        AnswerAsync(call.Http, call.Caller, ledger, id, result);
+
+    /// <inheritdoc cref="AnswerAsync(GatewayCall, LedgerName, TransactionId, CommandResult)"/>
+    public static ValueTask<IResult> AnswerAsync(
+        HttpContext httpContext, Caller caller, LedgerName ledger, TransactionId id, CommandResult result) =>
         result is not CommandResult.Done done ? new(new ProblemAnswer(Outcomes.ProblemOf(result)!))
-        : FreshTransaction.Find(done) is { } fresh ? new(Written(call, ledger, done, fresh))
-        : ReadBackAsync(call, ledger, id, done);
+        : FreshTransaction.Find(done) is { } fresh ? new(Written(httpContext, caller, ledger, done, fresh))
+        : ReadBackAsync(httpContext, caller, ledger, id, done);
 
     // The hot path. It creates the call and writes the answer itself, since binding and awaiting would cost as much as the work.
     private static async Task SubmitAsync(string ledger, HttpContext httpContext)
@@ -101,7 +112,7 @@ internal static class TransactionEndpoints
 
         var transactions = submission.Commands;
         call.Caller.Require(name, transactions);
-        var results = transactions.Count == 0 ? [] : await call.SendAsync(new SubmitMany("submit-transactions", name, transactions));
+        var results = transactions.Count == 0 ? [] : await call.SendAsync(new SubmitMany(Kind, name, transactions));
         results = call.Caller.WithoutTerms(name, transactions, results);
         var answer = submission.Shape == SubmissionShape.One
             ? await AnswerAsync(call, name, transactions[0].Id, results[0])
@@ -112,20 +123,20 @@ internal static class TransactionEndpoints
     }
 
     private static async ValueTask<IResult> ReadBackAsync(
-        GatewayCall call, LedgerName ledger, TransactionId id, CommandResult.Done done) =>
-        Written(call, ledger, done, await call.ReadBackAsync<TransactionView>(
+        HttpContext httpContext, Caller caller, LedgerName ledger, TransactionId id, CommandResult.Done done) =>
+        Written(httpContext, caller, ledger, done, await new GatewayCall(httpContext).ReadBackAsync<TransactionView>(
             ledger, done.Place, consistency => new FindTransaction(id, consistency), v => v.Seen));
 
-    private static IResult Written(GatewayCall call, LedgerName ledger, CommandResult.Done done, TransactionView view)
+    private static IResult Written(HttpContext httpContext, Caller caller, LedgerName ledger, CommandResult.Done done, TransactionView view)
     {
         var body = TransactionBody.From(view);
-        if (!call.Caller.May(Right.Read, ledger))
+        if (!caller.May(Right.Read, ledger))
         {
             body = body with { Assets = null, Balances = null };
         }
 
         return Answers.Written(
-            call.Http, done, body, GatewayJson.Written.TransactionBody,
+            httpContext, done, body, GatewayJson.Written.TransactionBody,
             $"/v1/ledgers/{ledger}/transactions/{Answers.Segment(body.Id)}");
     }
 

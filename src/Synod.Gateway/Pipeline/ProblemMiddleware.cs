@@ -14,25 +14,16 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
 
     public async Task InvokeAsync(HttpContext httpContext)
     {
-        httpContext.Response.Headers.XContentTypeOptions = "nosniff";
+        ForbidSniffing(httpContext);
         try
         {
             await next(httpContext);
-        }
-        catch (Exception e) when (IsClientGone(httpContext, e))
-        {
-            if (!httpContext.Response.HasStarted)
-            {
-                httpContext.Response.StatusCode = ClientClosedRequest;
-            }
-
-            return;
         }
 #pragma warning disable CA1031 // This is where every exception of a request ends: each of them becomes an answer.
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            await AnswerAsync(httpContext, e);
+            await AnswerAsync(httpContext, e, logger);
             return;
         }
 
@@ -42,8 +33,22 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
         }
     }
 
-    private async Task AnswerAsync(HttpContext httpContext, Exception e)
+    /// <summary>Sets the header that every answer has: a browser must not guess its type.</summary>
+    public static void ForbidSniffing(HttpContext httpContext) => httpContext.Response.Headers.XContentTypeOptions = "nosniff";
+
+    /// <summary>Answers with the problem of an exception, unless the client is gone.</summary>
+    public static async Task AnswerAsync(HttpContext httpContext, Exception e, ILogger logger)
     {
+        if (IsClientGone(httpContext, e))
+        {
+            if (!httpContext.Response.HasStarted)
+            {
+                httpContext.Response.StatusCode = ClientClosedRequest;
+            }
+
+            return;
+        }
+
         var problem = Outcomes.ProblemOf(e);
         if (problem.Type == ProblemType.InternalError)
         {
@@ -61,7 +66,7 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
         }
 
         httpContext.Response.Clear();
-        httpContext.Response.Headers.XContentTypeOptions = "nosniff";
+        ForbidSniffing(httpContext);
         await new ProblemAnswer(problem).ExecuteAsync(httpContext);
     }
 

@@ -1,0 +1,161 @@
+using System.IO.Pipelines;
+using System.Threading.RateLimiting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.Routing.Patterns;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Logging;
+
+namespace Synod.Gateway;
+
+/// <summary>
+/// Submits the most frequent request ahead of routing, the other middleware and the mediator: one well-formed transaction that has arrived
+/// whole, from a caller who may write to the ledger (docs/architecture.md, "Read").
+/// </summary>
+/// <remarks>
+/// It refuses nothing on its way in. A request that fails any condition goes the general way with its body unread, and is refused there.
+/// Reading, reporting and answering are the general way's code, so both ways answer with the same bytes.
+/// </remarks>
+internal sealed class ShortWay(
+    RequestDelegate next, GatewayParts parts, ILedgerService ledgers, AccessControl access, RequestLimits limits,
+    IConfiguration configuration, ILogger<GatewayRequest> requestLog, ILogger<ProblemMiddleware> problemLog)
+{
+    private const string BeforeLedger = "/v1/ledgers/";
+    private const string AfterLedger = "/transactions";
+
+    private readonly WebPageGuard _pages = new(configuration);
+    private readonly int _maxBytes = Math.Min(parts.Options.MaxBodyBytes, BodyLimits.SmallBody);
+
+    // In place of the endpoint that routing would find: traces and logs name its route, and answers need its parts.
+    private readonly RouteEndpoint _endpoint = new(
+        next, RoutePatternFactory.Parse(TransactionEndpoints.Route), order: 0, new EndpointMetadataCollection(parts),
+        $"HTTP: POST {TransactionEndpoints.Route}");
+
+    public Task InvokeAsync(HttpContext httpContext)
+    {
+        var request = httpContext.Request;
+        if (!IsSmallSubmission(request, out var ledger) || !IsWriter(request, ledger, out var caller, out var author)
+            || !TryPeek(request.BodyReader, out var body))
+        {
+            return next(httpContext);
+        }
+
+        if (body.IsCompleted && body.Buffer.IsSingleSegment && Read(body.Buffer.FirstSpan, httpContext) is { } transaction
+            && limits.Working.AttemptAcquire() is { IsAcquired: true } turn)
+        {
+            request.BodyReader.AdvanceTo(body.Buffer.End);
+            return SubmitAsync(httpContext, new SubmitMany(TransactionEndpoints.Kind, ledger, transaction), caller, author, turn);
+        }
+
+        request.BodyReader.AdvanceTo(body.Buffer.Start);
+        return next(httpContext);
+    }
+
+    private static bool TryPeek(PipeReader reader, out ReadResult body)
+    {
+        try
+        {
+            return reader.TryRead(out body);
+        }
+        catch (Exception e) when (e is IOException or OperationCanceledException)
+        {
+            // The connection broke. The general way gets the same exception when it reads.
+            body = default;
+            return false;
+        }
+    }
+
+    // Null for anything but one valid transaction, and for a date that needs the ledger's calendar.
+    private static IReadOnlyList<SubmitTransaction>? Read(ReadOnlySpan<byte> body, HttpContext httpContext)
+    {
+        if (body is not [(byte)'{', ..])
+        {
+            return null;
+        }
+
+        var (errors, dates) = (new InputErrors(), new LedgerDates());
+        var reader = new TransactionReader(HeaderInput.ReadKey(httpContext, errors), dates);
+        StrictJson.Read(body, errors, reader.Read);
+        return errors.Any || dates.IsWanting ? null : reader.End();
+    }
+
+    // Not with Expect: reading the body sends "100 Continue", which a request that is refused must not get.
+    private bool IsSmallSubmission(HttpRequest request, out LedgerName ledger)
+    {
+        ledger = default;
+        return request is { Method: "POST", ContentLength: > 0 and var length, Path.Value: { } path, QueryString.HasValue: false }
+            && length <= _maxBytes && request.Headers.Expect.Count == 0
+            && path.Length > BeforeLedger.Length + AfterLedger.Length
+            && path.StartsWith(BeforeLedger, StringComparison.Ordinal) && path.EndsWith(AfterLedger, StringComparison.Ordinal)
+            && LedgerName.TryParse(path[BeforeLedger.Length..^AfterLedger.Length], out ledger) && ledger != LedgerName.Directory
+            && BodyFormats.Of(request, BodyTypes.Json, out var refusal) == BodyFormat.Json && refusal is null;
+    }
+
+    // A subset of the callers that AccessMiddleware admits: no tokens, no rights for single accounts, no rate limit.
+    private bool IsWriter(HttpRequest request, LedgerName ledger, out Caller caller, out AuthorId author)
+    {
+        (caller, author) = (Caller.Anyone, AuthorId.None);
+        if (access.IsWaiting || parts.Options.RequestsPerSecond is not null)
+        {
+            return false;
+        }
+
+        if (access.Keys is not { } keys)
+        {
+            return _pages.Refusal(request, writes: true) is null;
+        }
+
+        if (AccessMiddleware.SentBy(request.HttpContext) is not { } secret || keys.Find(secret) is not { } key)
+        {
+            return false;
+        }
+
+        (caller, author) = (new Caller(key.Name, key.May), key.Author);
+        return caller.May(Right.Write, ledger) && caller.May(Right.Read, ledger);
+    }
+
+    private async Task SubmitAsync(HttpContext httpContext, SubmitMany submission, Caller caller, AuthorId author, RateLimitLease turn)
+    {
+        var (ledger, transactions) = (submission.Name, (TransactionBatch)submission.Commands);
+        httpContext.SetEndpoint(_endpoint);
+        ProblemMiddleware.ForbidSniffing(httpContext);
+        if (author != AuthorId.None)
+        {
+            Authorship.Current = author;
+        }
+
+        try
+        {
+            caller.Require(ledger, transactions);
+            IReadOnlyList<CommandResult> results;
+            using (var report = new RequestReport(submission, requestLog))
+            {
+                try
+                {
+                    // Without the request's token, which costs a registration: the ledger has its own time-out, and a client that leaves
+                    // would not stop the transaction.
+                    results = await ledgers.SubmitAsync(ledger, transactions, CancellationToken.None);
+                    report.Answered(results);
+                }
+                catch (Exception e)
+                {
+                    report.Failed(e, CancellationToken.None);
+                    throw;
+                }
+            }
+
+            var answer = await TransactionEndpoints.AnswerAsync(httpContext, caller, ledger, transactions.IdOf(0), results[0]);
+            await answer.ExecuteAsync(httpContext);
+        }
+#pragma warning disable CA1031 // As in ProblemMiddleware: each exception becomes an answer.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            await ProblemMiddleware.AnswerAsync(httpContext, e, problemLog);
+        }
+        finally
+        {
+            turn.Dispose();
+        }
+    }
+}

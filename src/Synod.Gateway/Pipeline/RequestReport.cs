@@ -1,0 +1,53 @@
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+
+namespace Synod.Gateway;
+
+/// <summary>
+/// Traces, counts and logs a request with its kind, ledger and outcome, never an id or an amount. Requests are logged at Debug; problems
+/// for operators (no majority, unknown outcomes) are warnings.
+/// </summary>
+internal readonly struct RequestReport(GatewayRequest request, ILogger logger) : IDisposable
+{
+    private readonly Activity? _activity =
+        GatewayTelemetry.Source.StartActivity(request.Kind)?.SetTag("synod.ledger", request.About?.Value);
+    private readonly long _start = Stopwatch.GetTimestamp();
+
+    private string Ledger => request.About?.Value ?? "all ledgers";
+
+    /// <summary>Reports the ledger's response.</summary>
+    public void Answered(object? response)
+    {
+        if (_activity is not null || GatewayTelemetry.IsCounting || logger.IsEnabled(LogLevel.Debug))
+        {
+            var outcome = Outcomes.WordOf(response);
+            var took = Count(outcome);
+            if (logger.IsEnabled(LogLevel.Debug))
+            {
+                logger.LogDebug("{Kind} on {Ledger}: {Outcome} in {ElapsedMs} ms.", request.Kind, Ledger, outcome, took.TotalMilliseconds);
+            }
+        }
+    }
+
+    /// <summary>Reports the exception that ended the request.</summary>
+    public void Failed(Exception e, CancellationToken cancellationToken)
+    {
+        var outcome = Outcomes.WordOf(e, cancellationToken);
+        _activity?.SetStatus(ActivityStatusCode.Error, outcome);
+        var took = Count(outcome);
+        logger.Log(
+            Outcomes.IsForOperators(e) ? LogLevel.Warning : LogLevel.Debug, "{Kind} on {Ledger}: {Outcome} in {ElapsedMs} ms: {Reason}",
+            request.Kind, Ledger, outcome, took.TotalMilliseconds, e.Message);
+    }
+
+    /// <summary>Ends the span.</summary>
+    public void Dispose() => _activity?.Dispose();
+
+    private TimeSpan Count(string outcome)
+    {
+        var took = Stopwatch.GetElapsedTime(_start);
+        _activity?.SetTag("synod.outcome", outcome);
+        GatewayTelemetry.CountRequest(request.Kind, outcome, took);
+        return took;
+    }
+}

@@ -1,0 +1,108 @@
+using System.Net.Sockets;
+using System.Text;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Synod.Runtime;
+
+namespace Synod.Gateway.Tests;
+
+/// <summary>A gateway on Kestrel, with or without the short way, that gets requests as bytes.</summary>
+internal sealed class TwoWayHost : IAsyncDisposable
+{
+    private GatewayHost _host = null!;
+    private RealLedgers? _ledgers;
+    private volatile TaskCompletionSource? _begun;
+    private int _shortOnes;
+
+    public AccessControl Access { get; } = new(entropy: null, TimeProvider.System);
+
+    public LogSink Logs => _host.Logs;
+
+    /// <summary>How many requests went the short way.</summary>
+    public int ShortOnes => Volatile.Read(ref _shortOnes);
+
+    /// <summary>Over the product's ledgers, with the bank of <see cref="GatewayHost.OpenBankAsync"/>.</summary>
+    public static async Task<TwoWayHost> StartAsync(bool hasShortWay, GatewayOptions? options = null, int shards = 1)
+    {
+        var host = new TwoWayHost { _ledgers = await RealLedgers.StartAsync() };
+        await host.ListenAsync(host._ledgers.Service, options, hasShortWay);
+        await host._host.OpenBankAsync(shards);
+        return host;
+    }
+
+    /// <summary>With the short way, over a double.</summary>
+    public static async Task<TwoWayHost> StartAsync(ILedgerService ledgers, GatewayOptions? options = null)
+    {
+        var host = new TwoWayHost();
+        await host.ListenAsync(ledgers, options, hasShortWay: true);
+        return host;
+    }
+
+    /// <summary>Sends bytes, and reads until the server closes the connection.</summary>
+    /// <param name="bytes">The bytes.</param>
+    /// <param name="rest">More bytes, which are sent once the gateway waits for them.</param>
+    public async Task<string> SendAsync(byte[] bytes, byte[]? rest = null)
+    {
+        var begun = _begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var reader = await ConnectAsync(bytes);
+        if (rest is not null)
+        {
+            await begun.Task;
+            await reader.BaseStream.WriteAsync(rest);
+        }
+
+        return await reader.ReadToEndAsync();
+    }
+
+    /// <summary>Sends bytes, and reads the first line that comes back.</summary>
+    public async Task<string?> ReadFirstLineAsync(byte[] bytes)
+    {
+        using var reader = await ConnectAsync(bytes);
+        return await reader.ReadLineAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _host.DisposeAsync();
+        await (_ledgers?.DisposeAsync() ?? default);
+    }
+
+    private async Task<StreamReader> ConnectAsync(byte[] bytes)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        await socket.ConnectAsync(_host.Address!.Host, _host.Address.Port);
+        await socket.SendAsync(bytes);
+        return new StreamReader(new NetworkStream(socket, ownsSocket: true), Encoding.Latin1);
+    }
+
+    private async Task ListenAsync(ILedgerService ledgers, GatewayOptions? options, bool hasShortWay) =>
+        _host = await GatewayHost.StartAsync(
+            options, onKestrel: true, service: ledgers, sendsWebhooks: false, configure: builder => builder.Services.AddSingleton(Access),
+            ahead: app =>
+            {
+                app.Use(next => httpContext => Watch(httpContext, next));
+                if (hasShortWay)
+                {
+                    app.UseSynodShortWay();
+                }
+            });
+
+    private Task Watch(HttpContext httpContext, RequestDelegate next)
+    {
+        var begun = _begun;
+        httpContext.Response.OnStarting(() =>
+        {
+            // Routing finds endpoints with a document, and the short way sets one without.
+            if (GatewayParts.Of(httpContext) is not null && httpContext.GetEndpoint()!.Metadata.GetMetadata<OperationDoc>() is null)
+            {
+                Interlocked.Increment(ref _shortOnes);
+            }
+
+            return Task.CompletedTask;
+        });
+        var answering = next(httpContext);
+        begun?.TrySetResult();
+        return answering;
+    }
+}
