@@ -145,6 +145,13 @@ public sealed class SynodSilo : IAsyncDisposable
             builder.WebHost.UseSynodCertificate(() => certificate.Current);
         }
 
+        // Saves each request a system call and two changes of thread: it runs on the pool thread that received it, and its answer is sent
+        // by the thread that wrote it. So a request must never block a thread while it waits for its body.
+        builder.WebHost.UseSockets(sockets =>
+        {
+            sockets.WaitForDataBeforeAllocatingBuffer = false;
+            sockets.UnsafePreferInlineScheduling = true;
+        });
         LogToConsole(builder, options);
         builder.ExportTelemetry(Name);
         builder.Services.CollectMetrics(Name);
@@ -173,6 +180,9 @@ public sealed class SynodSilo : IAsyncDisposable
         new Dictionary<string, LogLevel>
         {
             ["Microsoft"] = LogLevel.Warning,
+
+            // At any level, this category makes an unused activity and logging scope for each request.
+            ["Microsoft.AspNetCore.Hosting.Diagnostics"] = LogLevel.None,
             ["Orleans"] = LogLevel.Warning,
             ["Polly"] = LogLevel.Warning,
             ["Synod"] = LogLevel.Warning,
