@@ -1,0 +1,40 @@
+namespace Synod.Consensus;
+
+/// <summary>A task that a <see cref="SlotMember"/> gives its host. The host does them in their order.</summary>
+public abstract record MemberEffect
+{
+    private MemberEffect()
+    {
+    }
+
+    /// <summary>
+    /// Sign the ballot and flush it to the journal, with its block and the votes. Only then send it to all members, this one included.
+    /// </summary>
+    /// <param name="Ballot">The ballot, not signed yet.</param>
+    /// <param name="Votes">The quorum that a final rests on; empty for other ballots.</param>
+    public sealed record Say(MemberBallot Ballot, IReadOnlyList<MemberBallot> Votes) : MemberEffect;
+
+    /// <summary>Write the pass of the new round to the journal, and send it to the others.</summary>
+    /// <param name="Pass">The pass.</param>
+    public sealed record Announce(Pass Pass) : MemberEffect;
+
+    /// <summary>Call <see cref="SlotMember.TimeOut"/> after a while.</summary>
+    /// <param name="Round">The round.</param>
+    /// <param name="IsForFinals">False for the time that a leader has; true for the wait after a quorum of votes.</param>
+    public sealed record StartTimer(int Round, bool IsForFinals) : MemberEffect;
+
+    /// <summary>Send a <see cref="Proposal"/> to all members, this one included.</summary>
+    /// <param name="Pass">Its pass.</param>
+    /// <param name="Demanded">The block to propose; <see cref="BlockId.None"/> for a new one.</param>
+    public sealed record Lead(Pass Pass, BlockId Demanded) : MemberEffect;
+
+    /// <summary>Execute a proposal, and call <see cref="SlotMember.Executed"/> if it is good.</summary>
+    /// <param name="Proposal">The proposal.</param>
+    /// <param name="Demanded">The block to fetch in place of its content; <see cref="BlockId.None"/> for a new one.</param>
+    public sealed record Judge(Proposal Proposal, BlockId Demanded) : MemberEffect;
+
+    /// <summary>Keep two ballots that convict their member.</summary>
+    /// <param name="One">The earlier ballot.</param>
+    /// <param name="Other">The ballot that contradicts it.</param>
+    public sealed record Accuse(MemberBallot One, MemberBallot Other) : MemberEffect;
+}

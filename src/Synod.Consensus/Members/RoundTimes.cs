@@ -1,0 +1,38 @@
+namespace Synod.Consensus;
+
+/// <summary>How long a member waits in a round. Progress depends on it, and safety does not. It lasts from slot to slot.</summary>
+/// <param name="committee">The members.</param>
+/// <param name="self">This member's number.</param>
+public sealed class RoundTimes(Committee committee, int self)
+{
+    private const double LongestSeconds = 30;
+
+    // Leaders whose last turn was skipped, and who have been silent since.
+    private readonly HashSet<int> _away = [];
+
+    /// <summary>The length of a timer.</summary>
+    public TimeSpan Of(ulong slot, MemberEffect.StartTimer timer)
+    {
+        ArgumentNullException.ThrowIfNull(timer);
+        var time = TimeSpan.FromSeconds(Math.Min(1 + (timer.Round / 2.0), LongestSeconds));
+
+        // With more than f leaders skipped at once, rounds could race for ever.
+        return timer.IsForFinals ? time / 3
+            : _away.Contains(committee.LeaderOf(slot, timer.Round)) && _away.Count <= committee.Liars ? TimeSpan.Zero
+            : time;
+    }
+
+    /// <summary>Notes how the round before a pass has ended.</summary>
+    public void Entered(Pass pass)
+    {
+        ArgumentNullException.ThrowIfNull(pass);
+        if (pass.Quorums is [.., [{ Kind: BallotKind.Skip } skip, ..]] && committee.LeaderOf(skip.Slot, skip.Round) is var leader
+            && leader != self)
+        {
+            _away.Add(leader);
+        }
+    }
+
+    /// <summary>Notes that a member has sent a ballot or a proposal.</summary>
+    public void Heard(int member) => _away.Remove(member);
+}

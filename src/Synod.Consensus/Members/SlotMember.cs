@@ -1,0 +1,303 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace Synod.Consensus;
+
+/// <summary>
+/// One member's rules for one slot of a consortium: Simplex (Chan and Pass, <em>Simplex Consensus</em>, 2023), with a decision by the votes
+/// of all. Pure: events go in, and <see cref="TryTake"/> gives the effects.
+/// </summary>
+/// <remarks>
+/// The host verifies all signatures first, and that members' numbers are in range. A host that fails to do an effect drops this object, and
+/// begins again from its journal. The proof of safety is in docs/consortium.md, "The protocol".
+/// </remarks>
+/// <param name="committee">The members.</param>
+/// <param name="self">This member's number.</param>
+/// <param name="slot">The slot.</param>
+/// <param name="abstains">True to give no ballots: the member may have given some in this slot, and lost its journal.</param>
+public sealed class SlotMember(Committee committee, int self, ulong slot, bool abstains)
+{
+    // Ballots of rounds further ahead are dropped, so that a liar cannot fill the memory. A pass leads there, and they are sent again.
+    private const int RoundsAhead = 2;
+
+    private readonly Dictionary<int, RoundState> _rounds = [];
+    private readonly HashSet<BlockId> _executed = [];
+    private readonly Queue<MemberEffect> _effects = [];
+
+    /// <summary>The pass of the present round.</summary>
+    public Pass Pass { get; private set; } = Pass.First;
+
+    /// <summary>The present round.</summary>
+    public int Round => Pass.Round;
+
+    /// <summary>The ballots that have decided the slot; null until then.</summary>
+    public IReadOnlyList<MemberBallot>? Decision { get; private set; }
+
+    /// <summary>True if this member has voted in any round.</summary>
+    public bool HasVoted => _rounds.Values.Any(round => round.OwnVote != BlockId.None);
+
+    /// <summary>This member's ballots that others may still need. The host sends them again and again, with the pass.</summary>
+    public IEnumerable<MemberBallot> Reminders =>
+        _rounds.Where(round => round.Key >= Round - 1).SelectMany(round => round.Value.Ballots).Where(ballot => ballot.Member == self);
+
+    /// <summary>Takes the next effect; false if there is none.</summary>
+    public bool TryTake([NotNullWhen(true)] out MemberEffect? effect) => _effects.TryDequeue(out effect);
+
+    /// <summary>Begins the slot, with the contents of the journal. Call it once, before all else.</summary>
+    /// <param name="pass">The newest pass; <see cref="Pass.First"/> for none.</param>
+    /// <param name="said">The ballots that this member has given, signed.</param>
+    public void Begin(Pass pass, IReadOnlyList<MemberEffect.Say> said)
+    {
+        ArgumentNullException.ThrowIfNull(said);
+        foreach (var (ballot, votes) in said)
+        {
+            var round = At(ballot.Round);
+            round.Ballots.Add(ballot);
+            round.NoteOwn(ballot);
+            round.Votes ??= votes.Count > 0 ? votes : null;
+        }
+
+        Pass = pass;
+        foreach (var (number, _) in _rounds.Where(round => round.Key >= Round && round.Value.Votes is not null))
+        {
+            _effects.Enqueue(new MemberEffect.StartTimer(number, IsForFinals: true));
+        }
+
+        Open();
+    }
+
+    /// <summary>Counts a ballot. Only the first of a member, kind and round counts.</summary>
+    public void Receive(MemberBallot ballot)
+    {
+        ArgumentNullException.ThrowIfNull(ballot);
+        if (ballot.Slot != slot || ballot.Round > Round + RoundsAhead || !Witness(ballot) || Decision is not null)
+        {
+            return;
+        }
+
+        var round = At(ballot.Round);
+        var alike = round.Ballots.FindAll(other => other.Kind == ballot.Kind && other.Block == ballot.Block);
+        if (ballot.Kind == BallotKind.Skip)
+        {
+            TryLeave(ballot.Round);
+        }
+        else if (alike.Count >= (ballot.Kind == BallotKind.Vote ? committee.Members : committee.Quorum))
+        {
+            Decision = alike;
+        }
+        else if (ballot.Kind == BallotKind.Vote && alike.Count == committee.Quorum)
+        {
+            NoteVotes(alike);
+        }
+    }
+
+    /// <summary>Enters a later round, if the pass is valid.</summary>
+    public void Receive(Pass pass)
+    {
+        ArgumentNullException.ThrowIfNull(pass);
+        if (pass.Demand(committee, slot) is null)
+        {
+            return;
+        }
+
+        Enter(pass);
+        foreach (var ballot in pass.Ballots)
+        {
+            Receive(ballot);
+        }
+    }
+
+    /// <summary>Takes the first valid proposal of a round's leader.</summary>
+    public void Receive(Proposal proposal, int sender)
+    {
+        ArgumentNullException.ThrowIfNull(proposal);
+        if (proposal.Slot != slot || sender != committee.LeaderOf(slot, proposal.Round)
+            || proposal.Pass.Demand(committee, slot) is not { } demanded)
+        {
+            return;
+        }
+
+        Receive(proposal.Pass);
+
+        // Also after a decision or a skip: the member needs the block, and executing it is cheaper than fetching it.
+        if (proposal.Round == Round && At(Round) is { Demanded: null } round)
+        {
+            round.Demanded = demanded;
+            _effects.Enqueue(new MemberEffect.Judge(proposal, demanded));
+        }
+    }
+
+    /// <summary>Takes the decision of others as a whole, since a liar in it may have told this member something else.</summary>
+    public void ReceiveDecision(IReadOnlyList<MemberBallot> ballots)
+    {
+        ArgumentNullException.ThrowIfNull(ballots);
+        if (committee.IsDecision(ballots) && ballots[0].Slot == slot)
+        {
+            Decision ??= ballots;
+            foreach (var ballot in ballots)
+            {
+                Witness(ballot);
+            }
+        }
+    }
+
+    /// <summary>The proposal of a round is good, and its block is executed.</summary>
+    public void Executed(int round, BlockId block)
+    {
+        var state = At(round);
+        _executed.Add(block);
+        if (round == Round && state is { HasSkipped: false, Demanded: { } demanded } && state.OwnVote == BlockId.None
+            && (demanded == BlockId.None || demanded == block))
+        {
+            Say(BallotKind.Vote, round, block, []);
+        }
+
+        foreach (var number in _rounds.Keys)
+        {
+            TryFinal(number);
+        }
+    }
+
+    /// <summary>A timer is over. It is safe to call this early, for example when the round's proposal is bad.</summary>
+    public void TimeOut(int round, bool isForFinals)
+    {
+        var state = At(round);
+        if (isForFinals && state.Votes is { } votes)
+        {
+            Enter(new Pass([votes]));
+        }
+        else if (!isForFinals && round == Round && state is { Votes: null, HasFinal: false, HasSkipped: false })
+        {
+            Say(BallotKind.Skip, round, state.OwnVote, []);
+        }
+    }
+
+    /// <summary>A known ballot that this one contradicts; null for none.</summary>
+    public MemberBallot? FindContradicted(MemberBallot ballot)
+    {
+        ArgumentNullException.ThrowIfNull(ballot);
+        return _rounds.GetValueOrDefault(ballot.Round)?.Ballots.Find(ballot.Contradicts);
+    }
+
+    private RoundState At(int round) => _rounds.TryGetValue(round, out var state) ? state : _rounds[round] = new RoundState();
+
+    /// <summary>Keeps a ballot; false if its member has given one of this kind in the round before.</summary>
+    private bool Witness(MemberBallot ballot)
+    {
+        if (FindContradicted(ballot) is { } earlier)
+        {
+            _effects.Enqueue(new MemberEffect.Accuse(earlier, ballot));
+        }
+
+        var known = At(ballot.Round).Ballots;
+        if (known.Exists(other => (other.Member, other.Kind) == (ballot.Member, ballot.Kind)))
+        {
+            return false;
+        }
+
+        known.Add(ballot);
+        return true;
+    }
+
+    private void Say(BallotKind kind, int round, BlockId block, IReadOnlyList<MemberBallot> votes)
+    {
+        if (Decision is null && !abstains)
+        {
+            var ballot = new MemberBallot(kind, slot, round, block, self);
+            At(round).NoteOwn(ballot);
+            _effects.Enqueue(new MemberEffect.Say(ballot, votes));
+        }
+    }
+
+    private void NoteVotes(IReadOnlyList<MemberBallot> votes)
+    {
+        var round = votes[0].Round;
+        if (At(round).Votes is not null)
+        {
+            return;
+        }
+
+        At(round).Votes = votes;
+        TryFinal(round);
+        if (round >= Round)
+        {
+            _effects.Enqueue(new MemberEffect.StartTimer(round, IsForFinals: true));
+        }
+    }
+
+    private void TryFinal(int round)
+    {
+        if (_rounds[round] is { Votes: { } votes, HasFinal: false, HasSkipped: false } && _executed.Contains(votes[0].Block))
+        {
+            Say(BallotKind.Final, round, votes[0].Block, votes);
+        }
+    }
+
+    private void TryLeave(int round)
+    {
+        MemberBallot[] skips = [.. At(round).Ballots.Where(ballot => ballot.Kind == BallotKind.Skip).Take(committee.Quorum)];
+        if (skips.Length < committee.Quorum)
+        {
+            return;
+        }
+
+        if (Pass.DemandOf(skips, committee) != BlockId.None)
+        {
+            Enter(new Pass([skips]));
+        }
+        else if (round == Round)
+        {
+            Enter(new Pass([.. Pass.Quorums, skips]));
+        }
+    }
+
+    private void Enter(Pass pass)
+    {
+        if (pass.Round > Round && Decision is null)
+        {
+            Pass = pass;
+            _effects.Enqueue(new MemberEffect.Announce(pass));
+            Open();
+        }
+    }
+
+    private void Open()
+    {
+        if (Pass.Quorums is [[{ Kind: BallotKind.Vote }, ..] votes, ..])
+        {
+            NoteVotes(votes);
+        }
+
+        _effects.Enqueue(new MemberEffect.StartTimer(Round, IsForFinals: false));
+        if (committee.LeaderOf(slot, Round) == self && At(Round).OwnVote == BlockId.None)
+        {
+            _effects.Enqueue(new MemberEffect.Lead(Pass, Pass.Demand(committee, slot) ?? BlockId.None));
+        }
+
+        // The round's skips may have come before its pass.
+        TryLeave(Round);
+    }
+
+    private sealed class RoundState
+    {
+        public List<MemberBallot> Ballots { get; } = [];
+
+        /// <summary>What the pass of the round's proposal demands; null until there is a proposal.</summary>
+        public BlockId? Demanded { get; set; }
+
+        /// <summary>A quorum of votes for one block; null if none is known.</summary>
+        public IReadOnlyList<MemberBallot>? Votes { get; set; }
+
+        public BlockId OwnVote { get; private set; }
+
+        public bool HasFinal { get; private set; }
+
+        public bool HasSkipped { get; private set; }
+
+        public void NoteOwn(MemberBallot ballot)
+        {
+            OwnVote = ballot.Kind == BallotKind.Vote ? ballot.Block : OwnVote;
+            HasFinal |= ballot.Kind == BallotKind.Final;
+            HasSkipped |= ballot.Kind == BallotKind.Skip;
+        }
+    }
+}
