@@ -7,14 +7,14 @@ const HALF_OF_ORDER = 0x7fffffff800000007fffffffffffffffde737d56d38bcf4279dce561
 /** Verifies a part by itself. */
 export async function verifyPart(text, keys) {
   const { bytes, index, path, note } = readPart(text);
-  const keyId = await checkSignature(note, await readKeys(keys));
+  const { keyId, signers } = await checkSignature(note, await readKeys(keys));
   const steps = [];
   const leafHash = await sha256(Uint8Array.of(0), bytes);
   if (index >= note.size || !equal(await climb(leafHash, index, note.size, path, steps), note.root)) {
     throw new ProofError('the entry, its index and its path do not lead to the root that was signed: one of them was changed.');
   }
 
-  return { bytes, index, leafHash, steps, keyId, origin: note.origin, treeSize: note.size, root: note.root, height: note.height };
+  return { bytes, index, leafHash, steps, keyId, signers, origin: note.origin, treeSize: note.size, root: note.root, height: note.height };
 }
 
 /**
@@ -26,7 +26,7 @@ export async function verifyPart(text, keys) {
  */
 export async function verifyCheckpoint(file, keys) {
   const { oldSize, path, note } = readCheckpointProof(file);
-  const keyId = await checkSignature(note, await readKeys(keys));
+  const { keyId } = await checkSignature(note, await readKeys(keys));
   return { oldSize, path, keyId, origin: note.origin, treeSize: note.size, root: note.root, height: note.height };
 }
 
@@ -129,7 +129,7 @@ function skipLoneLevels(fn, sn) {
 }
 
 // A key's name is not part of what it signs, so that only a key with the name of the checkpoint's origin counts. Signatures by keys that
-// nobody trusts, such as those of witnesses, are ignored. Returns the id of a key that signed.
+// nobody trusts, such as those of witnesses, are ignored. Returns the id of a key that signed, and in a consortium the members.
 async function checkSignature(note, keys) {
   const trusted = keys.filter(key => key.name === note.origin);
   const signatures = note.signatures.filter(one => one.name === note.origin && trusted.some(key => key.id === one.id));
@@ -138,10 +138,11 @@ async function checkSignature(note, keys) {
   }
 
   const message = new TextEncoder().encode(note.text);
+  let signers;
   for (const { id, der } of signatures) {
-    const numbers = readDer(der);
-    const checks = await Promise.all(trusted.filter(key => key.id === id).map(key => verify(key, numbers, message)));
-    if (!checks.includes(true)) {
+    const checks = await Promise.all(trusted.filter(key => key.id === id).map(key => signersOf(key, der, message)));
+    signers = checks.find(names => names !== null);
+    if (signers === undefined) {
       throw new ProofError('the signature does not match: the signed text or the signature was changed.');
     }
 
@@ -151,16 +152,37 @@ async function checkSignature(note, keys) {
     }
   }
 
-  return signatures[0].id;
+  return { keyId: signatures[0].id, signers };
 }
 
-async function verify({ id, spki }, numbers, message) {
-  const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
-  const digest = await sha256(spki);
+// Null unless the signature holds.
+async function signersOf({ name, id, spki, members }, signature, message) {
+  const digest = await (members ? sha256(new TextEncoder().encode(`${name}\n`), Uint8Array.of(0xff), spki) : sha256(spki));
   if (new DataView(digest.buffer).getUint32(0) !== id) {
     throw new ProofError('the id of a verifier key is not that of the key.');
   }
 
+  return members ? membersOf(members, signature, message) : await verify(spki, readDer(signature), message) ? [] : null;
+}
+
+// The votes of all members, or the finals of more than two thirds: each a member's number, r and s.
+async function membersOf(members, signature, message) {
+  const kind = { 1: 'vote', 2: 'final' }[signature[0]];
+  const count = kind === 'vote' ? members.length : (2 * members.length + 1) / 3;
+  if (kind === undefined || signature.length !== 5 + 65 * count || signature[1] > 0x7f) {
+    return null;
+  }
+
+  const text = concat(message, new TextEncoder().encode(`${kind} ${new DataView(signature.buffer).getUint32(1)}\n`));
+  const ballots = Array.from({ length: count }, (_, i) => signature.slice(5 + 65 * i, 70 + 65 * i));
+  const checks = await Promise.all(ballots.map((ballot, i) =>
+    ballot[0] < members.length && (i === 0 || ballot[0] > ballots[i - 1][0]) && BigInt(`0x${hex(ballot.slice(33))}`) <= HALF_OF_ORDER
+    && verify(members[ballot[0]].spki, ballot.slice(1), text)));
+  return checks.includes(false) ? null : ballots.map(ballot => members[ballot[0]].name);
+}
+
+async function verify(spki, numbers, message) {
+  const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
   const key = await crypto.subtle.importKey('spki', spki, algorithm, false, ['verify']);
   return crypto.subtle.verify(algorithm, key, numbers, message);
 }

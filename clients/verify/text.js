@@ -51,8 +51,22 @@ export function readCheckpointProof(file) {
 export function readKey(text) {
   const [name, id, ...rest] = text.trim().split('+');
   const material = readBase64(rest.join('+'));
-  require(name !== '' && /^[0-9a-f]{8}$/.test(id ?? '') && material[0] === 2, 'it is no verifier key of the type that a ledger has.');
-  return { name, id: Number.parseInt(id, 16), spki: material.slice(1) };
+  require(
+    name !== '' && /^[0-9a-f]{8}$/.test(id ?? '') && [2, 0xff].includes(material[0]),
+    'it is no verifier key of the type that a ledger has.');
+  const key = { name, id: Number.parseInt(id, 16), spki: material.slice(1) };
+  return material[0] === 2 ? key : { ...key, members: readMembers(name, key.spki) };
+}
+
+// The key of a consortium ledger is its member list.
+function readMembers(origin, bytes) {
+  const [first, ledger, ...lines] = decodeUtf8(bytes).split('\n');
+  const members = lines.map(line => line.split(' ')).filter(([word]) => word === 'member')
+    .map(([, name, spki]) => ({ name, spki: readBase64(spki) }));
+  require(
+    first === 'synod members 1' && ledger?.startsWith(`ledger ${origin} `) && [4, 7, 10].includes(members.length),
+    'the key is no member list of its ledger.');
+  return members;
 }
 
 /** The parts of a text of trusted keys: keys, a line each, and the notes of changes. */

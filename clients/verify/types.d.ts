@@ -34,6 +34,9 @@ export interface Part extends Tree {
   index: bigint;
   leafHash: Uint8Array;
   steps: { hash: Uint8Array; sibling: Uint8Array; isRight: boolean }[];
+
+  /** The members that have signed, in a consortium ledger; otherwise empty. */
+  signers: string[];
 }
 
 /** `versions` are the entries that gave a transaction its metadata, by revision. */

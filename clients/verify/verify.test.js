@@ -132,3 +132,18 @@ test('a tree continues an earlier one by its proof, and by no other', async () =
     assert.deepEqual([await holds(), (await Promise.all(wrong)).includes(true)], [true, false], `${first} to ${second}`);
   }
 });
+
+test('a receipt of a consortium names its signers, and no character of it can change', async () => {
+  const read = async name => (await readFile(new URL(`../../tests/Synod.Members.Tests/golden/${name}`, import.meta.url))).toString();
+  const [list, votes, finals] = await Promise.all(['trade.keys', 'votes.tlog-proof', 'finals.tlog-proof'].map(read));
+  assert.deepEqual((await verifyReceipt(votes, [list])).subject.signers, ['acme', 'bolt', 'cargo', 'delta']);
+  assert.deepEqual((await verifyReceipt(finals, [list])).subject.signers, ['acme', 'bolt', 'cargo']);
+  for (let i = 0; i < finals.length; i++) {
+    await assert.rejects(verifyReceipt(finals.slice(0, i) + (finals[i] === 'A' ? 'B' : 'A') + finals.slice(i + 1), [list]), ProofError);
+  }
+
+  // Three votes decide nothing, nor do the finals of two members.
+  const changed = (text, change) => text.replace(/\S+\n$/, old => `${change(Buffer.from(old, 'base64')).toString('base64')}\n`);
+  await assert.rejects(verifyReceipt(changed(votes, bytes => bytes.subarray(0, -65)), [list]), ProofError);
+  await assert.rejects(verifyReceipt(changed(finals, bytes => bytes.copyWithin(139, 74, 139)), [list]), ProofError);
+});

@@ -48,6 +48,19 @@ internal sealed record EcdsaSignature
         }
     }
 
+    /// <summary>Reads the bytes of <see cref="ToFixedSize"/>; null unless both numbers are in range.</summary>
+    public static EcdsaSignature? FromFixedSize(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.Length != 2 * NumberSize)
+        {
+            return null;
+        }
+
+        var r = new BigInteger(bytes[..NumberSize], isUnsigned: true, isBigEndian: true);
+        var s = new BigInteger(bytes[NumberSize..], isUnsigned: true, isBigEndian: true);
+        return IsInRange(r) && IsInRange(s) ? new EcdsaSignature(r, s) : null;
+    }
+
     /// <summary>The form with the smaller s.</summary>
     public EcdsaSignature ToLow() => IsLow ? this : new EcdsaSignature(_r, Order - _s);
 

@@ -3,12 +3,13 @@ using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Security.Cryptography;
+using System.Text;
 
 namespace Synod.Proofs;
 
 /// <summary>
 /// A public key under a name (C2SP signed-note "vkey"), of signature type 0x02: ECDSA over P-256 with SHA-256. A signature's line
-/// has the name and the id of its key.
+/// has the name and the id of its key. The key of a consortium ledger is of type 0xff: its <see cref="MemberList"/>.
 /// </summary>
 /// <remarks>
 /// Neither the key id nor a signature of this type covers the name: the same public key under another name verifies too. A caller
@@ -18,6 +19,7 @@ namespace Synod.Proofs;
 public sealed record VerifierKey
 {
     private const byte SignatureType = 0x02;
+    private const byte MembersType = 0xff;
     private const int KeyIdSize = 4;
 
     // SPKI of an uncompressed point on P-256 begins with these bytes and goes on with 64 bytes of coordinates (RFC 5480).
@@ -33,14 +35,24 @@ public sealed record VerifierKey
         KeyId = BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(publicKey.Span));
     }
 
+    private VerifierKey(MemberList members)
+    {
+        (Name, PublicKey, Members) = (members.Origin, members.Key, members);
+        KeyId = BinaryPrimitives.ReadUInt32BigEndian(
+            SHA256.HashData([.. Encoding.UTF8.GetBytes(Name + "\n"), MembersType, .. PublicKey.Span]));
+    }
+
     /// <summary>The key's name. A shard's key is named after the shard's origin.</summary>
     public string Name { get; }
 
-    /// <summary>The first four bytes of SHA-256 of <see cref="PublicKey"/>, big-endian.</summary>
+    /// <summary>The first four bytes of SHA-256 of <see cref="PublicKey"/>, big-endian; for a list, of name and type too.</summary>
     public uint KeyId { get; }
 
-    /// <summary>The public key: SubjectPublicKeyInfo (RFC 5280), DER, 91 bytes.</summary>
+    /// <summary>The public key: SubjectPublicKeyInfo (RFC 5280), DER, 91 bytes; or a <see cref="MemberList.Key"/>.</summary>
     public ReadOnlyMemory<byte> PublicKey { get; }
+
+    /// <summary>The members, if this is the key of a consortium ledger; otherwise null.</summary>
+    public MemberList? Members { get; }
 
     /// <summary>
     /// The change that replaced this key; null if none is known. The key may not sign trees larger than the change's size. Equality ignores
@@ -50,7 +62,7 @@ public sealed record VerifierKey
 
     /// <summary>The key with this name.</summary>
     /// <param name="name">Not empty; without spaces, control characters and '+'.</param>
-    /// <param name="spki">SubjectPublicKeyInfo, DER, of an uncompressed point on P-256.</param>
+    /// <param name="spki">SubjectPublicKeyInfo, DER, of an uncompressed point on P-256; or a member list whose origin is the name.</param>
     /// <exception cref="ArgumentException">The name or the key is invalid.</exception>
     public static VerifierKey For(string name, ReadOnlyMemory<byte> spki)
     {
@@ -62,6 +74,7 @@ public sealed record VerifierKey
 
         return IsPublicKey(spki.Span)
             ? new VerifierKey(name, spki.ToArray())
+            : MemberList.FromKey(spki.Span) is { } members && members.Origin == name ? new VerifierKey(members)
             : throw new ArgumentException("This is not the SPKI of an ECDSA key on P-256.", nameof(spki));
     }
 
@@ -83,8 +96,14 @@ public sealed record VerifierKey
     /// <summary>Whether this key signed the message.</summary>
     /// <param name="message">The signed message, of any length.</param>
     /// <param name="derSignature">The signature: DER, and only DER. Other forms of the same numbers are refused.</param>
+    /// <remarks>The signature of a member list is a <see cref="MembersSignature"/>.</remarks>
     public bool Verify(ReadOnlySpan<byte> message, ReadOnlySpan<byte> derSignature)
     {
+        if (Members is not null)
+        {
+            return MembersSignature.Read(derSignature, Members)?.Verify(message, Members) ?? false;
+        }
+
         if (EcdsaSignature.Decode(derSignature) is not { } signature)
         {
             return false;
@@ -113,7 +132,7 @@ public sealed record VerifierKey
     /// <summary>The vkey as text, without a line break.</summary>
     public override string ToString() =>
         $"{Name}+{KeyId.ToString("x8", CultureInfo.InvariantCulture)}"
-        + $"+{Convert.ToBase64String([SignatureType, .. PublicKey.Span])}";
+        + $"+{Convert.ToBase64String([Members is null ? SignatureType : MembersType, .. PublicKey.Span])}";
 
     private static string? Read(string text, out VerifierKey? key)
     {
@@ -135,9 +154,15 @@ public sealed record VerifierKey
             return "The key is not base64.";
         }
 
+        if (bytes[0] == MembersType && MemberList.FromKey(bytes.AsSpan(1)) is { } members)
+        {
+            key = new VerifierKey(members) is var listed && listed.ToString() == text ? listed : null;
+            return key is null ? $"The name and the id are not those of the member list, {listed.Name}+{listed.KeyId:x8}." : null;
+        }
+
         if (bytes[0] != SignatureType)
         {
-            return $"The key is of signature type 0x{bytes[0]:x2}; only 0x02, ECDSA over P-256, is read here.";
+            return $"The key is of signature type 0x{bytes[0]:x2}; only 0x02, ECDSA over P-256, and member lists are read here.";
         }
 
         if (!IsPublicKey(bytes.AsSpan(1)))
@@ -155,7 +180,7 @@ public sealed record VerifierKey
         return null;
     }
 
-    private static bool IsPublicKey(ReadOnlySpan<byte> spki)
+    internal static bool IsPublicKey(ReadOnlySpan<byte> spki)
     {
         if (spki.Length != SpkiSize || !spki.StartsWith(SpkiPrefix))
         {

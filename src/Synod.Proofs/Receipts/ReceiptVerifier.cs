@@ -99,7 +99,7 @@ public static class ReceiptVerifier
         var (checkpoint, key) = OpenCheckpoint(receipt.Note, receipt.LinesBeforeNote, trusted);
         var leafHash = MerkleHash.Leaf(receipt.Entry.Span);
         CheckInclusion(receipt, leafHash, checkpoint);
-        return new VerifiedReceipt(receipt.Entry, receipt.Index, leafHash, checkpoint, key);
+        return new VerifiedReceipt(receipt.Entry, receipt.Index, leafHash, checkpoint, key) { Signers = SignersOf(receipt.Note, key) };
     }
 
     /// <summary>Reads a signed checkpoint that follows the first lines of a file, and finds the trusted key that has signed it.</summary>
@@ -108,6 +108,15 @@ public static class ReceiptVerifier
         SignedNote note, int linesBefore, IReadOnlyList<VerifierKey> trusted) => Checkpoint.Read(note.Text, out var checkpoint) is { } fault
         ? throw fault.After(linesBefore).ToProofException()
         : (checkpoint!, FindSigner(note, linesBefore, checkpoint!, trusted));
+
+    // The note is verified, so each of its signatures by this key holds.
+    private static string[] SignersOf(SignedNote note, VerifierKey key)
+    {
+        var signature = note.Signatures.First(one => (one.Name, one.KeyId) == (key.Name, key.KeyId)).Signature;
+        return key.Members is { } list
+            ? [.. MembersSignature.Read(signature.Span, list)!.Ballots.Select(ballot => list.Members[ballot.Member].Name)]
+            : [];
+    }
 
     private static VerifierKey FindSigner(SignedNote note, int linesBefore, Checkpoint checkpoint, IReadOnlyList<VerifierKey> trusted)
     {
@@ -176,6 +185,9 @@ public static class ReceiptVerifier
 public sealed record VerifiedReceipt(
     ReadOnlyMemory<byte> Entry, ulong Index, Hash256 LeafHash, Checkpoint Checkpoint, VerifierKey Key)
 {
+    /// <summary>The names of the members that have signed, in a consortium ledger; otherwise empty.</summary>
+    public IReadOnlyList<string> Signers { get; init; } = [];
+
     /// <inheritdoc/>
     public bool Equals(VerifiedReceipt? other) => other is not null && Index == other.Index && LeafHash == other.LeafHash
         && Checkpoint == other.Checkpoint && Key == other.Key && Entry.Span.SequenceEqual(other.Entry.Span);

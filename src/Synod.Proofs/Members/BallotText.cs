@@ -1,0 +1,49 @@
+using System.Globalization;
+
+namespace Synod.Proofs;
+
+/// <summary>The texts that members sign as their ballots (docs/formats.md, "Ballots").</summary>
+public static class BallotText
+{
+    internal const string VoteWord = "vote";
+    internal const string FinalWord = "final";
+    internal const string SkipWord = "skip";
+
+    private const string None = "none";
+
+    /// <summary>A vote or a final: the checkpoint of its block, and one more line.</summary>
+    public static string For(Checkpoint checkpoint, bool isFinal, int round)
+    {
+        ArgumentNullException.ThrowIfNull(checkpoint);
+        return checkpoint.ToText() + LineOf(isFinal, round);
+    }
+
+    /// <summary>A skip.</summary>
+    /// <param name="origin">The ledger's origin.</param>
+    /// <param name="slot">The slot.</param>
+    /// <param name="round">The round.</param>
+    /// <param name="vote">The hash of the block that the member has voted for in the round; null for none.</param>
+    public static string ForSkip(string origin, ulong slot, int round, Hash256? vote) =>
+        string.Create(CultureInfo.InvariantCulture, $"{origin}\n{SkipWord} {slot} {round}\n{vote?.ToBase64() ?? None}\n");
+
+    internal static string LineOf(bool isFinal, int round) =>
+        string.Create(CultureInfo.InvariantCulture, $"{(isFinal ? FinalWord : VoteWord)} {round}\n");
+
+    /// <summary>Reads the text of a ballot; null if it is none.</summary>
+    internal static (string Kind, string Origin, ulong Slot, ulong Round, Hash256? Block)? Read(string text)
+    {
+        var lines = text.Split('\n');
+        if (lines is [var origin, var skip, var vote, ""] && skip.Split(' ') is [SkipWord, var slotText, var skipped]
+            && NoteSyntax.TryReadNumber(slotText, out var slot) && NoteSyntax.TryReadNumber(skipped, out var round))
+        {
+            return StrictBase64.TryDecode(vote, out var hash) ? (SkipWord, origin, slot, round, hash)
+                : vote == None ? (SkipWord, origin, slot, round, null)
+                : null;
+        }
+
+        return lines is [_, _, _, _, var last, ""] && last.Split(' ') is [(VoteWord or FinalWord) and var kind, var number]
+            && NoteSyntax.TryReadNumber(number, out round) && Checkpoint.TryParse(text[..^(last.Length + 1)], out var checkpoint)
+            ? (kind, checkpoint.Origin, checkpoint.Height, round, checkpoint.BlockHash)
+            : null;
+    }
+}
