@@ -30,7 +30,10 @@ public sealed class Metadata : IEquatable<Metadata>
     public IReadOnlyList<KeyValuePair<string, string>> Pairs { get; }
 
     /// <summary>True if there are no pairs.</summary>
-    public bool IsEmpty => Pairs.Count == 0;
+    public bool IsEmpty => Pairs.Count == 0 && Seal is null;
+
+    /// <summary>The commitment and the length of metadata whose pairs are not known, as in an order; null for all other metadata.</summary>
+    internal (Hash256 Commitment, int Size)? Seal { get; private init; }
 
     /// <summary>
     /// Creates metadata from pairs in any order. False, with the broken rule in <paramref name="problem"/>, if they are too many
@@ -65,13 +68,19 @@ public sealed class Metadata : IEquatable<Metadata>
     public bool Has(string key) => Pairs.Any(pair => pair.Key == key);
 
     /// <inheritdoc/>
-    public bool Equals(Metadata? other) => other is not null && Pairs.SequenceEqual(other.Pairs);
+    public bool Equals(Metadata? other) => other is not null && Seal == other.Seal && Pairs.SequenceEqual(other.Pairs);
 
     /// <inheritdoc/>
     public override bool Equals(object? obj) => Equals(obj as Metadata);
 
     /// <inheritdoc/>
-    public override int GetHashCode() => IsEmpty ? 0 : HashCode.Combine(Pairs.Count, Pairs[0], Pairs[^1]);
+    public override int GetHashCode() => Pairs.Count == 0 ? 0 : HashCode.Combine(Pairs.Count, Pairs[0], Pairs[^1]);
+
+    /// <summary>Metadata of which only the commitment and the length are known.</summary>
+    internal static Metadata Sealed(Hash256 commitment, int size) => new([]) { Seal = (commitment, size) };
+
+    /// <summary>True if they are equal, or if one is sealed and the other is not empty.</summary>
+    internal bool MayEqual(Metadata other) => (Seal ?? other.Seal) is null ? Equals(other) : !IsEmpty && !other.IsEmpty;
 
     private static string Problem(KeyValuePair<string, string>[] sorted)
     {

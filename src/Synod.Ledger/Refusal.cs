@@ -110,4 +110,7 @@ public enum RefusalCode
 
     /// <summary>The transaction would have too much metadata, too many versions of it, or too many reserved refunds.</summary>
     LimitReached,
+
+    /// <summary>In a consortium ledger: it concerns an account or an id of another member, or an asset that another issues.</summary>
+    NotYours,
 }

@@ -117,6 +117,7 @@ public class SurrogateTests
         new AccountChanged(Noon, Account.Id, 2, 7, Overdraft.None, AccountStatus.Frozen, new NewMetadata(Hash)),
         new AccountChanged(Noon, Account.Id, 1, 7, Overdraft.None, AccountStatus.Open, null),
         new BooksClosed(Noon, new Timestamp(5), IsSettled: true), new TimePassed(Noon),
+        new OrderTaken(Noon, 2, 7, default, new byte[64]),
         new ShardCut(1, 17, 19),
         new StateBalance(Account.Id), new BalanceProof("file", null), new BalanceProof(null, "No."),
         new BalanceStated(Noon, Account.Id, Account.Asset, Account.NormalSide, Account.Totals),

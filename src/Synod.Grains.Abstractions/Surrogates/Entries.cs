@@ -66,6 +66,9 @@ internal sealed class TimePassedConverter : EntryConverter<TimePassed>;
 internal sealed class AuthorsNamedConverter : EntryConverter<AuthorsNamed>;
 
 [RegisterConverter]
+internal sealed class OrderTakenConverter : EntryConverter<OrderTaken>;
+
+[RegisterConverter]
 internal sealed class SignerChangedConverter : EntryConverter<SignerChanged>;
 
 [RegisterConverter]

@@ -28,6 +28,7 @@ public static class StoreFormats
     internal static int Of(ReadOnlySpan<byte> bytes, Entry? entry) => (EntryKind)bytes[1] switch
     {
         > EntryKind.AuthorsNamed => Newest,
+        EntryKind.ShardOpened when MemberList.FromKey(((ShardOpened)entry!).SignerKey.Span) is not null => Newest,
         _ when entry?.Additions is { } additions && (EntryCodec.BitsOf(additions) & ~AdditionsOfSecond) != AdditionBits.None => Newest,
         > EntryKind.TransactionAborted => Second,
         _ => EntryCodec.HasAdditions(bytes) ? Second : First,

@@ -16,13 +16,30 @@ public sealed record ChangeMetadata(TransactionId Id, Metadata Set) : Command
     /// </summary>
     public int? Revision { get; init; }
 
-    /// <summary>The pairs of some metadata after the change, in any order.</summary>
-    internal IEnumerable<KeyValuePair<string, string>> ApplyTo(Metadata metadata) =>
-        metadata.Pairs.Where(pair => !Remove.Contains(pair.Key) && !Set.Has(pair.Key)).Concat(Set.Pairs);
+    /// <summary>In an order, which has no pairs: the result that the member has computed. Otherwise null.</summary>
+    internal (Metadata? After, bool IsSame)? Result { get; init; }
+
+    /// <summary>The metadata after the change, null if it would pass a limit; and whether that is the metadata before.</summary>
+    /// <param name="before">The metadata before; null if it was erased.</param>
+    /// <param name="limit">The limit, as a sentence.</param>
+    internal (Metadata? After, bool IsSame) ResultOn(Metadata? before, out string limit)
+    {
+        if (Result is { } result)
+        {
+            limit = $"Metadata has at most {Metadata.MaxPairs} pairs and {Metadata.MaxBytes} bytes.";
+            return result;
+        }
+
+        before ??= Metadata.None;
+        var pairs = before.Pairs.Where(pair => !Remove.Contains(pair.Key) && !Set.Has(pair.Key)).Concat(Set.Pairs);
+        _ = Metadata.TryCreate(pairs, out var after, out limit);
+        return (after, before.Equals(after));
+    }
 
     /// <summary>An error message if its pairs or keys are malformed; otherwise null.</summary>
     internal string? Problem() =>
         Set is null || Remove is null ? "The pairs or the keys are null: none are Metadata.None, and an empty list."
+        : Result is not null ? null
         : Set.IsEmpty && Remove.Count == 0 ? "It names nothing to change: no pair to set, and no key to remove."
         : Set.Pairs.Count + Remove.Count > Metadata.MaxPairs ? $"A change names at most {Metadata.MaxPairs} keys."
         : Revision < 0 ? "Revisions count from 0."

@@ -117,6 +117,9 @@ public sealed record CreateLedger(LedgerName Name, int Shards) : Command
 
     /// <summary>1 if accounts whose ids have the same first part are on one shard; otherwise null. See <see cref="ShardLayout"/>.</summary>
     public int? Together { get; init; }
+
+    /// <summary>The hash of its member list, if a consortium decides its blocks; otherwise null. Ledgers set it; clients do not.</summary>
+    public Hash256? Members { get; init; }
 }
 
 /// <summary>

@@ -64,9 +64,9 @@ public static class MetadataCodec
     /// <summary>The length of the binary form; 0 for empty metadata.</summary>
     internal static int SizeOf(Metadata metadata)
     {
-        if (metadata.IsEmpty)
+        if (metadata.Pairs.Count == 0)
         {
-            return 0;
+            return metadata.Seal?.Size ?? 0;
         }
 
         var size = 2;

@@ -33,11 +33,14 @@ public sealed record Additions
     /// </summary>
     public ValueList<TransactionId>? PendingRefunds { get; init; }
 
+    /// <summary>The hash of the member list of a new consortium ledger; null in all other entries.</summary>
+    public Hash256? Members { get; init; }
+
     /// <summary>The additions of an entry that creates a ledger or opens a shard; null for none.</summary>
-    internal static Additions? OfLedger(int? together, string timeZone = LedgerCalendar.Utc) =>
-        together is null && timeZone == LedgerCalendar.Utc
+    internal static Additions? OfLedger(int? together, string timeZone = LedgerCalendar.Utc, Hash256? members = null) =>
+        together is null && members is null && timeZone == LedgerCalendar.Utc
             ? null
-            : new Additions { TimeZone = timeZone == LedgerCalendar.Utc ? null : timeZone, Together = together };
+            : new Additions { TimeZone = timeZone == LedgerCalendar.Utc ? null : timeZone, Together = together, Members = members };
 
     /// <summary>The additions of an entry that posts a reservation, or ends it; null for none.</summary>
     internal static Additions? Of(Timestamp? effectiveAt, Capture? capture) =>
@@ -67,6 +70,7 @@ internal enum AdditionBits
     // 128 says that a second byte follows, with the bits from here on.
     Reverses = 256,
     PendingRefunds = 512,
+    Members = 1024,
 }
 
 /// <content>The additions to an entry.</content>
@@ -129,6 +133,11 @@ public static partial class EntryCodec
         {
             Write(ref writer, pending);
         }
+
+        if (additions.Members is { } members)
+        {
+            writer.Hash(members);
+        }
     }
 
     /// <summary>Reads additions, and refuses those that are not allowed.</summary>
@@ -155,6 +164,7 @@ public static partial class EntryCodec
                 Together = bits.HasFlag(AdditionBits.Together) ? reader.Together() ?? throw reader.Fault("together is 0") : null,
                 Reverses = bits.HasFlag(AdditionBits.Reverses) ? reader.TransactionId() : null,
                 PendingRefunds = bits.HasFlag(AdditionBits.PendingRefunds) ? ReadPendingRefunds(ref reader) : null,
+                Members = bits.HasFlag(AdditionBits.Members) ? reader.Hash() : null,
             };
     }
 
@@ -302,6 +312,7 @@ public static partial class EntryCodec
         | (additions.Together is null ? AdditionBits.None : AdditionBits.Together)
         | (additions.Reverses is null ? AdditionBits.None : AdditionBits.Reverses)
         | (additions.PendingRefunds is null ? AdditionBits.None : AdditionBits.PendingRefunds)
+        | (additions.Members is null ? AdditionBits.None : AdditionBits.Members)
         | (additions.TimeZone is null ? AdditionBits.None : AdditionBits.TimeZone);
 
     private static AdditionBits AllowedFor(EntryKind kind) => kind switch
@@ -314,7 +325,7 @@ public static partial class EntryCodec
         EntryKind.TransactionPrepared => AdditionBits.PastOverdraft,
         EntryKind.PendingPosted or EntryKind.HoldCommitted => AdditionBits.Date | AdditionBits.Capture,
         EntryKind.PendingVoided or EntryKind.PendingExpired => AdditionBits.Capture,
-        EntryKind.LedgerCreated => AdditionBits.TimeZone | AdditionBits.Together,
+        EntryKind.LedgerCreated => AdditionBits.TimeZone | AdditionBits.Together | AdditionBits.Members,
         EntryKind.ShardOpened => AdditionBits.Together,
         _ => AdditionBits.None,
     };

@@ -90,6 +90,9 @@ public static partial class EntryCodec
             case AuthorsNamed named:
                 Write(ref writer, named);
                 break;
+            case OrderTaken taken:
+                Write(ref writer, taken);
+                break;
             case MetadataChanged changed:
                 Write(ref writer, changed);
                 break;
@@ -131,6 +134,7 @@ public static partial class EntryCodec
             EntryKind.SignerChanged => ReadSignerChanged(ref reader, time),
             EntryKind.AuthorsNamed => ReadAuthorsNamed(ref reader, time),
             EntryKind.MetadataChanged => ReadMetadataChanged(ref reader, time),
+            EntryKind.OrderTaken => ReadOrderTaken(ref reader, time),
             _ => throw reader.Fault($"there is no kind {(int)kind}"),
         };
         if (version == VersionWithAdditions)
@@ -169,6 +173,7 @@ public static partial class EntryCodec
         SignerChanged => EntryKind.SignerChanged,
         AuthorsNamed => EntryKind.AuthorsNamed,
         MetadataChanged => EntryKind.MetadataChanged,
+        OrderTaken => EntryKind.OrderTaken,
         _ => throw new ArgumentException($"{entry.GetType().Name} is not a kind of entry.", nameof(entry)),
     };
 
@@ -333,4 +338,5 @@ internal enum EntryKind
     SignerChanged = 20,
     AuthorsNamed = 21,
     MetadataChanged = 22,
+    OrderTaken = 23,
 }

@@ -22,11 +22,14 @@ public sealed record MetadataErased(MetadataOwner Owner, IReadOnlyList<ulong> En
     public string ToText() =>
         Owner + Separator + string.Join(' ', Entries.Select(entry => entry.ToString(CultureInfo.InvariantCulture)));
 
+    /// <summary>The name of the setting for a member of a consortium; with null, that for a ledger of one organisation.</summary>
+    public static string SettingOf(string? member) => member is null ? SettingName : $"{member}:{SettingName}";
+
     /// <summary>The erasure that an entry records; null if it records none.</summary>
     public static MetadataErased? In(Entry entry)
     {
-        if (entry is not SettingChanged { Name: SettingName, Value: var text } || text.Split(Separator) is not [var of, var positions]
-            || !MetadataOwner.TryParse(of, out var owner))
+        if (entry is not SettingChanged { Name: var name, Value: var text } || text.Split(Separator) is not [var of, var positions]
+            || !MetadataOwner.TryParse(of, out var owner) || (name != SettingName && name != SettingOf(MemberOf(owner))))
         {
             return null;
         }
@@ -43,6 +46,10 @@ public sealed record MetadataErased(MetadataOwner Owner, IReadOnlyList<ulong> En
 
         return new MetadataErased(owner, entries);
     }
+
+    /// <summary>The member that has an owner's metadata in a consortium, and alone may erase it: its id up to the first colon.</summary>
+    public static string? MemberOf(MetadataOwner owner) =>
+        (owner.Account?.Value ?? owner.Transaction!.Value.Value).Split(':') is [var member, _, ..] ? member : null;
 }
 
 /// <summary>The owner of metadata: an account or a transaction.</summary>
@@ -62,6 +69,16 @@ public readonly record struct MetadataOwner
 
     /// <summary>The transaction; null for an account.</summary>
     public TransactionId? Transaction { get; }
+
+    /// <summary>The owner of the metadata that an entry can have; null for other kinds of entries.</summary>
+    public static MetadataOwner? Of(Entry entry) => entry switch
+    {
+        TransactionEntry transaction => new(transaction.Id),
+        MetadataChanged changed => new(changed.Id),
+        AccountOpened opened => new(opened.Id),
+        AccountChanged changed => new(changed.Id),
+        _ => null,
+    };
 
     /// <summary>Reads what <see cref="ToString"/> writes.</summary>
     public static bool TryParse(string text, out MetadataOwner owner)

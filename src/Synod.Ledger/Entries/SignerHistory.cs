@@ -24,6 +24,9 @@ public sealed class SignerHistory : IReadOnlyList<ShardSigner>
     /// <inheritdoc/>
     public int Count => _signers.Count;
 
+    /// <summary>The members, if the first key is the list of a consortium; otherwise null.</summary>
+    public MemberList? Members { get; private init; }
+
     /// <summary>The present key; null before block 1.</summary>
     public ShardSigner? Newest => _signers.IsEmpty ? null : _signers[^1];
 
@@ -84,7 +87,8 @@ public sealed class SignerHistory : IReadOnlyList<ShardSigner>
         }
     }
 
-    internal static SignerHistory Of(ShardOpened opened) => Empty.Add(new ShardSigner(0, opened.Origin, opened.SignerKey, default));
+    internal static SignerHistory Of(ShardOpened opened) =>
+        new([new ShardSigner(0, opened.Origin, opened.SignerKey, default)]) { Members = MemberList.FromKey(opened.SignerKey.Span) };
 
     internal SignerHistory Add(ShardSigner signer) => new(_signers.Add(signer));
 

@@ -92,7 +92,7 @@ public sealed partial class BlockDraft
         return true;
     }
 
-    private bool TryExecuteWhole(Command command, History history, MetadataSalt salt, out ulong index, out Outcome? other)
+    internal bool TryExecuteWhole(Command command, History history, MetadataSalt salt, out ulong index, out Outcome? other)
     {
         var isExecuted = TryExecute(command, history, salt, out other);
         index = 0;
@@ -113,6 +113,12 @@ public sealed partial class BlockDraft
 
     private Refusal? Post(TransactionBatch transactions, int number, Timestamp? effectiveAt, out ArraySegment<AccountTotals> accounts)
     {
+        if (Overlay.Members is not null && RefusalOfMember(transactions, number) is { } foreign)
+        {
+            accounts = default;
+            return foreign;
+        }
+
         if (effectiveAt is { } date && Overlay.RefusalOfDate(date) is { } misdated)
         {
             accounts = default;

@@ -238,7 +238,7 @@ public sealed partial class BlockDraft
             return false;
         }
 
-        if (!metadata.IsEmpty)
+        if (metadata.Pairs.Count > 0)
         {
             _attachments.Add(new Attachment(EntryCount, salt, metadata));
         }

@@ -47,6 +47,9 @@ internal sealed partial class BlockOverlay(
     /// <summary>The keys that sign the shard's checkpoints, up to this block's. They do not change when the state moves on.</summary>
     public SignerHistory Signers { get; private set; } = state.Signers;
 
+    /// <summary>The rules for members; null in a ledger of one organisation.</summary>
+    public MemberRules? Members { get; } = state.Signers.Members is { } list ? new MemberRules(list) : null;
+
     /// <summary>True once the chain has its first entry.</summary>
     public bool IsOpen => Layout.Shards > 0;
 
@@ -93,6 +96,11 @@ internal sealed partial class BlockOverlay(
     {
         Begin();
 
+        if (Members?.RefusalOf(entry, Accounts) is { } foreign)
+        {
+            return foreign;
+        }
+
         if (entry.Additions?.EffectiveAt is { } date && RefusalOfDate(entry, date) is { } misdated)
         {
             return misdated;
@@ -118,6 +126,9 @@ internal sealed partial class BlockOverlay(
             _ => null,
         };
     }
+
+    /// <summary>True if an order has the number after that of its member's last one.</summary>
+    public bool IsNext(OrderTaken taken) => taken.Number == MemberRules.LastOrder(Settings, Members!.List.Members[taken.Member]) + 1;
 
     /// <summary>The refusal of an effective date; null if it is allowed.</summary>
     public Refusal? RefusalOfDate(Timestamp date) => date > time ? Refusals.EffectiveInFuture(date, time)
@@ -159,10 +170,10 @@ internal sealed partial class BlockOverlay(
                 _changed[changed.Id] = new KnownChange(changed.Revision, index, metadata);
                 break;
             case SettingChanged changed:
-                _changesSettings = true;
-                Settings = changed.Value.Length == 0
-                    ? Settings.Remove(changed.Name)
-                    : Settings.SetItem(changed.Name, new Setting(changed.Name, changed.Value, index));
+                Set(new Setting(changed.Name, changed.Value, index));
+                break;
+            case OrderTaken taken:
+                Set(Members!.Begin(taken, index));
                 break;
             case TimePassed or BalanceStated or AuthorsNamed:
                 break;
@@ -363,6 +374,12 @@ internal sealed partial class BlockOverlay(
 
         var terms = new AccountTerms(account!.Asset, account.NormalSide, entry.Overdraft) { Status = entry.Status };
         Accounts.Change(entry.Id, new ChangedAccount(terms, new AccountChange(entry.Revision, index, metadataIndex)));
+    }
+
+    private void Set(Setting setting)
+    {
+        _changesSettings = true;
+        Settings = setting.Value.Length == 0 ? Settings.Remove(setting.Name) : Settings.SetItem(setting.Name, setting);
     }
 
     private Refusal? StageClosing(BooksClosed entry)

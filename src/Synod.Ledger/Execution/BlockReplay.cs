@@ -156,6 +156,8 @@ internal sealed class BlockReplay
             SignerChanged changed => Overlay.Signers.Misfit(changed, _state.TreeSize + (ulong)position),
             AuthorsNamed named when position != _block.Entries.Count - 1 || named.Entries != position =>
                 "It is not the last entry, or it does not name the authors of all others.",
+            OrderTaken taken when Overlay.Members is not { } members || !taken.IsSignedIn(members.List) || !Overlay.IsNext(taken) =>
+                "It is not the next order that a member has signed.",
             PendingExpired expired when !IsDue(expired.Id) => $"The reservation '{expired.Id}' is not due.",
             _ => null,
         };

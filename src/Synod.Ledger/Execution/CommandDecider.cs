@@ -197,12 +197,11 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         }
 
         var (revision, before) = (known.Change?.Revision ?? 0, known.Change?.Index ?? known.Index);
-        var current = known.NewestMetadata ?? Metadata.None;
-        _ = Metadata.TryCreate(change.ApplyTo(current), out var metadata, out var limit);
+        var (metadata, isSame) = change.ResultOn(known.NewestMetadata, out var limit);
 
         // A client that repeats its change still names the revision before it.
         var behind = revision - (change.Revision ?? revision);
-        if (current.Equals(metadata) && behind is 0 or 1)
+        if (isSame && behind is 0 or 1)
         {
             return Decision.Repeated(before);
         }
@@ -241,7 +240,7 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         var metadata = overlay.FindNewestMetadata(change.Id) ?? history.NewestMetadata.GetValueOrDefault(change.Id);
         var before = account.Change?.Index ?? account.OpenedAt;
         var isSame = (change.Overdraft ?? account.Overdraft) == account.Overdraft && (change.Status ?? account.Status) == account.Status
-            && (change.Metadata is null || change.Metadata.Equals(metadata));
+            && (change.Metadata is null || (change.Metadata.Seal is null && change.Metadata.Equals(metadata)));
         var isRepeat = isSame && (account.Revision - (change.Revision ?? account.Revision) is 0 or 1);
         if (isRepeat || (change.Revision is { } known && known != account.Revision))
         {
@@ -269,11 +268,12 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         {
             return Decision.Try(new LedgerCreated(Time, create.Name, create.Shards)
             {
-                Additions = Additions.OfLedger(create.Together, create.TimeZone),
+                Additions = Additions.OfLedger(create.Together, create.TimeZone, create.Members),
             });
         }
 
         return (ledger.Entry.Layout, ledger.Entry.TimeZone) == (new ShardLayout(create.Shards, create.Together), create.TimeZone)
+            && ledger.Entry.Additions?.Members == create.Members
             ? Decision.Repeated(ledger.Index)
             : Decision.Refused(Refusals.LedgerConflict(ledger.Entry));
     }
@@ -337,7 +337,8 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         }
     }
 
-    private Hash256? Commit(Metadata metadata) => metadata.IsEmpty ? null : MetadataCommitment.Of(metadata, salt);
+    private Hash256? Commit(Metadata metadata) =>
+        metadata.IsEmpty ? null : metadata.Seal?.Commitment ?? MetadataCommitment.Of(metadata, salt);
 
     private static TransferList WithAmounts(TransferList transfers, IReadOnlyList<Amount>? amounts)
     {

@@ -130,5 +130,8 @@ internal static class Refusals
     };
 
     public static Refusal LedgerConflict(LedgerCreated ledger) => new(
-        RefusalCode.LedgerConflict, $"The ledger '{ledger.Name}' exists with {ledger.Layout} and the time zone {ledger.TimeZone}.");
+        RefusalCode.LedgerConflict,
+        ledger.Additions?.Members is { } list
+            ? $"The ledger '{ledger.Name}' exists as that of a consortium, whose member list has the hash {list}."
+            : $"The ledger '{ledger.Name}' exists with {ledger.Layout} and the time zone {ledger.TimeZone}.");
 }

@@ -63,7 +63,7 @@ internal static class SameContent
             return "overdraft";
         }
 
-        return metadata is null || metadata.Equals(open.Metadata) ? null : "metadata";
+        return metadata is null || metadata.MayEqual(open.Metadata) ? null : "metadata";
     }
 
     /// <summary>True if a command to post matches the earlier posting.</summary>
@@ -123,5 +123,5 @@ internal static class SameContent
     }
 
     private static bool SameMetadata(Hash256? commitment, Metadata? known, Metadata asked) =>
-        commitment is null ? asked.IsEmpty : known is null || known.Equals(asked);
+        commitment is null ? asked.IsEmpty : known is null || known.MayEqual(asked);
 }

@@ -9,12 +9,14 @@ namespace Synod.Ledger;
 public static partial class SnapshotCodec
 {
     // Version 1 has no list of holds, version 2 no closing, no changed accounts, no parts of reservations and no settings, version 3 no
-    // changes of the signer, and version 4 no "together". The lowest version that can hold the state is written.
+    // changes of the signer, version 4 no "together", and version 5 no consortium among its ledgers. The lowest version that can hold the
+    // state is written.
     private const byte WithoutHolds = 1;
     private const byte WithHolds = 2;
     private const byte WithChanges = 3;
     private const byte WithSigners = 4;
     private const byte WithTogether = 5;
+    private const byte WithConsortia = 6;
 
     // A snapshot is written in pieces: for a million accounts it is larger than the accounts in memory.
     private const int PieceBytes = 1 << 16;
@@ -45,7 +47,8 @@ public static partial class SnapshotCodec
         var writer = new ByteWriter(new byte[PieceBytes], output);
         var isChanged = state.Closing != default || state.Accounts.Changed.Count > 0 || state.HasParts || state.HasTimeZones
             || state.Settings.Count > 0;
-        var version = state.HasTogether ? WithTogether
+        var version = state.Ledgers.Any(ledger => ledger.Entry.Additions?.Members is not null) ? WithConsortia
+            : state.HasTogether ? WithTogether
             : state.Signers.Count > 1 ? WithSigners : isChanged ? WithChanges : state.Holds.Count > 0 ? WithHolds : WithoutHolds;
         writer.U8(version);
         var header = state.Head.Encode();
@@ -94,7 +97,7 @@ public static partial class SnapshotCodec
         ArgumentNullException.ThrowIfNull(snapshot);
         using var input = new SnapshotInput(snapshot);
         var reader = new ByteReader(default, "a snapshot", input);
-        var version = reader.Version(WithoutHolds, WithTogether);
+        var version = reader.Version(WithoutHolds, WithConsortia);
 
         var head = BlockHeader.Decode(reader.Bytes16());
         var state = new ShardState(head.Shard);
@@ -205,6 +208,11 @@ public static partial class SnapshotCodec
             if (version >= WithChanges)
             {
                 writer.Name(ledger.TimeZone);
+            }
+
+            if (version >= WithConsortia)
+            {
+                writer.Commitment(ledger.Additions?.Members);
             }
         }
     }
@@ -346,7 +354,8 @@ public static partial class SnapshotCodec
             var (shards, together) = ReadLayout(ref reader, version);
             var (time, position) = (reader.Time(), reader.U64());
             var zone = version >= WithChanges ? reader.TimeZone() : LedgerCalendar.Utc;
-            var ledger = new LedgerCreated(time, name, shards) { Additions = Additions.OfLedger(together, zone) };
+            var members = version >= WithConsortia ? reader.Commitment() : null;
+            var ledger = new LedgerCreated(time, name, shards) { Additions = Additions.OfLedger(together, zone, members) };
             var isInOrder = (before is null || position > before) && position < state.TreeSize;
             if (!isInOrder || state.Ledgers.ContainsKey(name) || state.Key.Ledger != LedgerName.Directory)
             {

@@ -40,7 +40,7 @@ internal static class BookkeepingBugs
             Checker = AcknowledgedOnce,
             MaxSeeds = 300,
             Harm = "A change of metadata starts from the pairs that the transaction was made with, and loses those of earlier changes.",
-            Edits = [new(Decider, "known.NewestMetadata ?? Metadata.None", "known.Metadata ?? Metadata.None")],
+            Edits = [new(Decider, "change.ResultOn(known.NewestMetadata,", "change.ResultOn(known.Metadata,")],
         },
         new()
         {

@@ -1,0 +1,134 @@
+namespace Synod.Ledger;
+
+/// <summary>
+/// The blocks of a consortium ledger. Every member must come to the same bytes, so nothing here depends on an option, or on metadata.
+/// </summary>
+public static class MemberBlocks
+{
+    private const int LeastExpiries = 1_024;
+    private const int MostExpiries = 4_096;
+
+    /// <summary>The ledger of a list.</summary>
+    /// <exception cref="FormatException">Its origin does not name a ledger of one shard, or an issuer's asset is malformed.</exception>
+    public static LedgerName LedgerOf(MemberList list)
+    {
+        ArgumentNullException.ThrowIfNull(list);
+        if (list.Issuers.FirstOrDefault(issuer => !Asset.TryParse(issuer.Asset, out _)).Asset is { } asset)
+        {
+            throw new FormatException($"'{asset}' is not an asset, such as USD/2.");
+        }
+
+        return OriginSyntax.IsValid(list.Origin) && ShardOrigin.TryParse(list.Origin, out var origin) && origin.Shard.Number == 0
+            ? origin.Shard.Ledger
+            : throw new FormatException("The origin is PREFIX/LEDGER/0, such as trade.example/trade/0, of at most 255 bytes.");
+    }
+
+    /// <summary>Block 1, which follows from the list.</summary>
+    /// <param name="empty">The state before it.</param>
+    /// <param name="list">The members.</param>
+    public static BlockDraft First(ShardState empty, MemberList list)
+    {
+        ArgumentNullException.ThrowIfNull(empty);
+        ArgumentNullException.ThrowIfNull(list);
+        var draft = empty.Draft(Timestamp.From(list.Founded), 1);
+        draft.OpenShard(1, list.Origin, list.Key);
+        draft.Seal();
+        return draft;
+    }
+
+    /// <summary>The number that a member's next order must have.</summary>
+    public static ulong NextOrder(ShardState state, Member member)
+    {
+        ArgumentNullException.ThrowIfNull(state);
+        ArgumentNullException.ThrowIfNull(member);
+        return MemberRules.LastOrder(state.Settings, member) + 1;
+    }
+
+    /// <summary>Executes a new block: the expiries that are due, then the orders.</summary>
+    /// <param name="state">The state before it.</param>
+    /// <param name="maker">The number of the member that proposes it.</param>
+    /// <param name="time">That member's clock.</param>
+    /// <param name="orders">The orders. One that has not the next number of its member, or finds no room, is left out.</param>
+    /// <param name="history">The facts of earlier blocks about all their commands.</param>
+    public static ExecutedOrders Execute(ShardState state, int maker, Timestamp time, IReadOnlyList<Order> orders, History history)
+    {
+        ArgumentNullException.ThrowIfNull(state);
+        var (draft, count) = (state.Draft(time, (uint)maker + 1), orders.Sum(order => order.Count));
+        var outcomes = new Dictionary<Hash256, IReadOnlyList<(ulong, Outcome?)>>();
+        draft.EnsureCapacity(count + orders.Count);
+        draft.ExpireDue(Math.Clamp(count, LeastExpiries, MostExpiries));
+        foreach (var order in orders)
+        {
+            if (draft.TryBegin(order.Entry with { Timestamp = draft.Timestamp }))
+            {
+                outcomes.Add(order.Hash, Execute(draft, order, history));
+            }
+        }
+
+        draft.NameAuthors();
+        if (draft.IsEmpty)
+        {
+            draft.PassTime();
+        }
+
+        draft.Seal();
+        return new ExecutedOrders(draft, outcomes);
+    }
+
+    /// <summary>
+    /// Executes a block from another member, whose hash is known to be right. Null if the sender has changed its entries, or left metadata
+    /// in it.
+    /// </summary>
+    /// <exception cref="BlockRefusedException">These are the entries of the header, and this program computes another result.</exception>
+    public static BlockDraft? Replay(ShardState state, ReadOnlyMemory<byte> bytes)
+    {
+        ArgumentNullException.ThrowIfNull(state);
+        Block block;
+        try
+        {
+            block = BlockCodec.Decode(bytes);
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
+
+        var frontier = state.Frontier.Clone();
+        frontier.Append(MerkleHash.Leaves([.. block.EntryBytes]));
+        return block.Attachments.Count == 0 && frontier.Root() == block.Header.TreeRoot ? state.Replay(block) : null;
+    }
+
+    /// <summary>A stored block as other members may see it: without metadata.</summary>
+    public static ReadOnlyMemory<byte> WithoutMetadata(ReadOnlyMemory<byte> block) =>
+        BlockErasure.Without(block, BlockFrame.Read(block).Attachments.Select(attachment => attachment.Position).ToHashSet());
+
+    // Stops at the first command without room, so that no later one overtakes it.
+    private static List<(ulong, Outcome?)> Execute(BlockDraft draft, Order order, History history)
+    {
+        var outcomes = new List<(ulong, Outcome?)>(order.Count);
+        foreach (var (author, commands) in order.Parts)
+        {
+            draft.ActFor(author);
+            for (var i = 0; i < commands.Count; i++)
+            {
+                if (!(commands is TransactionBatch batch
+                    ? draft.TryExecute(batch, i, history, default, out var index, out var other)
+                    : draft.TryExecuteWhole(commands[i], history, default, out index, out other)))
+                {
+                    return outcomes;
+                }
+
+                outcomes.Add((index, other));
+            }
+        }
+
+        return outcomes;
+    }
+}
+
+/// <summary>A sealed block of a consortium ledger.</summary>
+/// <param name="Draft">The block.</param>
+/// <param name="Outcomes">
+/// By the hash of each order in it: for each command that found room, the position of its new entry, or else its other outcome.
+/// </param>
+public sealed record ExecutedOrders(BlockDraft Draft, IReadOnlyDictionary<Hash256, IReadOnlyList<(ulong Index, Outcome? Other)>> Outcomes);
