@@ -48,6 +48,13 @@ public sealed class UnavailableException(UnavailableReason reason, string messag
 /// </summary>
 public sealed class OutcomeUnknownException(string message, Exception? inner = null) : Exception(message, inner);
 
+/// <summary>A rule has refused a request that has no result to say so in. Nothing happened.</summary>
+public sealed class RefusedException(Refusal why) : Exception(why.Detail)
+{
+    /// <summary>The rule.</summary>
+    public Refusal Why { get; } = why;
+}
+
 /// <summary>There is no ledger of that name.</summary>
 public sealed class LedgerNotFoundException(string name) : Exception($"There is no ledger '{name}'.")
 {

@@ -21,6 +21,9 @@ public sealed record LedgerInfo(LedgerName Name, int Shards, Timestamp CreatedAt
     /// <summary>1 if accounts whose ids have the same first part are on one shard; otherwise null. See <see cref="ShardLayout"/>.</summary>
     public int? Together { get; init; }
 
+    /// <summary>The hash of its member list, if a consortium decides its blocks; otherwise null.</summary>
+    public Hash256? Members { get; init; }
+
     /// <summary>Where its accounts are.</summary>
     public ShardLayout Layout => new(Shards, Together);
 
@@ -30,6 +33,7 @@ public sealed record LedgerInfo(LedgerName Name, int Shards, Timestamp CreatedAt
         {
             TimeZone = ledger.TimeZone,
             Together = ledger.Layout.Together,
+            Members = ledger.Additions?.Members,
         })
         .OrderBy(ledger => ledger.Name.Value, StringComparer.Ordinal)
         .ToArray();

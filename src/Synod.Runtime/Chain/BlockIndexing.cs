@@ -6,7 +6,11 @@ namespace Synod.Runtime;
 /// Signs a shard's blocks and appends them to its index. One block at a time, in order; a block that failed is appended again
 /// before any other.
 /// </summary>
-internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpointSigner signer)
+/// <param name="shard">The shard.</param>
+/// <param name="index">Its index.</param>
+/// <param name="signer">The store's keys.</param>
+/// <param name="decisionOf">Finds the members' signature of a block, in a consortium ledger; otherwise null.</param>
+internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpointSigner signer, Func<ulong, byte[]?>? decisionOf)
 {
     // Cached, since validating a key costs as much as signing with it.
     private VerifierKey? _key;
@@ -30,19 +34,21 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
     /// <exception cref="CorruptRecordException">The signer does not know the key.</exception>
     public void CheckSigner(ReadOnlyMemory<byte> chainKey)
     {
-        if (!chainKey.IsEmpty && signer.Keys.Find(chainKey) is null)
+        if (decisionOf is null && !chainKey.IsEmpty && signer.Keys.Find(chainKey) is null)
         {
-            throw new CorruptRecordException(
-                $"{shard} is signed with another signing key. Put the right key back: receipts are verified with it.");
+            throw new CorruptRecordException(MemberList.FromKey(chainKey.Span) is not null
+                ? $"{shard} is the ledger of a consortium, which only a server can open."
+                : $"{shard} is signed with another signing key. Put the right key back: receipts are verified with it.");
         }
     }
 
     private async ValueTask<string> SignAsync(BlockDraft draft, CancellationToken cancellationToken)
     {
         CheckSigner(draft.SignerKey);
-        if (signer.Keys.Find(draft.SignerKey)?.Signer is not { } itsSigner)
+        var (itsSigner, decision) = (signer.Keys.Find(draft.SignerKey)?.Signer, decisionOf?.Invoke(draft.Height));
+        if (itsSigner is null && decision is null)
         {
-            // The block's key is gone, so it cannot be signed again. A later block's checkpoint covers it.
+            // The block's key or decision is gone, so it cannot be signed again. A later block's checkpoint covers it.
             return "";
         }
 
@@ -53,6 +59,11 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
         }
 
         var text = new Checkpoint(_key.Name, header.TreeSize, header.TreeRoot, header.Height, header.Hash()).ToText();
+        if (itsSigner is null)
+        {
+            return new SignedNote(text, [new NoteSignature(_key.Name, _key.KeyId, decision)]).ToString();
+        }
+
         var signature = await itsSigner.SignAsync(System.Text.Encoding.UTF8.GetBytes(text), cancellationToken);
         return SignedNote.Compose(text, _key, signature).ToString();
     }

@@ -8,13 +8,14 @@ namespace Synod.Runtime;
 /// writer; readers see the state between blocks.
 /// </summary>
 internal sealed class ShardChain(
-    ShardKey shard, AcceptorSet acceptors, IShardIndex index, ICheckpointSigner signer, ShardOptions options, ILogger log)
+    ShardKey shard, AcceptorSet acceptors, IShardIndex index, ICheckpointSigner signer, ShardOptions options, ILogger log,
+    Func<ulong, byte[]?>? decisionOf = null)
 {
     // A snapshot has all accounts, so its interval grows by one entry for this many accounts: see ShardOptions.SnapshotEveryEntries.
     private const int AccountsPerEntry = 4;
 
     private readonly Lock _lock = new();
-    private readonly BlockIndexing _indexing = new(shard, index, signer);
+    private readonly BlockIndexing _indexing = new(shard, index, signer, decisionOf);
     private readonly TrailingSnapshots _snapshots = new(shard, log);
 
     // Written by the loop under _lock; read by the loop freely and by others under _lock.

@@ -9,7 +9,7 @@ namespace Synod.Runtime;
 /// </summary>
 [SuppressMessage(
     "Reliability", "CA1001", Justification = "None of them holds anything to dispose of: no timer, no wait handle.")]
-public sealed class EmbeddedLedgers : LedgerService, IAsyncDisposable
+public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
 {
     private readonly EmbeddedPorts _ports;
     private readonly ShardOptions _options;
@@ -53,7 +53,7 @@ public sealed class EmbeddedLedgers : LedgerService, IAsyncDisposable
 
     /// <inheritdoc/>
     public override IReadOnlyList<string> Warnings =>
-        [.. _ports.Warnings, .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString())];
+        [.. _ports.Warnings, .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()), .. Lies];
 
     /// <inheritdoc/>
     public override async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
@@ -205,7 +205,8 @@ public sealed class EmbeddedLedgers : LedgerService, IAsyncDisposable
 
     private OpenLedger Open(LedgerInfo info) => _ledgers.GetOrAdd(info.Name, name =>
     {
-        var shards = Enumerable.Range(0, info.Shards).Select(n => NewShard(new ShardKey(info.Name, n), info.Layout)).ToArray();
+        var shards = Enumerable.Range(0, info.Shards)
+            .Select(n => NewShard(new ShardKey(info.Name, n), info.Layout, info.Members)).ToArray();
         var ledger = new LedgerShards(info, shards, _options, _ports.Time);
         foreach (var shard in shards)
         {
@@ -221,10 +222,18 @@ public sealed class EmbeddedLedgers : LedgerService, IAsyncDisposable
 
     private IAcceptor?[] AcceptorsOf(ShardKey key) => [.. _ports.Acceptors.Select(acceptorOf => acceptorOf?.Invoke(key))];
 
-    private Shard NewShard(ShardKey key, ShardLayout layout) => new(
+    private Shard NewShard(ShardKey key, ShardLayout layout, Proofs.Hash256? members = null) => new(
         key,
-        new ShardIdentity(layout.Shards, new ShardOrigin(_ports.OriginPrefix, key).ToString()) { Together = layout.Together },
-        new ShardPorts(AcceptorsOf(key), _ports.Index, _ports.Signer, _ports.Entropy, _ports.Time) { Format = _ports.Format },
+        new ShardIdentity(layout.Shards, new ShardOrigin(_ports.OriginPrefix, key).ToString())
+        {
+            Together = layout.Together,
+            Members = members,
+        },
+        new ShardPorts(AcceptorsOf(key), _ports.Index, _ports.Signer, _ports.Entropy, _ports.Time)
+        {
+            Format = _ports.Format,
+            Member = members is { } list ? _ports.Memberships?.Open(key.Ledger, list) : null,
+        },
         _options,
         _logs.CreateLogger<Shard>());
 
@@ -264,6 +273,9 @@ public sealed record EmbeddedPorts(
 
     /// <summary>The store's declared format; null for a store that declares none.</summary>
     public IStoreFormat? Format { get; init; }
+
+    /// <summary>The consortia that the store is a member of; null for a host that cannot be a member.</summary>
+    public IMemberships? Memberships { get; init; }
 
     /// <summary>Warnings about the store, for operators.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];

@@ -42,6 +42,15 @@ public partial interface ILedgerService
     /// <summary>Creates a ledger. Repeating the call is harmless.</summary>
     ValueTask<LedgerCreation> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken);
 
+    /// <summary>Joins a consortium, and creates its ledger here (docs/consortium.md). Repeating the call is harmless.</summary>
+    /// <param name="list">The members, with their addresses.</param>
+    /// <param name="member">The name of this service's member.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <exception cref="FormatException">The list names no ledger.</exception>
+    /// <exception cref="RefusedException">This service cannot be that member.</exception>
+    ValueTask<LedgerCreation> JoinAsync(Proofs.MemberList list, string member, CancellationToken cancellationToken) =>
+        throw LedgerService.NoMember;
+
     /// <summary>All ledgers, by name.</summary>
     ValueTask<IReadOnlyList<LedgerInfo>> ListLedgersAsync(CancellationToken cancellationToken);
 

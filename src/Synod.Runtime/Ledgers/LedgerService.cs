@@ -36,6 +36,10 @@ public abstract class LedgerService : ILedgerService
         Leads,
         Signer);
 
+    internal static RefusedException NoMember => new(new Refusal(
+        RefusalCode.LedgerConflict,
+        "This service cannot be a member of a consortium: start a server on a data directory with --member-port."));
+
     /// <summary>The signer of checkpoints.</summary>
     protected abstract ICheckpointSigner Signer { get; }
 
@@ -65,6 +69,10 @@ public abstract class LedgerService : ILedgerService
             // Cancellation only stops the wait: a ledger that was created must still be opened.
             return await CreateAndOpenAsync(ledger).WaitAsync(cancellationToken);
         });
+
+    /// <inheritdoc/>
+    public virtual ValueTask<LedgerCreation> JoinAsync(Proofs.MemberList list, string member, CancellationToken cancellationToken) =>
+        throw NoMember;
 
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<LedgerInfo>> ListLedgersAsync(CancellationToken cancellationToken) =>

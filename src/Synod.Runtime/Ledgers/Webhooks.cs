@@ -61,6 +61,11 @@ public sealed partial class Webhooks
         {
             var shards = await _find(ledger, cancellationToken);
             var isNew = false;
+            if (shards.Info.Members is not null)
+            {
+                return new WebhookCreation(null, null, "A consortium ledger has no webhooks. Read its events instead.");
+            }
+
             while (true)
             {
                 var all = await ListAsync(shards, cancellationToken);

@@ -36,6 +36,9 @@ public sealed record ShardPorts(
 {
     /// <summary>The store's declared format; null for a store that declares none.</summary>
     public IStoreFormat? Format { get; init; }
+
+    /// <summary>The ports of a member of the shard's consortium; null if there is none, or this process only reads its ledger.</summary>
+    public MemberPorts? Member { get; init; }
 }
 
 /// <summary>The only source of randomness: a host's is cryptographic, the simulator's a seed.</summary>
@@ -60,6 +63,9 @@ public sealed record ShardIdentity(int Shards, string Origin)
 {
     /// <summary>The <see cref="ShardLayout.Together"/> of its ledger.</summary>
     public int? Together { get; init; }
+
+    /// <summary>The hash of its member list, if a consortium decides its blocks; otherwise null.</summary>
+    public Proofs.Hash256? Members { get; init; }
 
     /// <summary>Where its ledger's accounts are.</summary>
     public ShardLayout Layout => new(Shards, Together);

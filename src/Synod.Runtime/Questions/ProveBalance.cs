@@ -93,6 +93,7 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<B
         (await shard.SubmitAsync([new StateBalance(Id)], cancellationToken))[0] switch
         {
             CommandResult.Done done => done.Place.Index,
+            CommandResult.Refused { Why: { Code: RefusalCode.NotYours } refusal } => throw new RefusedException(refusal),
             CommandResult.Failed { Why: UnavailableException why } => throw why,
             var other => throw new UnavailableException(
                 UnavailableReason.Overloaded, $"The balance of '{Id}' was not written down in time: ask again.",

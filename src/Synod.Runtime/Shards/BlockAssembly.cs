@@ -71,6 +71,23 @@ internal sealed class BlockAssembly(BlockDraft draft, IReadOnlyList<TakenCommand
         draft.NameAuthors();
     }
 
+    /// <summary>Takes the outcomes of commands that were executed as an order, and puts back those that found no room.</summary>
+    public void Adopt(IReadOnlyList<(ulong Index, Outcome? Other)> outcomes)
+    {
+        _executed.EnsureCapacity(Count);
+        for (var piece = 0; piece < taken.Count; piece++)
+        {
+            var (source, first, count) = taken[piece];
+            for (; _counts[piece] < count && _executed.Count < outcomes.Count; _counts[piece]++)
+            {
+                var (index, other) = outcomes[_executed.Count];
+                _executed.Add(new Executed(index, other));
+            }
+
+            source.PutBack(first + _counts[piece]);
+        }
+    }
+
     /// <summary>Seals the block, and returns its bytes for the acceptors.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> SealAsync()
     {
@@ -156,7 +173,8 @@ internal sealed class BlockAssembly(BlockDraft draft, IReadOnlyList<TakenCommand
         leaves.Run();
     }
 
-    private static MetadataSalt NewSalt(IEntropy entropy)
+    /// <summary>Draws a salt for metadata.</summary>
+    public static MetadataSalt NewSalt(IEntropy entropy)
     {
         Span<byte> salt = stackalloc byte[MetadataSalt.Size];
         entropy.Fill(salt);

@@ -89,6 +89,11 @@ public sealed partial class Shard
 
     private ClockReading ReadClock(bool accepts = false)
     {
+        if (IsOfConsortium)
+        {
+            return ReadMemberClock();
+        }
+
         var newest = _chain.Read(state => state.HeadTimestamp).ToDateTimeOffset();
         var (wall, steady) = (_ports.Time.GetUtcNow(), _ports.Time.GetElapsedTime(0));
         lock (_clockLock)

@@ -14,6 +14,7 @@ public sealed partial class Shard
     /// <inheritdoc/>
     public async ValueTask<MetadataErasure?> EraseMetadataAsync(MetadataOwner owner, CancellationToken cancellationToken)
     {
+        RequireOwn(owner);
         await ConfirmAsync(cancellationToken);
         return await EntriesOfAsync(owner, cancellationToken) switch
         {
@@ -67,7 +68,7 @@ public sealed partial class Shard
         await votes.DestroyReplacedAsync(CancellationToken.None);
 
         // Forces a new block. An answer from before the erasure names the newest block, and would otherwise still count as current.
-        await ConfirmAsync(Now(), CancellationToken.None);
+        await ConfirmAsync(IsOfConsortium ? new(Read(s => s.HeadTimestamp).Microseconds + 1) : Now(), CancellationToken.None);
     }
 
     /// <summary>The entries that came with metadata, erased or not; null if there is no such account or transaction.</summary>
@@ -151,8 +152,8 @@ public sealed partial class Shard
     {
         while (true)
         {
-            var current = _chain.Read(s => s.Settings.GetValueOrDefault(MetadataErased.SettingName));
-            var change = new ChangeSetting(MetadataErased.SettingName, text, current?.Position);
+            var current = _chain.Read(s => s.Settings.GetValueOrDefault(ErasureSetting));
+            var change = new ChangeSetting(ErasureSetting, text, current?.Position);
             switch (current?.Value == text ? null : (await SubmitAsync([change], CancellationToken.None))[0])
             {
                 case null or CommandResult.Done:

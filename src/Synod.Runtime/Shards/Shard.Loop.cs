@@ -18,6 +18,7 @@ public sealed partial class Shard
 
         // Waits for all writes, since the host closes the stores next.
         await _chain.EndAsync();
+        _seat?.Dispose();
     }
 
     private async ValueTask LiveAsync(CancellationToken cancellationToken)
@@ -29,9 +30,17 @@ public sealed partial class Shard
             try
             {
                 snapshotHeight ??= _isWarm ? await _chain.TakeOverAsync(cancellationToken) : await _chain.LoadAsync(cancellationToken);
-                await BecomeLeaderAsync(cancellationToken);
-                Announce(snapshotHeight.Value, start);
-                await LeadAsync(cancellationToken);
+                if (IsOfConsortium)
+                {
+                    await TakePartAsync(() => Announce(snapshotHeight.Value, start), cancellationToken);
+                }
+                else
+                {
+                    await BecomeLeaderAsync(cancellationToken);
+                    Announce(snapshotHeight.Value, start);
+                    await LeadAsync(cancellationToken);
+                }
+
                 End(Draining);
                 return;
             }

@@ -71,7 +71,10 @@ public sealed partial class Shard : IShard, ILeadership
         _deadline = new SubmitDeadline(options.SubmitTimeout, ports.Time, GiveUp);
         _acceptors = new AcceptorSet(ports.Acceptors, options.AcceptorTimeout, ports.Time);
         _isWarm = follower is { IsSound: true };
-        _chain = _isWarm ? follower!.Chain : new ShardChain(key, _acceptors, ports.Index, ports.Signer, options, log);
+        _seat = ports.Member is { } member ? new MemberSeat(member, ports.Time, log) : null;
+        _chain = _isWarm ? follower!.Chain : new ShardChain(
+            key, _acceptors, ports.Index, ports.Signer, options, log,
+            IsOfConsortium ? height => _seat?.Journal.FindDecision(height) : null);
         _proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain);
         _blocks = new ChosenBlocks(key, _acceptors, _chain.Index);
         _earlier = new EarlierTransactions(key, _chain.Index, _blocks);
@@ -113,6 +116,11 @@ public sealed partial class Shard : IShard, ILeadership
             }
         }
 
+        if (IsOfConsortium && RefusalOfConsortium(commands) is { } result)
+        {
+            return new([.. commands.Select(_ => result)]);
+        }
+
         var submission = new WaitingCommands(commands, validity);
         if ((_unavailable ?? FindClockDoubt() ?? _mailbox.TryAdd(submission)) is { } refusal)
         {
@@ -126,6 +134,7 @@ public sealed partial class Shard : IShard, ILeadership
         }
 
         _deadline.Watch(submission);
+        _seat?.Inbox.Wake();
         return new(submission.Done.WaitAsync(cancellationToken));
     }
 
@@ -137,11 +146,13 @@ public sealed partial class Shard : IShard, ILeadership
         ThrowIfUnavailable();
         try
         {
-            await _mailbox.AddConfirmation(time).WaitAsync(_options.SubmitTimeout, _ports.Time, cancellationToken);
+            var confirmed = _mailbox.AddConfirmation(time);
+            _seat?.Inbox.Wake();
+            await confirmed.WaitAsync(_options.SubmitTimeout, _ports.Time, cancellationToken);
         }
         catch (TimeoutException)
         {
-            throw new UnavailableException(UnavailableReason.NoQuorum, "The acceptors did not confirm in time.");
+            throw new UnavailableException(UnavailableReason.NoQuorum, $"The {Deciders} did not confirm in time.");
         }
     }
 
@@ -154,6 +165,7 @@ public sealed partial class Shard : IShard, ILeadership
         // The flag first: closing wakes the loop, and it must then see that it is to end.
         _draining = true;
         _mailbox.Close(Draining);
+        _seat?.Inbox.Wake();
     }
 
     private void ThrowIfUnfit(Command command)
@@ -176,10 +188,10 @@ public sealed partial class Shard : IShard, ILeadership
         }
     }
 
-    private static void GiveUp(WaitingCommands submission)
+    private void GiveUp(WaitingCommands submission)
     {
-        const string Late = "The acceptors did not decide in time.";
-        submission.GiveUp(new CommandResult.Failed(new UnavailableException(UnavailableReason.NoQuorum, Late)), Unknown(Late));
+        var late = $"The {Deciders} did not decide in time.";
+        submission.GiveUp(new CommandResult.Failed(new UnavailableException(UnavailableReason.NoQuorum, late)), Unknown(late));
     }
 
     private static UnavailableException Draining =>

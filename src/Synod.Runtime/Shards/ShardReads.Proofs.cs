@@ -11,7 +11,7 @@ internal sealed partial class ShardReads
         _leadership.ThrowIfUnavailable();
         var height = _chain.Read(s => s.Height);
         var row = await _chain.Index.BlockAsync(Key, height, cancellationToken);
-        return row?.Checkpoint ?? throw new CorruptRecordException($"The index of {Key} lacks block {height}.");
+        return Signed(row ?? throw new CorruptRecordException($"The index of {Key} lacks block {height}.")).Checkpoint;
     }
 
     /// <summary>The checkpoint of a block; that of the newest one if the block's key is gone.</summary>
@@ -25,7 +25,7 @@ internal sealed partial class ShardReads
     public async ValueTask<string> ReceiptAsync(ulong entry, CancellationToken cancellationToken)
     {
         var block = await _blocks.OfEntryAsync(entry, cancellationToken);
-        var signed = await SignedFromAsync(block.Row, cancellationToken);
+        var signed = Signed(await SignedFromAsync(block.Row, cancellationToken));
         var size = EndOf(signed);
         var path = InclusionProof.Build(entry, size, await TilesAsync(InclusionProof.TilesFor(entry, size), cancellationToken));
         return new Receipt(block.BytesOf(entry), entry, path, SignedNote.Parse(signed.Checkpoint)).ToString();
@@ -60,6 +60,10 @@ internal sealed partial class ShardReads
 
         return balances;
     }
+
+    // Only in a consortium ledger can the newest block lack a checkpoint: block 1, or that of a restored copy.
+    private BlockRow Signed(BlockRow row) => row.Checkpoint.Length > 0 ? row : throw new UnavailableException(
+        UnavailableReason.NoQuorum, $"This store has no signature of the members under block {row.Height} of {Key}, its newest one.");
 
     /// <summary>
     /// Returns the block if it has a checkpoint. A block whose key is gone has none, and the newest block is used instead.

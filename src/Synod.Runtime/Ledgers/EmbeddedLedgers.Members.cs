@@ -1,0 +1,47 @@
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <content>Consortium ledgers.</content>
+public sealed partial class EmbeddedLedgers
+{
+    // One at a time, so that the list of a join that is refused does not replace that of another.
+    private readonly SemaphoreSlim _joining = new(1);
+
+    private IEnumerable<string> Lies =>
+        from shard in Shards
+        from member in shard.Consortium?.Members ?? []
+        where member.Evidence is not null
+        select $"The member {member.Member.Name} of the ledger '{shard.Key.Ledger}' lies: {member.Evidence!.Lie}.";
+
+    /// <inheritdoc/>
+    public override ValueTask<LedgerCreation> JoinAsync(MemberList list, string member, CancellationToken cancellationToken) =>
+        ServiceAnswer.OfAsync(async () =>
+        {
+            var create = new CreateLedger(MemberBlocks.LedgerOf(list), 1) { Members = list.Hash };
+            var memberships = _ports.Memberships ?? throw NoMember;
+            if (list.Founded > _ports.Time.GetUtcNow())
+            {
+                // All later blocks would have a time in the future too.
+                throw new RefusedException(new Refusal(
+                    RefusalCode.EffectiveInFuture, $"The list's time, {Timestamp.From(list.Founded)}, has not come yet."));
+            }
+
+            await _joining.WaitAsync(CancellationToken.None);
+            try
+            {
+                // The list is saved before the ledger exists, so that a start after a crash finds it.
+                var known = (await ListLedgersAsync(cancellationToken)).FirstOrDefault(ledger => ledger.Name == create.Name);
+                if (known is null || known.Members == list.Hash)
+                {
+                    memberships.Save(create.Name, list, member);
+                }
+
+                return await CreateLedgerAsync(create, CancellationToken.None);
+            }
+            finally
+            {
+                _joining.Release();
+            }
+        });
+}

@@ -1,0 +1,78 @@
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <summary>The consortia that a store is a member of (docs/consortium.md).</summary>
+public interface IMemberships
+{
+    /// <summary>Durably notes that this store takes part in a ledger. The same list again replaces the addresses.</summary>
+    /// <param name="ledger">The ledger.</param>
+    /// <param name="list">Its members, with their addresses.</param>
+    /// <param name="name">This store's member.</param>
+    /// <exception cref="RefusedException">The host does not have that member's key, or takes part as another member.</exception>
+    /// <exception cref="StoreException">It cannot be written.</exception>
+    void Save(LedgerName ledger, MemberList list, string name);
+
+    /// <summary>The ports for a ledger; null if this store does not take part in it with that list.</summary>
+    /// <exception cref="StoreException">The list or the key cannot be read.</exception>
+    MemberPorts? Open(LedgerName ledger, Hash256 list);
+}
+
+/// <summary>The ports of a member of one consortium ledger.</summary>
+/// <param name="List">The members, with their addresses.</param>
+/// <param name="Self">This member's number.</param>
+/// <param name="Key">This member's key.</param>
+/// <param name="Journal">Its journal. The shard disposes of it.</param>
+/// <param name="Network">The way to the others.</param>
+public sealed record MemberPorts(MemberList List, int Self, ICheckpointSigner Key, IMemberJournal Journal, IMemberNetwork Network);
+
+/// <summary>A member's durable memory of one ledger, beside the decided blocks. A member that forgets a ballot counts as a liar.</summary>
+/// <remarks>
+/// Every method throws <see cref="StoreException"/> if it fails. After a failure, <see cref="Recover"/> is the next call.
+/// </remarks>
+public interface IMemberJournal : IDisposable
+{
+    /// <summary>The document with the first slot in which the member may give ballots. If records are lost, so is it.</summary>
+    const string FirstSlot = "first-slot";
+
+    /// <summary>Opens the journal for this process alone, and returns its records, all of them durable.</summary>
+    /// <exception cref="CorruptRecordException">A record that was flushed is damaged.</exception>
+    IReadOnlyList<byte[]> Recover();
+
+    /// <summary>Appends records, all or none. They are durable when the call returns.</summary>
+    void Append(IReadOnlyList<byte[]> records);
+
+    /// <summary>Drops all records. After a crash they may be back.</summary>
+    void Clear();
+
+    /// <summary>Durably keeps the members' signature of a block.</summary>
+    void KeepDecision(ulong height, byte[] signature);
+
+    /// <summary>The members' signature of a block; null if it is not there, or damaged. Any thread may call it at any time.</summary>
+    byte[]? FindDecision(ulong height);
+
+    /// <summary>Reads a named document; null if there is none.</summary>
+    byte[]? Read(string name);
+
+    /// <summary>Durably replaces a named document; null deletes it.</summary>
+    void Write(string name, byte[]? content);
+}
+
+/// <summary>Carries messages between members. It may lose, repeat and reorder them, but never names a wrong sender.</summary>
+public interface IMemberNetwork
+{
+    /// <summary>The most bytes of a message.</summary>
+    const int MaxMessageBytes = 4 << 20;
+
+    /// <summary>Connects a member to the others, until the result is disposed of.</summary>
+    /// <param name="member">The member.</param>
+    /// <param name="receive">Takes a sender's number and its message, on any thread. It does not block.</param>
+    IMemberLinks Connect(MemberPorts member, Action<int, byte[]> receive);
+}
+
+/// <summary>A member's connections to the others.</summary>
+public interface IMemberLinks : IDisposable
+{
+    /// <summary>Queues a message, which must not change afterwards. It never blocks, and never throws.</summary>
+    void Send(int member, byte[] message);
+}

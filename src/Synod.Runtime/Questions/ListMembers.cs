@@ -1,0 +1,11 @@
+namespace Synod.Runtime;
+
+/// <summary>The members of a consortium ledger, as this process sees them; null for a ledger of one organisation.</summary>
+public sealed record ListMembers : ILedgerQuestion<ConsortiumView?>
+{
+    /// <inheritdoc/>
+    public string Kind => "list-members";
+
+    ValueTask<ConsortiumView?> ILedgerQuestion<ConsortiumView?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
+        new((ledger.Shards[0] as Shard)?.Consortium);
+}

@@ -1,0 +1,150 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Text;
+using Synod.Consensus;
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <summary>The bytes of <see cref="MemberMessage"/>s (docs/formats.md, "Between members").</summary>
+internal static class MemberCodec
+{
+    // Far more than a slot can reach, and far from an overflow.
+    private const uint MaxRound = 1 << 30;
+
+    public static byte[] Encode(MemberMessage message) => (message switch
+    {
+        MemberMessage.Ordered m => new Writer().U8(1).Bytes(m.Order.Span),
+        MemberMessage.Proposed { Proposal: var m } => new Writer().U8(2).U64(m.Slot).Pass(m.Pass).Bytes(m.Content.Span),
+        MemberMessage.Cast m => new Writer().U8(3).Ballot(m.Ballot).Ballots(m.Votes),
+        MemberMessage.Passed m => new Writer().U8(4).Pass(m.Pass),
+        MemberMessage.Decided m => new Writer().U8(5).Counted(m.Signature.Span).Bytes(m.Block.Span),
+        MemberMessage.AskFor m => new Writer().U8(6).Hash(m.Hash),
+        MemberMessage.Offered m => new Writer().U8(7).Bytes(m.Block.Span),
+        MemberMessage.AskFrom m => new Writer().U8(8).U64(m.Height),
+        MemberMessage.Probe m => new Writer().U8(9).U64(m.Number),
+        MemberMessage.Status m => new Writer().U8(10).U64(m.Answers).U64(m.Height).Hash(m.Head).U64(m.NewestSlot).U8(m.TakesPart ? 1 : 0),
+        MemberMessage.Accusation m => new Writer().U8(11).U8(m.Member).Bytes(Encoding.UTF8.GetBytes(m.Text)),
+        _ => throw new ArgumentException($"{message.GetType().Name} is not a kind of message.", nameof(message)),
+    }).ToArray();
+
+    /// <summary>Reads a message. Members' numbers in it are in range; no signature is verified.</summary>
+    /// <exception cref="FormatException">The bytes are not a message.</exception>
+    public static MemberMessage Decode(ReadOnlyMemory<byte> bytes, int members)
+    {
+        var reader = new Reader(bytes, members);
+        MemberMessage message = reader.U8() switch
+        {
+            1 => new MemberMessage.Ordered(reader.Rest()),
+            2 => new MemberMessage.Proposed(new Proposal(reader.U64(), reader.Pass(), reader.Rest())),
+            3 => new MemberMessage.Cast(reader.Ballot(), reader.Ballots()),
+            4 => new MemberMessage.Passed(reader.Pass()),
+            5 => new MemberMessage.Decided(reader.Counted(), reader.Rest()),
+            6 => new MemberMessage.AskFor(reader.Hash()),
+            7 => new MemberMessage.Offered(reader.Rest()),
+            8 => new MemberMessage.AskFrom(reader.U64()),
+            9 => new MemberMessage.Probe(reader.U64()),
+            10 => new MemberMessage.Status(reader.U64(), reader.U64(), reader.Hash(), reader.U64(), reader.U8() == 1),
+            11 => new MemberMessage.Accusation(reader.Member(), Encoding.UTF8.GetString(reader.Rest().Span)),
+            var other => throw new FormatException($"There is no message of type {other}."),
+        };
+        return reader.Rest().IsEmpty ? message : throw new FormatException("Bytes are left over after a message.");
+    }
+
+    public static byte[] Encode(NewBlock block) =>
+        block.Orders.Aggregate(new Writer().U64((ulong)block.Time.Microseconds), (writer, order) => writer.Hash(order)).ToArray();
+
+    /// <summary>Reads the content of a proposal; null if it is malformed, or has more orders than there are members.</summary>
+    public static NewBlock? DecodeNewBlock(ReadOnlyMemory<byte> bytes, int members)
+    {
+        var (count, rest) = Math.DivRem(bytes.Length - sizeof(ulong), Hash256.Size);
+        var reader = new Reader(bytes, members);
+        return rest == 0 && count <= members && reader.U64() is var time && time < (ulong)Timestamp.Max.Microseconds
+            ? new NewBlock(new Timestamp((long)time), [.. Enumerable.Range(0, count).Select(_ => reader.Hash())])
+            : null;
+    }
+
+    public static BlockId ToId(this Hash256 hash)
+    {
+        var bytes = hash.ToArray();
+        return new BlockId(BinaryPrimitives.ReadUInt128BigEndian(bytes), BinaryPrimitives.ReadUInt128BigEndian(bytes.AsSpan(16)));
+    }
+
+    public static Hash256 ToHash(this BlockId id)
+    {
+        Span<byte> bytes = stackalloc byte[Hash256.Size];
+        BinaryPrimitives.WriteUInt128BigEndian(bytes, id.High);
+        BinaryPrimitives.WriteUInt128BigEndian(bytes[16..], id.Low);
+        return new Hash256(bytes);
+    }
+
+    private sealed class Writer
+    {
+        private readonly ArrayBufferWriter<byte> _bytes = new();
+
+        public byte[] ToArray() => _bytes.WrittenSpan.ToArray();
+
+        public Writer Bytes(ReadOnlySpan<byte> bytes)
+        {
+            _bytes.Write(bytes);
+            return this;
+        }
+
+        public Writer U8(int value) => Number((ulong)value, 1);
+
+        public Writer U64(ulong value) => Number(value, sizeof(ulong));
+
+        public Writer Hash(Hash256 hash) => Bytes(hash.ToArray());
+
+        public Writer Counted(ReadOnlySpan<byte> bytes) => Number((ulong)bytes.Length, sizeof(ushort)).Bytes(bytes);
+
+        public Writer Ballot(MemberBallot ballot) => U8((int)ballot.Kind).U64(ballot.Slot).Number((ulong)ballot.Round, sizeof(uint))
+            .Hash(ballot.Block.ToHash()).U8(ballot.Member).Counted(ballot.Proof.Span);
+
+        public Writer Ballots(IReadOnlyList<MemberBallot> ballots) => ballots.Aggregate(U8(ballots.Count), (_, ballot) => Ballot(ballot));
+
+        public Writer Pass(Pass pass) =>
+            pass.Quorums.Aggregate(Number((ulong)pass.Quorums.Count, sizeof(ushort)), (_, quorum) => Ballots(quorum));
+
+        private Writer Number(ulong value, int size)
+        {
+            Span<byte> bytes = stackalloc byte[sizeof(ulong)];
+            BinaryPrimitives.WriteUInt64BigEndian(bytes, value);
+            return Bytes(bytes[^size..]);
+        }
+    }
+
+    private sealed class Reader(ReadOnlyMemory<byte> bytes, int members)
+    {
+        private int _at;
+
+        public ReadOnlyMemory<byte> Rest() => Take(bytes.Length - _at);
+
+        public byte U8() => Take(1).Span[0];
+
+        public ulong U64() => BinaryPrimitives.ReadUInt64BigEndian(Take(sizeof(ulong)).Span);
+
+        public Hash256 Hash() => new(Take(Hash256.Size).Span);
+
+        public ReadOnlyMemory<byte> Counted() => Take(U16());
+
+        public int Member() => U8() is var member && member < members ? member : throw new FormatException($"There is no member {member}.");
+
+        public MemberBallot Ballot()
+        {
+            var (kind, slot, round) = ((BallotKind)U8(), U64(), BinaryPrimitives.ReadUInt32BigEndian(Take(sizeof(uint)).Span));
+            return Enum.IsDefined(kind) && round <= MaxRound
+                ? new MemberBallot(kind, slot, (int)round, Hash().ToId(), Member()) { Proof = Counted() }
+                : throw new FormatException("The kind or the round of a ballot is out of range.");
+        }
+
+        public MemberBallot[] Ballots() => [.. Enumerable.Range(0, U8()).Select(_ => Ballot())];
+
+        public Pass Pass() => new([.. Enumerable.Range(0, U16()).Select(_ => Ballots())]);
+
+        private ushort U16() => BinaryPrimitives.ReadUInt16BigEndian(Take(sizeof(ushort)).Span);
+
+        private ReadOnlyMemory<byte> Take(int count) =>
+            count <= bytes.Length - _at ? bytes[_at..(_at += count)] : throw new FormatException("A message ends too early.");
+    }
+}

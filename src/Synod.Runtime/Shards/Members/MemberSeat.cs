@@ -1,0 +1,165 @@
+using System.Text;
+using Microsoft.Extensions.Logging;
+using Synod.Consensus;
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <summary>A member's place in its consortium: its ports, and its knowledge of the others. It lasts as long as the shard.</summary>
+internal sealed class MemberSeat(MemberPorts ports, TimeProvider time, ILogger log) : IDisposable
+{
+    private const int InboxBytes = 32 << 20;
+
+    // Members probe each other every second.
+    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _lock = new();
+
+    // Written by the loop under _lock; read by the loop freely and by others under _lock.
+    private readonly MemberView[] _views = [.. ports.List.Members.Select(member => new MemberView(member))];
+    private readonly TimeSpan?[] _heard = new TimeSpan?[ports.List.Members.Count];
+    private IMemberLinks? _links;
+
+    public MemberList List => ports.List;
+
+    public int Self => ports.Self;
+
+    public ICheckpointSigner Key => ports.Key;
+
+    public IMemberJournal Journal => ports.Journal;
+
+    public TimeProvider Time => time;
+
+    public Committee Committee { get; } = new(ports.List.Members.Count);
+
+    public SignedBallots Ballots { get; } = new(ports.List);
+
+    public MemberInbox Inbox { get; } = new(ports.List.Members.Count, InboxBytes);
+
+    /// <summary>A time that only runs forward, for timers.</summary>
+    public TimeSpan Now => time.GetElapsedTime(0);
+
+    /// <summary>This machine's clock.</summary>
+    public Timestamp Clock => Timestamp.From(time.GetUtcNow());
+
+    /// <summary>The numbers of the other members.</summary>
+    public IEnumerable<int> Others => Enumerable.Range(0, _views.Length).Where(member => member != Self);
+
+    /// <summary>The consortium as this member sees it. Any thread may read it.</summary>
+    public ConsortiumView View
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return new(List, Self, [.. _views.Select((view, i) => view with { IsConnected = i == Self || Now - _heard[i] < Silence })]);
+            }
+        }
+    }
+
+    /// <summary>Reads the evidence of earlier starts, and connects to the others. Call it after the journal is recovered.</summary>
+    public void Connect()
+    {
+        for (var member = 0; member < _views.Length; member++)
+        {
+            if (Journal.Read(EvidenceName(member)) is { } text && Verify(Encoding.UTF8.GetString(text)) is { } evidence)
+            {
+                Note(member, view => view with { Evidence = evidence });
+            }
+        }
+
+        _links ??= ports.Network.Connect(ports, Inbox.Add);
+    }
+
+    public void Send(int member, MemberMessage message) => _links!.Send(member, MemberCodec.Encode(message));
+
+    /// <summary>Sends a message to all other members.</summary>
+    public void Broadcast(MemberMessage message)
+    {
+        var bytes = MemberCodec.Encode(message);
+        foreach (var member in Others)
+        {
+            _links!.Send(member, bytes);
+        }
+    }
+
+    /// <summary>The newest block that a member claims to have; 0 if it is silent.</summary>
+    public ulong HeightOf(int member) => Now - _heard[member] < Silence ? _views[member].Height ?? 0 : 0;
+
+    public void NoteStatus(int member, MemberMessage.Status status, TimeSpan? answersIn)
+    {
+        lock (_lock)
+        {
+            _heard[member] = Now;
+            Note(member, view => view with
+            {
+                Height = status.Height,
+                TakesPart = status.TakesPart,
+                AnswersIn = answersIn ?? view.AnswersIn,
+            });
+        }
+    }
+
+    public void NoteVote(int member) => Note(member, view => view with { LastVote = Clock });
+
+    /// <summary>Convicts the member of two verified ballots that contradict each other.</summary>
+    public void Convict(MemberBallot one, MemberBallot other)
+    {
+        if (_views[one.Member].Evidence is null)
+        {
+            Convict(new MemberMessage.Accusation(one.Member, Ballots.EvidenceOf(one, other)));
+        }
+    }
+
+    /// <summary>Keeps the first evidence against a member, if it holds.</summary>
+    public void Convict(MemberMessage.Accusation accusation)
+    {
+        var (member, text) = accusation;
+        if (_views[member].Evidence is null && Verify(text) is { } evidence && evidence.Member == List.Members[member].Name)
+        {
+            Journal.Write(EvidenceName(member), Encoding.UTF8.GetBytes(evidence.Text));
+            Note(member, view => view with { Evidence = evidence });
+            log.LogWarning("The member {Member} of {Origin} lies: {Lie}.", evidence.Member, evidence.Origin, evidence.Lie);
+        }
+    }
+
+    /// <summary>Sends all evidence to the others.</summary>
+    public void RemindOfLiars()
+    {
+        for (var member = 0; member < _views.Length; member++)
+        {
+            if (_views[member].Evidence is { } evidence)
+            {
+                Broadcast(new MemberMessage.Accusation(member, evidence.Text));
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        _links?.Dispose();
+        Journal.Dispose();
+    }
+
+    private string EvidenceName(int member) => List.Members[member].Name + ".evidence";
+
+    private Evidence? Verify(string text)
+    {
+        try
+        {
+            return Evidence.Verify(text, [VerifierKey.For(List.Origin, List.Key)]);
+        }
+        catch (ProofException)
+        {
+            return null;
+        }
+    }
+
+    private void Note(int member, Func<MemberView, MemberView> change)
+    {
+        lock (_lock)
+        {
+            _views[member] = change(_views[member]);
+        }
+    }
+}

@@ -1,0 +1,300 @@
+using Synod.Consensus;
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <summary>The host of a <see cref="SlotMember"/>: it verifies what goes in, and does the effects that come out.</summary>
+internal sealed class MemberSlot
+{
+    // A new block's time may be this far from the voter's clock, and a second more in each round: fixed limits could halt the chain.
+    private static readonly TimeSpan MostAhead = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan MostBehind = TimeSpan.FromSeconds(5);
+
+    // A missing order or block is usually on its way already.
+    private static readonly TimeSpan FirstAsk = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan NextAsk = TimeSpan.FromMilliseconds(250);
+
+    private readonly MemberSeat _seat;
+    private readonly MemberChain _chain;
+    private readonly OrderPool _pool;
+    private readonly RoundTimes _times;
+    private readonly SlotMember _rules;
+    private readonly Dictionary<BlockId, Candidate> _candidates = [];
+    private readonly HashSet<BlockId> _inJournal = [];
+
+    // The orders of proposals. A liar could push its order out of the pool before the others have fetched it, and so spoil every round.
+    private readonly Dictionary<Hash256, Order> _proposed = [];
+    private readonly List<(TimeSpan Due, MemberEffect.StartTimer Timer)> _timers = [];
+
+    // The proposal that waits for its orders, or for the block that it demands.
+    private MemberEffect.Judge? _unjudged;
+    private Proposal? _own;
+    private TimeSpan? _askAt;
+    private int _asked;
+
+    /// <summary>Begins the slot after the chain's newest block.</summary>
+    /// <param name="seat">The member.</param>
+    /// <param name="chain">Its chain.</param>
+    /// <param name="pool">The waiting orders.</param>
+    /// <param name="times">The lengths of timers.</param>
+    /// <param name="abstains">True if the member may give no ballots in this slot.</param>
+    /// <param name="journal">The records of its journal.</param>
+    public MemberSlot(
+        MemberSeat seat, MemberChain chain, OrderPool pool, RoundTimes times, bool abstains, IReadOnlyList<MemberMessage> journal)
+    {
+        (_seat, _chain, _pool, _times, Number) = (seat, chain, pool, times, chain.State.Height + 1);
+        _rules = new SlotMember(seat.Committee, seat.Self, Number, abstains);
+        foreach (var block in journal.OfType<MemberMessage.Offered>().Select(offered => offered.Block))
+        {
+            if (BlockCodec.FindHeader(block.Span)?.Height == Number && chain.Replay(block) is { } candidate)
+            {
+                _inJournal.Add(Keep(candidate));
+            }
+        }
+
+        var records = journal.Where(record => record.Slot == Number).ToArray();
+        _rules.Begin(
+            records.OfType<MemberMessage.Passed>().LastOrDefault()?.Pass ?? Pass.First,
+            [.. records.OfType<MemberMessage.Cast>().Select(cast => new MemberEffect.Say(cast.Ballot, cast.Votes))]);
+    }
+
+    public ulong Number { get; }
+
+    public bool HasVoted => _rules.HasVoted;
+
+    /// <summary>The decided block and its signature; null until both are there.</summary>
+    public (Candidate Block, byte[] Signature)? Decided => _rules.Decision is { } decision && Find(decision[0].Block) is { } block
+        ? (block, SignedBallots.SignatureOf(decision))
+        : null;
+
+    /// <summary>The block that this member needs and lacks; null for none.</summary>
+    private BlockId? Wanted =>
+        (_rules.Decision?[0].Block ?? _unjudged?.Demanded) is { } id && id != BlockId.None && Find(id) is null ? id : null;
+
+    public Candidate? Find(BlockId id) => _candidates.GetValueOrDefault(id);
+
+    /// <summary>An order that a proposal has named; null for any other.</summary>
+    public Order? FindOrder(Hash256 hash) => _proposed.GetValueOrDefault(hash);
+
+    /// <summary>Takes an order, if the waiting proposal lacks it.</summary>
+    public void Receive(Order order)
+    {
+        if (MissingOrders().Contains(order.Hash))
+        {
+            _proposed[order.Hash] = order;
+        }
+    }
+
+    /// <summary>Takes a proposal, a ballot or a pass of this slot.</summary>
+    public void Receive(int sender, MemberMessage message)
+    {
+        switch (message)
+        {
+            case MemberMessage.Cast when _rules.Decision is not null:
+                Witness(message);
+                break;
+            case MemberMessage.Cast { Ballot: var ballot } when ballot.Member == sender && _seat.Ballots.Verify(ballot):
+                _times.Heard(sender);
+                _rules.Receive(ballot);
+                break;
+            case MemberMessage.Passed { Pass: var pass } when pass.Round > _rules.Round && Verify(pass):
+                _rules.Receive(pass);
+                break;
+            case MemberMessage.Proposed { Proposal: var proposal } when proposal.Round >= _rules.Round && Verify(proposal.Pass):
+                _times.Heard(sender);
+                _rules.Receive(proposal, sender);
+                break;
+        }
+    }
+
+    /// <summary>Takes a block, if this member has asked for it.</summary>
+    public void Receive(MemberMessage.Offered offered)
+    {
+        if (Wanted is { } id && BlockCodec.FindHeader(offered.Block.Span)?.Hash() == id.ToHash()
+            && _chain.Replay(offered.Block) is { } block)
+        {
+            Keep(block);
+        }
+    }
+
+    /// <summary>Looks for a lie in a ballot that comes too late to count. Its signature is verified only if there is one.</summary>
+    public void Witness(MemberMessage message)
+    {
+        if (message is MemberMessage.Cast { Ballot: var ballot } && _rules.FindContradicted(ballot) is { } known
+            && _seat.Ballots.Verify(ballot))
+        {
+            _seat.Convict(known, ballot);
+        }
+    }
+
+    /// <summary>Takes a verified decision.</summary>
+    public void ReceiveDecision(IReadOnlyList<MemberBallot> decision) => _rules.ReceiveDecision(decision);
+
+    /// <summary>Does all that is due: effects, the execution of a proposal, timers.</summary>
+    public async ValueTask WorkAsync(CancellationToken cancellationToken)
+    {
+        do
+        {
+            while (_rules.TryTake(out var effect))
+            {
+                await DoAsync(effect, cancellationToken);
+            }
+        }
+        while (await TryJudgeAsync(cancellationToken) || TryTimeOut());
+
+        AskForMissing();
+    }
+
+    /// <summary>Sends again what the others may have missed.</summary>
+    public void Remind()
+    {
+        if (_rules.Round > 0)
+        {
+            _seat.Broadcast(new MemberMessage.Passed(_rules.Pass));
+        }
+
+        if (_own?.Round == _rules.Round)
+        {
+            _seat.Broadcast(new MemberMessage.Proposed(_own));
+        }
+
+        foreach (var ballot in _rules.Reminders)
+        {
+            _seat.Broadcast(new MemberMessage.Cast(ballot, []));
+        }
+    }
+
+    // The shape first: it is cheaper than the signatures.
+    private bool Verify(Pass pass) => pass.Demand(_seat.Committee, Number) is not null && pass.Ballots.All(_seat.Ballots.Verify);
+
+    private BlockId Keep(Candidate candidate)
+    {
+        var id = candidate.Draft.BlockHash.ToId();
+        _candidates[id] = candidate;
+        return id;
+    }
+
+    private async ValueTask DoAsync(MemberEffect effect, CancellationToken cancellationToken)
+    {
+        switch (effect)
+        {
+            case MemberEffect.Accuse(var one, var other):
+                _seat.Convict(one, other);
+                break;
+            case MemberEffect.Judge judge:
+                (_unjudged, _askAt) = (judge, null);
+                MissingOrders().Select(_pool.Find).OfType<Order>().ToList().ForEach(Receive);
+                break;
+            case not null when _rules.Decision is not null:
+                // The slot was decided in the meantime. That often saves the flush of a final.
+                break;
+            case MemberEffect.Say say:
+                await SayAsync(say, cancellationToken);
+                break;
+            case MemberEffect.Announce(var pass):
+                _seat.Journal.Append([MemberCodec.Encode(new MemberMessage.Passed(pass))]);
+                _seat.Broadcast(new MemberMessage.Passed(pass));
+                _times.Entered(pass);
+                break;
+            case MemberEffect.StartTimer timer:
+                _timers.Add((_seat.Now + _times.Of(Number, timer), timer));
+                break;
+            case MemberEffect.Lead(var pass, var demanded):
+                _own = new Proposal(
+                    Number, pass, demanded == BlockId.None ? MemberCodec.Encode(new NewBlock(_seat.Clock, _pool.Choose())) : []);
+                _seat.Broadcast(new MemberMessage.Proposed(_own));
+                _rules.Receive(_own, _seat.Self);
+                break;
+        }
+    }
+
+    private async ValueTask SayAsync(MemberEffect.Say say, CancellationToken cancellationToken)
+    {
+        var block = say.Ballot.Kind == BallotKind.Skip ? null : _candidates[say.Ballot.Block];
+        var ballot = await _seat.Ballots.SignAsync(say.Ballot, block?.Draft.Block.Header, _seat.Key, cancellationToken);
+        var record = MemberCodec.Encode(new MemberMessage.Cast(ballot, say.Votes));
+
+        // With its block: a later round may demand that block, and only its voters have it.
+        _seat.Journal.Append(
+            block is not null && _inJournal.Add(ballot.Block)
+                ? [MemberCodec.Encode(new MemberMessage.Offered(block.Bytes)), record] : [record]);
+        _seat.Broadcast(new MemberMessage.Cast(ballot, []));
+        _rules.Receive(ballot);
+        if (ballot.Kind == BallotKind.Vote)
+        {
+            _seat.NoteVote(_seat.Self);
+        }
+    }
+
+    /// <summary>Executes the waiting proposal; false if there is none, or a part of it is missing.</summary>
+    private async ValueTask<bool> TryJudgeAsync(CancellationToken cancellationToken)
+    {
+        if (_unjudged is not var (proposal, id) || (id != BlockId.None && Find(id) is null) || MissingOrders().Any())
+        {
+            return false;
+        }
+
+        _unjudged = null;
+        var isGood = id != BlockId.None;
+        if (!isGood && MemberCodec.DecodeNewBlock(proposal.Content, _seat.Committee.Members) is var (time, orders))
+        {
+            var (ahead, leeway) = (time.ToDateTimeOffset() - _seat.Time.GetUtcNow(), TimeSpan.FromSeconds(proposal.Round));
+            isGood = ahead <= MostAhead + leeway && -ahead <= MostBehind + leeway;
+
+            // Also with a bad time: if this member's clock is the wrong one, the others decide the block.
+            var maker = _seat.Committee.LeaderOf(Number, proposal.Round);
+            id = Keep(await _chain.ExecuteAsync(maker, time, [.. orders.Select(order => _proposed[order])], cancellationToken));
+        }
+
+        if (isGood)
+        {
+            _rules.Executed(proposal.Round, id);
+        }
+        else
+        {
+            _rules.TimeOut(proposal.Round, isForFinals: false);
+        }
+
+        return true;
+    }
+
+    private IEnumerable<Hash256> MissingOrders() =>
+        _unjudged is var (proposal, demanded) && demanded == BlockId.None
+        && MemberCodec.DecodeNewBlock(proposal.Content, _seat.Committee.Members) is { } block
+            ? block.Orders.Where(order => !_proposed.ContainsKey(order))
+            : [];
+
+    private bool TryTimeOut()
+    {
+        var now = _seat.Now;
+        if (_timers.FindIndex(timer => timer.Due <= now) is not (>= 0 and var index))
+        {
+            return false;
+        }
+
+        var (round, isForFinals) = _timers[index].Timer;
+        _timers.RemoveAt(index);
+        _rules.TimeOut(round, isForFinals);
+        return true;
+    }
+
+    private void AskForMissing()
+    {
+        _askAt = Wanted is null && _unjudged is null ? null : _askAt ?? (_seat.Now + FirstAsk);
+        if (!(_askAt <= _seat.Now))
+        {
+            return;
+        }
+
+        _askAt = _seat.Now + NextAsk;
+        if (Wanted is { } id)
+        {
+            _seat.Send(_seat.Others.ElementAt(_asked++ % (_seat.Committee.Members - 1)), new MemberMessage.AskFor(id.ToHash()));
+        }
+
+        foreach (var order in MissingOrders())
+        {
+            _seat.Send(_seat.Committee.LeaderOf(Number, _unjudged!.Proposal.Round), new MemberMessage.AskFor(order));
+        }
+    }
+}

@@ -1,0 +1,149 @@
+using System.Buffers.Binary;
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <summary>Turns the commands of this member's clients into orders, one at a time, and answers them.</summary>
+/// <param name="seat">The member.</param>
+/// <param name="chain">Its chain.</param>
+/// <param name="pool">The orders of all members.</param>
+/// <param name="mailbox">The waiting commands.</param>
+/// <param name="newSalt">Draws a salt for metadata.</param>
+/// <param name="answer">Answers the commands of a block that is applied.</param>
+internal sealed class OwnOrders(
+    MemberSeat seat, MemberChain chain, OrderPool pool, Mailbox mailbox, Func<MetadataSalt> newSalt, Func<BlockAssembly, ValueTask> answer)
+{
+    // The order under way, if it has metadata. The order may be decided after a crash, and no other member has that metadata.
+    private const string Document = "order";
+
+    private Placed? _placed;
+
+    /// <summary>True if no order is under way.</summary>
+    public bool IsFree => _placed is null;
+
+    /// <summary>Takes up the order of an earlier start.</summary>
+    public void Recover()
+    {
+        if (seat.Journal.Read(Document) is not { } bytes)
+        {
+            return;
+        }
+
+        try
+        {
+            var end = sizeof(int) + BinaryPrimitives.ReadInt32BigEndian(bytes);
+            _placed = new(Order.Read(bytes.AsMemory(sizeof(int)..end), seat.List), OrderMetadata.Decode(bytes.AsSpan(end)), []);
+        }
+        catch (Exception e) when (e is FormatException or ArgumentOutOfRangeException)
+        {
+            throw new CorruptRecordException($"The file '{Document}' in the journal of {seat.List.Origin} is damaged. {e.Message}", e);
+        }
+
+        pool.Add(_placed.Order);
+        _ = TakeIfVoid();
+    }
+
+    /// <summary>Orders the waiting commands. Without any, the order only makes a block.</summary>
+    public async ValueTask PlaceAsync(CancellationToken cancellationToken)
+    {
+        var waiting = mailbox.Take(Order.MaxCommands);
+        var compared = waiting.FindAll(piece => !piece.Source.AreColumns
+            && Enumerable.Range(piece.First, piece.Count).Any(i => piece.Source[i] is ChangeAccount or ChangeMetadata));
+        var history = compared.Count == 0 ? History.Empty : await chain.HistoryAsync(compared, cancellationToken);
+        var writer = new OrderWriter(seat.Self, MemberBlocks.NextOrder(chain.State, seat.List.Members[seat.Self]), newSalt);
+        var taken = waiting.ConvertAll(piece => Add(writer, piece, history));
+        var signature = await seat.Key.SignAsync(OrderTaken.TextOf(seat.List, Hash256.Of(writer.Written)), cancellationToken);
+        var order = Order.Read((byte[])[.. writer.Written, .. Member.SignatureOf(signature)], seat.List);
+        if (!writer.Metadata.IsEmpty)
+        {
+            byte[] document = [0, 0, 0, 0, .. order.Bytes.Span, .. writer.Metadata.Encode()];
+            BinaryPrimitives.WriteInt32BigEndian(document, order.Bytes.Length);
+            seat.Journal.Write(Document, document);
+        }
+
+        _placed = new(order, writer.Metadata, taken);
+        pool.Add(order);
+        Send();
+    }
+
+    /// <summary>Sends the order under way to all others.</summary>
+    public void Send()
+    {
+        if (_placed is not null)
+        {
+            seat.Broadcast(new MemberMessage.Ordered(_placed.Order.Bytes));
+        }
+    }
+
+    /// <summary>Puts this member's metadata into a decided block, before that is stored.</summary>
+    public void AttachTo(Candidate block) => _placed?.Metadata.AttachTo(block.Draft, _placed.Order);
+
+    /// <summary>Answers the order under way, if the newest block has taken it.</summary>
+    public async ValueTask SettleAsync(Candidate block)
+    {
+        if (TakeIfVoid() is not var (order, _, taken))
+        {
+            return;
+        }
+
+        var assembly = new BlockAssembly(block.Draft, taken);
+        if (!block.Has(order))
+        {
+            // An order of an earlier start had the same number.
+            assembly.PutBack();
+        }
+        else if (block.Outcomes is { } outcomes)
+        {
+            assembly.Adopt(outcomes[order.Hash]);
+            await answer(assembly);
+        }
+        else
+        {
+            // A block's bytes do not say why a command has no entry.
+            var unknown = new CommandResult.Failed(new OutcomeUnknownException(
+                "The command was decided while this member was behind the others: repeat it with the same id to learn the outcome."));
+            foreach (var (source, first, count) in taken)
+            {
+                source.Answer(first, Enumerable.Repeat(new Answer(unknown), count).ToArray());
+            }
+        }
+
+        mailbox.RemoveFinished();
+    }
+
+    private Placed? TakeIfVoid()
+    {
+        if (_placed is not { } placed || !pool.IsVoid(placed.Order))
+        {
+            return null;
+        }
+
+        if (!placed.Metadata.IsEmpty)
+        {
+            seat.Journal.Write(Document, null);
+        }
+
+        _placed = null;
+        return placed;
+    }
+
+    /// <summary>Adds the leading commands of a caller, and puts back those that must wait for the next order.</summary>
+    private TakenCommands Add(OrderWriter writer, TakenCommands piece, History history)
+    {
+        var (source, first, count) = piece;
+        for (var i = first; i < first + count; i++)
+        {
+            if (!(source.Transactions is { } batch
+                ? writer.TryAdd(batch, i, source.Author)
+                : writer.TryAdd(source[i], source.Author, chain.State, history)))
+            {
+                source.PutBack(i);
+                return piece with { Count = i - first };
+            }
+        }
+
+        return piece;
+    }
+
+    private sealed record Placed(Order Order, OrderMetadata Metadata, IReadOnlyList<TakenCommands> Taken);
+}

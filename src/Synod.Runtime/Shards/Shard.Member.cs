@@ -1,0 +1,114 @@
+using System.Buffers.Binary;
+
+namespace Synod.Runtime;
+
+/// <content>The shard of a consortium ledger: its members decide the blocks, and this store's acceptors only keep them.</content>
+public sealed partial class Shard
+{
+    // Null in a ledger of one organisation, and in a process that only reads the ledger.
+    private readonly MemberSeat? _seat;
+
+    /// <summary>The members as this process sees them; null for a ledger of one organisation, and before block 1 is read.</summary>
+    public ConsortiumView? Consortium => _seat?.View
+        ?? (Read(state => state.Signers.Members) is { } list
+            ? new(list, null, [.. list.Members.Select(one => new MemberView(one))]) : null);
+
+    private bool IsOfConsortium => _identity.Members is not null;
+
+    private string Deciders => IsOfConsortium ? "members" : "acceptors";
+
+    /// <summary>The setting that records this store's erasures.</summary>
+    private string ErasureSetting => MetadataErased.SettingOf(_seat?.List.Members[_seat.Self].Name);
+
+    private UnavailableException OnlyReads => new(
+        UnavailableReason.Stopped,
+        $"This process only reads the consortium ledger '{Key.Ledger}'. A member is a server with --member-port that has joined it.");
+
+    private async ValueTask TakePartAsync(Action announce, CancellationToken cancellationToken)
+    {
+        // First, since it locks the journal: two processes with one key would be a liar.
+        var records = _seat?.Journal.Recover();
+        var chain = new MemberChain(_chain, _acceptors, _blocks, _earlier, DrawProposerId(_ports.Entropy));
+        await LoadConsortiumAsync(chain, cancellationToken);
+        if (_seat is null)
+        {
+            announce();
+            await OnlyReadAsync(cancellationToken);
+            return;
+        }
+
+        var pool = new OrderPool(_seat.List, chain);
+        var orders = new OwnOrders(_seat, chain, pool, _mailbox, () => BlockAssembly.NewSalt(_ports.Entropy), assembly =>
+        {
+            _inDoubt = assembly;
+            return AnswerInDoubtAsync(cancellationToken);
+        });
+        var random = new byte[sizeof(ulong)];
+        _ports.Entropy.Fill(random);
+        var probes = new MemberProbes(_seat, BinaryPrimitives.ReadUInt64BigEndian(random) >> 1, _options.SubmitTimeout);
+        var loop = new MemberLoop(_seat, chain, _mailbox, pool, orders, probes);
+        loop.Recover(records!, await _chain.Index.BlockAsync(Key, _chain.State.Height, cancellationToken) is { Checkpoint: "" });
+        announce();
+        await loop.RunAsync(() => _draining, cancellationToken);
+        await _chain.SnapshotAsync(cancellationToken);
+    }
+
+    private async ValueTask LoadConsortiumAsync(MemberChain chain, CancellationToken cancellationToken)
+    {
+        await _chain.Index.DrainAsync();
+
+        // Completes a block that only some acceptors have. Each block in them is decided.
+        await _proposer.WalkAsync(yields: false, cancellationToken);
+        _chain.CheckIndexIsNotAhead();
+        if (_chain.State.Height == 0 && _seat is not null)
+        {
+            var first = MemberBlocks.First(_chain.State, _seat.List);
+            await (_ports.Format?.RaiseAsync(first.StoreFormat, cancellationToken) ?? default);
+            await chain.CommitAsync(new Candidate(first, BlockCodec.Encode(first.Block)), cancellationToken);
+        }
+
+        if (_chain.State.Height > 0 && _chain.State.Signers.Members?.Hash != _identity.Members)
+        {
+            throw new CorruptRecordException($"Block 1 of {Key} does not have the member list that the ledger was created with.");
+        }
+    }
+
+    // There are no members to ask, so reads are of this copy, however old it is.
+    private async ValueTask OnlyReadAsync(CancellationToken cancellationToken)
+    {
+        while (!_draining)
+        {
+            await _mailbox.WaitAsync(LongestWait, _ports.Time, cancellationToken);
+            foreach (var (done, time) in _mailbox.TakeConfirmations())
+            {
+                _ = time > _chain.State.HeadTimestamp ? done.TrySetException(OnlyReads) : done.TrySetResult();
+            }
+
+            _mailbox.RemoveFinished();
+        }
+    }
+
+    /// <summary>The result of commands that are not ordered at all; null if they are.</summary>
+    private CommandResult? RefusalOfConsortium(IReadOnlyList<Command> commands) =>
+        _seat is null ? new CommandResult.Failed(OnlyReads)
+        : commands is not TransactionBatch && commands.Any(command => command is CrossShardCommand)
+            ? new CommandResult.Refused(new Refusal(RefusalCode.LedgerConflict, "The books of a consortium ledger cannot be closed."))
+            : null;
+
+    private void RequireOwn(MetadataOwner owner)
+    {
+        if (_seat?.List.Members[_seat.Self].Name is { } name && MetadataErased.MemberOf(owner) != name)
+        {
+            throw new RefusedException(
+                new Refusal(RefusalCode.NotYours, $"The {owner} is not {name}'s: only its member has its metadata."));
+        }
+    }
+
+    // The other members refuse a wrong time, so this clock needs no guard of its own.
+    private ClockReading ReadMemberClock()
+    {
+        var (wall, newest) = (Timestamp.From(_ports.Time.GetUtcNow()), Read(state => state.HeadTimestamp));
+        var time = wall > newest ? wall : newest;
+        return new ClockReading(time, time.ToDateTimeOffset() - wall.ToDateTimeOffset(), ClockState.Together, RefusesWrites: false);
+    }
+}
