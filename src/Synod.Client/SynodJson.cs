@@ -18,6 +18,7 @@ namespace Synod.Client;
 [JsonSerializable(typeof(LedgerSummary))]
 [JsonSerializable(typeof(IReadOnlyList<LedgerSummary>))]
 [JsonSerializable(typeof(LedgerDetails))]
+[JsonSerializable(typeof(ConsortiumDetails))]
 [JsonSerializable(typeof(AccountDetails))]
 [JsonSerializable(typeof(AccountList))]
 [JsonSerializable(typeof(IReadOnlyList<AccountSummary>))]
@@ -59,6 +60,7 @@ public sealed partial class SynodJson : JsonSerializerContext;
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(LedgerRequest))]
+[JsonSerializable(typeof(JoinRequest))]
 [JsonSerializable(typeof(ClosingRequest))]
 [JsonSerializable(typeof(ChangeRequest))]
 [JsonSerializable(typeof(AcceptedClock))]

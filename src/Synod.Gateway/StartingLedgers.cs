@@ -55,6 +55,10 @@ public sealed partial class StartingLedgers : ILedgerService
         Ledgers.CreateLedgerAsync(ledger, cancellationToken);
 
     /// <inheritdoc/>
+    public ValueTask<LedgerCreation> JoinAsync(Proofs.MemberList list, string member, CancellationToken cancellationToken) =>
+        Ledgers.JoinAsync(list, member, cancellationToken);
+
+    /// <inheritdoc/>
     public ValueTask<IReadOnlyList<LedgerInfo>> ListLedgersAsync(CancellationToken cancellationToken) =>
         Ledgers.ListLedgersAsync(cancellationToken);
 

@@ -49,12 +49,13 @@ internal sealed record OpenStore(
         };
 
     /// <summary>The embedded runtime over this store, with the defaults of the product.</summary>
-    public EmbeddedLedgers Ledgers(ILoggerFactory logs) => new(
+    public EmbeddedLedgers Ledgers(ILoggerFactory logs, IMemberships? memberships = null) => new(
         new EmbeddedPorts(
             [.. Acceptors.Select(StoredAcceptor.Over)], Index, Signer, new CryptographicEntropy(), TimeProvider.System, Origin)
         {
             Checkpoints = Checkpoints,
             Format = Format,
+            Memberships = memberships,
             Warnings = Warnings,
         },
         new ShardOptions { WhenDeposed = WhenDeposed.StandBy },

@@ -96,13 +96,18 @@ public static class ServerCommand
         Description = "How many requests a caller may send in a second; any number by default.",
     };
 
+    private static readonly Option<string?> MemberPort = new("--member-port")
+    {
+        Description = "Where the other members of a consortium connect: a port, or an IP address and a port.",
+    };
+
     private static readonly Option<LogFormat> Log = new("--log") { Description = "How the log is written: as text, or in JSON." };
 
     /// <summary>The options, in the order of the help text.</summary>
     public static IReadOnlyList<Option> Options { get; } =
     [
         Data, Urls, Certificate, CertificateKey, Acceptors, Origin, Stores, Key, ServiceId, PrivateWebhooks, Issuer,
-        Audience, PermissionsClaim, NoConsole, ConsoleClientId, ConsoleScope, RateLimit, Log,
+        Audience, PermissionsClaim, NoConsole, ConsoleClientId, ConsoleScope, RateLimit, MemberPort, Log,
     ];
 
     /// <summary>Reads the options from a parsed command line.</summary>
@@ -124,6 +129,7 @@ public static class ServerCommand
             HasConsole = !parsed.GetValue(NoConsole),
             ConsoleClientId = parsed.GetValue(ConsoleClientId),
             ConsoleScope = parsed.GetValue(ConsoleScope),
+            MemberPort = parsed.GetValue(MemberPort),
             Log = parsed.GetValue(Log),
         };
     }

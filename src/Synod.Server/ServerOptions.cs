@@ -42,6 +42,9 @@ public sealed record ServerOptions(string? Data, string Urls, int? Acceptors = n
     /// <summary>The scopes that the console asks for; null for <c>openid</c>.</summary>
     public string? ConsoleScope { get; init; }
 
+    /// <summary>Where other members of consortia connect: a port, or an IP address and a port; null to be no member.</summary>
+    public string? MemberPort { get; init; }
+
     /// <summary>How the log is written.</summary>
     public LogFormat Log { get; init; }
 

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Synod.Gateway;
 using Synod.Import.Http;
 using Synod.Ledger;
+using Synod.Members;
 using Synod.Tokens;
 
 namespace Synod.Server;
@@ -21,6 +22,10 @@ public sealed class SynodServer : IAsyncDisposable
 
     // Null until the addresses are bound.
     private OpenStore? _store;
+
+    // Both null without --member-port.
+    private MemberNetwork? _network;
+    private MemberFiles? _memberships;
 
     private SynodServer(ServerOptions options, CertificateFile? certificate, ProviderOptions? provider, TextWriter output)
     {
@@ -74,6 +79,7 @@ public sealed class SynodServer : IAsyncDisposable
             }
 
             await server.ListenAsync(options, cancellationToken);
+            server._network = MemberPort.Listen(options, server._app.Services.GetRequiredService<ILogger<MemberNetwork>>());
             await server.OpenAsync(options, watch, cancellationToken);
             return server;
         }
@@ -118,6 +124,8 @@ public sealed class SynodServer : IAsyncDisposable
         await _app.DisposeAsync();
         _gauges.Dispose();
         await _turns.DisposeAsync();
+        await (_network?.DisposeAsync() ?? default);
+        _memberships?.Dispose();
     }
 
     private static WebApplication Build(
@@ -194,6 +202,11 @@ public sealed class SynodServer : IAsyncDisposable
         var recovered = await _turns.OpenAsync(stopping.Token);
         await ReportAsync(_store!, recovered, watch.Elapsed);
         _turns.Serve();
+        if (_network is not null)
+        {
+            await _output.WriteLineAsync($"Members connect to {_network.Address}");
+        }
+
         foreach (var address in Addresses)
         {
             await _output.WriteLineAsync($"Listening on {address}");
@@ -219,8 +232,9 @@ public sealed class SynodServer : IAsyncDisposable
             throw;
         }
 
+        _memberships ??= _network is null ? null : new MemberFiles(_store.Place, _network);
         return new OpenLedgers(
-            _store.Ledgers(_app.Services.GetRequiredService<ILoggerFactory>()), _store.Processes, _store.CloseAsync);
+            _store.Ledgers(_app.Services.GetRequiredService<ILoggerFactory>(), _memberships), _store.Processes, _store.CloseAsync);
     }
 
     private async Task ReportAsync(

@@ -35,6 +35,10 @@ public class JsonTests
         "timestamp":"{{Time}}","accounts":12,"secondsAhead":0}
         """;
 
+    private const string Lie = """{"says":"two votes in block 9, round 0","height":9,"evidence":"x"}""";
+    private const string Liar =
+        $$"""{"name":"cargo","connected":true,"takesPart":true,"height":9,"lastVote":"{{Time}}","answersInMs":3,"lie":{{Lie}}}""";
+
     private const string Acceptor = """{"number":1,"answers":false,"reason":"z"}""";
     private const string Disk = """{"path":"/data","freeBytes":17}""";
     private const string Process =
@@ -125,6 +129,9 @@ public class JsonTests
         [typeof(ProviderDetails)] = """{"issuer":"https://id.example","audience":"ledger"}""",
         [typeof(MetadataHistory)] = $$"""{"versions":[{{Version}}]}""",
         [typeof(MetadataVersionDetails)] = Version,
+        [typeof(ConsortiumDetails)] = $$"""{"list":"x","as":"acme","spare":1,"members":[{{Liar}}]}""",
+        [typeof(MemberDetails)] = Liar,
+        [typeof(LieDetails)] = Lie,
         [typeof(ErasureDetails)] = """{"entries":2,"missingAcceptors":[3]}""",
         [typeof(ServiceDetails)] = $$"""
             {"status":"no-quorum","reason":"x","warnings":["y"],"processes":[{{Process}}],"shards":[{{Shard}}],

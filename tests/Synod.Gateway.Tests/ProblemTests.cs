@@ -32,6 +32,7 @@ public class ProblemTests(QuietHost quiet) : IClassFixture<QuietHost>
     [InlineData(RefusalCode.AccountChanged, 409, "account-changed")]
     [InlineData(RefusalCode.MetadataChanged, 409, "metadata-changed")]
     [InlineData(RefusalCode.LimitReached, 422, "limit-reached")]
+    [InlineData(RefusalCode.NotYours, 403, "not-yours")]
     [InlineData(RefusalCode.AccountFrozen, 422, "account-frozen")]
     [InlineData(RefusalCode.AccountClosed, 422, "account-closed")]
     [InlineData(RefusalCode.AccountNotEmpty, 422, "account-not-empty")]

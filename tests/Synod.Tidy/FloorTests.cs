@@ -12,7 +12,8 @@ public class FloorTests
     {
         ["Synod.Ledger"] =
         [
-            ".", "Accounts", "Transactions", "Encoding", "Entries", "Commands", "Blocks", "Execution", "Receipts", "Bulk", "Export",
+            ".", "Accounts", "Transactions", "Encoding", "Entries", "Commands", "Blocks", "Execution", "Orders", "Receipts",
+            "Bulk", "Export",
             "Audit",
         ],
         ["Synod.Runtime"] = ["Ports", "Answers", "Acceptors", "Chain", "Shards", "Ledgers", "Questions", "Access"],

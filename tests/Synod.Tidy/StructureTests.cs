@@ -16,12 +16,14 @@ public class StructureTests
         ["Synod.Storage.AzureTables"] = ["Synod.Hosting", "Synod.Runtime"],
         ["Synod.Storage.Memory"] = ["Synod.Hosting", "Synod.Runtime"],
         ["Synod.Storage.Sqlite"] = ["Synod.Hosting", "Synod.Runtime"],
+        ["Synod.Members"] = ["Synod.Runtime"],
         ["Synod.Gateway"] = ["Synod.Runtime"],
         ["Synod.Telemetry"] = ["Synod.Gateway", "Synod.Runtime"],
         ["Synod.Tokens"] = ["Synod.Gateway"],
         ["Synod.Server"] =
         [
-            "Synod.Gateway", "Synod.Hosting", "Synod.Import.Http", "Synod.Storage.AzureTables", "Synod.Storage.Sqlite", "Synod.Telemetry",
+            "Synod.Gateway", "Synod.Hosting", "Synod.Import.Http", "Synod.Members", "Synod.Storage.AzureTables", "Synod.Storage.Sqlite",
+            "Synod.Telemetry",
             "Synod.Tokens",
         ],
         ["Synod.Grains.Abstractions"] = ["Synod.Runtime"],

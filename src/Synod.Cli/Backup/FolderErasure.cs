@@ -9,9 +9,11 @@ internal static class FolderErasure
     /// <summary>Erases the metadata of some entries of a shard.</summary>
     /// <param name="folder">The backup.</param>
     /// <param name="shard">The shard. Its file must not be open.</param>
-    /// <param name="erased">The positions of the entries in the shard's tree.</param>
+    /// <param name="erased">
+    /// The positions of the entries in the shard's tree, each with its owner. In a consortium, a liar may name the entries of others.
+    /// </param>
     /// <returns>The new offset of the last block; null if there was nothing to erase.</returns>
-    public static long? Run(BackupFolder folder, ShardKey shard, IReadOnlySet<ulong> erased)
+    public static long? Run(BackupFolder folder, ShardKey shard, IReadOnlySet<(ulong, MetadataOwner?)> erased)
     {
         var path = folder.BlocksOf(shard);
         if (!HasAny(path, erased))
@@ -35,16 +37,18 @@ internal static class FolderErasure
         return last;
     }
 
-    private static bool HasAny(string path, IReadOnlySet<ulong> erased)
+    private static bool HasAny(string path, IReadOnlySet<(ulong, MetadataOwner?)> erased)
     {
         using var file = BlockFile.Open(path, FileAccess.Read);
         return file.Read().Any(block => Without(block, erased).Length < block.Length);
     }
 
-    private static ReadOnlyMemory<byte> Without(ReadOnlyMemory<byte> block, IReadOnlySet<ulong> erased)
+    private static ReadOnlyMemory<byte> Without(ReadOnlyMemory<byte> block, IReadOnlySet<(ulong, MetadataOwner?)> erased)
     {
-        var entries = StoredBlock.Read(block).EntryBytes.Count;
-        var first = BlockCodec.FindHeader(block.Span)!.TreeSize - (ulong)entries;
-        return BlockErasure.Without(block, Enumerable.Range(0, entries).Where(i => erased.Contains(first + (ulong)i)).ToHashSet());
+        var stored = StoredBlock.Read(block);
+        var first = BlockCodec.FindHeader(block.Span)!.TreeSize - (ulong)stored.EntryBytes.Count;
+        var positions = Enumerable.Range(0, stored.EntryBytes.Count)
+            .Where(i => !stored.IsPosting(i) && erased.Contains((first + (ulong)i, MetadataOwner.Of(stored.EntryAt(i)))));
+        return BlockErasure.Without(block, positions.ToHashSet());
     }
 }

@@ -109,7 +109,8 @@ internal sealed class RestoreRun(BackupFolder folder)
             }
         }
 
-        if (session.AuditOf(shard) is { } audit)
+        // The key of a consortium ledger is its member list, which is no key of the store.
+        if (session.AuditOf(shard) is { Signers.Members: null } audit)
         {
             _signers.Add(shard, audit.Signers);
         }

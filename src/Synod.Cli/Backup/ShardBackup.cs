@@ -8,7 +8,7 @@ internal sealed class ShardBackup : IDisposable
 {
     private readonly BackupFolder _folder;
     private readonly BlockFile _file;
-    private readonly HashSet<ulong> _erased = [];
+    private readonly HashSet<(ulong, MetadataOwner?)> _erased = [];
     private readonly Dictionary<int, ulong> _named = [];
     private readonly ulong _keptHeight;
     private readonly ShardState _state;
@@ -175,7 +175,10 @@ internal sealed class ShardBackup : IDisposable
                 _named[shard] = Math.Max(_named.GetValueOrDefault(shard), position);
             }
 
-            _erased.UnionWith(MetadataErased.In(entry)?.Entries ?? []);
+            if (MetadataErased.In(entry) is var (owner, positions))
+            {
+                _erased.UnionWith(positions.Select(position => (position, (MetadataOwner?)owner)));
+            }
         }
     }
 

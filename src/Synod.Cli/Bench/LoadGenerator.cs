@@ -9,7 +9,14 @@ namespace Synod.Cli;
 /// <param name="Transactions">How many transactions.</param>
 /// <param name="Batch">How many of them in a request.</param>
 /// <param name="Connections">How many requests at a time.</param>
-internal sealed record BenchLoad(LedgerName Ledger, int Accounts, int Transactions, int Batch, int Connections);
+internal sealed record BenchLoad(LedgerName Ledger, int Accounts, int Transactions, int Batch, int Connections)
+{
+    /// <summary>In a consortium ledger, the member that the service is; otherwise null.</summary>
+    public string? Member { get; init; }
+
+    /// <summary>The beginning of all ids.</summary>
+    public string Prefix => Member is null ? "bench" : Member + ":bench";
+}
 
 /// <summary>
 /// A closed loop: every connection sends its next request when it has the answer to its last. It measures the latencies of a fixed number
@@ -28,7 +35,11 @@ internal sealed class LoadGenerator(SynodClient client, BenchLoad load, TimeProv
     /// <summary>Prepares the ledger and its accounts, then measures.</summary>
     public async Task<BenchReport> RunAsync(IProgress<double> progress)
     {
-        await client.CreateLedgerAsync(load.Ledger, 1, cancellationToken);
+        if (load.Member is null)
+        {
+            await client.CreateLedgerAsync(load.Ledger, 1, cancellationToken);
+        }
+
         foreach (var chunk in Enumerable.Range(0, load.Accounts).Chunk(SynodClient.MaxBatch))
         {
             var opened = await client.OpenAccountsAsync(load.Ledger, [.. chunk.Select(AccountOf)], cancellationToken);
@@ -79,17 +90,17 @@ internal sealed class LoadGenerator(SynodClient client, BenchLoad load, TimeProv
         var debit = random.Next(load.Accounts);
         var credit = (debit + 1 + random.Next(load.Accounts - 1)) % load.Accounts;
         return new SubmitTransaction(
-            TransactionId.Parse($"bench:{_run}:{number}"),
+            TransactionId.Parse($"{load.Prefix}:{_run}:{number}"),
             [new Transfer(IdOf(debit), IdOf(credit), new Amount((UInt128)random.Next(1, 10_000)))],
             null,
             Metadata.None,
             default);
     }
 
-    private static OpenAccount AccountOf(int number) =>
+    private OpenAccount AccountOf(int number) =>
         new(IdOf(number), Unit, NormalSide.Credit, Overdraft.Unlimited, Metadata.None);
 
-    private static AccountId IdOf(int number) => AccountId.Parse($"bench:{number}");
+    private AccountId IdOf(int number) => AccountId.Parse($"{load.Prefix}:{number}");
 }
 
 /// <summary>The results of a load. Latencies are per request, in milliseconds.</summary>

@@ -17,9 +17,11 @@ internal static class BenchCommand
         var transactions = Parsed.Count("--transactions", "How many transactions.", 10_000, MaxTransactions);
         var batch = Parsed.Count("--batch", "Transactions in one request.", 1, SynodClient.MaxBatch);
         var connections = Parsed.Count("--connections", "Requests in flight at a time.", 16, MaxConnections);
+        var member = Parsed.Option(
+            "--as", "NAME", "In a consortium ledger: the member that the service is. It must issue USD/2.", ConsortiumCommands.ParseName);
         var command = new Command("bench", "Measure throughput and latency, in a ledger of its own unless one is named.")
         {
-            options.NamedLedger, accounts, transactions, batch, connections,
+            options.NamedLedger, accounts, transactions, batch, connections, member,
         };
         return options.Online(command).Does(options, async session =>
         {
@@ -28,7 +30,10 @@ internal static class BenchCommand
                 Math.Max(session.Get(accounts), 2),
                 session.Get(transactions),
                 session.Get(batch),
-                session.Get(connections));
+                session.Get(connections))
+            {
+                Member = session.Get(member),
+            };
             var result = await session.Output.WithProgressAsync(
                 "transactions",
                 load.Transactions,

@@ -156,7 +156,9 @@ internal static class ReceiptWords
             Says(entry) + (entry.Additions?.EffectiveAt is { } date ? $", with effect from {date}" : "")
                 + (entry.Additions?.IsPastOverdraft == true ? ", and no overdrafts were asked" : ""),
             [.. TransfersOf(entry).Select(t => new TransferReport(t.Debit.Value, t.Credit.Value, t.Amount.ToString()))],
-            $"{proof.Key.Name}+{proof.Key.KeyId:x8}",
+            proof.Key.Members is { Members.Count: var members }
+                ? $"{string.Join(", ", proof.Signers)} ({proof.Signers.Count} of {members})"
+                : $"{proof.Key.Name}+{proof.Key.KeyId:x8}",
             proof.Checkpoint.Height,
             proof.Checkpoint.Root.ToString());
     }
@@ -191,6 +193,7 @@ internal static class ReceiptWords
         LedgerCreated created => $"ledger {created.Name} was created with {created.Layout}",
         SignerChanged changed => $"the checkpoints of {changed.Origin} are signed with another key from here on",
         AuthorsNamed named => $"the authors of the {named.Entries} entries before it",
+        OrderTaken taken => $"order {taken.Number} of member {taken.Member} begins here",
         ShardOpened opened => $"the chain of {opened.Shard} begins here",
         _ => throw new ArgumentException($"{entry.GetType().Name} is not a kind of entry.", nameof(entry)),
     };

@@ -208,7 +208,7 @@ internal sealed class SigningKeyCommands
                     {
                         keys.TryAdd(Convert.ToHexString(next.Span), next);
                     }
-                    else if (entry is LedgerCreated created)
+                    else if (entry is LedgerCreated { Additions: not { Members: not null } } created)
                     {
                         Enumerable.Range(0, created.Shards).ToList().ForEach(number => shards.Enqueue(new ShardKey(created.Name, number)));
                     }

@@ -7,6 +7,8 @@ namespace Synod.Client;
 // the server refuses a null where it expects a value.
 internal sealed record LedgerRequest(int Shards, string? TimeZone, int? Together);
 
+internal sealed record JoinRequest(string Members, string As);
+
 internal sealed record ClosingRequest(Timestamp Before);
 
 internal sealed record AccountRequest(AccountId Id, Asset Asset, NormalSide NormalSide, Overdraft Overdraft, Metadata? Metadata)

@@ -17,7 +17,7 @@ internal static class BalanceProofEndpoints
             Tag = AccountEndpoints.Tag,
             Summary = "Proves an account's balance, for anyone to verify offline",
             Description = "The receipt of an entry that states the balance. The entry is made now, unless one of today has this balance.",
-            Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound],
+            Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.NotYours],
         });
         routes.MapGet("/v1/ledgers/{ledger}/accounts/{id}/receipt", ReceiptAsync).Produces<string>(200, "text/plain").Document(new()
         {
@@ -36,7 +36,7 @@ internal static class BalanceProofEndpoints
                 Summary = "Proves an account's balance and all that led to it, for anyone to verify offline",
                 Description = "Receipts, one after the other: of the beginning, of all that was posted, and of the balance.",
                 Query = [QueryDoc.From],
-                Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound],
+                Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.NotYours],
             });
         routes.MapGet("/v1/ledgers/{ledger}/accounts/{id}/stated-balances", ListAsync).Produces<StatedBalancesBody>().Document(new()
         {

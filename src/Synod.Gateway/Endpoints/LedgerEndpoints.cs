@@ -17,10 +17,11 @@ internal static class LedgerEndpoints
             Tag = Tag,
             Summary = "Creates a ledger",
             Description = "A repeat is answered with 200, and needs only the right to read the ledger. "
-                + "Without a body the ledger has one shard, and its days are those of UTC.",
+                + "Without a body the ledger has one shard, and its days are those of UTC. "
+                + "With a member list the server joins a consortium.",
             Body = typeof(LedgerRequestBody),
             IsBodyOptional = true,
-            Problems = [ProblemType.LedgerConflict, ProblemType.OutcomeUnknown],
+            Problems = [ProblemType.LedgerConflict, ProblemType.EffectiveInFuture, ProblemType.OutcomeUnknown],
         }).WithMetadata(new ForEveryCaller());
         routes.MapGet("/v1/ledgers", ListAsync).Produces<LedgersBody>().Document(new()
         {
@@ -36,6 +37,13 @@ internal static class LedgerEndpoints
             Tag = Tag,
             Summary = "Shows a ledger with the heads of its shards",
             Problems = [ProblemType.LedgerNotFound],
+        });
+        routes.MapGet("/v1/ledgers/{ledger}/members", MembersAsync).Produces<ConsortiumBody>().Document(new()
+        {
+            Id = "GetMembers",
+            Tag = Tag,
+            Summary = "Shows the members of a consortium ledger, with the evidence against liars",
+            Problems = [ProblemType.LedgerNotFound, ProblemType.LedgerConflict],
         });
         routes.MapPut("/v1/ledgers/{ledger}/closed", CloseAsync).Produces<LedgerWithHeadsBody>().Document(new()
         {
@@ -98,8 +106,17 @@ internal static class LedgerEndpoints
             call.Caller.Require(Right.Administer, name);
         }
 
-        var ledgerToCreate = await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadLedger(ref json, errors, name));
-        var creation = await call.SendAsync(new CreateLedgerCommand(ledgerToCreate));
+        var (ledgerToCreate, members, member) =
+            await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadLedger(ref json, errors, name));
+        if (members is not null)
+        {
+            // Also for a repeat, which replaces the members' addresses.
+            call.Caller.Require(Right.Administer, name);
+        }
+
+        var creation = members is null
+            ? await call.SendAsync(new CreateLedgerCommand(ledgerToCreate))
+            : await call.SendAsync(new JoinCommand(name, members, member!));
         return Outcomes.ProblemOf(creation.Result) is { } problem
             ? new ProblemAnswer(problem)
             : Answers.Written(
@@ -137,6 +154,11 @@ internal static class LedgerEndpoints
             ? Answers.Json(LedgerWithHeadsBody.From(view), GatewayJson.Written.LedgerWithHeadsBody)
             : new ProblemAnswer(Missing.Ledger(name));
     }
+
+    private static async Task<IResult> MembersAsync(string ledger, GatewayCall call) =>
+        await call.AskAsync(call.Path.Ledger(ledger), new ListMembers()) is { } view
+            ? Answers.Json(ConsortiumBody.From(view), GatewayJson.Written.ConsortiumBody)
+            : new ProblemAnswer(new Problem(ProblemType.LedgerConflict, "This is the ledger of one organisation: it has no members."));
 
     private static async Task<IResult> KeysAsync(string ledger, GatewayCall call)
     {

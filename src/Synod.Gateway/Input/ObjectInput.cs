@@ -1,17 +1,22 @@
+using System.Text;
 using System.Text.Json;
+using Synod.Proofs;
 
 namespace Synod.Gateway;
 
 /// <summary>Reads the JSON bodies of actions on transactions, accounts and ledgers (docs/api.md).</summary>
 internal static class ObjectInput
 {
+    private const string ListRule = "A member list is a text that begins with 'synod members 1'";
+    private const string MemberRule = "A member's name is 1 to 32 of a-z 0-9 -";
+
     private static readonly FieldNames NoNames = new();
     private static readonly FieldNames PostNames = new("amounts", "effectiveAt", "id");
     private static readonly FieldNames ReverseNames = new(
         "id", "reference", "metadata", "effectiveAt", "amounts", "pastOverdraft", "pending");
 
     private static readonly FieldNames MarkNames = new("metadata", "revision");
-    private static readonly FieldNames LedgerNames = new("shards", "together", "timeZone");
+    private static readonly FieldNames LedgerNames = new("shards", "together", "timeZone", "members", "as");
     private static readonly FieldNames ClosingNames = new("before");
     private static readonly FieldNames ChangeNames = new("overdraft", "status", "metadata", "revision");
 
@@ -22,19 +27,26 @@ internal static class ObjectInput
         return fields.Enter(ref json) && fields.TryNext(ref json, out _);
     }
 
-    /// <summary>Reads the body of a ledger's creation. Defaults: one shard, UTC.</summary>
-    public static CreateLedger ReadLedger(ref Utf8JsonReader json, InputErrors errors, LedgerName name)
+    /// <summary>Reads the body of a ledger's creation. Defaults: one shard, UTC, no consortium.</summary>
+    public static (CreateLedger Ledger, MemberList? Members, string? As) ReadLedger(
+        ref Utf8JsonReader json, InputErrors errors, LedgerName name)
     {
         const int Shards = 0;
         const int Together = 1;
+        const int Members = 3;
+        const int As = 4;
         var fields = new JsonFields(LedgerNames, errors);
+        (MemberList? list, string? member) = (null, null);
         var ledger = new CreateLedger(name, 1);
         if (fields.Enter(ref json))
         {
             while (fields.TryNext(ref json, out var field))
             {
+                list = field == Members ? ReadMembers(ref json, ref fields, field, name) : list;
+                member = field == As ? fields.Read<string>(ref json, field, IsMember, MemberRule) : member;
                 ledger = field switch
                 {
+                    Members or As => ledger,
                     Shards => ledger with { Shards = (int)(fields.Whole(ref json, field, 1, ShardKey.MaxShards, FieldRules.Shards) ?? 1) },
                     Together => ledger with { Together = (int?)fields.Whole(ref json, field, 1, 1, FieldRules.Together) },
                     _ => ledger with { TimeZone = ReadTimeZone(ref json, ref fields, field) },
@@ -42,7 +54,17 @@ internal static class ObjectInput
             }
         }
 
-        return ledger;
+        if (fields.Has(Members) || fields.Has(As))
+        {
+            fields.Require(Members, ListRule);
+            fields.Require(As, MemberRule);
+            if (ledger != new CreateLedger(name, 1))
+            {
+                fields.Refuse(Members, "A consortium ledger has one shard, and its days are those of UTC.");
+            }
+        }
+
+        return (ledger, list, member);
     }
 
     /// <summary>Reads the date in the body of a closing.</summary>
@@ -216,6 +238,24 @@ internal static class ObjectInput
         }
 
         return reverse with { Id = fields.TransactionId(Id, id, key) };
+    }
+
+    private static bool IsMember(string? text, out string name) => Member.IsName(name = text ?? "");
+
+    private static MemberList? ReadMembers(ref Utf8JsonReader json, ref JsonFields fields, int field, LedgerName name)
+    {
+        var text = Encoding.UTF8.GetString(fields.Text(ref json, field, ListRule));
+        try
+        {
+            return !fields.IsGood(field) ? null
+                : MemberList.Parse(text) is var list && MemberBlocks.LedgerOf(list) == name ? list
+                : throw new FormatException($"The list's origin, {list.Origin}, is not that of the ledger '{name}'.");
+        }
+        catch (FormatException e)
+        {
+            fields.Refuse(field, e.Message);
+            return null;
+        }
     }
 
     private static string ReadTimeZone(ref Utf8JsonReader json, ref JsonFields fields, int field)

@@ -86,7 +86,10 @@ internal sealed record OperationDoc
         ProblemType[] ofBodies = Body is null
             ? []
             : [ProblemType.RequestTimeout, ProblemType.TooLarge, ProblemType.UnsupportedMediaType, ProblemType.HeadersTooLarge];
-        return [.. common, .. ofBodies, .. Problems];
+
+        // In a consortium, any write to a ledger may be another member's.
+        var isWrite = Problems.Contains(ProblemType.OutcomeUnknown) && Problems.Contains(ProblemType.LedgerNotFound);
+        return [.. common, .. ofBodies, .. Problems, .. isWrite ? [ProblemType.NotYours] : Array.Empty<ProblemType>()];
     }
 }
 

@@ -19,6 +19,7 @@ internal static class Outcomes
     public static Problem ProblemOf(Exception exception) => exception switch
     {
         ProblemException known => known.Problem,
+        RefusedException refused => ProblemOf(refused.Why),
         LedgerNotFoundException => new Problem(ProblemType.LedgerNotFound, exception.Message),
         UnavailableException unavailable => new Problem(TypeOf(unavailable.Reason), exception.Message),
         OutcomeUnknownException => new Problem(ProblemType.OutcomeUnknown, exception.Message),
@@ -129,6 +130,7 @@ internal static class Outcomes
         RefusalCode.AccountChanged => ProblemType.AccountChanged,
         RefusalCode.MetadataChanged => ProblemType.MetadataChanged,
         RefusalCode.LimitReached => ProblemType.LimitReached,
+        RefusalCode.NotYours => ProblemType.NotYours,
         RefusalCode.AccountFrozen => ProblemType.AccountFrozen,
         RefusalCode.AccountClosed => ProblemType.AccountClosed,
         RefusalCode.AccountNotEmpty => ProblemType.AccountNotEmpty,

@@ -44,6 +44,8 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
     public static ProblemType MalformedRequest { get; } = new(400, "malformed-request", "The request is malformed.");
     public static ProblemType Unauthorized { get; } = new(401, "unauthorized", "Credentials are required.");
     public static ProblemType Forbidden { get; } = new(403, "forbidden", "The caller may not do this.");
+    public static ProblemType NotYours { get; } = new(403, "not-yours", "Only another member of the consortium may do this.");
+
     public static ProblemType OtherSite { get; } = new(403, "other-site", "A page of another web site may have sent this.");
     public static ProblemType KeyNotFound { get; } = new(404, "key-not-found", "There is no such key.");
     public static ProblemType KeyConflict { get; } = new(409, "key-conflict", "The key exists, or there are too many.");
@@ -107,7 +109,7 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
     /// <summary>Every row, in the order of the table.</summary>
     public static IReadOnlyList<ProblemType> All { get; } =
     [
-        MalformedRequest, Unauthorized, Forbidden, OtherSite,
+        MalformedRequest, Unauthorized, Forbidden, OtherSite, NotYours,
         KeyNotFound, KeyConflict, LedgerNotFound, AccountNotFound, TransactionNotFound,
         ShardNotFound, BlockNotFound, WebhookNotFound, EventNotFound, NotFound,
         MethodNotAllowed, RequestTimeout, LedgerConflict, AccountConflict, TransactionConflict, WebhookConflict, TooLarge,

@@ -15,6 +15,10 @@ internal sealed record CreateLedgerCommand(CreateLedger Command) : LedgerCommand
     }
 }
 
+/// <summary>Joins a consortium.</summary>
+internal sealed record JoinCommand(LedgerName Name, Proofs.MemberList List, string Member)
+    : LedgerCommand("join-consortium", Name), IRequest<LedgerCreation>;
+
 /// <summary>Advances the ledgers' time to the machines' clocks.</summary>
 internal sealed record AcceptClockCommand() : GatewayRequest("accept-clock"), IRequest<TimeSpan>;
 
@@ -49,6 +53,7 @@ internal sealed record EraseMetadata(LedgerName Name, MetadataOwner Owner)
 /// <summary>Hands commands to the ledger.</summary>
 internal sealed class CommandHandler(ILedgerService ledgers) :
     IRequestHandler<CreateLedgerCommand, LedgerCreation>,
+    IRequestHandler<JoinCommand, LedgerCreation>,
     IRequestHandler<AcceptClockCommand, TimeSpan>,
     IRequestHandler<CloseBooksCommand, CommandResult>,
     IRequestHandler<SubmitMany, IReadOnlyList<CommandResult>>,
@@ -57,6 +62,9 @@ internal sealed class CommandHandler(ILedgerService ledgers) :
 {
     public Task<LedgerCreation> Handle(CreateLedgerCommand request, CancellationToken cancellationToken) =>
         ledgers.CreateLedgerAsync(request.Command, cancellationToken).AsTask();
+
+    public Task<LedgerCreation> Handle(JoinCommand request, CancellationToken cancellationToken) =>
+        ledgers.JoinAsync(request.List, request.Member, cancellationToken).AsTask();
 
     public Task<TimeSpan> Handle(AcceptClockCommand request, CancellationToken cancellationToken) =>
         ledgers.AcceptClockAsync(cancellationToken).AsTask();

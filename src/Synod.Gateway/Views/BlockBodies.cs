@@ -69,6 +69,7 @@ internal sealed record BlockBody(
 [JsonDerivedType(typeof(SignerChangedBody), "signer-changed")]
 [JsonDerivedType(typeof(AuthorsNamedBody), "authors-named")]
 [JsonDerivedType(typeof(MetadataChangedBody), "metadata-changed")]
+[JsonDerivedType(typeof(OrderTakenBody), "order-taken")]
 [Description("An entry: one leaf of the shard's Merkle tree. Its timestamp is its block's.")]
 internal abstract record EntryBody
 {
@@ -141,6 +142,7 @@ internal abstract record EntryBody
                 e.Origin, Convert.ToBase64String(e.SignerKey.Span),
                 e.Signature.IsEmpty ? null : Convert.ToBase64String(e.Signature.Span)),
             AuthorsNamed e => new AuthorsNamedBody([.. e.Runs.Select(AuthorRunBody.From)]),
+            OrderTaken e => new OrderTakenBody(e.Member, e.Number, e.Order.ToString(), Convert.ToBase64String(e.Signature.Span)),
             _ => throw new InvalidOperationException($"There is no body for an entry {entry.GetType().Name}."),
         };
     }

@@ -11,6 +11,7 @@ namespace Synod.Gateway;
 [JsonSerializable(typeof(AccountChangeRequestBody))]
 [JsonSerializable(typeof(LedgerBody))]
 [JsonSerializable(typeof(LedgersBody))]
+[JsonSerializable(typeof(ConsortiumBody))]
 [JsonSerializable(typeof(LedgerWithHeadsBody))]
 [JsonSerializable(typeof(AccountRequestBody))]
 [JsonSerializable(typeof(AccountBody))]

@@ -16,6 +16,12 @@ internal sealed record LedgerRequestBody
     [DefaultValue(LedgerCalendar.Utc)]
     [Description("The time zone of its days and months, by its name in the IANA database, for good.")]
     public string? TimeZone { get; init; }
+
+    [Description("To join a consortium: its member list, as text. It goes with 'as', and with no other field.")]
+    public string? Members { get; init; }
+
+    [Description("The member of that list whose key this server has.")]
+    public string? As { get; init; }
 }
 
 [Description("The date before which the books are to be closed.")]

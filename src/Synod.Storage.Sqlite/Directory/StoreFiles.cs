@@ -41,7 +41,7 @@ internal sealed record StoreFiles(string Root)
         [
             Lock, Manifest, Manifest + UnfinishedSuffix, Access, Access + UnfinishedSuffix, Path.Combine(Root, "lost+found"),
         ];
-        return Directory.EnumerateFileSystemEntries(Root).FirstOrDefault(entry => !known.Contains(entry));
+        return Directory.EnumerateFileSystemEntries(Root).FirstOrDefault(entry => !known.Contains(entry) && !MemberFiles.IsKey(entry));
     }
 }
 

@@ -1,0 +1,158 @@
+using Synod.Client;
+using Synod.Hosting;
+using Synod.Proofs;
+using Synod.Storage.Sqlite;
+
+namespace Synod.Cli;
+
+/// <summary><c>synod consortium</c>: a ledger of members who do not trust each other (docs/consortium.md).</summary>
+internal static class ConsortiumCommands
+{
+    public static Command Build(CommonOptions options) => new("consortium", "Keep a ledger with other organisations.")
+    {
+        BuildInit(options), BuildJoin(options), BuildStatus(options), BuildVerify(options),
+    };
+
+    private static Command BuildInit(CommonOptions options)
+    {
+        var name = Parsed.Argument("NAME", "Your name as a member: 1 to 32 of a-z 0-9 -.", ParseName);
+        var address = Parsed.Required(
+            "--address", "HOST:PORT", "Where the other members reach your server's --member-port.",
+            text => Member.TryReadAddress(text, out _, out _) ? text : throw new FormatException(Member.AddressRule));
+        var data = Parsed.Option("--data", "DIR", "Your server's data directory. Default: ./data.", Parsed.FileName, () => "./data");
+        return new Command("init", "Make your member's key, unless it is there, and print your line of the member list.")
+        {
+            name, address, data,
+        }.Does(options, session =>
+        {
+            var path = MemberFiles.KeyOf(session.Get(data), session.Get(name));
+            DurableFile.CreateDirectory(session.Get(data), secret: true);
+            using var key = SigningKeyFile.Open(path, storeIsNew: true);
+            session.CheckOwner(path);
+            var report = new MemberLineReport(path, MemberList.LineOf(session.Get(name), session.Get(address), key.PublicKey.Span));
+            session.Output.Note($"Your key is in {path}. Keep a copy in a safe place: the member list cannot change.");
+            session.Output.Result(report, CliJson.Default.MemberLineReport, _ => session.Host.Out.Write(report.Line + "\n"));
+            return Task.FromResult(ExitCode.Ok);
+        });
+    }
+
+    private static Command BuildJoin(CommonOptions options)
+    {
+        var file = Parsed.Argument("FILE", "The member list, the same for all members.", Parsed.FileName);
+        var name = Parsed.Required("--as", "NAME", "The member whose key your server has.", ParseName);
+        return options.Online(new Command("join", "Make your server a member. Repeating the command changes nothing.") { file, name })
+            .Does(options, async session =>
+            {
+                var list = ReadList(session.Get(file));
+                var written = await session.Client.JoinConsortiumAsync(list, session.Get(name), session.Cancel);
+                var key = VerifierKey.For(list.Origin, list.Key);
+                var report = new JoinReport(
+                    written.Value.Name.Value, session.Get(name), written.IsNew, list.Hash.ToString(), key.ToString());
+                session.Output.Result(report, CliJson.Default.JoinReport, console => console.WriteFields(
+                    ("ledger", report.Ledger + (written.IsNew ? "" : " (it was there already)")),
+                    ("as", report.As),
+                    ("members", string.Join(", ", list.Members.Select(member => member.Name))),
+                    ("list", report.List)));
+            });
+    }
+
+    private static Command BuildStatus(CommonOptions options)
+    {
+        var name = Parsed.Argument("LEDGER", "The ledger.", LedgerName.Parse);
+        return options.Online(new Command("status", "Show the members, and save the evidence against liars in this directory.") { name })
+            .Does(options, async session =>
+            {
+                var consortium = await session.Client.ReadMembersAsync(session.Get(name), session.Cancel);
+                var rows = consortium.Members.Select(member => RowOf(member, consortium.As, session.Host.Clock)).ToArray();
+                session.Output.Result(consortium, SynodJson.Default.ConsortiumDetails, console =>
+                {
+                    console.WriteTable(["member", "connected", ">block", "last vote", ">answers in"], rows);
+                    foreach (var member in consortium.Members.Where(member => member.Lie is not null))
+                    {
+                        session.Host.Out.Write($"{ParseName(member.Name)} LIES: {member.Lie!.Says} ({Save(member)})\n");
+                    }
+
+                    session.Host.Out.Write(Verdict(consortium) + "\n");
+                });
+                return consortium.Spare >= 0 ? ExitCode.Ok : ExitCode.Unavailable;
+            });
+    }
+
+    private static Command BuildVerify(CommonOptions options)
+    {
+        var path = Parsed.Argument("FILE", "The evidence.", Parsed.FileName);
+        var keys = KeyOption.Create(true, "The key that you trust for the ledger, or a file of keys.");
+        return new Command("verify", "Verify evidence against a member offline: no service is asked.") { path, keys }
+            .Does(options, session =>
+            {
+                var (origin, liar, slot, lie, _) = ProofFiles.Verify(
+                    session, path, keys, (_, trusted) => Evidence.Verify(InputFile.ReadAllText(session.Get(path)), trusted));
+                session.Output.Result(
+                    new EvidenceReport(true, origin, liar, slot, lie), CliJson.Default.EvidenceReport,
+                    console => console.WriteFields(("verified", "yes"), ("ledger", origin), ("liar", liar), ("signed", lie)));
+                return Task.FromResult(ExitCode.Ok);
+            });
+    }
+
+    public static string ParseName(string text) => Member.IsName(text) ? text : throw new FormatException(Member.NameRule);
+
+    private static MemberList ReadList(string path)
+    {
+        try
+        {
+            var list = MemberList.Parse(InputFile.ReadAllText(path));
+            _ = MemberBlocks.LedgerOf(list);
+            return list;
+        }
+        catch (FormatException exception)
+        {
+            throw CliException.Usage($"{path} is no member list. {exception.Message}", exception);
+        }
+    }
+
+    private static string[] RowOf(MemberDetails member, string? self, TimeProvider clock) =>
+    [
+        member.Name,
+        (member.Name == self ? "this one" : member.Connected ? "yes" : "no")
+            + (member is { Connected: true, TakesPart: false } ? ", waits" : ""),
+        member.Height is { } height ? Texts.Number(height) : "",
+        member.LastVote is not { } vote ? ""
+            : clock.GetUtcNow() - vote.ToDateTimeOffset() < TimeSpan.FromSeconds(5) ? "now" : vote.ToString(),
+        member is { Connected: true, AnswersInMs: { } time } ? Texts.Number(time) + " ms" : "",
+    ];
+
+    private static string Save(MemberDetails liar)
+    {
+        var path = $"{liar.Name}-{liar.Lie!.Height}.evidence";
+        try
+        {
+            if (!File.Exists(path))
+            {
+                File.WriteAllText(path, liar.Lie.Evidence);
+            }
+
+            return path;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return $"{path} cannot be written here: --json prints the evidence";
+        }
+    }
+
+    private static string Verdict(ConsortiumDetails consortium) => consortium switch
+    {
+        { As: null } => "This server only reads its copy of the ledger: it is no member.",
+        { Spare: < 0 } => $"The ledger stands still until {-consortium.Spare} more of its members take part.",
+        { Spare: 0 } => "The ledger goes on. With one more member away it would stand still.",
+        _ => $"The ledger goes on, also with {consortium.Spare} more of its members away.",
+    };
+}
+
+/// <summary>A member's key, and its line of the list.</summary>
+internal sealed record MemberLineReport(string KeyFile, string Line);
+
+/// <summary>A ledger that was joined, with the hash of its list and its verifier key.</summary>
+internal sealed record JoinReport(string Ledger, string As, bool IsNew, string List, string Key);
+
+/// <summary>Verified evidence.</summary>
+internal sealed record EvidenceReport(bool Verified, string Origin, string Liar, ulong Height, string Lie);

@@ -1,0 +1,25 @@
+namespace Synod.Client;
+
+/// <summary>A consortium as one of its members sees it.</summary>
+/// <param name="List">The member list, as text: see <see cref="Proofs.MemberList"/>.</param>
+/// <param name="As">The member that the server is; null if it only reads the ledger.</param>
+/// <param name="Spare">How many more members could be away without halting the ledger; less than 0 if it stands still.</param>
+/// <param name="Members">The members, in the order of the list.</param>
+public sealed record ConsortiumDetails(string List, string? As, int Spare, IReadOnlyList<MemberDetails> Members);
+
+/// <summary>A member of a consortium.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Connected">True if it has answered in the last seconds.</param>
+/// <param name="TakesPart">False while a member with a new journal may not give ballots yet.</param>
+/// <param name="Height">Its newest block, by its own word; null if it has said nothing since the server started.</param>
+/// <param name="LastVote">When its last vote came; null for none since the server started.</param>
+/// <param name="AnswersInMs">How long its last answer took; null for none.</param>
+/// <param name="Lie">Null unless it has lied.</param>
+public sealed record MemberDetails(
+    string Name, bool Connected, bool TakesPart, ulong? Height, Timestamp? LastVote, long? AnswersInMs, LieDetails? Lie);
+
+/// <summary>Two ballots of a member that contradict each other.</summary>
+/// <param name="Says">The contradiction in words.</param>
+/// <param name="Height">The block that both are about.</param>
+/// <param name="Evidence">The ballots, for <see cref="Proofs.Evidence.Verify"/>.</param>
+public sealed record LieDetails(string Says, ulong Height, string Evidence);

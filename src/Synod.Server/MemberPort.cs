@@ -1,0 +1,39 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using Synod.Members;
+
+namespace Synod.Server;
+
+/// <summary>The option <c>--member-port</c>.</summary>
+internal static class MemberPort
+{
+    /// <summary>Listens for the other members; null without the option.</summary>
+    /// <exception cref="ServerStartException">The option is malformed, does not fit the others, or its port cannot be bound.</exception>
+    public static MemberNetwork? Listen(ServerOptions options, ILogger log)
+    {
+        if (options.MemberPort is not { } text)
+        {
+            return null;
+        }
+
+        IPAddress? address = null;
+        var colon = text.LastIndexOf(':');
+        if (!ushort.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
+            || (colon >= 0 && !IPAddress.TryParse(text.AsSpan(0, colon), out address)))
+        {
+            throw new ServerStartException("--member-port is a port such as 7447, or an IP address and a port such as 10.0.0.5:7447.");
+        }
+
+        try
+        {
+            return options.Stores.Count == 0
+                ? MemberNetwork.Listen(address, port, log)
+                : throw new ServerStartException("--member-port is for a data directory, which keeps the member's key and journal.");
+        }
+        catch (SocketException e)
+        {
+            throw new ServerStartException($"--member-port {text} cannot be listened on: {e.Message}", e);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+using Synod.Consensus;
+using static Synod.Members.Tests.Trade;
+
+namespace Synod.Members.Tests;
+
+/// <summary>Honest members that fail, while the others pay.</summary>
+public class FailureTests
+{
+    [Fact]
+    public async Task Payments_go_on_while_one_member_after_the_other_crashes_and_comes_back()
+    {
+        await using var all = await Consortium.FoundAsync();
+        foreach (var node in all.Nodes)
+        {
+            var paying = all.PayAsync([.. all.Nodes.Except([node])], each: 12);
+            var height = node.Shard.Status.Height;
+            await UntilAsync(() => node.Shard.Status.Height > height + 1);
+            await node.CrashAsync();
+            await paying;
+            await node.StartAsync();
+        }
+
+        await all.PayAsync(all.Nodes);
+        await all.AuditAsync(all.Nodes);
+    }
+
+    [Fact]
+    public async Task A_member_that_is_cut_off_answers_nothing_and_catches_up()
+    {
+        await using var all = await Consortium.FoundAsync();
+        await all[3].CrashAsync();
+        (all[3].Options, all[3].Reaches) = (new() { SubmitTimeout = TimeSpan.FromSeconds(1) }, _ => false);
+        await all[3].StartAsync();
+        var pay = Pay("delta:1", "delta:cash", "bolt:cash");
+
+        await all.PayAsync(all.Nodes[..3], each: 20);
+        var result = (await all[3].Ledgers.SubmitAsync(Name, [pay], default))[0];
+
+        Assert.IsType<CommandResult.Failed>(result);
+        await Assert.ThrowsAsync<UnavailableException>(async () => await all[3].Shard.ConfirmAsync(default));
+        all[3].Reaches = _ => true;
+        await all[3].DoAsync(pay);
+        Assert.Equal(Consortium.Funds - 1, await all[0].BalanceAsync("delta:cash"));
+        await all.AuditAsync(all.Nodes);
+    }
+
+    [Fact]
+    public async Task After_all_crash_in_a_slot_they_keep_their_votes_and_the_metadata_of_its_order()
+    {
+        await using var all = await Consortium.FoundAsync();
+        await all.AuditAsync(all.Nodes);
+        var (voters, secret) = (0, Pairs(("a", "b")));
+        foreach (var node in all.Nodes)
+        {
+            node.Tamper = (_, message) =>
+            {
+                Interlocked.Or(ref voters, message is MemberMessage.Cast { Ballot.Kind: BallotKind.Vote } ? 1 << node.Number : 0);
+                return message is MemberMessage.Cast { Ballot.Kind: BallotKind.Vote } || (voters != 0 && message is MemberMessage.Cast)
+                    ? []
+                    : [MemberCodec.Encode(message)];
+            };
+        }
+
+        var paying = all[1].Ledgers.SubmitAsync(Name, [Pay("bolt:1", "bolt:cash", "cargo:cash") with { Metadata = secret }], default);
+        await UntilAsync(() => voters != 0);
+        await Task.WhenAll(all.Nodes.Select(node => node.CrashAsync()));
+        Array.ForEach(all.Nodes, node => node.Tamper = null);
+        await Task.WhenAll(all.Nodes.Select(node => node.StartAsync()));
+
+        Assert.IsType<OutcomeUnknownException>(((CommandResult.Failed)(await paying)[0]).Why);
+        await UntilAsync(async () => await all[1].BalanceAsync("bolt:cash") < Consortium.Funds);
+        Assert.Equal(secret, await all[1].MetadataAsync("bolt:1"));
+        await all.AuditAsync(all.Nodes);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_member_that_lost_its_disk_or_its_journal_abstains_and_then_counts_again(bool isAllLost)
+    {
+        await using var all = await Consortium.FoundAsync();
+        await all.PayAsync(all.Nodes, each: 20);
+        await all[3].CrashAsync();
+        var (height, first) = (all[3].Shard.Status.Height, ulong.MaxValue);
+        all[3].Tamper = (_, message) =>
+        {
+            first = message is MemberMessage.Cast cast ? Math.Min(first, cast.Ballot.Slot) : first;
+            return [MemberCodec.Encode(message)];
+        };
+        File.Delete(Path.Combine(all[3].Journal, "ballots"));
+        if (isAllLost)
+        {
+            all[3].LoseDisk();
+        }
+
+        await all[3].StartAsync();
+        await all[3].UntilItTakesPartAsync();
+        await all[0].CrashAsync();
+        await all.PayAsync(all.Nodes[1..]);
+
+        Assert.InRange(first, height + 3, ulong.MaxValue - 1);
+        await all.AuditAsync(all.Nodes[1..]);
+    }
+
+    [Fact]
+    public async Task Three_of_four_can_begin_and_the_fourth_joins_later()
+    {
+        await using var all = new Consortium(4);
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(all.Add).ToArray().Select(node => node.StartAsync()));
+        await all.FundAsync(all.Nodes);
+
+        await all.Add(3).StartAsync();
+
+        await all[3].DoAsync(Open("delta:cash"));
+        await all.AuditAsync(all.Nodes);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(-1)]
+    public async Task A_clock_that_is_an_hour_wrong_stops_no_payment_and_dates_no_block(int hours)
+    {
+        await using var all = await Consortium.FoundAsync();
+        var start = DateTimeOffset.UtcNow;
+        all[2].ClockError = TimeSpan.FromHours(hours);
+
+        await all.PayAsync(all.Nodes);
+
+        Assert.InRange(all[0].Shard.Status.Timestamp.ToDateTimeOffset(), start, DateTimeOffset.UtcNow.AddMinutes(1));
+        await all.AuditAsync(all.Nodes);
+    }
+}

@@ -1,0 +1,131 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Hosting;
+using Synod.Storage.Memory;
+using Synod.Storage.Sqlite;
+
+namespace Synod.Members.Tests;
+
+/// <summary>A member's whole runtime in this process: its real journal, votes in memory, a clock and a network that tests bend.</summary>
+internal sealed class Node(Consortium consortium, int number, string data) : TimeProvider, IMemberNetwork, IMemberLinks
+{
+    private volatile Action<int, byte[]>? _receive;
+    private MemberFiles? _files;
+
+    public int Number => number;
+
+    public string Name => Keys.Names[number];
+
+    public string Journal => Path.Combine(data, "consortium", "trade");
+
+    public MemoryStore Store { get; private set; } = new(acceptors: 3);
+
+    public EmbeddedLedgers Ledgers { get; private set; } = null!;
+
+    public Shard Shard => Ledgers.Shards.Last();
+
+    public ConsortiumView View => Shard.Consortium!;
+
+    public TimeSpan ClockError { get; set; }
+
+    public ShardOptions Options { get; set; } = new() { SnapshotEveryEntries = 50 };
+
+    /// <summary>Selects the nodes that it exchanges messages with.</summary>
+    public Func<Node, bool> Reaches { get; set; } = _ => true;
+
+    /// <summary>Replaces each message that it sends to a member. This is how tests make a liar: the product has no switch for it.</summary>
+    public Func<int, MemberMessage, IEnumerable<byte[]>>? Tamper { get; set; }
+
+    public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + ClockError;
+
+    public async Task StartAsync(bool isMember = true)
+    {
+        consortium.Keys.CopyTo(number, data);
+        _files = new MemberFiles(data, this);
+        Ledgers = new EmbeddedLedgers(
+            new EmbeddedPorts(
+                [.. Store.Acceptors.Select(StoredAcceptor.Over)], Store.Index, Store.Signer, new CryptographicEntropy(), this, Store.Origin)
+            {
+                Memberships = isMember ? _files : null,
+            },
+            Options, NullLoggerFactory.Instance);
+        await Ledgers.StartAsync(default);
+        if (isMember)
+        {
+            Assert.IsType<CommandResult.Done>((await Ledgers.JoinAsync(consortium.Keys.List, Name, default)).Result);
+        }
+    }
+
+    public Task UntilItTakesPartAsync() => Trade.UntilAsync(() => View.Members[number].TakesPart);
+
+    public async Task CrashAsync()
+    {
+        await (Ledgers?.DisposeAsync() ?? default);
+        _files?.Dispose();
+    }
+
+    public void LoseDisk()
+    {
+        Directory.Delete(data, recursive: true);
+        Store = new(acceptors: 3);
+    }
+
+    /// <summary>Submits commands as a client does: again and again, until all are answered.</summary>
+    public async Task<IReadOnlyList<CommandResult>> SubmitAsync(IReadOnlyList<Command> commands)
+    {
+        IReadOnlyList<CommandResult> results = [];
+        await Trade.UntilAsync(async () =>
+            !(results = await Ledgers.SubmitAsync(Trade.Name, commands, default)).Any(result => result is CommandResult.Failed));
+        return results;
+    }
+
+    public async Task DoAsync(params Command[] commands) =>
+        Assert.All(await SubmitAsync(commands), result => Assert.True(result is CommandResult.Done, result.ToString()));
+
+    public async Task<T> AskAsync<T>(ILedgerQuestion<T> question)
+    {
+        T answer = default!;
+        await Trade.UntilAsync(async () =>
+        {
+            try
+            {
+                answer = await Ledgers.AskAsync(Trade.Name, question, default);
+                return true;
+            }
+            catch (UnavailableException e) when (e.Reason == UnavailableReason.NoQuorum)
+            {
+                return false;
+            }
+        });
+        return answer;
+    }
+
+    public async Task<long> BalanceAsync(string account) =>
+        (long)(await AskAsync(new FindAccount(AccountId.Parse(account))))!.Account.Totals.Balance(NormalSide.Credit);
+
+    public async Task<Metadata?> MetadataAsync(string id) => (await AskAsync(new FindTransaction(TransactionId.Parse(id))))!.Metadata;
+
+    IMemberLinks IMemberNetwork.Connect(MemberPorts member, Action<int, byte[]> receive)
+    {
+        _receive = receive;
+        return this;
+    }
+
+    public void Send(int member, byte[] message)
+    {
+        foreach (var bytes in Tamper?.Invoke(member, MemberCodec.Decode(message, consortium.Keys.Signers.Count)) ?? [message])
+        {
+            Inject(member, bytes);
+        }
+    }
+
+    public void Inject(int member, byte[] message)
+    {
+        consortium.Wire?.Invoke(message);
+        foreach (var node in consortium.Nodes.Where(node => node.Number == member && Reaches(node) && node.Reaches(this)))
+        {
+            node._receive?.Invoke(number, message);
+        }
+    }
+
+    void IDisposable.Dispose() => _receive = null;
+}

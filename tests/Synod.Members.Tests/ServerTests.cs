@@ -1,0 +1,145 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Text.RegularExpressions;
+using Synod.Cli;
+
+namespace Synod.Members.Tests;
+
+/// <summary>Servers in processes of their own, and the terminal.</summary>
+public sealed class ServerTests : IAsyncLifetime, IDisposable
+{
+    private readonly Scratch _scratch = new();
+    private readonly Relay[] _addresses = [new(), new(), new(), new()];
+    private readonly ServerProcess?[] _servers = new ServerProcess?[4];
+
+    [Fact]
+    public async Task Four_servers_go_from_nothing_to_receipts_and_outlive_a_frozen_a_killed_and_a_lost_one()
+    {
+        var lines = await Task.WhenAll(Enumerable.Range(0, 4).Select(
+            i => RunAsync($"consortium init {Keys.Names[i]} --address {_addresses[i].Address} --data {_scratch[Keys.Names[i]]}")));
+        var list = _scratch.Write(
+            "list", $"synod members 1\nledger {Keys.Origin} 2020-01-01T00:00:00Z\n{string.Concat(lines)}issuer USD/2 acme");
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(StartAsync));
+        var joined = await Task.WhenAll(
+            Enumerable.Range(0, 4).Select(i => AskAsync(i, $"consortium join {list} --as {Keys.Names[i]} --json")));
+        var key = System.Text.Json.JsonDocument.Parse(joined[0]).RootElement.GetProperty("key").GetString();
+        await AskAsync(0, "account open acme:mint --asset USD/2 --overdraft unlimited --ledger trade");
+        await AskAsync(1, "account open bolt:cash --asset USD/2 --ledger trade");
+        await PayAsync(1, "--metadata payer=secret");
+        var theft = await CliRun.Of(
+            $"transfer --id bolt:1 --debit acme:mint --credit bolt:cash --amount 1 --ledger trade --server {_servers[1]!.Url}");
+        Assert.True(theft.Code == ExitCode.Refused && theft.Error.Contains("is not bolt's", StringComparison.Ordinal), theft.Error);
+        await Trade.UntilAsync(
+            async () => !Regex.IsMatch(await AskAsync(3, "consortium status trade --json", isChecked: false), @"takesPart"":\s*false"));
+
+        _servers[3]!.Suspend();
+        await PayAsync(2);
+        await AskAsync(2, $"receipt get acme:2 --ledger trade -o {_scratch["receipt"]}");
+        Assert.Contains("acme, bolt, cargo (3 of 4)", await RunAsync($"receipt verify {_scratch["receipt"]} --key {key}"));
+        await Trade.UntilAsync(
+            async () => (await AskAsync(0, "consortium status trade", isChecked: false)).Contains("one more member away"));
+
+        await Task.WhenAll(_servers.Select(server => server!.KillAsync()));
+        File.Move(_scratch["delta/delta.key"], _scratch["delta.key"]);
+        Directory.Delete(_scratch["delta"], recursive: true);
+        File.Move(_scratch["delta.key"], Path.Combine(Directory.CreateDirectory(_scratch["delta"]).FullName, "delta.key"));
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(StartAsync));
+        await AskAsync(3, $"consortium join {list} --as delta");
+        await PayAsync(3);
+        Assert.Contains("3.00", await AskAsync(3, "account show bolt:cash --ledger trade"));
+        await AskAsync(3, $"receipt get acme:1 --ledger trade --key {key}");
+
+        await RunAsync($"audit {_servers[3]!.Url} --ledger trade --key {key}");
+        await CheckBackupAsync();
+    }
+
+    [Fact]
+    public async Task A_server_says_what_is_wrong_with_a_join()
+    {
+        using var keys = new Keys();
+        await using var server = await ServerProcess.StartAsync(_scratch.Data);
+        using var http = new HttpClient { BaseAddress = new Uri(server.Url) };
+        (object Body, int Status, string Words)[] requests =
+        [
+            (new { members = keys.Text, @as = "acme" }, 409, "--member-port"), (new { members = keys.Text }, 400, "$.as"),
+            (new { @as = "acme" }, 400, "$.members"), (new { members = 4, @as = "acme" }, 400, "$.members"),
+            (new { members = "synod members 1\nx", @as = "acme" }, 400, "Line 2"), (new { members = keys.Text, @as = "../x" }, 400, "$.as"),
+            (new { members = keys.Text, @as = "acme", shards = 2 }, 400, "one shard"),
+            (new { members = keys.Text.Replace("/trade/", "/other/", StringComparison.Ordinal), @as = "acme" }, 400,
+            "is not that of the ledger"),
+        ];
+
+        foreach (var (body, status, words) in requests)
+        {
+            using var answer = await http.PutAsJsonAsync("/v1/ledgers/trade", body);
+            Assert.Contains(words, await answer.Content.ReadAsStringAsync());
+            Assert.Equal(status, (int)answer.StatusCode);
+        }
+
+        Assert.Contains("no members", (await CliRun.Of($"consortium status synod --server {server.Url}")).Error);
+        Assert.Contains("--member-port is a port", (await ServerProcess.RunToEndAsync(_scratch["other"], "--member-port", "here")).Output);
+    }
+
+    [Fact]
+    public async Task An_outsider_verifies_evidence_in_the_terminal()
+    {
+        using var keys = new Keys();
+        string[] skips = [BallotText.ForSkip(Keys.Origin, 9, 0, null), BallotText.ForSkip(Keys.Origin, 9, 0, Hash256.Of([]))];
+        var notes = Array.ConvertAll(skips, text => Evidence.NoteOf(keys.List.Members[2], text, keys.Sign(2, text)));
+
+        var words = await RunAsync($"consortium verify {_scratch.Write("lie", notes[0] + notes[1])} --key {keys.Verifier}");
+        var slander = await CliRun.Of($"consortium verify {_scratch.Write("slander", notes[0] + notes[0])} --key {keys.Verifier}");
+
+        Assert.Matches("liar +cargo\\s+signed +two skips in block 9, round 0", words);
+        Assert.Equal(ExitCode.VerificationFailed, slander.Code);
+    }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => Task.WhenAll(_servers.OfType<ServerProcess>().Select(server => server.DisposeAsync().AsTask()));
+
+    public void Dispose()
+    {
+        Array.ForEach(_addresses, address => address.Dispose());
+        _scratch.Dispose();
+    }
+
+    private static async Task<string> RunAsync(string line, bool isChecked = true)
+    {
+        var run = await CliRun.Of(line);
+        Assert.True(!isChecked || run.Code == ExitCode.Ok, $"{line}: {run.Out}{run.Error}");
+        return run.Out;
+    }
+
+    // An erasure reaches the backup, and the restored copy reads the ledger.
+    private async Task CheckBackupAsync()
+    {
+        var (backup, blocks) = ($"backup --data {_scratch["acme"]} -o {_scratch["backup"]}", _scratch["backup"]);
+        await RunAsync(backup);
+        Assert.True(HasSecret());
+        await AskAsync(0, "erase transaction acme:1 --ledger trade");
+        await RunAsync(backup);
+        Assert.False(HasSecret());
+        Assert.Equal(0, await _servers[0]!.StopAsync());
+        await CliRun.AssertAuditAsync(_scratch["acme"]);
+        await RunAsync($"restore {blocks} --data {_scratch["copy"]}");
+        await using var copy = await ServerProcess.StartAsync(_scratch["copy"]);
+        Assert.Contains("3.00", await RunAsync($"account show bolt:cash --ledger trade --server {copy.Url}"));
+
+        bool HasSecret() => Directory.EnumerateFiles(blocks, "*", SearchOption.AllDirectories)
+            .Any(file => File.ReadAllBytes(file).AsSpan().IndexOf("secret"u8) >= 0);
+    }
+
+    private Task<string> AskAsync(int member, string line, bool isChecked = true) =>
+        RunAsync($"{line} --server {_servers[member]!.Url} --timeout 180", isChecked);
+
+    private Task<string> PayAsync(int number, string options = "") =>
+        AskAsync(0, $"transfer --id acme:{number} --debit acme:mint --credit bolt:cash --amount 1.00 --ledger trade {options}".Trim());
+
+    private async Task StartAsync(int member)
+    {
+        await (_servers[member]?.DisposeAsync() ?? default);
+        var server = _servers[member] = await ServerProcess.StartAsync(_scratch[Keys.Names[member]], "--member-port", "127.0.0.1:0");
+        _addresses[member].Target = IPEndPoint.Parse(Regex.Match(server.Output, @"Members connect to (\S+)").Groups[1].Value);
+    }
+}

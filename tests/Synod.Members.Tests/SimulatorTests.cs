@@ -1,0 +1,99 @@
+using Synod.Members.Simulation;
+using Synod.SeededBugs;
+using Xunit.Abstractions;
+
+namespace Synod.Members.Tests;
+
+/// <summary>The protocol's simulator in a small size, and the bugs that it has to catch.</summary>
+public class SimulatorTests(ITestOutputHelper output)
+{
+    private const string Rules = "src/Synod.Consensus/Members/SlotMember.cs";
+    private const int MaxSeeds = 1_000;
+
+    private static readonly SeededBug[] Bugs =
+    [
+        Bug("quorum-of-2f", Referee.OneBlockASlot, "src/Synod.Consensus/Members/Committee.cs", "(2 * Liars) + 1", "2 * Liars"),
+        Bug(
+            "vote-made-anew", Referee.NoHonestMemberConvicted, Rules, "in said)",
+            "in said.Where(say => say.Ballot.Kind != BallotKind.Vote))"),
+        Bug(
+            "finals-not-loaded", Referee.NoHonestMemberConvicted, Rules, "in said)",
+            "in said.Where(say => say.Ballot.Kind != BallotKind.Final))"),
+        Bug("skip-after-final", Referee.NoHonestMemberConvicted, Rules, "{ Votes: null, HasFinal: false, HasSkipped", "{ HasSkipped"),
+        Bug("skip-names-no-vote", Referee.OneBlockASlot, Rules, "round, state.OwnVote, []", "round, BlockId.None, []"),
+        Bug("all-but-one-decide", Referee.OneBlockASlot, Rules, "? committee.Members :", "? committee.Members - 1 :"),
+        Bug(
+            "finals-of-several-rounds", Referee.DecisionsCountedAnew, Rules, "var alike = round.Ballots.FindAll(",
+            "var alike = (ballot.Kind != BallotKind.Final ? round.Ballots : [.. _rounds.Values.SelectMany(one => one.Ballots)]).FindAll("),
+        Bug(
+            "decision-counted-ballot-by-ballot", Referee.Progress, Rules, "Decision ??= ballots;",
+            "foreach (var one in ballots) { Receive(one); }"),
+        Bug(
+            "round-left-out-of-a-pass", Referee.LaterVotesAgree, "src/Synod.Consensus/Members/Pass.cs",
+            "!demands && round > 0 :", "false :"),
+        Bug("read-ignores-votes", Referee.FreshReads, Rules, "round.OwnVote != BlockId.None)", "false)"),
+    ];
+
+    private static readonly SeededBug[] BugsOfExecution =
+    [
+        Bug(
+            "new-block-without-earlier-ids", "each id once", "src/Synod.Ledger/Orders/MemberBlocks.cs",
+            "Execute(draft, order, history));", "Execute(draft, order, History.Empty));"),
+        Bug(
+            "owner-of-debit-not-compared", "no debit without its owner's order", "src/Synod.Ledger/Execution/MemberRules.cs",
+            "Own(\"debited account\", transfer.Debit.AsSpan()) ?? ", ""),
+    ];
+
+    public static TheoryData<string> Names => [.. Bugs.Select(bug => bug.Name)];
+
+    public static TheoryData<string> NamesOfExecution => [.. BugsOfExecution.Select(bug => bug.Name)];
+
+    [Fact]
+    public void Up_to_f_liars_break_nothing()
+    {
+        var campaign = Campaign.Run(1, MaxSeeds, hasTooManyLiars: false);
+
+        Assert.True(campaign is { Failures.Count: 0, Accusations: > 0 }, campaign.ToString());
+    }
+
+    [Fact]
+    public void One_liar_more_makes_two_chains_and_the_signatures_convict()
+    {
+        var campaign = Campaign.Run(1, 300, hasTooManyLiars: true);
+
+        Assert.True(campaign is { Failures.Count: 0, Forks: > 0 }, campaign.ToString());
+    }
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void A_seeded_bug_of_the_protocol_is_caught(string name)
+    {
+        var bug = Bugs.Single(bug => bug.Name == name);
+
+        var seed = new BuggyWorld(bug).Call(
+            "Synod.Members.Simulation", typeof(Campaign).FullName!, nameof(Campaign.FirstSeed), bug.Checker, bug.MaxSeeds);
+
+        Assert.InRange((int)seed!, 1, MaxSeeds);
+        output.WriteLine($"Caught by seed {seed}.");
+    }
+
+    [Theory]
+    [MemberData(nameof(NamesOfExecution))]
+    public void A_seeded_bug_of_the_execution_is_caught(string name)
+    {
+        var bug = BugsOfExecution.Single(bug => bug.Name == name);
+
+        Assert.Equal(
+            bug.Checker, new BuggyWorld(bug).Call("Synod.Members.Tests", typeof(LiarTests).FullName!, nameof(LiarTests.FindBrokenRule)));
+    }
+
+    private static SeededBug Bug(string name, string checker, string file, string original, string replacement) =>
+        new()
+        {
+            Name = name,
+            Checker = checker,
+            MaxSeeds = MaxSeeds,
+            Harm = $"It breaks: {checker}.",
+            Edits = [new(file, original, replacement)],
+        };
+}
