@@ -13,24 +13,24 @@ namespace Synod.Client;
 /// <see cref="SynodUnavailableException"/> says that nothing happened, <see cref="SynodOutcomeUnknownException"/> that it may have: repeat
 /// the call with the same id to learn the outcome.
 /// </para>
-/// <para>A client holds no state but its options: many threads may share one. It does not own the HTTP client.</para>
+/// <para>A client's only state is the address in use: many threads may share one. It does not own the HTTP client.</para>
 /// </remarks>
 public sealed partial class SynodClient : ISynodClient
 {
     private readonly SynodClientOptions _options;
     private readonly RetryingSender _sender;
 
-    /// <summary>A client of the service at the HTTP client's base address.</summary>
-    /// <exception cref="ArgumentException">The HTTP client has no base address.</exception>
+    /// <summary>A client of the service at <see cref="SynodClientOptions.Addresses"/>, or else at the HTTP client's base address.</summary>
+    /// <exception cref="ArgumentException">There is no address, or one is no URL.</exception>
     public SynodClient(HttpClient http, SynodClientOptions? options = null)
+        : this(http, options, ServiceAddresses.Of(http, options))
     {
-        ArgumentNullException.ThrowIfNull(http);
-        var address = http.BaseAddress?.AbsoluteUri
-            ?? throw new ArgumentException("The HTTP client needs the service's address as its base address.", nameof(http));
-        _options = options ?? new SynodClientOptions();
+    }
 
-        // A base without a slash at its end would lose its last segment to every relative path (RFC 3986 §5.2.3).
-        _sender = new RetryingSender(http, new Uri(address.EndsWith('/') ? address : address + "/"), _options);
+    internal SynodClient(HttpClient http, SynodClientOptions? options, ServiceAddresses addresses)
+    {
+        _options = options ?? new SynodClientOptions();
+        _sender = new RetryingSender(http, addresses, _options);
     }
 
     /// <summary>

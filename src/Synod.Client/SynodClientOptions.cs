@@ -5,6 +5,12 @@ namespace Synod.Client;
 /// <summary>How a <see cref="SynodClient"/> behaves.</summary>
 public sealed record SynodClientOptions
 {
+    /// <summary>
+    /// The addresses of a service on several machines, instead of the HTTP client's base address. The client stays with one until it fails
+    /// or stands still, and then repeats the request at the next one, under the same id.
+    /// </summary>
+    public IReadOnlyList<Uri> Addresses { get; init; } = [];
+
     /// <summary>When to give up.</summary>
     public RetryPolicy Retry { get; init; } = new();
 

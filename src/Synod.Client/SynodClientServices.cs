@@ -8,7 +8,7 @@ public static class SynodClientServices
 {
     /// <summary>Adds a client of the service at an address, to be injected as <see cref="ISynodClient"/>.</summary>
     /// <param name="services">The application's services.</param>
-    /// <param name="address">The service's address; by default that of <c>synod serve</c> on this machine.</param>
+    /// <param name="address">The service's address, or several separated by commas; by default that of <c>synod serve</c> here.</param>
     /// <param name="options">How the client behaves.</param>
     /// <returns>The builder of its HTTP client, for handlers of your own.</returns>
     /// <exception cref="ArgumentException">The address is no URL.</exception>
@@ -16,19 +16,24 @@ public static class SynodClientServices
         this IServiceCollection services, string address = "http://127.0.0.1:5080", SynodClientOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(services);
-        if (!Uri.TryCreate(address, UriKind.Absolute, out var server) || server.Scheme is not ("http" or "https"))
-        {
-            throw new ArgumentException($"A service has a URL such as http://127.0.0.1:5080, not '{address}'.", nameof(address));
-        }
+        var servers = Array.ConvertAll(
+            (address ?? "").Split(',', StringSplitOptions.TrimEntries),
+            one => Uri.TryCreate(one, UriKind.Absolute, out var server) && ServiceAddresses.IsOfService(server)
+                ? server
+                : throw new ArgumentException($"A service has a URL such as http://127.0.0.1:5080, not '{one}'.", nameof(address)));
 
+        // Each injection gets a new client. They share the address in use, so that only the first waits for a machine that stands still.
+        var shared = (options?.Addresses is { Count: > 0 } given ? given : servers.Length > 1 ? servers : null) is { } several
+            ? new ServiceAddresses(several)
+            : null;
         services.AddTransient<ISynodClient>(provider => provider.GetRequiredService<SynodClient>());
         return services
             .AddHttpClient(nameof(SynodClient), http =>
             {
                 // The client has its own time-outs. HttpClient's would silently cut a long answer off.
-                (http.BaseAddress, http.Timeout) = (server, Timeout.InfiniteTimeSpan);
+                (http.BaseAddress, http.Timeout) = (servers[0], Timeout.InfiniteTimeSpan);
             })
-            .AddTypedClient(http => new SynodClient(http, options));
+            .AddTypedClient(http => new SynodClient(http, options, shared ?? ServiceAddresses.Of(http, options)));
     }
 
     /// <summary>Adds a health check of the application's <see cref="ISynodClient"/>, whether its ledgers are remote or embedded.</summary>

@@ -15,13 +15,14 @@ using Synod.Grains;
 using Synod.Ledger;
 using Synod.Runtime;
 
-if (args is not [var cluster, var name, var count])
+if (args is not [var cluster, var name, var count, .. { Length: <= 1 } pause])
 {
     await Console.Error.WriteLineAsync(
         """
-        Usage: CLUSTER LEDGER PAYMENTS
-        CLUSTER is the connection string of its tables, or GATEWAY[,GATEWAY...].
+        Usage: CLUSTER LEDGER PAYMENTS [MILLISECONDS]
+        CLUSTER is the connection string of its tables, or GATEWAY[,GATEWAY...], or of machines http://HOST:PORT/GATEWAY_PORT[,...].
         PAYMENTS is a number, or - to pay until standard input ends.
+        MILLISECONDS is the least time from one payment to the next.
         """);
     return 2;
 }
@@ -37,6 +38,7 @@ builder.UseOrleansClient(client =>
             members.TableServiceClient = new TableServiceClient(cluster);
             members.TableName = "SynodMembers";
         })
+        : cluster.StartsWith("http", StringComparison.Ordinal) ? client.UseSynodMachines([.. cluster.Split(',').Select(MachineOf)])
         : client.UseStaticClustering([.. cluster.Split(',').Select(IPEndPoint.Parse)]);
     client.Configure<ClusterOptions>(options => (options.ClusterId, options.ServiceId) = ("synod", "synod"));
 
@@ -49,6 +51,7 @@ await host.StartAsync();
 var ledger = host.Services.GetRequiredService<IClusterClient>().GetGrain<ILedgerGrain>(name);
 
 using var repeats = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+using var pace = pause is [var ms] ? new PeriodicTimer(TimeSpan.FromMilliseconds(int.Parse(ms, CultureInfo.InvariantCulture))) : null;
 var (longest, again) = (TimeSpan.Zero, 0);
 var last = count == "-" ? int.MaxValue : int.Parse(count, CultureInfo.InvariantCulture);
 var end = count == "-" ? Task.Run(Console.In.ReadToEnd) : new TaskCompletionSource().Task;
@@ -59,6 +62,7 @@ for (var i = 1; i <= last && !end.IsCompleted; i++)
     Require(await AskAsync(() => ledger.SubmitAsync([Pay($"payment-{i}")], default)));
     longest = TimeSpan.FromTicks(Math.Max(longest.Ticks, Stopwatch.GetElapsedTime(start).Ticks));
     Console.WriteLine($"Paid {i}");
+    await (pace?.WaitForNextTickAsync() ?? default);
 }
 
 Console.WriteLine(string.Create(
@@ -101,6 +105,8 @@ static void Require(IReadOnlyList<CommandResult> results)
         throw new InvalidOperationException(refused.Why.Detail);
     }
 }
+
+static SynodMachine MachineOf(string url) => new(new Uri(url), int.Parse(url.Split('/')[^1], CultureInfo.InvariantCulture));
 
 static OpenAccount Open(string id, Overdraft overdraft) =>
     new(AccountId.Parse(id), Asset.Parse("EUR/2"), NormalSide.Credit, overdraft, Metadata.None);

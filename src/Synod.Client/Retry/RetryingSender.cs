@@ -9,8 +9,12 @@ namespace Synod.Client;
 /// Sends a request until it is answered, within the bounds of the <see cref="RetryPolicy"/>. It remembers whether any attempt may have
 /// reached the ledger: only then is a failed write's outcome unknown.
 /// </summary>
-internal sealed class RetryingSender(HttpClient http, Uri server, SynodClientOptions options)
+internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses, SynodClientOptions options)
 {
+    // With several addresses: how long an answer may take before the machine is probed, and how long the probe may take.
+    private static readonly TimeSpan BeforeProbe = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(1);
+
     private readonly RetryPolicy _policy = options.Retry;
     private readonly TimeProvider _clock = options.Clock;
 
@@ -22,16 +26,20 @@ internal sealed class RetryingSender(HttpClient http, Uri server, SynodClientOpt
         var mayHaveHappened = false;
         while (true)
         {
-            var attempt = await TryOnceAsync(request, schedule.Remaining, cancellationToken);
+            var server = addresses.Current;
+            var attempt = await TryAtAsync(server, request, schedule.Remaining, cancellationToken);
             if (attempt.Answer is { IsSuccess: true } answer)
             {
                 return answer;
             }
 
             mayHaveHappened |= request.IsWrite && attempt.MayHaveHappened;
-            if (!attempt.IsWorthRepeating || !await schedule.WaitAsync(attempt.Answer?.RetryAfter, cancellationToken))
+
+            // Retry-After is about the machine that answered.
+            var retryAfter = addresses.Current == server ? attempt.Answer?.RetryAfter : null;
+            if (!attempt.IsWorthRepeating || !await schedule.WaitAsync(retryAfter, cancellationToken))
             {
-                throw GiveUp(attempt, mayHaveHappened, schedule.Attempts);
+                throw GiveUp(server, attempt, mayHaveHappened, schedule.Attempts);
             }
         }
     }
@@ -41,16 +49,65 @@ internal sealed class RetryingSender(HttpClient http, Uri server, SynodClientOpt
     public async Task<T> AskAsync<T>(ApiRequest request, JsonTypeInfo<T> type, CancellationToken cancellationToken)
         where T : class => (await SendAsync(request, cancellationToken)).Read(type);
 
-    /// <summary>Sends once, without retries.</summary>
-    public Task<Attempt> TryOnceAsync(ApiRequest request, CancellationToken cancellationToken) =>
-        TryOnceAsync(request, _policy.AttemptTime, cancellationToken);
+    /// <summary>Sends a read without retries: at most once to each address, until a machine serves it.</summary>
+    public async Task<Attempt> TryOnceAsync(ApiRequest request, CancellationToken cancellationToken)
+    {
+        for (var left = addresses.Count - 1; ; left--)
+        {
+            var attempt = await TryAtAsync(addresses.Current, request, _policy.AttemptTime, cancellationToken);
+            if (left == 0 || !attempt.IsFaultOfMachine)
+            {
+                return attempt;
+            }
+        }
+    }
 
     /// <summary>A new count of attempts and time.</summary>
     public RetrySchedule Begin() => new(_policy, _clock, options.Jitter);
 
-    private async Task<Attempt> TryOnceAsync(ApiRequest request, TimeSpan remaining, CancellationToken cancellationToken)
+    private async Task<Attempt> TryAtAsync(Uri server, ApiRequest request, TimeSpan remaining, CancellationToken cancellationToken)
     {
         var limit = remaining < _policy.AttemptTime ? remaining : _policy.AttemptTime;
+        var attempt = addresses.Count == 1
+            ? await ExchangeAsync(server, request, limit, cancellationToken)
+            : await WatchAsync(server, request, limit, cancellationToken);
+        if (attempt.IsFaultOfMachine)
+        {
+            addresses.Leave(server);
+        }
+
+        return attempt;
+    }
+
+    // A machine that stands still keeps its connections open. The probe tells it from one that works on a long request.
+    private async Task<Attempt> WatchAsync(Uri server, ApiRequest request, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        using var watch = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var exchange = ExchangeAsync(server, request, limit, watch.Token);
+        try
+        {
+            // A machine that is cut off from the others is live. So from the second probe on it has to be ready.
+            for (var path = "health/live";
+                await Task.WhenAny(exchange, Task.Delay(BeforeProbe, _clock, watch.Token)) != exchange;
+                path = "health/ready")
+            {
+                var probe = ExchangeAsync(server, ApiRequest.Get(path), ProbeTime, watch.Token);
+                if (await Task.WhenAny(exchange, probe) == probe && (await probe).IsFaultOfMachine)
+                {
+                    return new Attempt(null, new TimeoutException($"no answer, and a probe of /{path} failed"));
+                }
+            }
+
+            return await exchange;
+        }
+        finally
+        {
+            await watch.CancelAsync();
+        }
+    }
+
+    private async Task<Attempt> ExchangeAsync(Uri server, ApiRequest request, TimeSpan limit, CancellationToken cancellationToken)
+    {
         using var timeout = new CancellationTokenSource(limit, _clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
@@ -89,7 +146,7 @@ internal sealed class RetryingSender(HttpClient http, Uri server, SynodClientOpt
         return delay < TimeSpan.Zero ? TimeSpan.Zero : delay;
     }
 
-    private SynodException GiveUp(Attempt attempt, bool mayHaveHappened, int attempts)
+    private static SynodException GiveUp(Uri server, Attempt attempt, bool mayHaveHappened, int attempts)
     {
         var times = attempts == 1 ? "1 attempt" : attempts.ToString(CultureInfo.InvariantCulture) + " attempts";
         if (attempt.Answer is { } answer)
@@ -116,6 +173,9 @@ internal sealed record Attempt(ApiAnswer? Answer, Exception? Failure)
 {
     /// <summary>True if the next attempt may go better.</summary>
     public bool IsWorthRepeating => Answer is null || IsPassing(Answer.Status, Answer.RetryAfter is not null);
+
+    /// <summary>True if another machine of the service may answer better.</summary>
+    public bool IsFaultOfMachine => Answer is null or { Status: 502 or 503 or 504 };
 
     /// <summary>True if a write may have reached the ledger without being confirmed.</summary>
     public bool MayHaveHappened => Answer is null

@@ -1,0 +1,42 @@
+namespace Synod.Client;
+
+/// <summary>The addresses of one service, and the one that is in use. Many threads may share it.</summary>
+internal sealed class ServiceAddresses
+{
+    private readonly Uri[] _all;
+    private int _current;
+
+    /// <param name="addresses">At least one absolute address.</param>
+    public ServiceAddresses(IEnumerable<Uri> addresses) =>
+
+        // A base without a slash at its end would lose its last segment to every relative path (RFC 3986 §5.2.3).
+        _all = [.. addresses.Select(one => one.AbsoluteUri.EndsWith('/') ? one : new Uri(one.AbsoluteUri + "/")).Distinct()];
+
+    public int Count => _all.Length;
+
+    public Uri Current => _all[Volatile.Read(ref _current)];
+
+    /// <exception cref="ArgumentException">There is no address, or one is no URL.</exception>
+    public static ServiceAddresses Of(HttpClient http, SynodClientOptions? options)
+    {
+        ArgumentNullException.ThrowIfNull(http);
+        if (options?.Addresses is not { Count: > 0 } addresses)
+        {
+            return new([http.BaseAddress
+                ?? throw new ArgumentException("The HTTP client needs the service's address as its base address.", nameof(http))]);
+        }
+
+        return addresses.All(IsOfService)
+            ? new(addresses)
+            : throw new ArgumentException("Each address of a service is a URL such as http://a.lan:5080.", nameof(options));
+    }
+
+    public static bool IsOfService(Uri address) => address is { IsAbsoluteUri: true, Scheme: "http" or "https" };
+
+    /// <summary>Goes on to the next address. Calls that fail at the same address together move on only once.</summary>
+    public void Leave(Uri failed)
+    {
+        var position = Array.IndexOf(_all, failed);
+        Interlocked.CompareExchange(ref _current, (position + 1) % _all.Length, position);
+    }
+}
