@@ -36,6 +36,31 @@ public class ShardFollowerTests
             () => new VoteReader(BankShard, machine.Stores[0]).AskAsync(request, default).AsTask());
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public async Task A_follower_whose_own_acceptor_was_away_reads_the_blocks_that_later_ones_name(int slotsAtOnce)
+    {
+        await using var machine = new Machine(acceptors: 3) { Options = new() { CatchUpSlots = slotsAtOnce, CatchUpBytes = 1 } };
+        machine.LostAcceptors.Add(0);
+        var leader = await machine.StartWithBankAsync();
+        for (var i = 0; i < 20; i++)
+        {
+            await leader.SubmitOneAsync(Pay($"t{i}", "world", "a", 1));
+        }
+
+        // The empty acceptor and one other are the majority that answers.
+        machine.Stores[2].BeforeRead = () => throw new StoreException("It is slow.");
+        var follower = Follow(machine, [.. machine.Stores]);
+        while (await follower.CatchUpAsync(default))
+        {
+        }
+
+        machine.Stores[2].BeforeRead = () => { };
+        var newest = (await leader.FindLedgerAsync(Bank, default))!.Heads[0].Seen.Height;
+        Assert.Equal(newest - 1, follower.Height);
+    }
+
     [Fact]
     public async Task A_follower_ends_its_reading_although_the_chain_grows_with_every_read()
     {

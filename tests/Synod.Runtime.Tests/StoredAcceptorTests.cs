@@ -15,6 +15,28 @@ public class StoredAcceptorTests
     private readonly FaultySlotStore _store = new();
 
     [Fact]
+    public async Task Blocks_do_not_pile_up_for_a_store_that_stands_still()
+    {
+        var goesOn = new TaskCompletionSource();
+        var acceptor = new StoredAcceptor(Machine.BankShard, new FaultySlotStore { BeforeWrite = (_, _, _) => goesOn.Task });
+        using var givesUp = new CancellationTokenSource();
+        var block = new byte[1 << 20];
+
+        // One is being written, and 64 wait.
+        var asked = Enumerable.Range(1, 66).Select(slot => AcceptAsync(slot, givesUp.Token)).ToArray();
+        await Assert.ThrowsAsync<StoreException>(() => asked[65]);
+        Assert.DoesNotContain(asked[..65], answer => answer.IsCompleted);
+
+        await givesUp.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(asked[..65]));
+        goesOn.SetResult();
+        Assert.IsType<Accepted>(await AcceptAsync(67, default));
+
+        Task<SlotAnswer> AcceptAsync(int slot, CancellationToken token) =>
+            acceptor.AskAsync(new AcceptRequest(new Slot((ulong)slot), new Ballot(0, new ProposerId(1)), block), token).AsTask();
+    }
+
+    [Fact]
     public async Task Round_zero_is_inserted_with_nothing_read_first()
     {
         var acceptor = new StoredAcceptor(Shard, _store);

@@ -12,6 +12,7 @@ public static class BugCatalog
         .. LeadershipBugs.All,
         .. ChainBugs.All,
         .. FollowerBugs.All,
+        .. MachineBugs.All,
         .. AnswerBugs.All,
         .. LedgerBugs.All,
         .. CrossShardBugs.All,

@@ -31,6 +31,9 @@ public sealed record SeededBug
     /// </summary>
     public bool IsBlindSpot { get; init; }
 
+    /// <summary>True if it is sought in the runs of three machines, not in those of a ledger.</summary>
+    public bool IsOfMachines { get; init; }
+
     /// <summary>What goes wrong, a sentence.</summary>
     public required string Harm { get; init; }
 

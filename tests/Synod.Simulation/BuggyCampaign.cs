@@ -15,7 +15,9 @@ public static class BuggyCampaign
         for (var seed = 1ul; seed <= (ulong)bug.MaxSeeds; seed++)
         {
             // Whether a run can be repeated is not seen in one run.
-            var check = bug.Checker == Checkers.Deterministic ? nameof(CheckerOfTwo) : nameof(CheckerOf);
+            var check = bug.IsOfMachines ? nameof(CheckerOfMachines)
+                : bug.Checker == Checkers.Deterministic ? nameof(CheckerOfTwo)
+                : nameof(CheckerOf);
             if (world.Call(typeof(BuggyCampaign).Assembly.GetName().Name!, typeof(BuggyCampaign).FullName!, check, seed)
                 is not string checker)
             {
@@ -35,6 +37,10 @@ public static class BuggyCampaign
     /// <summary>What a seed finds, called in the world of the bug.</summary>
     /// <returns>The checker; null for nothing.</returns>
     public static string? CheckerOf(ulong seed) => Simulation.Run(new RunOptions(seed)).Failure?.Checker;
+
+    /// <summary>What a seed finds among three machines, called in the world of the bug.</summary>
+    /// <returns>The checker; null for nothing.</returns>
+    public static string? CheckerOfMachines(ulong seed) => Simulation.Run(new RunOptions(seed) { IsOfMachines = true }).Failure?.Checker;
 
     /// <summary>What a seed finds that is run twice, called in the world of the bug.</summary>
     /// <returns>The checker; null for nothing.</returns>

@@ -13,22 +13,23 @@ var without = new Option<string[]>("--without") { Description = "A class of faul
 without.AcceptOnlyFromAmong([.. FaultMix.Without.Keys]);
 var clients = new Option<int?>("--clients") { Description = "At most so many clients." };
 var operations = new Option<int?>("--operations") { Description = "At most so many operations a client." };
+var machines = new Option<bool>("--machines") { Description = "Three machines without a ledger: first starts, texts, lost disks." };
 var transcript = new Option<bool>("--transcript") { Description = "Prints what happened." };
 var quiet = new Option<bool>("--quiet") { Description = "Prints failures and the sum only." };
 var bug = new Option<string?>("--bug")
 {
-    Description = "Runs seeds from 1 on against code with this seeded bug, until it is caught; \"all\" for all.",
+    Description = "Runs seeds from 1 on against code with this seeded bug, until it is caught; several with commas, or \"all\".",
 };
 
 var command = new RootCommand("Simulates whole deployments under faults, one seed a run.")
 {
-    seed, runs, minutes, threads, without, clients, operations, transcript, quiet, bug,
+    seed, runs, minutes, threads, without, clients, operations, machines, transcript, quiet, bug,
 };
 command.SetAction(parsed =>
 {
     if (parsed.GetValue(bug) is { } name)
     {
-        return RunBugs(name == "all" ? BugCatalog.Caught : [BugCatalog.Find(name)]) ? 0 : 1;
+        return RunBugs(name == "all" ? BugCatalog.Caught : [.. name.Split(',').Select(BugCatalog.Find)]) ? 0 : 1;
     }
 
     var first = parsed.GetValue(seed) ?? (ulong)Random.Shared.NextInt64();
@@ -36,6 +37,7 @@ command.SetAction(parsed =>
     {
         First = new RunOptions(first)
         {
+            IsOfMachines = parsed.GetValue(machines),
             Without = parsed.GetValue(without) ?? [],
             MaxClients = parsed.GetValue(clients),
             MaxOperations = parsed.GetValue(operations),

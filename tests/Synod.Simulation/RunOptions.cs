@@ -4,6 +4,9 @@ namespace Synod.Simulation;
 /// <param name="Seed">Everything else is drawn from it.</param>
 public sealed record RunOptions(ulong Seed)
 {
+    /// <summary>True for three machines without a ledger: their first start, a decided text, and lost disks.</summary>
+    public bool IsOfMachines { get; init; }
+
     /// <summary>Classes of faults that are left out (<see cref="FaultMix.Without"/>).</summary>
     public IReadOnlyList<string> Without { get; init; } = [];
 
@@ -17,6 +20,7 @@ public sealed record RunOptions(ulong Seed)
     public string Command => string.Concat(
         "dotnet run -c Release --project tests/Synod.Simulation -- --seed ",
         Seed.ToString(System.Globalization.CultureInfo.InvariantCulture),
+        IsOfMachines ? " --machines" : "",
         string.Concat(Without.Select(name => $" --without {name}")),
         MaxClients is { } clients ? $" --clients {clients}" : "",
         MaxOperations is { } operations ? $" --operations {operations}" : "",

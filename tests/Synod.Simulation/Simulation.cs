@@ -57,6 +57,11 @@ public sealed class Simulation : IDisposable
     public static RunResult Run(RunOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
+        if (options.IsOfMachines)
+        {
+            return MachinesSimulation.Run(options);
+        }
+
         using var simulation = new Simulation(options);
         try
         {

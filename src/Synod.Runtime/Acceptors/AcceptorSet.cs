@@ -14,6 +14,12 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
     public int Count => acceptors.Count;
 
     /// <summary>
+    /// True if one rejection preempts an attempt, for proposers that try again in a higher round. Otherwise one rejection and one silent
+    /// acceptor of three mean a time-out, and then no quorum.
+    /// </summary>
+    internal bool YieldsAtOnce { get; init; }
+
+    /// <summary>
     /// Sends a proposer's request to every acceptor, and passes the answers to the proposer until its phase is decided.
     /// </summary>
     /// <returns>The proposer's new phase.</returns>
@@ -30,6 +36,11 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
             if (answer is not null)
             {
                 proposer.Receive(number, answer);
+            }
+
+            if (YieldsAtOnce && answer is Rejected)
+            {
+                return ProposerPhase.Preempted;
             }
         }
 

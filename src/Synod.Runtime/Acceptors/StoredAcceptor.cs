@@ -15,12 +15,16 @@ namespace Synod.Runtime;
     "Reliability", "CA1001", Justification = "A SemaphoreSlim holds nothing to dispose of unless its wait handle is used.")]
 public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
 {
+    // A majority goes on without a store that stands still, and the blocks for that store would pile up in memory.
+    private const long MostWaitingBytes = 64 << 20;
+
     // Requests of one shard's acceptor run one after another: a decision and its write belong together. The store's
     // condition would catch an overlap, but only by reading everything again.
     private readonly SemaphoreSlim _gate = new(1);
 
     // Guarded by _gate. Null whenever memory and store might differ.
     private Remembered? _memory;
+    private long _waitingBytes;
 
     /// <summary>A factory for each shard's acceptor over a store; null if the store is lost.</summary>
     public static Func<ShardKey, IAcceptor>? Over(ISlotStore? store) =>
@@ -31,9 +35,17 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
     {
         ArgumentNullException.ThrowIfNull(request);
 
+        var bytes = request is AcceptRequest accept ? accept.Value.Length : 0;
+        if (Interlocked.Add(ref _waitingBytes, bytes) > MostWaitingBytes)
+        {
+            Interlocked.Add(ref _waitingBytes, -bytes);
+            throw new StoreException($"{MostWaitingBytes >> 20} MiB of blocks of {shard} wait for an acceptor.");
+        }
+
         // Without the token: a semaphore that can be cancelled leaves the caller's scheduler. A caller that gave up while it waited passes
         // the gate later, and does nothing.
         await _gate.WaitAsync(CancellationToken.None);
+        Interlocked.Add(ref _waitingBytes, -bytes);
         try
         {
             cancellationToken.ThrowIfCancellationRequested();

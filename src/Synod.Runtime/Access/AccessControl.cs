@@ -101,8 +101,14 @@ public sealed class AccessControl(IEntropy? entropy, TimeProvider time, bool isL
     /// <summary>Permanently erases the name of revoked keys, so that the author of their entries can no longer be identified.</summary>
     /// <returns>False if no revoked key has that name.</returns>
     /// <exception cref="StoreException">It may or may not have been erased.</exception>
-    public Task<bool> ForgetAsync(string name, CancellationToken cancellationToken) =>
-        ChangeAsync(keys => keys.WithoutRevoked(name), cancellationToken);
+    public async Task<bool> ForgetAsync(string name, CancellationToken cancellationToken)
+    {
+        var wasThere = await ChangeAsync(keys => keys.WithoutRevoked(name), cancellationToken);
+
+        // Also if the name is gone, so that a repeat completes an interrupted call.
+        await _store!.EraseEarlierAsync(cancellationToken);
+        return wasThere;
+    }
 
     /// <summary>Sets the signing key from which the author ids of tokens are derived: see <see cref="AuthorOf"/>.</summary>
     public void KnowAuthorsBy(ICheckpointSigner signer)

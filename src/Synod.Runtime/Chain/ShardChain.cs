@@ -120,24 +120,42 @@ internal sealed class ShardChain(
     public async ValueTask<Ballot> CatchUpAsync(bool toTheEnd, CancellationToken stop, CancellationToken cancellationToken)
     {
         var reading = new ChainReading(acceptors, new Slot(_state.Height + 1), options, stop);
+        var start = _state.Height;
+
+        // The slot after the newest block, if its votes show no majority. A vote in the slot after it may name its block.
+        SlotState?[]? open = null;
         while (true)
         {
             var (slots, areFull) = await reading.NextAsync();
             foreach (var states in slots)
             {
-                if (Quorum.FindChosen(states) is not { } vote)
+                if (open is not null && !await TryApplyAsync(NamedBlock.Find(open, states)))
                 {
-                    return states.Max(s => s?.Promised ?? Ballot.None);
+                    return HighestOf(open);
                 }
 
+                open = await TryApplyAsync(Quorum.FindChosen(states)) ? null : states;
+            }
+
+            var mayBeNamed = open is not null && open.Any(s => s?.Vote is not null);
+            var isEnough = !toTheEnd && !areFull && (open is null || _state.Height > start);
+            if (slots.Length == 0 || isEnough || (open is not null && !mayBeNamed))
+            {
+                return HighestOf(open ?? []);
+            }
+        }
+
+        static Ballot HighestOf(SlotState?[] states) => states.Max(s => s?.Promised) ?? Ballot.None;
+
+        async ValueTask<bool> TryApplyAsync(Vote? vote)
+        {
+            if (vote is not null)
+            {
                 stop.ThrowIfCancellationRequested();
                 await ApplyAsync(vote.Value, cancellationToken);
             }
 
-            if (slots.Length == 0 || (!toTheEnd && !areFull))
-            {
-                return Ballot.None;
-            }
+            return vote is not null;
         }
     }
 

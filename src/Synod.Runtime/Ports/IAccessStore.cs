@@ -14,4 +14,8 @@ public interface IAccessStore
     /// <returns>True if it was replaced.</returns>
     /// <exception cref="StoreException">It may or may not have been replaced.</exception>
     ValueTask<bool> ReplaceAsync(string? read, string text, CancellationToken cancellationToken);
+
+    /// <summary>Erases the texts that were replaced. A store that keeps none does nothing.</summary>
+    /// <exception cref="StoreException">Some may be left.</exception>
+    ValueTask EraseEarlierAsync(CancellationToken cancellationToken) => default;
 }

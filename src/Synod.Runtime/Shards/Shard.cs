@@ -201,7 +201,7 @@ public sealed partial class Shard : IShard, ILeadership
         why + " The command may still take effect: repeat it with the same id to learn."));
 
     // A fresh id for every incarnation: without it a restarted process could reuse a ballot for another value.
-    private static ProposerId DrawProposerId(IEntropy entropy)
+    internal static ProposerId DrawProposerId(IEntropy entropy)
     {
         Span<byte> bytes = stackalloc byte[16];
         ProposerId id;

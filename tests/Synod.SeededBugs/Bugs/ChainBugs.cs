@@ -29,15 +29,8 @@ internal static class ChainBugs
             [
                 new(
                     Chain,
-                    "return states.Max(s => s?.Promised ?? Ballot.None);",
-                    """
-                    if (states != slots[^1])
-                    {
-                        continue;
-                    }
-
-                    return states.Max(s => s?.Promised ?? Ballot.None);
-                    """),
+                    "open = await TryApplyAsync(Quorum.FindChosen(states)) ? null : states;",
+                    "open = await TryApplyAsync(Quorum.FindChosen(states)) || states != slots[^1] ? null : states;"),
             ],
         },
 

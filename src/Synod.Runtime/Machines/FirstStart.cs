@@ -1,0 +1,89 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Synod.Runtime;
+
+/// <summary>Finds the store of a machine that has none yet, and its place in the list.</summary>
+/// <remarks>
+/// An acceptor that came back empty under its number would vote again, and two blocks could be chosen in one slot. So a store is named
+/// after the ids of its directories. An emptied directory has a new id, and belongs to another store, whatever was interrupted.
+/// </remarks>
+internal static class FirstStart
+{
+    /// <summary>Asks all machines until all answer. A majority is not enough, since the name needs every id.</summary>
+    /// <returns>The machine's complete description, which the caller writes down after it has made the acceptor's file.</returns>
+    /// <exception cref="MachineRefusedException">The machines were not started alike.</exception>
+    public static async Task<MachineDescription> RunAsync(
+        MachineDescription own, IReadOnlyList<IMachinePeer> peers, Action<MachineWait> waiting, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var answers = await MachineCalls.AskEachAsync(
+                Enumerable.Range(1, peers.Count), (number, token) => peers[number - 1].DescribeAsync(token), time, cancellationToken);
+            if (answers.Missing() is { Length: > 0 } missing)
+            {
+                waiting(MachineWait.For("all machines, as every first start does", missing));
+            }
+            else if (Decide(own, [.. answers.Select(answer => answer.Value!)]) is { } complete)
+            {
+                return complete;
+            }
+
+            await Task.Delay(MachineCalls.Pause, time, cancellationToken);
+        }
+    }
+
+    // Null for a machine outside the list, while the listed ones have no store.
+    private static MachineDescription? Decide(MachineDescription own, MachineDescription[] all)
+    {
+        if (all.DistinctBy(machine => machine.Id).Count() < all.Length)
+        {
+            throw new MachineRefusedException($"Two addresses of {ListOf(own)} lead to the same directory. Each machine needs its own.");
+        }
+
+        var place = Array.FindIndex(all, machine => machine.Id == own.Id) + 1;
+        var store = NameOf(all, own.Backup);
+        var inUse = all.Where(machine => machine.Store is not null && (place == 0 || machine.Store != store))
+            .GroupBy(machine => machine.Store).MaxBy(group => group.Count(machine => machine.HasAcceptor))?.First();
+        if (inUse is not null)
+        {
+            return own.Backup is null && inUse.Machines.Count == all.Length
+                ? own with { Store = inUse.Store, Origin = inUse.Origin, Backup = inUse.Backup, Place = place }
+                : throw new MachineRefusedException(
+                    $"The machines {ListOf(inUse)} have a store already. A restore, or another list, needs empty directories on all.");
+        }
+
+        if (place == 0)
+        {
+            return null;
+        }
+
+        RequireAlike(own, all);
+        return own with { Store = store, Place = place, HasAcceptor = true };
+    }
+
+    private static string NameOf(MachineDescription[] all, string? backup)
+    {
+        var ids = string.Concat(all.Select(machine => machine.Id));
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(ids + backup)).AsSpan(..16));
+    }
+
+    private static void RequireAlike(MachineDescription own, MachineDescription[] all)
+    {
+        foreach (var (i, other) in all.Index())
+        {
+            var (what, there, here) = ListOf(other) != ListOf(own) ? ("list of machines", ListOf(other), ListOf(own))
+                : other.Backup != own.Backup ? ("backup", other.Backup, own.Backup)
+                : ("origin", other.Origin, own.Origin);
+            if (there != here)
+            {
+                throw new MachineRefusedException(
+                    $"The {what} of the machine {own.Machines[i]} is {there ?? "none"}, and that of this one {here ?? "none"}. "
+                    + "Start all with the same.");
+            }
+        }
+    }
+
+    private static string ListOf(MachineDescription machine) => string.Join(',', machine.Machines);
+}

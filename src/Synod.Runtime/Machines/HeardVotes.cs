@@ -1,0 +1,90 @@
+using Synod.Consensus;
+
+namespace Synod.Runtime;
+
+/// <summary>The newest record in each shard that a machine has heard of one acceptor. Any thread may use it.</summary>
+internal sealed class HeardVotes
+{
+    private readonly Lock _lock = new();
+
+    // Guarded by _lock.
+    private readonly Dictionary<ShardKey, VoteMark> _marks = [];
+
+    /// <summary>A copy of all marks.</summary>
+    public IReadOnlyDictionary<ShardKey, VoteMark> Marks
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return new Dictionary<ShardKey, VoteMark>(_marks);
+            }
+        }
+    }
+
+    public void Add(ShardKey shard, VoteMark mark)
+    {
+        lock (_lock)
+        {
+            if (_marks.GetValueOrDefault(shard).IsBefore(mark))
+            {
+                _marks[shard] = mark;
+            }
+        }
+    }
+
+    public void Add(IReadOnlyDictionary<ShardKey, VoteMark> marks)
+    {
+        foreach (var (shard, mark) in marks)
+        {
+            Add(shard, mark);
+        }
+    }
+
+    /// <summary>Checks that an acceptor's file has all that was heard of it.</summary>
+    /// <returns>A record that it lacks, in a sentence; null if it lacks none.</returns>
+    public async Task<string?> FindForgottenAsync(ISlotStore votes, CancellationToken cancellationToken)
+    {
+        foreach (var (shard, mark) in Marks)
+        {
+            var slot = new Slot(mark.Slot);
+            if (await votes.ReadAsync(shard, slot, cancellationToken) is not { } stored || VoteMark.Of(slot, stored.State).IsBefore(mark))
+            {
+                return $"Its file is an older copy: it lacks the record that it wrote in slot {slot} of {shard}.";
+            }
+        }
+
+        return null;
+    }
+}
+
+/// <summary>An acceptor's votes, with a notice of each record that is written.</summary>
+/// <param name="votes">The votes.</param>
+/// <param name="written">Called when a record is durable.</param>
+internal sealed class WatchedVotes(ISlotStore votes, Action<ShardKey, Slot, SlotState> written) : ISlotStore
+{
+    public ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>
+        votes.ReadAsync(shard, slot, cancellationToken);
+
+    public ValueTask<IReadOnlyList<StoredSlot>> ReadRangeAsync(
+        ShardKey shard, Slot first, int limit, CancellationToken cancellationToken) =>
+        votes.ReadRangeAsync(shard, first, limit, cancellationToken);
+
+    public ValueTask<IReadOnlyList<byte[]>> ReadPartsAsync(
+        ShardKey shard, IReadOnlyList<ValueParts> parts, CancellationToken cancellationToken) =>
+        votes.ReadPartsAsync(shard, parts, cancellationToken);
+
+    public async ValueTask<SlotWrite> WriteAsync(
+        ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken)
+    {
+        var write = await votes.WriteAsync(shard, slot, state, expected, cancellationToken);
+        if (write.Written)
+        {
+            written(shard, slot, state);
+        }
+
+        return write;
+    }
+
+    public ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) => votes.DestroyReplacedAsync(cancellationToken);
+}

@@ -1,0 +1,92 @@
+using Synod.Consensus;
+
+namespace Synod.Runtime;
+
+/// <summary>The answer of one machine, or why there is none.</summary>
+/// <param name="Number">The machine's place in the list, from 1.</param>
+/// <param name="Value">The answer; null for none.</param>
+/// <param name="Failure">Why there is none.</param>
+internal sealed record MachineAnswer<T>(int Number, T? Value, string? Failure)
+    where T : class;
+
+/// <summary>What a machine waits for at its start.</summary>
+/// <param name="Summary">A sentence that names machines by their places only, and may be shown to any caller.</param>
+/// <param name="Causes">Why each of them is missing, for the operator.</param>
+public sealed record MachineWait(string Summary, string Causes)
+{
+    /// <summary>Both, for the operator.</summary>
+    public override string ToString() => $"{Summary} {Causes}".TrimEnd();
+
+    internal static MachineWait For(string purpose, IReadOnlyList<(int Number, string Why)> missing) => new(
+        $"Waiting for {purpose}. Missing: machine {string.Join(", ", missing.Select(one => one.Number))}.",
+        string.Join(' ', missing.Select(one => one.Why)));
+}
+
+/// <summary>This machine cannot start as it was asked to. The message is for an operator and says what to do.</summary>
+public sealed class MachineRefusedException(string message, Exception? inner = null) : Exception(message, inner);
+
+/// <summary>Calls to all machines of a store.</summary>
+internal static class MachineCalls
+{
+    /// <summary>How long one machine may take for one request.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>The pause of a start before it asks again.</summary>
+    public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
+
+    public static AcceptorSet AcceptorsOf(ShardKey chain, IReadOnlyList<ISlotStore?> votes, TimeProvider time) =>
+        new([.. votes.Select(store => store is null ? null : new StoredAcceptor(chain, store))], Timeout, time) { YieldsAtOnce = true };
+
+    /// <summary>Asks machines at once, and waits until each has answered or failed.</summary>
+    public static async Task<MachineAnswer<T>[]> AskEachAsync<T>(
+        IEnumerable<int> numbers, Func<int, CancellationToken, ValueTask<T>> ask, TimeProvider time, CancellationToken cancellationToken)
+        where T : class
+    {
+        var answers = await Task.WhenAll(numbers.Select(async number =>
+        {
+            using var limit = new CancellationTokenSource(Timeout, time);
+            using var caller = cancellationToken.Register(limit.Cancel);
+            try
+            {
+                return new MachineAnswer<T>(number, await ask(number, limit.Token).AsTask().WaitAsync(limit.Token), null);
+            }
+            catch (OperationCanceledException)
+            {
+                return new MachineAnswer<T>(number, null, $"Machine {number} did not answer in {Timeout.TotalSeconds} s.");
+            }
+            catch (StoreException e)
+            {
+                return new MachineAnswer<T>(number, null, e.Message);
+            }
+        }));
+        cancellationToken.ThrowIfCancellationRequested();
+        return answers;
+    }
+
+    /// <summary>The machines that did not answer, and why.</summary>
+    public static (int Number, string Why)[] Missing<T>(this IEnumerable<MachineAnswer<T>> answers)
+        where T : class => [.. answers.Where(answer => answer.Value is null).Select(answer => (answer.Number, answer.Failure!))];
+
+    /// <summary>Makes one more attempt in a decided slot, which finds the value and offers a copy of it to every acceptor.</summary>
+    /// <returns>The acceptors' answers; null if another proposer has a higher ballot.</returns>
+    /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
+    /// <exception cref="CorruptRecordException">A majority has no vote in the slot.</exception>
+    public static async ValueTask<IReadOnlyList<SlotAnswer?>?> ProposeAgainAsync(
+        this AcceptorSet acceptors, SlotProposer proposer, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> copy,
+        CancellationToken cancellationToken)
+    {
+        if (await acceptors.RunAsync(proposer, proposer.Prepare(), cancellationToken) != ProposerPhase.Prepared)
+        {
+            return null;
+        }
+
+        var value = proposer.Adopted ?? throw new CorruptRecordException($"Slot {proposer.Slot} is decided, and a majority has no vote.");
+        var answers = await acceptors.AskEachAsync(new AcceptRequest(proposer.Slot, proposer.Ballot, copy(value)), cancellationToken);
+        foreach (var rejected in answers.OfType<Rejected>())
+        {
+            proposer.Observe(rejected.Promised);
+        }
+
+        return answers;
+    }
+}

@@ -1,0 +1,106 @@
+using System.Globalization;
+
+namespace Synod.Runtime;
+
+/// <content>The rounds of a started machine: it asks how far the other acceptors are, writes that down, and mends its own votes.</content>
+public sealed partial class MachineNode
+{
+    private static readonly TimeSpan RoundPause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan NotesPause = TimeSpan.FromMinutes(1);
+
+    // Written by the rounds, read by any thread.
+    private volatile string[] _silent = [];
+    private volatile string? _mendingFailure;
+    private volatile string? _notesFailure;
+
+    /// <summary>What the last round found missing, for operators: other machines, and votes of this one.</summary>
+    public IReadOnlyList<string> Missing => [.. _silent, .. new[] { MissingVotes, _notesFailure }.OfType<string>()];
+
+    private string? MissingVotes => _own is not null && _gaps!.Count is > 0 and var count
+        ? string.Create(
+            CultureInfo.InvariantCulture,
+            $"Acceptor {_description.Place} lacks up to {count:N0} votes, and fetches them from the others. {_mendingFailure}").TrimEnd()
+        : null;
+
+    /// <summary>Makes rounds until it is stopped, and then writes the notes.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        try
+        {
+            await Task.WhenAll(KeepAskingAsync(stop), _own is null ? Task.CompletedTask : KeepMendingAsync(stop));
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            await TryWriteNotesAsync();
+        }
+    }
+
+    // A leader writes its own machine's votes without the network, so the others hear of those only by asking.
+    private async Task KeepAskingAsync(CancellationToken stop)
+    {
+        for (var written = time.GetTimestamp(); ; await Task.Delay(RoundPause, time, stop))
+        {
+            var answers = await MachineCalls.AskEachAsync(Others, AskProgressAsync, time, stop);
+            _silent = [.. answers.Missing().Select(machine => machine.Why)];
+            if (time.GetElapsedTime(written) >= NotesPause)
+            {
+                written = time.GetTimestamp();
+                await TryWriteNotesAsync();
+            }
+        }
+    }
+
+    private async ValueTask<HeardVotes> AskProgressAsync(int number, CancellationToken cancellationToken)
+    {
+        var (peer, store) = (peers[number - 1], _description.Store!);
+        _heard[number - 1].Add(await peer.HeardAsync(store, number, cancellationToken));
+
+        // Slot 0 never has a record. The read fails if the machine answers and its acceptor is lost.
+        await peer.VotesOf(store, number).ReadAsync(ShardKey.Directory, default, cancellationToken);
+        return _heard[number - 1];
+    }
+
+    private async Task KeepMendingAsync(CancellationToken stop)
+    {
+        var mender = new VoteMender(Votes, _description.Place - 1, _gaps!, entropy, time);
+        while (true)
+        {
+            // The marks are used one round later: by then the votes that were on their way here have arrived.
+            var marks = Others.SelectMany(number => _heard[number - 1].Marks).ToArray();
+            await Task.Delay(RoundPause, time, stop);
+            foreach (var (shard, mark) in marks)
+            {
+                _gaps!.Heard(shard, mark);
+            }
+
+            string? failure = null;
+            foreach (var shard in _gaps!.Shards)
+            {
+                try
+                {
+                    await mender.MendAsync(shard, stop);
+                }
+                catch (Exception e) when (e is NoQuorumException or StoreException)
+                {
+                    failure = e.Message;
+                }
+            }
+
+            _mendingFailure = failure;
+        }
+    }
+
+    // A full disk must not stop a machine that can still serve.
+    private async Task TryWriteNotesAsync()
+    {
+        try
+        {
+            await disk.WriteNotesAsync(new MachineNotes([.. _heard.Select(heard => heard.Marks)], _gaps!.Whole));
+            _notesFailure = null;
+        }
+        catch (StoreException e)
+        {
+            _notesFailure = e.Message;
+        }
+    }
+}

@@ -1,0 +1,72 @@
+using Synod.Consensus;
+
+namespace Synod.Runtime;
+
+/// <summary>Gives this machine's acceptor the votes that it missed, so that blocks from its absence do not stay on two disks.</summary>
+/// <remarks>
+/// A vote of another acceptor shows that a proposer sent that request. The mender delivers the request once more, which Paxos allows at any
+/// time. In a decided slot, the vote on the highest ballot of a majority is for the chosen block.
+/// </remarks>
+/// <param name="votes">The votes of each acceptor, in the order of their numbers.</param>
+/// <param name="own">The position of this machine's acceptor among them, from 0.</param>
+/// <param name="gaps">Its gaps.</param>
+/// <param name="entropy">Randomness.</param>
+/// <param name="time">The clock for time-outs.</param>
+internal sealed class VoteMender(IReadOnlyList<ISlotStore?> votes, int own, VoteGaps gaps, IEntropy entropy, TimeProvider time)
+{
+    // Their votes share one flush. A store ends a range of large blocks early.
+    private const int SlotsAtOnce = 256;
+
+    /// <summary>Mends the gaps of a shard, until none is left or another proposer is in the way.</summary>
+    /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
+    /// <exception cref="StoreException">This machine's acceptor cannot be read or written.</exception>
+    public async Task MendAsync(ShardKey shard, CancellationToken cancellationToken)
+    {
+        var acceptors = MachineCalls.AcceptorsOf(shard, votes, time);
+        while (gaps.FirstOf(shard) is { } gap)
+        {
+            var limit = (int)Math.Min(gap.Last - gap.First + 1, SlotsAtOnce);
+            var answers = await acceptors.ReadAsync(new Slot(gap.First), limit, cancellationToken);
+            var others = answers.Where((_, i) => i != own).OfType<IReadOnlyList<SlotState>>().ToArray();
+
+            // An answer ends at its own first gap. A slot needs enough answers to make a majority with this acceptor.
+            var count = Math.Max(1, others.Select(states => states.Count).OrderDescending().ElementAt(Quorum.Majority(votes.Count) - 2));
+            var mended = await Task.WhenAll(Enumerable.Range(0, count).Select(i => TryMendAsync(
+                acceptors, shard, new Slot(gap.First + (ulong)i),
+                others.Select(states => states.ElementAtOrDefault(i)?.Vote).OfType<Vote>().MaxBy(vote => vote.Ballot), cancellationToken)));
+            if (mended.Contains(false))
+            {
+                return;
+            }
+
+            gaps.Mended(shard, gap.First + (ulong)count - 1);
+        }
+    }
+
+    private async Task<bool> TryMendAsync(
+        AcceptorSet acceptors, ShardKey shard, Slot slot, Vote? highest, CancellationToken cancellationToken)
+    {
+        var state = (await votes[own]!.ReadAsync(shard, slot, cancellationToken))?.State ?? SlotState.Empty;
+        if (highest is null || state.Vote?.Ballot >= highest.Ballot)
+        {
+            return true;
+        }
+
+        if (state.Promised <= highest.Ballot)
+        {
+            var request = new AcceptRequest(slot, highest.Ballot, highest.Value);
+            return await new StoredAcceptor(shard, votes[own]!).AskAsync(request, cancellationToken) is Accepted;
+        }
+
+        // An attempt in an open slot would depose the shard's leader.
+        if (!gaps.IsDecided(shard, slot.Number))
+        {
+            return true;
+        }
+
+        // The acceptor has promised a higher ballot, as that of a leader does while it is cut off.
+        var proposer = new SlotProposer(slot, Shard.DrawProposerId(entropy), acceptors.Count);
+        proposer.Observe(state.Promised);
+        return (await acceptors.ProposeAgainAsync(proposer, value => value, cancellationToken))?[own] is Accepted;
+    }
+}

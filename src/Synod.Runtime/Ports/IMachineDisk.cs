@@ -1,0 +1,94 @@
+using Synod.Consensus;
+
+namespace Synod.Runtime;
+
+/// <summary>The disk of one of several machines that keep a store together (docs/machines.md).</summary>
+/// <remarks>A write is durable when it returns. Every call fails with a <see cref="StoreException"/>.</remarks>
+public interface IMachineDisk
+{
+    /// <summary>Replaces the machine's description.</summary>
+    ValueTask DescribeAsync(MachineDescription description);
+
+    /// <summary>Makes the file of the described acceptor, unless it is there.</summary>
+    ValueTask CreateVotesAsync(MachineDescription description, CancellationToken cancellationToken);
+
+    /// <summary>Opens the file of the described acceptor. A missing one is not made.</summary>
+    /// <exception cref="CorruptRecordException">The file is missing or damaged.</exception>
+    ValueTask<ISlotStore> OpenVotesAsync(MachineDescription description);
+
+    /// <summary>Reads the notes; null if there are none.</summary>
+    ValueTask<MachineNotes?> ReadNotesAsync();
+
+    /// <summary>Replaces the notes.</summary>
+    ValueTask WriteNotesAsync(MachineNotes notes);
+}
+
+/// <summary>The machine at one address of the list, which may be this one.</summary>
+/// <remarks>Every call fails with a <see cref="StoreException"/>. A call may never return, so callers set a limit.</remarks>
+public interface IMachinePeer
+{
+    /// <summary>Reads its description.</summary>
+    ValueTask<MachineDescription> DescribeAsync(CancellationToken cancellationToken);
+
+    /// <summary>Reads the newest record in each shard that it has heard of an acceptor.</summary>
+    ValueTask<IReadOnlyDictionary<ShardKey, VoteMark>> HeardAsync(string store, int acceptor, CancellationToken cancellationToken);
+
+    /// <summary>Its votes. Calls fail unless it has this acceptor of this store.</summary>
+    ISlotStore VotesOf(string store, int acceptor);
+}
+
+/// <summary>The description of a machine: the content of its <c>synod.json</c> (docs/formats.md, "Store on machines").</summary>
+public sealed record MachineDescription
+{
+    /// <summary>The format that the store's entries need: see <see cref="StoreFormats"/>.</summary>
+    public required int Format { get; init; }
+
+    /// <summary>The addresses of the machines that have acceptors, in the order of their numbers.</summary>
+    public required IReadOnlyList<string> Machines { get; init; }
+
+    /// <summary>16 random bytes, in hex. They name this directory: an emptied one gets new ones.</summary>
+    public required string Id { get; init; }
+
+    /// <summary>The path of the signing key on this machine.</summary>
+    public required string Key { get; init; }
+
+    /// <summary>The hash of the backup that the store began with, in hex; null if it began empty.</summary>
+    public string? Backup { get; init; }
+
+    /// <summary>The prefix of the shards' origins; null for the one that follows from the store's id.</summary>
+    public string? Origin { get; init; }
+
+    /// <summary>The store's id, 32 hex digits; null until the first start is complete.</summary>
+    public string? Store { get; init; }
+
+    /// <summary>The machine's place in the list, from 1; 0 if it is not in the list, or has no store yet.</summary>
+    public int Place { get; init; }
+
+    /// <summary>True if the acceptor of its place was made in this directory.</summary>
+    public bool HasAcceptor { get; init; }
+}
+
+/// <summary>How far an acceptor has come in a shard. Its marks never go back, unless it has lost records.</summary>
+/// <param name="Slot">The slot of its newest record.</param>
+/// <param name="Round">The round of the ballot that it promised there.</param>
+/// <param name="Proposer">The proposer of that ballot.</param>
+/// <param name="HasVoted">True if it has voted on that ballot.</param>
+public readonly record struct VoteMark(ulong Slot, uint Round, UInt128 Proposer, bool HasVoted)
+{
+    /// <summary>The mark of a record.</summary>
+    public static VoteMark Of(Slot slot, SlotState state)
+    {
+        ArgumentNullException.ThrowIfNull(state);
+        return new(slot.Number, state.Promised.Round, state.Promised.Proposer.Value, state.Vote?.Ballot == state.Promised);
+    }
+
+    /// <summary>True if an acceptor reaches this mark before the other one.</summary>
+    public bool IsBefore(VoteMark other) =>
+        (Slot, Round, Proposer, HasVoted).CompareTo((other.Slot, other.Round, other.Proposer, other.HasVoted)) < 0;
+}
+
+/// <summary>The facts about votes that a machine keeps across restarts. They may be a minute old.</summary>
+/// <param name="Heard">For each acceptor, in the order of their numbers, its newest known record in each shard.</param>
+/// <param name="Whole">For each shard, the slot up to which this machine's acceptor has every vote.</param>
+public sealed record MachineNotes(
+    IReadOnlyList<IReadOnlyDictionary<ShardKey, VoteMark>> Heard, IReadOnlyDictionary<ShardKey, ulong> Whole);

@@ -1,0 +1,29 @@
+using Synod.SeededBugs;
+
+namespace Synod.Simulation.Tests;
+
+/// <summary>Three machines under faults: first starts, a decided text, and disks that are lost or put back.</summary>
+public class MachinesTests
+{
+    [Fact]
+    public void A_thousand_seeds_find_nothing()
+    {
+        using var said = new StringWriter();
+        var campaign = new Campaign(said) { First = new RunOptions(1) { IsOfMachines = true }, Runs = 1_000, IsQuiet = true };
+
+        Assert.True(campaign.Run(), said.ToString());
+    }
+
+    [Fact]
+    public void The_same_seed_is_the_same_run() => Assert.All(Enumerable.Range(1, 20), seed =>
+    {
+        var options = new RunOptions((ulong)seed) { IsOfMachines = true };
+
+        Assert.Equal(Simulation.Run(options).Transcript.Hash, Simulation.Run(options).Transcript.Hash);
+    });
+
+    [Theory]
+    [InlineData("equal-texts-both-win")]
+    [InlineData("store-name-lacks-an-id")]
+    public void A_seeded_bug_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);
+}

@@ -1,0 +1,184 @@
+using Synod.Runtime;
+
+namespace Synod.Simulation;
+
+/// <summary>
+/// One run of three machines without a ledger: their first start, a decided text, and the mending of votes. At any step a machine may
+/// crash, lose its disk, or get an older copy of it back.
+/// </summary>
+internal sealed class MachinesSimulation
+{
+    private const int Count = 3;
+    private const int UsersOfAMachine = 2;
+
+    private static readonly TimeSpan LivenessLimit = TimeSpan.FromMinutes(2);
+
+    // Few, so that different callers write equal texts.
+    private static readonly string[] Texts = ["a", "b", "c"];
+
+    private readonly World _world;
+    private readonly SimRandom _random;
+    private readonly Network _network;
+    private readonly FaultMix _faults;
+    private readonly TextChecker _checker = new(Count);
+    private readonly SimMachine[] _machines;
+
+    // How many disks may still be lost, and whether so many were lost, or so early, that no majority need be left.
+    private int _lossesLeft;
+    private int _losses;
+    private bool _mayBeStuck;
+    private bool _isHealed;
+    private int _answers;
+
+    private MachinesSimulation(RunOptions options)
+    {
+        _world = new World(options.Seed, options.KeepTranscript);
+        _random = _world.Random.Fork();
+        _faults = options.Without.Aggregate(Draw(_world.Random.Fork()), (mix, name) => FaultMix.Without[name](mix));
+        _network = new Network(_world) { Faults = _faults };
+        _lossesLeft = _faults.LostStores;
+        _machines = new SimMachine[Count];
+        for (var i = 0; i < Count; i++)
+        {
+            _machines[i] = new SimMachine(_world, _network, _machines, i + 1, _checker, UseAsync);
+        }
+    }
+
+    /// <summary>Runs a seed.</summary>
+    public static RunResult Run(RunOptions options)
+    {
+        var run = new MachinesSimulation(options);
+        run.RunPhases();
+        var topology = new Topology(Count, Count, 1, HasRemoteAcceptors: true, SharesIndex: false, new ShardOptions());
+        return new RunResult(
+            options, topology, run._faults, run._world.Steps, run._world.Now, run._checker.Decided, run._answers, run._world.Transcript,
+            run._world.Failure);
+    }
+
+    private static FaultMix Draw(SimRandom random) => FaultMix.None with
+    {
+        Loss = random.Chance(0.5) ? 0.05 * random.Fraction() : 0,
+        Duplication = random.Chance(0.5) ? 0.1 : 0,
+        LongDelay = random.Chance(0.5) ? 0.1 * random.Fraction() : 0,
+        Partitions = random.Chance(0.6) ? 1 : 0,
+        Crashes = random.Chance(0.8) ? 1 : 0,
+        Pauses = random.Chance(0.4) ? 1 : 0,
+        LostStores = random.Pick([0, 1, 1, 1, 2]),
+    };
+
+    private void RunPhases()
+    {
+        Array.ForEach(_machines, machine => machine.StartAfter(TimeSpan.FromMilliseconds(_random.Below(20))));
+        for (var strikes = _random.Between(4, 12); strikes > 0; strikes--)
+        {
+            // Counted in steps, not in time: so faults fall between any two steps, also those of the first start.
+            var next = _world.Steps + _random.Below(_random.Pick([30, 150, 600]));
+            _world.RunUntil(() => _world.Steps >= next, _world.Now + LivenessLimit);
+            Strike(_random.Pick(_machines));
+        }
+
+        _world.Log("all is healed");
+        (_isHealed, _network.Faults) = (true, FaultMix.None);
+        _network.MendAll();
+        if (_mayBeStuck)
+        {
+            _world.RunUntil(() => false, _world.Now + TimeSpan.FromSeconds(2));
+            return;
+        }
+
+        Require(() => _machines.All(machine => machine.IsDone), "A machine does not start, or cannot replace the text.");
+        Require(() => _machines.Count(machine => machine.IsLost) <= _losses, "An acceptor counts as lost although its disk is whole.");
+        Require(() => _machines.All(machine => machine.IsLost || machine.Disk.HasAllDecided()), "A missing vote is not mended.");
+    }
+
+    private void Strike(SimMachine machine)
+    {
+        switch (_random.Below(8))
+        {
+            case 0 or 1 when _faults.Crashes > 0:
+                machine.Crash();
+                break;
+            case 2 when _faults.Partitions > 0:
+                _network.MendAll();
+                foreach (var other in _machines.Where(other => other != machine))
+                {
+                    _network.Cut(other.Name, machine.Name);
+                    _network.Cut(machine.Name, _random.Chance(0.8) ? other.Name : machine.Name);
+                }
+
+                break;
+            case 3 when _faults.Pauses > 0:
+                machine.Pause(TimeSpan.FromSeconds(7 * _random.Fraction()));
+                break;
+            case 4 when _lossesLeft > 0:
+                _lossesLeft--;
+                _mayBeStuck |= ++_losses > 1 || _machines.Any(one => one.Disk.Description is not { HasAcceptor: true });
+                machine.Replace(new SimMachineDisk(_checker));
+                break;
+            case 5 or 6 when _faults.LostStores == 1 && _lossesLeft == 1:
+                PutBackOrCopy(machine);
+                break;
+            default:
+                _network.MendAll();
+                break;
+        }
+    }
+
+    // An older copy is noticed only by what the others remember. So it comes back once both have written a newer vote of it down.
+    private void PutBackOrCopy(SimMachine machine)
+    {
+        if (machine.Copy is not { } copy)
+        {
+            machine.Copy = machine.Disk.Clone();
+            return;
+        }
+
+        var others = _machines.Where(other => other != machine).ToArray();
+        Array.ForEach(others, other => other.Stop());
+        var end = _world.Now + TimeSpan.FromSeconds(1);
+        if (_world.RunUntil(() => others.All(other => other.Disk.RemembersMoreThan(copy, machine.Number)), end))
+        {
+            (_lossesLeft, _losses) = (0, 1);
+            machine.Replace(copy);
+        }
+    }
+
+    private Task UseAsync(SimProcess process, string store, DecidedText text) =>
+        Task.WhenAll(Enumerable.Range(0, UsersOfAMachine).Select(async _ =>
+        {
+            for (var isDone = false; !isDone;)
+            {
+                var isHealed = _isHealed;
+                await process.PassAsync(TimeSpan.FromMilliseconds(_random.Below(_random.Pick([20, 400, 3000]))));
+                try
+                {
+                    isDone = await ReadAndReplaceAsync(process, store, text) && isHealed;
+                }
+                catch (NoQuorumException)
+                {
+                    // The outcome is unknown, and the checker allows both.
+                }
+            }
+        }));
+
+    private async Task<bool> ReadAndReplaceAsync(SimProcess process, string store, DecidedText text)
+    {
+        var decidedBefore = _checker.NewestOf(store);
+        var read = await text.ReadAsync(CancellationToken.None);
+        _checker.Read(store, decidedBefore, read);
+        await process.PassAsync(TimeSpan.FromMilliseconds(_random.Below(50)));
+        var wanted = _random.Pick(Texts);
+        var isReplaced = await text.TryReplaceAsync(read, wanted, CancellationToken.None);
+        _checker.Replaced(store, read.Number + 1, wanted, isReplaced);
+        _answers += 2;
+        return isReplaced;
+    }
+
+    private void Require(Func<bool> condition, string otherwise)
+    {
+        if (_world.Failure is null && !_world.RunUntil(condition, _world.Now + LivenessLimit))
+        {
+            _world.Fail(new SimulationFailedException(Checkers.Progress, otherwise));
+        }
+    }
+}

@@ -1,0 +1,150 @@
+using System.Diagnostics.CodeAnalysis;
+using Synod.Consensus;
+using Synod.Ledger;
+using Synod.Runtime;
+
+namespace Synod.Simulation;
+
+/// <summary>One of three machines: its disk, and a process that is started again whenever it ends.</summary>
+/// <param name="world">The world.</param>
+/// <param name="network">The network.</param>
+/// <param name="all">All machines, in the order of the list.</param>
+/// <param name="number">Its place in the list, from 1.</param>
+/// <param name="checker">Watches its disk.</param>
+/// <param name="use">Uses the text of a store, in a process that has started.</param>
+[SuppressMessage("Reliability", "CA1001", Justification = "A source without a timer holds nothing to dispose of.")]
+internal sealed class SimMachine(
+    World world, Network network, IReadOnlyList<SimMachine> all, int number, TextChecker checker,
+    Func<SimProcess, string, DecidedText, Task> use)
+{
+    private readonly SimRandom _random = world.Random.Fork();
+    private CancellationTokenSource? _stop;
+    private SimProcess? _process;
+    private MachineNode? _node;
+    private int _starts;
+
+    public int Number => number;
+
+    public string Name { get; } = $"machine-{number}";
+
+    public SimMachineDisk Disk { get; private set; } = new(checker);
+
+    /// <summary>An earlier state of its disk; null if none was copied.</summary>
+    public SimMachineDisk? Copy { get; set; }
+
+    /// <summary>True if its process has finished using the text.</summary>
+    public bool IsDone { get; private set; }
+
+    public bool IsLost => _node?.Lost is not null;
+
+    public void StartAfter(TimeSpan time)
+    {
+        var start = ++_starts;
+        world.Schedule(time, null, () =>
+        {
+            if (start == _starts)
+            {
+                var process = _process = new SimProcess(world, Name, start);
+                world.Log($"{process} starts");
+                process.Run(() => LiveAsync(process));
+            }
+        });
+    }
+
+    public void Crash()
+    {
+        _process?.Crash();
+        (_process, _node, _stop, IsDone) = (null, null, null, false);
+        StartAfter(TimeSpan.FromMilliseconds(_random.Below(_random.Pick([5, 3000]))));
+    }
+
+    /// <summary>Stops its process in order, if that has started: it writes its notes, and ends.</summary>
+    public void Stop()
+    {
+        if (_stop is { } stop)
+        {
+            IsDone = false;
+            _stop = null;
+            world.Schedule(TimeSpan.Zero, _process, stop.Cancel);
+        }
+    }
+
+    public void Pause(TimeSpan time) => _process?.PausedUntil = world.Now + time;
+
+    public void Replace(SimMachineDisk disk)
+    {
+        world.Log($"{Name} gets {(disk == Copy ? "an older copy of its disk" : "an empty disk")}");
+        Crash();
+        Disk = disk;
+    }
+
+    // What a host does.
+    private async Task LiveAsync(SimProcess process)
+    {
+        var (disk, entropy) = (Disk.OpenIn(process, _random), new SimEntropy(_random.Fork()));
+        if (Disk.Description is null)
+        {
+            await disk.DescribeAsync(new MachineDescription
+            {
+                Format = StoreFormats.Newest,
+                Machines = [.. all.Select(machine => machine.Name)],
+                Id = $"{_random.Next():x32}",
+                Key = "signing.key",
+            });
+        }
+
+        var peers = all.Select(machine => new Peer(network, process, machine)).ToArray();
+        var node = _node = new MachineNode(Disk.Description!, disk, peers, entropy, process.Time);
+        await node.StartAsync(_ => { }, CancellationToken.None);
+        world.Log($"{process} has store {node.Description.Store}. {node.Lost}");
+        var stop = _stop = new CancellationTokenSource();
+        process.Run(async () =>
+        {
+            await use(process, node.Description.Store!, new DecidedText(DecidedText.Silos, node.Votes, entropy, process.Time));
+            IsDone = _stop is not null;
+        });
+        await node.RunAsync(stop.Token);
+        Crash();
+    }
+
+    /// <summary>A machine behind the network. One without a process refuses at once.</summary>
+    private sealed class Peer(Network network, SimProcess caller, SimMachine callee) : IMachinePeer
+    {
+        public ValueTask<MachineDescription> DescribeAsync(CancellationToken cancellationToken) =>
+            CallAsync("describe", node => ValueTask.FromResult(node.Description), cancellationToken);
+
+        public ValueTask<IReadOnlyDictionary<ShardKey, VoteMark>> HeardAsync(
+            string store, int acceptor, CancellationToken cancellationToken) =>
+            CallAsync("heard", node => ValueTask.FromResult(node.HeardOf(store, acceptor)), cancellationToken);
+
+        public ISlotStore VotesOf(string store, int acceptor) => new Votes(this, store, acceptor);
+
+        public async ValueTask<T> CallAsync<T>(string what, Func<MachineNode, ValueTask<T>> serve, CancellationToken cancellationToken)
+        {
+            Task<T> ServeAsync(SimProcess _) => serve(NodeOf(callee)).AsTask();
+            NodeOf(callee);
+            return await network.CallAsync(caller, callee.Name, () => callee._process, what, ServeAsync, mayRepeat: true)
+                .WaitAsync(cancellationToken);
+        }
+
+        private static MachineNode NodeOf(SimMachine machine) => machine._node ?? throw new StoreException($"{machine.Name} is down.");
+    }
+
+    private sealed class Votes(Peer peer, string store, int acceptor) : ISlotStore
+    {
+        public ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>
+            CallAsync($"read {slot}", votes => votes.ReadAsync(shard, slot, CancellationToken.None), cancellationToken);
+
+        public ValueTask<IReadOnlyList<StoredSlot>> ReadRangeAsync(
+            ShardKey shard, Slot first, int limit, CancellationToken cancellationToken) => CallAsync(
+            $"read {limit} from {first}", votes => votes.ReadRangeAsync(shard, first, limit, CancellationToken.None), cancellationToken);
+
+        public ValueTask<SlotWrite> WriteAsync(
+            ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken) => CallAsync(
+            $"write {slot} {state.Promised}", votes => votes.WriteAsync(shard, slot, state, expected, CancellationToken.None),
+            cancellationToken);
+
+        private ValueTask<T> CallAsync<T>(string what, Func<ISlotStore, ValueTask<T>> serve, CancellationToken cancellationToken) =>
+            peer.CallAsync(what, node => serve(node.VotesFor(store, acceptor)), cancellationToken);
+    }
+}

@@ -1,0 +1,80 @@
+using System.Globalization;
+using Synod.Consensus;
+using Synod.Ledger;
+using Synod.Runtime;
+
+namespace Synod.Simulation;
+
+/// <summary>What a machine's disk holds. Its acceptor has the votes of one chain.</summary>
+/// <param name="checker">Sees every write of a vote.</param>
+internal sealed class SimMachineDisk(TextChecker checker)
+{
+    private Dictionary<ulong, StoredSlot> _rows = [];
+    private MachineNotes? _notes;
+
+    // The store that the acceptor's file was made for; null while there is no file.
+    private string? _file;
+    private int _writes;
+
+    public MachineDescription? Description { get; private set; }
+
+    public SimMachineDisk Clone() =>
+        new(checker) { Description = Description, _rows = new(_rows), _notes = _notes, _file = _file, _writes = _writes };
+
+    /// <summary>The disk as a process uses it. Time passes before and after each change, so that a crash can fall on either side.</summary>
+    public IMachineDisk OpenIn(SimProcess process, SimRandom random) => new Opened(this, process, random);
+
+    public bool HasAllDecided() =>
+        Enumerable.Range(1, (int)checker.NewestOf(_file!)).All(slot => _rows.GetValueOrDefault((ulong)slot)?.State.Vote is not null);
+
+    /// <summary>True if the notes have a slot of another acceptor that a copy of its disk lacks.</summary>
+    public bool RemembersMoreThan(SimMachineDisk copy, int acceptor) =>
+        _notes?.Heard[acceptor - 1].Values.Any(mark => !copy._rows.ContainsKey(mark.Slot)) == true;
+
+    private SlotWrite Write(Slot slot, SlotState state, SlotVersion expected)
+    {
+        if ((_rows.GetValueOrDefault(slot.Number)?.Version ?? SlotVersion.None) != expected)
+        {
+            return SlotWrite.Conflict;
+        }
+
+        checker.Written(_file!, Description!.Place, ++_writes, slot, state);
+        var version = new SlotVersion(_writes.ToString(CultureInfo.InvariantCulture));
+        _rows[slot.Number] = new StoredSlot(state, version);
+        return new SlotWrite(true, version);
+    }
+
+    private sealed class Opened(SimMachineDisk disk, SimProcess process, SimRandom random) : IMachineDisk, ISlotStore
+    {
+        public async ValueTask DescribeAsync(MachineDescription description) => await ChangeAsync(() => disk.Description = description);
+
+        public async ValueTask CreateVotesAsync(MachineDescription description, CancellationToken cancellationToken) =>
+            await ChangeAsync(() => disk._file ??= description.Store);
+
+        public ValueTask<ISlotStore> OpenVotesAsync(MachineDescription description) =>
+            disk._file == description.Store ? new(this) : throw new CorruptRecordException("The file is missing, or another store's.");
+
+        public ValueTask<MachineNotes?> ReadNotesAsync() => new(disk._notes);
+
+        public async ValueTask WriteNotesAsync(MachineNotes notes) => await ChangeAsync(() => disk._notes = notes);
+
+        public ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>
+            new(shard == DecidedText.Silos ? disk._rows.GetValueOrDefault(slot.Number) : null);
+
+        public ValueTask<IReadOnlyList<StoredSlot>> ReadRangeAsync(
+            ShardKey shard, Slot first, int limit, CancellationToken cancellationToken) => new(Enumerable.Range(0, limit)
+            .Select(i => first.Number + (ulong)i).TakeWhile(disk._rows.ContainsKey).Select(slot => disk._rows[slot]).ToArray());
+
+        public ValueTask<SlotWrite> WriteAsync(
+            ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken) =>
+            ChangeAsync(() => disk.Write(slot, state, expected));
+
+        private async ValueTask<T> ChangeAsync<T>(Func<T> change)
+        {
+            await process.PassAsync(TimeSpan.FromMilliseconds(3 * random.Fraction()));
+            var result = change();
+            await process.PassAsync(TimeSpan.FromMilliseconds(random.Fraction()));
+            return result;
+        }
+    }
+}
