@@ -120,6 +120,8 @@ resource silos 'Microsoft.App/containerApps@2024-03-01' = [
             env: [
               { name: 'AZURE_CLIENT_ID', value: identity.properties.clientId }
               { name: 'SYNOD_STORE', value: store }
+              { name: 'SYNOD_MACHINES', value: '' }
+              { name: 'SYNOD_MACHINE_PORT', value: '' }
               { name: 'SYNOD_KEY', value: '${keyFolder}/${keyFile}' }
               { name: 'SYNOD_DATA', value: indexFolder }
               { name: 'SYNOD_URLS', value: 'http://0.0.0.0:${httpPort}' }

@@ -34,6 +34,9 @@ public sealed record ClusterPorts(
     /// <summary>Warnings about the store, for operators.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <summary>Reads the warnings that come and go while the silo runs.</summary>
+    public Func<IReadOnlyList<string>> PassingWarnings { get; init; } = () => [];
+
     /// <summary>Times the waits for other silos: they come and go in real time, also where a test has stopped the ledger's clock.</summary>
     internal static TimeProvider SiloTime => TimeProvider.System;
 }

@@ -72,11 +72,26 @@ public static class DurableFile
         var buffer = new byte[WriteAgainBytes];
         while (RandomAccess.Read(file, buffer, from) is > 0 and var count)
         {
-            RandomAccess.Write(file, buffer.AsSpan(0, count), from);
+            Write(file, buffer.AsSpan(0, count), from);
             from += count;
         }
 
         RandomAccess.FlushToDisk(file);
+    }
+
+    /// <summary>Writes bytes, without a flush. A limit on the size of files is reported as a full disk is.</summary>
+    /// <exception cref="IOException">They cannot be written.</exception>
+    public static void Write(SafeFileHandle file, ReadOnlySpan<byte> bytes, long offset)
+    {
+        try
+        {
+            RandomAccess.Write(file, bytes, offset);
+        }
+        catch (ArgumentOutOfRangeException error) when (offset >= 0)
+        {
+            // This is how .NET reports EFBIG.
+            throw new IOException("The file has reached the limit of its size.", error);
+        }
     }
 
     /// <summary>Durably creates a directory and its missing parents.</summary>

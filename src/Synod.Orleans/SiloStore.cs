@@ -33,6 +33,9 @@ public abstract class SiloStore : IAsyncDisposable
     /// <summary>Warnings about the store, for operators.</summary>
     public virtual IReadOnlyList<string> Warnings => [];
 
+    /// <summary>Warnings that come and go while the silo runs. They are read for each report of its status.</summary>
+    public virtual IReadOnlyList<string> PassingWarnings => [];
+
     /// <summary>
     /// Creates a grain storage over each acceptor's <see cref="Votes"/>, null for one that is lost: then slots are grains. By default
     /// there are none, and a shard writes its votes itself.

@@ -60,5 +60,6 @@ public static class SynodSiloBuilderExtensions
         Format = store.Format,
         Access = access,
         Warnings = store.Warnings,
+        PassingWarnings = () => store.PassingWarnings,
     };
 }

@@ -41,7 +41,7 @@ public static class ServerCommand
 
     private static readonly Option<string?> Key = new("--key")
     {
-        Description = "The signing key of a store on tables, a PEM file; made for a new store.",
+        Description = "The signing key of a store on tables or on machines, a PEM file; made for a new store.",
     };
 
     private static readonly Option<string?> ServiceId = new("--service-id")

@@ -1,13 +1,20 @@
 using System.Net;
+using Synod.Storage.Machines;
 
 namespace Synod.Silo;
 
 /// <summary>The options of the command line, or of the environment.</summary>
-/// <param name="Stores">Connections to table services, one for all acceptors or one for each.</param>
+/// <param name="Stores">Connections to table services, one for all acceptors or one for each; none with machines.</param>
 /// <param name="Key">The file of the signing key.</param>
 /// <param name="Urls">Where the gateway listens.</param>
 public sealed record SiloOptions(IReadOnlyList<string> Stores, string Key, string Urls)
 {
+    /// <summary>The machines whose disks have the votes, instead of <see cref="Stores"/>; null for none.</summary>
+    public MachineList? Machines { get; init; }
+
+    /// <summary>The port on which this machine listens for votes; null for the one that all of <see cref="Machines"/> have.</summary>
+    public int? MachinePort { get; init; }
+
     /// <summary>How many acceptors a new store gets; null for one. An existing store keeps its number.</summary>
     public int? Acceptors { get; init; }
 
@@ -17,7 +24,7 @@ public sealed record SiloOptions(IReadOnlyList<string> Stores, string Key, strin
     /// <summary>The service id of a new store, which client apps name too; null for <c>synod</c>. An existing store keeps its id.</summary>
     public string? ServiceId { get; init; }
 
-    /// <summary>The directory of the index; null for a scratch place.</summary>
+    /// <summary>The directory of the index; null for a scratch place. With machines it has votes too, and null is <c>./data</c>.</summary>
     public string? Data { get; init; }
 
     /// <summary>The table service of the list of silos; null for that of the first acceptor.</summary>
@@ -34,6 +41,9 @@ public sealed record SiloOptions(IReadOnlyList<string> Stores, string Key, strin
 
     /// <summary>The address at which other silos and client apps reach this one; null for that of the first network interface.</summary>
     public IPAddress? Advertise { get; init; }
+
+    /// <summary>The port at which other silos reach this one, if it is forwarded to <see cref="SiloPort"/>; otherwise null.</summary>
+    public int? AdvertisedPort { get; init; }
 
     /// <summary>True for a cluster of one silo that no other silo can join, for a first run.</summary>
     public bool IsAlone { get; init; }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Net;
+using Synod.Storage.Machines;
 
 namespace Synod.Silo;
 
@@ -19,11 +20,18 @@ public static class SiloSettings
         DefaultValueFactory = _ => FromEnvironment("STORE")?.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries) ?? [],
     });
 
+    private static readonly Option<string?> Machines = Text(
+        "--machines", "Keep the votes on the disks of 3, 5 or 7 machines: HOST or HOST:PORT of each, separated by commas, the same on "
+            + "all. Each has its own data directory, and a copy of one signing key.");
+
+    private static readonly Option<int?> MachinePort = Number(
+        "--machine-port", "The port on which this machine listens for votes. By default that of the list, which is 5081 by default.");
+
     private static readonly Option<string?> Key = Text("--key", "The signing key, a PEM file; made for a new store.");
 
     private static readonly Option<string?> Data = Text(
         "--data", "The directory of this silo's index, which it shares with no other; made if it is missing. A scratch place by "
-            + "default: a lost index is rebuilt from the votes.");
+            + "default: a lost index is rebuilt from the votes. With machines it has votes too, and is ./data by default.");
 
     private static readonly Option<string?> Urls = Text("--urls", "Where the HTTP API listens.", "http://127.0.0.1:5080");
 
@@ -82,7 +90,8 @@ public static class SiloSettings
     private static readonly Option<int?> GatewayPort = Number("--gateway-port", "The port for client apps of Orleans.", 30000);
 
     private static readonly Option<string?> Advertise = Text(
-        "--advertise", "The IP address at which others reach this silo; that of the first network interface by default.");
+        "--advertise", "The IP address at which others reach this silo, with a port if that is forwarded to the port for silos. By "
+            + "default that of the first network interface, or the one from which it reaches the other machines.");
 
     private static readonly Option<bool> IsAlone = Flag(
         "--alone", "One silo without a list of silos, which no other can join: for a first run.");
@@ -100,10 +109,16 @@ public static class SiloSettings
     /// <summary>All options.</summary>
     public static IReadOnlyList<Option> All { get; } =
     [
-        Stores, Key, Data, Urls, Certificate, CertificateKey, Acceptors, Origin, ServiceId, Cluster, ClusterId, SiloPort, GatewayPort,
-        Advertise, SiloTls, GatewayTls, IsAlone, PrivateWebhooks, FirstKey, Issuer, Audience, PermissionsClaim, RateLimit, Log,
-        NoConsole, ConsoleClientId, ConsoleScope,
+        Stores, Machines, MachinePort, Key, Data, Urls, Certificate, CertificateKey, Acceptors, Origin, ServiceId, Cluster, ClusterId,
+        SiloPort, GatewayPort, Advertise, SiloTls, GatewayTls, IsAlone, PrivateWebhooks, FirstKey, Issuer, Audience, PermissionsClaim,
+        RateLimit, Log, NoConsole, ConsoleClientId, ConsoleScope,
     ];
+
+    /// <summary>The options that say which machine of a store this is.</summary>
+    public static IReadOnlyList<Option> OfMachine { get; } = [Machines, MachinePort, Advertise];
+
+    /// <summary>The options that a silo on machines has beyond those of a single server.</summary>
+    public static IReadOnlyList<Option> BeyondServer { get; } = [.. OfMachine, SiloPort, GatewayPort, FirstKey];
 
     /// <summary>The environment variable of an option.</summary>
     public static string VariableOf(Option option)
@@ -118,8 +133,9 @@ public static class SiloSettings
     {
         ArgumentNullException.ThrowIfNull(parsed);
         var stores = parsed.GetValue(Stores)!;
-        return new SiloOptions(
-            stores.Length > 0 ? stores : throw Missing(Stores), parsed.GetValue(Key) ?? throw Missing(Key), parsed.GetValue(Urls)!)
+        var options = new SiloOptions(
+            stores.Length > 0 || HasMachines(parsed) ? stores : throw Missing(Stores), parsed.GetValue(Key) ?? throw Missing(Key),
+            parsed.GetValue(Urls)!)
         {
             Data = parsed.GetValue(Data),
             Acceptors = parsed.GetValue(Acceptors),
@@ -127,9 +143,6 @@ public static class SiloSettings
             ServiceId = parsed.GetValue(ServiceId),
             Cluster = parsed.GetValue(Cluster),
             ClusterId = parsed.GetValue(ClusterId)!,
-            SiloPort = PortOf(parsed, SiloPort),
-            GatewayPort = PortOf(parsed, GatewayPort),
-            Advertise = parsed.GetValue(Advertise) is { } text ? AddressOf(text) : null,
             IsAlone = parsed.GetValue(IsAlone),
             HasSiloTls = parsed.GetValue(SiloTls),
             HasGatewayTls = parsed.GetValue(GatewayTls),
@@ -137,7 +150,6 @@ public static class SiloSettings
             RateLimit = parsed.GetValue(RateLimit),
             Certificate = parsed.GetValue(Certificate),
             CertificateKey = parsed.GetValue(CertificateKey),
-            FirstKey = parsed.GetValue(FirstKey) is { } first ? HashOf(first) : null,
             Issuer = parsed.GetValue(Issuer),
             Audience = parsed.GetValue(Audience),
             PermissionsClaim = parsed.GetValue(PermissionsClaim),
@@ -146,13 +158,58 @@ public static class SiloSettings
             ConsoleScope = parsed.GetValue(ConsoleScope),
             Log = parsed.GetValue(Log),
         };
+        return ReadBeyondServer(parsed, options);
+    }
+
+    /// <summary>True if the command line or the environment names machines.</summary>
+    public static bool HasMachines(ParseResult parsed)
+    {
+        ArgumentNullException.ThrowIfNull(parsed);
+        return parsed.GetValue(Machines) is not null;
+    }
+
+    /// <summary>Adds the values of <see cref="BeyondServer"/> to other options.</summary>
+    /// <exception cref="SiloStartException">An option is invalid.</exception>
+    public static SiloOptions ReadBeyondServer(ParseResult parsed, SiloOptions others) => ReadMachine(parsed, others) with
+    {
+        SiloPort = PortOf(parsed, SiloPort),
+        GatewayPort = PortOf(parsed, GatewayPort),
+        FirstKey = parsed.GetValue(FirstKey) is { } first ? HashOf(first) : null,
+    };
+
+    /// <summary>Adds the values of <see cref="OfMachine"/> to other options.</summary>
+    /// <exception cref="SiloStartException">An option is invalid.</exception>
+    public static SiloOptions ReadMachine(ParseResult parsed, SiloOptions others)
+    {
+        ArgumentNullException.ThrowIfNull(parsed);
+        ArgumentNullException.ThrowIfNull(others);
+        var advertised = parsed.GetValue(Advertise) is { } text ? AddressOf(text) : null;
+        return others with
+        {
+            Machines = parsed.GetValue(Machines) is { } list ? MachinesOf(list) : null,
+            MachinePort = parsed.GetValue(MachinePort) is null ? null : PortOf(parsed, MachinePort),
+            Advertise = advertised?.Address,
+            AdvertisedPort = advertised is { Port: > 0 } ? advertised.Port : null,
+        };
+    }
+
+    private static MachineList MachinesOf(string text)
+    {
+        try
+        {
+            return MachineList.Parse(text);
+        }
+        catch (FormatException e)
+        {
+            throw new SiloStartException($"{Machines.Name}: {e.Message}", e);
+        }
     }
 
     private static int PortOf(ParseResult parsed, Option<int?> option) => parsed.GetValue(option) is { } port and >= 1 and <= 65_535
         ? port
         : throw new SiloStartException($"{option.Name} is a port, 1 to 65535.");
 
-    private static IPAddress AddressOf(string text) => IPAddress.TryParse(text, out var address)
+    private static IPEndPoint AddressOf(string text) => IPEndPoint.TryParse(text, out var address)
         ? address
         : throw new SiloStartException($"{Advertise.Name} is an IP address, which '{text}' is not.");
 

@@ -1,7 +1,9 @@
 using System.Net;
 using Orleans.Configuration;
 using Synod.Grains;
+using Synod.Orleans;
 using Synod.Orleans.AzureTables;
+using Synod.Storage.Machines;
 
 namespace Synod.Silo;
 
@@ -11,9 +13,9 @@ internal static class SynodCluster
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(0.8);
 
     public static void AddSynod(
-        this ISiloBuilder silo, SiloOptions options, TablesSiloStore store, AccessControl access, CertificateFile? certificate)
+        this ISiloBuilder silo, SiloOptions options, SiloStore store, AccessControl access, CertificateFile? certificate)
     {
-        Join(silo, options);
+        Join(silo, options, store);
         if (options.HasSiloTls)
         {
             silo.UseTlsBetweenSilos(store.Signer);
@@ -27,7 +29,7 @@ internal static class SynodCluster
         silo.Configure<ClusterOptions>(cluster =>
         {
             cluster.ClusterId = options.ClusterId;
-            cluster.ServiceId = store.Tables.ServiceId;
+            cluster.ServiceId = ServiceIdOf(store);
         });
         silo.Configure<global::Orleans.Configuration.SiloOptions>(named => named.SiloName = SiloName.New(options.HasSiloTls));
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, UnlikeSilos>();
@@ -50,7 +52,16 @@ internal static class SynodCluster
         silo.AddSynodLedger(store, access).DedicateToSynod();
     }
 
-    private static void Join(ISiloBuilder silo, SiloOptions options)
+    /// <summary>The service id, which client apps name too. Only on tables is it a choice.</summary>
+    public static string ServiceIdOf(SiloStore store) => (store as TablesSiloStore)?.Tables.ServiceId ?? ServiceIds.Default;
+
+    /// <summary>The address on which the silo listens.</summary>
+    public static IPAddress ListeningAddress(SiloOptions options) =>
+        options.Advertise is { } address && (options.Machines is not null || IPAddress.IsLoopback(address))
+            ? MachineList.ListeningAddress(address)
+            : IPAddress.Any;
+
+    private static void Join(ISiloBuilder silo, SiloOptions options, SiloStore store)
     {
         if (options.IsAlone)
         {
@@ -58,18 +69,46 @@ internal static class SynodCluster
             return;
         }
 
-        silo.UseAzureStorageClustering(members =>
+        if (store is MachinesSiloStore { Machines: var machines })
         {
-            members.TableServiceClient = TableServices.Connect(options.Cluster ?? options.Stores[0]);
-            members.TableName = "SynodMembers";
-        });
+            UseDecidedMembership(silo, machines);
+        }
+        else
+        {
+            silo.UseAzureStorageClustering(members =>
+            {
+                members.TableServiceClient = TableServices.Connect(options.Cluster ?? options.Stores[0]);
+                members.TableName = "SynodMembers";
+            });
+        }
+
         if (options.Advertise is { } address)
         {
-            silo.ConfigureEndpoints(address, options.SiloPort, options.GatewayPort, listenOnAnyHostAddress: !IPAddress.IsLoopback(address));
+            silo.ConfigureEndpoints(address, options.AdvertisedPort ?? options.SiloPort, options.GatewayPort);
+            silo.Configure<EndpointOptions>(endpoints =>
+            {
+                endpoints.SiloListeningEndpoint = new IPEndPoint(ListeningAddress(options), options.SiloPort);
+                endpoints.GatewayListeningEndpoint = new IPEndPoint(ListeningAddress(options), options.GatewayPort);
+            });
         }
         else
         {
             silo.ConfigureEndpoints(options.SiloPort, options.GatewayPort);
         }
+    }
+
+    private static void UseDecidedMembership(ISiloBuilder silo, MachinesStore machines)
+    {
+        silo.Services.AddSingleton<IMembershipTable>(services => new DecidedMembership(
+            machines.TextOf(DecidedText.Silos), machines.ExchangeSignsOfLifeAsync,
+            services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
+        silo.Configure<ClusterMembershipOptions>(membership =>
+        {
+            // After all silos fell, a joining silo waits for the old ones until their last sign of life is three of these periods old.
+            membership.IAmAliveTablePublishTimeout = TimeSpan.FromSeconds(5);
+
+            // Every change writes all rows.
+            membership.DefunctSiloExpiration = TimeSpan.FromHours(1);
+        });
     }
 }

@@ -4,11 +4,12 @@ using Synod.Gateway;
 using Synod.Import.Http;
 using Synod.Orleans;
 using Synod.Orleans.AzureTables;
+using Synod.Storage.Machines;
 using Synod.Tokens;
 
 namespace Synod.Silo;
 
-/// <summary>One silo: votes in Azure tables, an index on disk, the grains and the gateway, put together.</summary>
+/// <summary>One silo: votes in Azure tables or on machines, an index on disk, the grains and the gateway, put together.</summary>
 /// <remarks>
 /// The gateway is an application of its own and starts first. All checks come before the silo joins the cluster, since it would take the
 /// place of one that runs at the same address. While the silo reads its shards, the gateway reports its progress.
@@ -17,21 +18,24 @@ public sealed class SynodSilo : IAsyncDisposable
 {
     private const string Name = "synod-silo";
 
+    // A flush of this machine's votes blocks a thread. The pool adds one only after half a second, which is most of a probe's time.
+    private const int LeastThreadsOfMachine = 8;
+
     private readonly IHost _silo;
     private readonly WebApplication _gateway;
-    private readonly TablesSiloStore _store;
+    private readonly SiloStore _store;
     private readonly AccessControl _access;
     private readonly TextWriter _output;
 
     private SynodSilo(
-        SiloOptions options, TablesSiloStore store, AccessControl access, CertificateFile? certificate, ProviderOptions? provider,
+        SiloOptions options, SiloStore store, AccessControl access, CertificateFile? certificate, ProviderOptions? provider,
         TextWriter output)
     {
         _store = store;
         _access = access;
         _output = output;
         _silo = BuildSilo(options, store, access, certificate);
-        _gateway = BuildGateway(options, certificate, provider, access, _silo, new LastBackup(() => store.Tables.BackupNote));
+        _gateway = BuildGateway(options, certificate, provider, access, _silo, new LastBackup(() => BackupNoteOf(store)));
 
         // If either host stops, the other stops too.
         var (one, other) = (LifetimeOf(_silo), LifetimeOf(_gateway));
@@ -57,11 +61,17 @@ public sealed class SynodSilo : IAsyncDisposable
 
         output = ConsoleLog.LinesOf(output, options.Log, "Synod.Silo");
         SynodSilo? silo = null;
-        TablesSiloStore? store = null;
+        SiloStore? store = null;
         try
         {
-            RequireFree(options.SiloPort);
-            RequireFree(options.GatewayPort);
+            var machine = options.Machines is null && options.MachinePort is null ? null : LocationOf(options);
+            if (machine is not null)
+            {
+                options = options with { Advertise = machine.Own.Address, HasSiloTls = true, HasGatewayTls = HasGatewayTls(options) };
+            }
+
+            RequireFree(SynodCluster.ListeningAddress(options), options.SiloPort);
+            RequireFree(SynodCluster.ListeningAddress(options), options.GatewayPort);
             var certificate = CertificateFile.Open(
                 options.Certificate, options.CertificateKey, options.Urls, warning => output.WriteLine("Warning: " + warning),
                 isForOthers: options.HasGatewayTls);
@@ -72,12 +82,11 @@ public sealed class SynodSilo : IAsyncDisposable
 
             var provider = ProviderOptions.Read(
                 options.Issuer, options.Audience, options.PermissionsClaim, options.ConsoleClientId, options.ConsoleScope);
-            store = await TablesSiloStore.OpenAsync(
-                new TablesLocation(options.Stores, options.Key) { ServiceId = options.ServiceId },
-                new SynodSiloOptions { Data = options.Data, Acceptors = options.Acceptors, Origin = options.Origin }, options.SiloPort,
-                cancellationToken);
+            store = machine is null
+                ? await OpenTablesAsync(options, cancellationToken)
+                : await OpenMachineAsync(machine, options, certificate, output, cancellationToken);
             var access = new AccessControl(new CryptographicEntropy(), TimeProvider.System, isLocked: provider is not null);
-            await access.OpenAsync(store.Keys, cancellationToken);
+            await access.OpenAsync(store.Keys!, cancellationToken);
             access.KnowAuthorsBy(store.Signer);
             if (options.FirstKey is { } first)
             {
@@ -95,6 +104,31 @@ public sealed class SynodSilo : IAsyncDisposable
             await (silo?.DisposeAsync() ?? store?.DisposeAsync() ?? ValueTask.CompletedTask);
             throw e is OperationCanceledException ? e : new SiloStartException(e.Message, e);
         }
+    }
+
+    /// <summary>The machine that options with <see cref="SiloOptions.Machines"/> stand for.</summary>
+    /// <exception cref="SiloStartException">The options contradict each other.</exception>
+    /// <exception cref="MachineRefusedException">This machine's address or port cannot be derived.</exception>
+    public static MachineLocation LocationOf(SiloOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        var machines = options.Machines ?? throw new SiloStartException("--machine-port is for --machines.");
+        var foreign = options switch
+        {
+            { Stores.Count: > 0 } => "--store",
+            { ServiceId: not null } => "--service-id",
+            { Cluster: not null } => "--cluster",
+            { IsAlone: true } => "--alone",
+            { Acceptors: not null } => "--acceptors",
+            _ => null,
+        };
+        return foreign is not null
+            ? throw new SiloStartException($"{foreign} does not go with --machines: each machine has one acceptor, and the list of silos.")
+            : new MachineLocation(machines, machines.FindOwn(options.Advertise, options.MachinePort), options.Data ?? "./data", options.Key)
+            {
+                Origin = options.Origin,
+                Connect = KeyVaultKeys.Connect,
+            };
     }
 
     /// <summary>
@@ -117,7 +151,28 @@ public sealed class SynodSilo : IAsyncDisposable
         await _store.DisposeAsync();
     }
 
-    private static IHost BuildSilo(SiloOptions options, TablesSiloStore store, AccessControl access, CertificateFile? certificate)
+    private static bool HasGatewayTls(SiloOptions options) => options.HasGatewayTls || options.Certificate is not null;
+
+    private static string[] UrlsOf(SiloOptions options) =>
+        options.Urls.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+
+    private static async Task<SiloStore> OpenTablesAsync(SiloOptions options, CancellationToken cancellationToken) =>
+        await TablesSiloStore.OpenAsync(
+            new TablesLocation(options.Stores, options.Key) { ServiceId = options.ServiceId },
+            new SynodSiloOptions { Data = options.Data, Acceptors = options.Acceptors, Origin = options.Origin }, options.SiloPort,
+            cancellationToken);
+
+    private static async Task<SiloStore> OpenMachineAsync(
+        MachineLocation machine, SiloOptions options, CertificateFile? certificate, TextWriter output, CancellationToken cancellationToken)
+    {
+        ThreadPool.GetMinThreads(out var workers, out var completions);
+        ThreadPool.SetMinThreads(Math.Max(workers, LeastThreadsOfMachine), completions);
+        var waiting = new WaitingGateway(output);
+        await using var server = await waiting.ListenAsync(UrlsOf(options), certificate);
+        return await MachinesSiloStore.OpenAsync(machine, waiting.Report, cancellationToken);
+    }
+
+    private static IHost BuildSilo(SiloOptions options, SiloStore store, AccessControl access, CertificateFile? certificate)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         LogToConsole(builder, options);
@@ -138,7 +193,7 @@ public sealed class SynodSilo : IAsyncDisposable
     {
         // Only the command line and the environment configure the silo, never a file in the working directory.
         var builder = WebApplication.CreateBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
-        builder.WebHost.UseUrls(options.Urls.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
+        builder.WebHost.UseUrls(UrlsOf(options));
         builder.WebHost.ConfigureSynodKestrel().LimitSynodConnections(ProcessLimits.Connections);
         if (certificate is not null)
         {
@@ -191,11 +246,11 @@ public sealed class SynodSilo : IAsyncDisposable
 
     private static IHostApplicationLifetime LifetimeOf(IHost host) => host.Services.GetRequiredService<IHostApplicationLifetime>();
 
-    private static void RequireFree(int port)
+    private static void RequireFree(IPAddress address, int port)
     {
         try
         {
-            using var listener = new TcpListener(IPAddress.Any, port);
+            using var listener = new TcpListener(address, port);
             listener.Start();
         }
         catch (SocketException e)
@@ -204,9 +259,21 @@ public sealed class SynodSilo : IAsyncDisposable
         }
     }
 
+    private static IBackupNote? BackupNoteOf(SiloStore store) => store is MachinesSiloStore machine
+        ? new Storage.Sqlite.BackupNoteFile(machine.Machines.Root)
+        : ((TablesSiloStore)store).Tables.BackupNote;
+
+    private static string PlaceOf(TablesSiloStore store) =>
+        $"Data in {string.Join(", ", store.Tables.Acceptors.Select(a => a.Endpoint).Distinct())}, "
+        + $"{store.Tables.Acceptors.Count} acceptor(s), origin {store.Origin}, index in {store.IndexPath}";
+
+    private static string PlaceOf(MachinesStore store) =>
+        $"Data on {string.Join(", ", store.Description.Machines)}, origin {store.Origin}; this machine has "
+        + (store.Description.Place is > 0 and var place && store.Votes[place - 1] is not null ? $"acceptor {place}" : "no acceptor")
+        + $", in {store.Root}";
+
     private async Task ReportAsync(SiloOptions options)
     {
-        var store = _store.Tables;
         foreach (var warning in _store.Warnings)
         {
             await _output.WriteLineAsync("Warning: " + warning);
@@ -214,10 +281,8 @@ public sealed class SynodSilo : IAsyncDisposable
 
         await _output.WriteLineAsync(
             $"Silo on port {options.SiloPort}, client gateway on port {options.GatewayPort}, cluster {options.ClusterId}, "
-            + $"service {store.ServiceId}");
-        await _output.WriteLineAsync(
-            $"Data in {string.Join(", ", store.Acceptors.Select(a => a.Endpoint).Distinct())}, "
-            + $"{store.Acceptors.Count} acceptor(s), origin {store.Origin}, index in {_store.IndexPath}");
+            + $"service {SynodCluster.ServiceIdOf(_store)}");
+        await _output.WriteLineAsync(_store is MachinesSiloStore machine ? PlaceOf(machine.Machines) : PlaceOf((TablesSiloStore)_store));
         foreach (var address in Addresses)
         {
             await _output.WriteLineAsync($"Listening on {address}");

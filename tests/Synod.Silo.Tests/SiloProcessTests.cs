@@ -11,6 +11,7 @@ using Synod.Runtime;
 namespace Synod.Silo.Tests;
 
 /// <summary>Silos as operators run them: processes that share nothing but tables.</summary>
+[Collection(nameof(SiloProcessTests))]
 public sealed class SiloProcessTests : IAsyncLifetime
 {
     private const string Payments = "200";

@@ -37,6 +37,8 @@ internal sealed partial class ServerProcess : IAsyncDisposable
 
     public string Url { get; private set; } = "";
 
+    public bool HasEnded => _process.HasExited;
+
     /// <summary>Everything that it printed so far.</summary>
     public string Output
     {
@@ -136,6 +138,9 @@ internal sealed partial class ServerProcess : IAsyncDisposable
     /// <summary>SIGSTOP: its process stands still, and its connections stay open.</summary>
     public void Suspend() => Assert.Equal(0, SendSignal(_process.Id, Stop));
 
+    /// <summary>Ends its standard input.</summary>
+    public void EndInput() => _process.StandardInput.Close();
+
     /// <summary>SIGKILL: no warning, no flush.</summary>
     public async Task KillAsync()
     {
@@ -211,6 +216,7 @@ internal sealed partial class ServerProcess : IAsyncDisposable
         [Path.Combine(AppContext.BaseDirectory, program), .. arguments])
     {
         Environment = { ["DOTNET_TC_QuickJit"] = "1", ["DOTNET_TC_CallCountingDelayMs"] = "64" },
+        RedirectStandardInput = true,
         RedirectStandardOutput = true,
         RedirectStandardError = true,
     };

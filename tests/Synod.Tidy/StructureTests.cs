@@ -14,6 +14,7 @@ public class StructureTests
         ["Synod.Runtime"] = ["Synod.Consensus", "Synod.Ledger"],
         ["Synod.Hosting"] = ["Synod.Runtime"],
         ["Synod.Storage.AzureTables"] = ["Synod.Hosting", "Synod.Runtime"],
+        ["Synod.Storage.Machines"] = ["Synod.Storage.Sqlite"],
         ["Synod.Storage.Memory"] = ["Synod.Hosting", "Synod.Runtime"],
         ["Synod.Storage.Sqlite"] = ["Synod.Hosting", "Synod.Runtime"],
         ["Synod.Members"] = ["Synod.Runtime"],
@@ -31,7 +32,10 @@ public class StructureTests
         ["Synod.Orleans"] = ["Synod.Grains", "Synod.Hosting", "Synod.Storage.Sqlite"],
         ["Synod.Orleans.AzureTables"] = ["Synod.Orleans", "Synod.Storage.AzureTables"],
         ["Synod.Orleans.Testing"] = ["Synod.Orleans", "Synod.Storage.Memory"],
-        ["Synod.Silo"] = ["Synod.Gateway", "Synod.Import.Http", "Synod.Orleans.AzureTables", "Synod.Telemetry", "Synod.Tokens"],
+        ["Synod.Silo"] =
+        [
+            "Synod.Gateway", "Synod.Import.Http", "Synod.Orleans.AzureTables", "Synod.Storage.Machines", "Synod.Telemetry", "Synod.Tokens",
+        ],
         ["Synod.Client"] = ["Synod.Ledger", "Synod.Proofs"],
         ["Synod.InProcess"] = ["Synod.Client", "Synod.Gateway"],
         ["Synod.Embedded"] = ["Synod.Gateway", "Synod.Hosting", "Synod.InProcess", "Synod.Storage.Sqlite"],
@@ -39,7 +43,11 @@ public class StructureTests
         ["Synod.AppHosting"] = [],
         ["Synod.Import"] = ["Synod.Ledger"],
         ["Synod.Import.Http"] = ["Synod.Gateway", "Synod.Import"],
-        ["Synod.Cli"] = ["Synod.Client", "Synod.Import", "Synod.Server", "Synod.Storage.AzureTables", "Synod.Storage.Sqlite"],
+        ["Synod.Cli"] =
+        [
+            "Synod.Client", "Synod.Import", "Synod.Server", "Synod.Silo", "Synod.Storage.AzureTables", "Synod.Storage.Machines",
+            "Synod.Storage.Sqlite",
+        ],
     };
 
     private static IEnumerable<string> Projects =>

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Synod.Consensus;
 using Synod.Hosting;
 using Synod.Proofs;
@@ -10,6 +11,7 @@ namespace Synod.Cli;
 internal sealed class RestoreRun(BackupFolder folder)
 {
     private readonly Dictionary<ShardKey, SignerHistory> _signers = [];
+    private readonly Dictionary<ShardKey, ulong> _heights = [];
     private readonly List<ShardKey> _listed = [];
     private int _format = StoreFormats.First;
 
@@ -29,6 +31,21 @@ internal sealed class RestoreRun(BackupFolder folder)
 
     /// <summary>How many last blocks are in doubt. They count as chosen: the next leader of the original would complete them.</summary>
     public int InDoubt { get; private set; }
+
+    /// <summary>The height of each shard.</summary>
+    public IReadOnlyDictionary<ShardKey, ulong> Heights => _heights;
+
+    /// <summary>SHA-256 of all blocks that a restore writes, in hex.</summary>
+    public string Hash()
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        foreach (var (block, _) in folder.Shards.SelectMany(folder.Read))
+        {
+            hash.AppendData(block.Span);
+        }
+
+        return Convert.ToHexStringLower(hash.GetHashAndReset());
+    }
 
     /// <summary>Audits the whole backup, and checks that it is complete.</summary>
     /// <exception cref="CliException">The folder has no backup.</exception>
@@ -58,10 +75,13 @@ internal sealed class RestoreRun(BackupFolder folder)
     }
 
     /// <summary>Writes all of the backup. The list of ledgers comes last, so that an interrupted restore shows no ledgers.</summary>
+    /// <param name="acceptors">The new store's votes.</param>
+    /// <param name="format">Its declared format; null if it has the newest.</param>
+    /// <param name="cancellationToken">Interrupts it.</param>
     /// <returns>How many blocks there were.</returns>
-    public async Task<long> WriteAsync(IReadOnlyList<ISlotStore> acceptors, IStoreFormat format, CancellationToken cancellationToken)
+    public async Task<long> WriteAsync(IReadOnlyList<ISlotStore> acceptors, IStoreFormat? format, CancellationToken cancellationToken)
     {
-        await format.RaiseAsync(_format, cancellationToken);
+        await (format?.RaiseAsync(_format, cancellationToken) ?? default);
         var written = 0L;
         foreach (var shard in folder.Shards.OrderBy(shard => shard == ShardKey.Directory))
         {
@@ -108,6 +128,8 @@ internal sealed class RestoreRun(BackupFolder folder)
                     .SelectMany(ledger => Enumerable.Range(0, ledger.Shards), (ledger, number) => new ShardKey(ledger.Name, number)));
             }
         }
+
+        _heights.Add(shard, height);
 
         // The key of a consortium ledger is its member list, which is no key of the store.
         if (session.AuditOf(shard) is { Signers.Members: null } audit)

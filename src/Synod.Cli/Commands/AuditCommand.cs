@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Spectre.Console;
-using Synod.Storage.Sqlite;
 
 namespace Synod.Cli;
 
@@ -53,12 +52,12 @@ internal static class AuditCommand
         }
         else if (Uri.TryCreate(target, UriKind.Absolute, out var server) && server.Scheme is "http" or "https")
         {
-            await new ServiceAudit(session.ClientOf(server), audit, session.Cancel).RunAsync(only);
+            await new ServiceAudit(session.ClientOf([server]), audit, session.Cancel).RunAsync(only);
         }
         else if (Directory.Exists(target))
         {
-            await using var store = SqliteStoreReader.Open(target);
-            await AuditStoreAsync(session, AuditedStore.Of(store), audit);
+            await using var directory = await DataDirectory.OpenAsync(target, session.Cancel);
+            await AuditStoreAsync(session, directory.Store, audit);
         }
         else if (File.Exists(target))
         {

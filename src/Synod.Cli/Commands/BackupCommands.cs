@@ -1,7 +1,9 @@
 using System.CommandLine;
 using Synod.Hosting;
 using Synod.Runtime;
+using Synod.Silo;
 using Synod.Storage.AzureTables;
+using Synod.Storage.Machines;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Cli;
@@ -35,9 +37,9 @@ internal static class BackupCommands
                 throw CliException.Usage("--key names the signing key of tables (--store), for --with-key.");
             }
 
-            await using var directory = session.Get(data) is { } path ? SqliteStoreReader.Open(path) : null;
+            await using var directory = session.Get(data) is { } path ? await DataDirectory.OpenAsync(path, session.Cancel) : null;
             var inTables = directory is null ? await tables.OpenAsync(session) : null;
-            var store = inTables is null ? AuditedStore.Of(directory!) : AuditedStore.Of(inTables);
+            var store = inTables is null ? directory!.Store : AuditedStore.Of(inTables);
             var began = Timestamp.From(session.Host.Clock.GetUtcNow());
             var run = new BackupRun(store, new BackupFolder(session.Get(folder)), session.Cancel);
             await run.RunAsync();
@@ -49,14 +51,14 @@ internal static class BackupCommands
             if (session.Get(withKey) is { } passphrase)
             {
                 // The key file is saved after the blocks, so that it has every key that they name.
-                var keyFile = session.Get(key) ?? Path.Combine(session.Get(data)!, SigningKeyFile.Name);
+                var keyFile = session.Get(key) ?? DataDirectory.KeyOf(session.Get(data)!);
                 DurableFile.WriteAllText(
                     Path.Combine(session.Get(folder), SigningKeyFile.Name),
                     EncryptedSigningKey.Encrypt(keyFile, OriginalKey.ReadPassphrase(passphrase)), secret: true);
             }
 
             Print(session, run.Faults, run.Report);
-            await NoteAsync(session, inTables?.BackupNote ?? new BackupNoteFile(directory!.Root), began);
+            await NoteAsync(session, inTables?.BackupNote ?? new BackupNoteFile(directory!.Store.Location), began);
         });
     }
 
@@ -83,10 +85,11 @@ internal static class BackupCommands
         {
             Description = "If a shard names entries that another shard lost, leave out its blocks from there on.",
         };
-        var command = new Command("restore", "Make a new store of a backup, in a directory or in Azure tables.")
+        var command = new Command("restore", "Make a new store of a backup, in a directory, on machines or in Azure tables.")
         {
             folder, data, tables.Stores, tables.ServiceId, acceptors, key, withKey, replace, cut,
         };
+        SiloSettings.OfMachine.ToList().ForEach(command.Add);
         return command.Does(options, async session =>
         {
             var (path, keyFile, passphrase) = (session.Get(data), session.Get(key), session.Get(withKey));
@@ -95,26 +98,21 @@ internal static class BackupCommands
                 throw CliException.Usage("Give a new directory (--data) or tables (--store).");
             }
 
-            if (FaultOf(session.Get(replace), path is not null, keyFile is not null, passphrase is not null) is { } fault)
+            var machine = MachineOf(session, session.Get(replace), path, keyFile, session.Has(acceptors));
+            if (machine is null
+                && FaultOf(session.Get(replace), path is not null, keyFile is not null, passphrase is not null) is { } fault)
             {
                 throw CliException.Usage(fault);
             }
 
             using var scratch = new ScratchFiles(Path.GetTempPath(), RoomNeeded, session.Cancel);
-            var backup = new BackupFolder(session.Get(folder));
-            var (run, audit) = Audit(backup, scratch);
-            if (session.Get(cut) && audit.IsSound && audit.Ledgers.Any(verdict => !verdict.Report!.IsComplete))
-            {
-                Cut(session, backup, audit);
-                (run, audit) = Audit(backup, scratch);
-            }
-
+            var (run, audit) = Audit(session, new BackupFolder(session.Get(folder)), session.Get(cut), scratch);
             var (faults, written) = (FaultsOf(audit), 0L);
             if (faults.Count == 0)
             {
                 using var original = session.Get(replace) ? OriginalKey.Open(run, keyFile, passphrase) : null;
-                written = path is not null
-                    ? await ToDirectoryAsync(run, path, session.Get(acceptors), original, session)
+                written = machine is not null ? await ToMachineAsync(run, machine, session)
+                    : path is not null ? await ToDirectoryAsync(run, path, session.Get(acceptors), original, session)
                     : await ToTablesAsync(run, tables, session.Get(acceptors), keyFile!, original, session);
             }
 
@@ -134,6 +132,33 @@ internal static class BackupCommands
         {
             session.Output.Note("The backup is complete, but synod status will not show it: " + e.Message);
         }
+    }
+
+    private static MachineLocation? MachineOf(CommandSession session, bool isReplacement, string? path, string? key, bool hasAcceptors)
+    {
+        if (!SiloSettings.HasMachines(session.Line))
+        {
+            session.Line.RefuseWithoutMachines(SiloSettings.OfMachine);
+            return null;
+        }
+
+        return isReplacement && path is not null && key is not null && !hasAcceptors
+            ? SynodSilo.LocationOf(SiloSettings.ReadMachine(session.Line, new SiloOptions([], key, "") { Data = path }))
+            : throw CliException.Usage(
+                "--machines needs --replace, --data and --key, the original's signing key. It takes no --acceptors: each machine has one.");
+    }
+
+    private static (RestoreRun Run, AuditSession Audit) Audit(
+        CommandSession session, BackupFolder folder, bool mayCut, ScratchFiles scratch)
+    {
+        var (run, audit) = Audit(folder, scratch);
+        if (!mayCut || !audit.IsSound || audit.Ledgers.All(verdict => verdict.Report!.IsComplete))
+        {
+            return (run, audit);
+        }
+
+        Cut(session, folder, audit);
+        return Audit(folder, scratch);
     }
 
     private static (RestoreRun Run, AuditSession Audit) Audit(BackupFolder folder, ScratchFiles scratch)
@@ -178,6 +203,24 @@ internal static class BackupCommands
         new SigningKeyEditor(key).Know(run.Keys);
         session.CheckOwner(key);
         return await run.WriteAsync([.. store.Acceptors.Select(acceptor => acceptor.Store!)], store.Format, session.Cancel);
+    }
+
+    private static async Task<long> ToMachineAsync(RestoreRun run, MachineLocation machine, CommandSession session)
+    {
+        new SigningKeyEditor(machine.Key).Know(run.Keys);
+        var (written, said) = (0L, default(MachineWait));
+        var backup = new RestoredVotes(
+            run.Hash(), run.Heights, async (votes, token) => written = await run.WriteAsync([votes], format: null, token));
+        await MachinesStore.RestoreAsync(machine with { Origin = run.Origin }, backup, Report, session.Cancel);
+        return written;
+
+        void Report(MachineWait wait)
+        {
+            if (wait != said)
+            {
+                session.Output.Note((said = wait).ToString());
+            }
+        }
     }
 
     private static async Task<long> ToTablesAsync(

@@ -19,7 +19,8 @@ internal static class ConsoleCommand
         };
         return command.Does(options, async session =>
         {
-            var server = session.Get(options.Server);
+            // The relay passes requests on to one machine: the first of several.
+            var server = session.Get(options.Server)[0];
             var provider = await session.Client.ReadProviderAsync(session.Cancel);
             using var relay = new ConsoleRelay(server, session.Host.Clock);
             await using var app = relay.Build(

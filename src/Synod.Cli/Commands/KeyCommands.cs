@@ -2,6 +2,8 @@ using System.CommandLine;
 using Synod.Client;
 using Synod.Hosting;
 using Synod.Runtime;
+using Synod.Storage.AzureTables;
+using Synod.Storage.Machines;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Cli;
@@ -10,7 +12,8 @@ namespace Synod.Cli;
 internal sealed class KeyCommands
 {
     private readonly Option<string> _data = Parsed.Option(
-        "--data", "DIR", "The data directory of a service on this machine, whether it runs or not.", text => text);
+        "--data", "DIR",
+        "The data directory of a service on this machine, whether it runs or not. Of several machines, a majority must run.", text => text);
 
     private readonly TablesOption _tables = new();
 
@@ -93,7 +96,7 @@ internal sealed class KeyCommands
 
     private void CheckOwner(CommandSession session)
     {
-        if (session.Get(_data) is { } data)
+        if (session.Get(_data) is { } data && MachineDirectory.Describe(data) is null)
         {
             session.CheckOwner(new AccessFile(data).Path);
         }
@@ -116,7 +119,9 @@ internal sealed class KeyCommands
             throw CliException.Usage("Keys are in a directory (--data) or in tables (--store).");
         }
 
-        IAccessStore? store = data is not null ? new AccessFile(data)
+        var machines = data is null ? null : session.Keep(MachinesReader.Open(data, KeyVaultKeys.Connect));
+        var store = machines is not null ? machines.Keys
+            : data is not null ? new AccessFile(data)
             : _tables.IsGiven(session) ? (await _tables.OpenAsync(session)).Access
             : null;
         if (store is null)

@@ -1,9 +1,11 @@
+using System.CommandLine;
 using Synod.Hosting;
 using Synod.Server;
+using Synod.Silo;
 
 namespace Synod.Cli;
 
-/// <summary><c>synod serve</c>: the server, with the options of <c>Synod.Server</c>.</summary>
+/// <summary><c>synod serve</c>: the server, with the options of <c>Synod.Server</c>; with <c>--machines</c> the silo.</summary>
 internal static class ServeCommand
 {
     public const string Name = "serve";
@@ -11,7 +13,7 @@ internal static class ServeCommand
     public static Command Build(CommonOptions options)
     {
         var command = new Command(Name, "Serve ledgers over HTTP until it is stopped.");
-        foreach (var option in ServerCommand.Options)
+        foreach (var option in ServerCommand.Options.Concat(SiloSettings.BeyondServer))
         {
             command.Options.Add(option);
         }
@@ -20,18 +22,78 @@ internal static class ServeCommand
         {
             var output = new CommandOutput(options.Host, parsed.GetValue(options.Json));
             var log = output.IsJson ? options.Host.Error : options.Host.Out;
-            return (int)await CommandRunner.GuardAsync(output, () => ServeAsync(ServerCommand.Read(parsed), log, stop), stop);
+            return (int)await CommandRunner.GuardAsync(output, () => ServeAsync(parsed, log, stop), stop);
         });
         return command;
     }
 
-    private static async Task<ExitCode> ServeAsync(ServerOptions options, TextWriter output, CancellationToken stop)
+    private static async Task<ExitCode> ServeAsync(ParseResult parsed, TextWriter output, CancellationToken stop)
     {
         var (isOut, isError) = (ReferenceEquals(output, Console.Out), ReferenceEquals(output, Console.Error));
 
         // An unread console must not block the server.
         using var console = isOut || isError ? BackgroundConsole.Begin() : null;
-        await ServerCommand.RunAsync(options, isOut ? Console.Out : isError ? Console.Error : output, stop);
+        output = isOut ? Console.Out : isError ? Console.Error : output;
+        var server = ServerCommand.Read(parsed);
+        if (SiloSettings.HasMachines(parsed))
+        {
+            if (server.MemberPort is not null)
+            {
+                throw CliException.Usage("--member-port does not go with --machines: a member of a consortium is a single server.");
+            }
+
+            await ServeMachineAsync(SiloSettings.ReadBeyondServer(parsed, SiloOptionsOf(server)), output, stop);
+        }
+        else
+        {
+            parsed.RefuseWithoutMachines(SiloSettings.BeyondServer);
+            await ServerCommand.RunAsync(server, output, stop);
+        }
+
         return ExitCode.Ok;
     }
+
+    /// <summary>Refuses a command line that has one of these options.</summary>
+    public static void RefuseWithoutMachines(this ParseResult parsed, IEnumerable<Option> options)
+    {
+        if (options.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } given)
+        {
+            throw CliException.Usage($"{given.Name} is for --machines.");
+        }
+    }
+
+    private static async Task ServeMachineAsync(SiloOptions options, TextWriter output, CancellationToken stop)
+    {
+        try
+        {
+            await using var silo = await SynodSilo.StartAsync(options, output, stop);
+            await silo.RunUntilStoppedAsync(stop);
+        }
+        catch (OperationCanceledException)
+        {
+            // Stopped before it was ready, so no accepted request needs an answer.
+            await output.WriteLineAsync("Stopped");
+        }
+    }
+
+    private static SiloOptions SiloOptionsOf(ServerOptions server) => new(
+        server.Stores, server.Key ?? throw CliException.Usage("--machines needs --key FILE, the signing key; the first machine makes it."),
+        server.Urls)
+    {
+        Data = server.Data,
+        Acceptors = server.Acceptors,
+        Origin = server.Origin,
+        ServiceId = server.ServiceId,
+        Certificate = server.Certificate,
+        CertificateKey = server.CertificateKey,
+        Issuer = server.Issuer,
+        Audience = server.Audience,
+        PermissionsClaim = server.PermissionsClaim,
+        HasConsole = server.HasConsole,
+        ConsoleClientId = server.ConsoleClientId,
+        ConsoleScope = server.ConsoleScope,
+        Log = server.Log,
+        AllowsPrivateWebhooks = server.AllowsPrivateWebhooks,
+        RateLimit = server.RateLimit,
+    };
 }

@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json.Serialization.Metadata;
 using Synod.Hosting;
 using Synod.Storage.AzureTables;
-using Synod.Storage.Sqlite;
 
 namespace Synod.Cli;
 
@@ -155,7 +154,7 @@ internal sealed class SigningKeyCommands
                 throw CliException.Usage("Give a directory (--data) or the file of a key (--key).");
             }
 
-            var file = session.Get(_key) ?? Path.Combine(session.Get(_data)!, SigningKeyFile.Name);
+            var file = session.Get(_key) ?? DataDirectory.KeyOf(session.Get(_data)!);
             var editor = new SigningKeyEditor(file);
             await edit(session, editor);
             Print(session, editor.List());
@@ -181,8 +180,8 @@ internal sealed class SigningKeyCommands
             return await ReadKeysAsync(AuditedStore.Of(await _tables.OpenAsync(session)), session.Cancel);
         }
 
-        await using var directory = SqliteStoreReader.Open(path);
-        return await ReadKeysAsync(AuditedStore.Of(directory), session.Cancel);
+        await using var directory = await DataDirectory.OpenAsync(path, session.Cancel);
+        return await ReadKeysAsync(directory.Store, session.Cancel);
     }
 
     /// <summary>

@@ -4,6 +4,7 @@ using Synod.Hosting;
 using Synod.Proofs;
 using Synod.Runtime;
 using Synod.Server;
+using Synod.Silo;
 using Synod.Storage.AzureTables;
 using Synod.Storage.Sqlite;
 
@@ -18,7 +19,7 @@ internal static class CommandRunner
     {
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            using var session = new CommandSession(options, parsed, cancellationToken);
+            await using var session = new CommandSession(options, parsed, cancellationToken);
             return (int)await GuardAsync(session.Output, () => RunAsync(session, action), cancellationToken);
         });
         return command;
@@ -65,7 +66,7 @@ internal static class CommandRunner
             return output.Fail(ExitCode.VerificationFailed, exception.Message);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ServerStartException
-            or KeyFileException or StoreDirectoryException or AzureTablesStoreException)
+            or KeyFileException or StoreDirectoryException or AzureTablesStoreException or SiloStartException or MachineRefusedException)
         {
             return output.Fail(ExitCode.Usage, exception.Message);
         }
@@ -108,12 +109,15 @@ internal static class CommandRunner
 }
 
 /// <summary>One run of one command: its options, its output, and a client made when it is first asked for.</summary>
-internal sealed class CommandSession(CommonOptions options, ParseResult parsed, CancellationToken cancellationToken) : IDisposable
+internal sealed class CommandSession(CommonOptions options, ParseResult parsed, CancellationToken cancellationToken) : IAsyncDisposable
 {
+    private readonly List<IAsyncDisposable?> _kept = [];
     private HttpClient? _http;
     private SynodClient? _client;
 
     public CliHost Host => options.Host;
+
+    public ParseResult Line => parsed;
 
     public CancellationToken Cancel => cancellationToken;
 
@@ -141,13 +145,14 @@ internal sealed class CommandSession(CommonOptions options, ParseResult parsed, 
 
     public T Get<T>(Argument<T> argument) => parsed.GetValue(argument)!;
 
-    /// <summary>A client of the service at an address; one service for each run of a command.</summary>
-    public SynodClient ClientOf(Uri server)
+    /// <summary>A client of the service at its addresses; one service for each run of a command.</summary>
+    public SynodClient ClientOf(IReadOnlyList<Uri> addresses)
     {
         // The client has its own time-outs. HttpClient's would silently cut a long answer off.
-        _http = new HttpClient(Host.Transport()) { BaseAddress = server, Timeout = System.Threading.Timeout.InfiniteTimeSpan };
+        _http = new HttpClient(Host.Transport()) { Timeout = System.Threading.Timeout.InfiniteTimeSpan };
         return new SynodClient(_http, new SynodClientOptions
         {
+            Addresses = addresses,
             ApiKey = Get(options.ApiKey) is { Length: > 0 } key ? key : null,
             Clock = Host.Clock,
             Retry = Host.Retry with { TotalTime = Get(options.Timeout) },
@@ -163,7 +168,22 @@ internal sealed class CommandSession(CommonOptions options, ParseResult parsed, 
         }
     }
 
-    public void Dispose() => _http?.Dispose();
+    /// <summary>Keeps something open until the command ends.</summary>
+    public T Keep<T>(T open)
+        where T : IAsyncDisposable?
+    {
+        _kept.Add(open);
+        return open;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _http?.Dispose();
+        foreach (var open in _kept.OfType<IAsyncDisposable>())
+        {
+            await open.DisposeAsync();
+        }
+    }
 
     private LedgerName? OrNull(Option<LedgerName> option) => Get(option) is { Value.Length: > 0 } ledger ? ledger : null;
 }

@@ -17,8 +17,8 @@ internal sealed class CommonOptions
     {
         Host = host;
         Server = Parsed.Option(
-            "--server", "URL", $"The service's address. Default: ${ServerVariable}, or {DefaultServer}.", ParseServer,
-            () => host.Environment(ServerVariable) ?? DefaultServer);
+            "--server", "URL", $"The service's address, or several, separated by commas. Default: ${ServerVariable}, or {DefaultServer}.",
+            ParseServers, () => host.Environment(ServerVariable) ?? DefaultServer);
         (Ledger, OptionalLedger) = (LedgerOption(), LedgerOption());
         Ledger.Required = host.Environment(LedgerVariable) is null;
         NamedLedger = Parsed.Option("--ledger", "NAME", "The ledger.", LedgerName.Parse);
@@ -41,7 +41,7 @@ internal sealed class CommonOptions
         Recursive = true,
     };
 
-    public Option<Uri> Server { get; }
+    public Option<Uri[]> Server { get; }
 
     public Option<LedgerName> Ledger { get; }
 
@@ -67,6 +67,8 @@ internal sealed class CommonOptions
         command.Add(Timeout);
         return command;
     }
+
+    private static Uri[] ParseServers(string text) => Array.ConvertAll(text.Split(',', StringSplitOptions.TrimEntries), ParseServer);
 
     private static Uri ParseServer(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https"

@@ -35,7 +35,7 @@ internal static class HealthEndpoints
         });
     }
 
-    private static IResult Live() => Answers.Json(new HealthBody("live"), GatewayJson.Written.HealthBody);
+    public static IResult Live() => Answers.Json(new HealthBody("live"), GatewayJson.Written.HealthBody);
 
     private static async Task<IResult> ReadyAsync(ILedgerService ledgers, AccessControl access, HttpContext http)
     {

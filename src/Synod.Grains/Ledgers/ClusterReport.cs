@@ -112,7 +112,7 @@ internal sealed class SiloReport(
 
     /// <summary>Warnings about the silo's storage, for operators.</summary>
     public IReadOnlyList<string> Warnings =>
-        [.. ports.Warnings, .. shards.LedHere.SelectMany(shard => shard.Damage).Select(damage => damage.ToString())];
+        [.. ports.Warnings, .. ports.PassingWarnings(), .. shards.LedHere.SelectMany(shard => shard.Damage).Select(damage => $"{damage}")];
 
     /// <summary>Why the silo does not answer requests; null if it does.</summary>
     public async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>

@@ -27,6 +27,11 @@ internal sealed record StoreFiles(string Root)
     /// <summary>Names the silos that serve the directory together (<see cref="SiloSeat.Group"/>).</summary>
     public string SiloGroup => Path.Combine(Root, "silos.id");
 
+    /// <summary>Held by the process that has the directory of a machine open.</summary>
+    public string MachineLock => Path.Combine(Root, "machine.lock");
+
+    public string MachineNotes => Path.Combine(Root, "notes.json");
+
     public string Acceptor(int number) =>
         Path.Combine(Root, string.Create(CultureInfo.InvariantCulture, $"acceptor-{number}.db"));
 
@@ -34,14 +39,16 @@ internal sealed record StoreFiles(string Root)
     public static StoreFiles In(string path) => new(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)));
 
     /// <summary>A file that no store would have put there; null if there is none.</summary>
-    public string? FindForeign()
+    /// <param name="allowed">The full path of one more file that may be there.</param>
+    public string? FindForeign(string? allowed)
     {
         // An interrupted creation leaves the lock and an unfinished manifest. A new disk has `lost+found`.
         string[] known =
         [
             Lock, Manifest, Manifest + UnfinishedSuffix, Access, Access + UnfinishedSuffix, Path.Combine(Root, "lost+found"),
         ];
-        return Directory.EnumerateFileSystemEntries(Root).FirstOrDefault(entry => !known.Contains(entry) && !MemberFiles.IsKey(entry));
+        return Directory.EnumerateFileSystemEntries(Root)
+            .FirstOrDefault(entry => !known.Contains(entry) && entry != allowed && !MemberFiles.IsKey(entry));
     }
 }
 

@@ -37,19 +37,37 @@ internal sealed record StoreManifest
     /// <summary>False from the moment the directory is claimed until all of its files are there.</summary>
     public required bool Complete { get; init; }
 
-    private bool IsPlausible =>
-        StoreId.Length == 32
-        && StoreId.All(char.IsAsciiHexDigitLower)
-        && StoreOptions.IsSetSize(Acceptors)
-        && StoreOptions.IsOrigin(Origin);
+    private bool IsPlausible => IsId(StoreId) && StoreOptions.IsSetSize(Acceptors) && StoreOptions.IsOrigin(Origin);
 
     /// <summary>Reads the file; null if it is not there.</summary>
+    /// <exception cref="StoreDirectoryException">It cannot be read, this program does not understand it, or it is a machine's.</exception>
+    public static StoreManifest? Read(string path) => Read(path, (text, isOfMachine) => isOfMachine
+        ? throw new StoreDirectoryException(
+            $"'{Path.GetDirectoryName(path)}' is the directory of one of several machines. Serve it with --machines.")
+        : JsonSerializer.Deserialize<StoreManifest>(text, Json) is { IsPlausible: true } manifest ? manifest : throw Senseless(path));
+
+    /// <summary>Reads the file of one of several machines; null if it is not there, or is a single server's.</summary>
     /// <exception cref="StoreDirectoryException">It cannot be read, or this program does not understand it.</exception>
-    public static StoreManifest? Read(string path)
+    public static MachineDescription? ReadMachine(string path) => Read(path, (text, isOfMachine) => !isOfMachine ? null
+        : JsonSerializer.Deserialize<MachineDescription>(text, MachineJson.Options) is { } machine && MakesSense(machine) ? machine
+        : throw Senseless(path));
+
+    /// <summary>Replaces the file, durably.</summary>
+    public void Write(string path) => DurableFile.WriteAllText(path, JsonSerializer.Serialize(this, Json) + "\n");
+
+    private static bool IsId(string text) => text.Length == 32 && text.All(char.IsAsciiHexDigitLower);
+
+    private static bool MakesSense(MachineDescription machine) =>
+        IsId(machine.Id) && (machine.Store is null || IsId(machine.Store))
+        && StoreOptions.Fault(machine.Machines.Count, machine.Origin) is null
+        && machine.Place >= (machine.HasAcceptor ? 1 : 0) && machine.Place <= machine.Machines.Count;
+
+    private static T? Read<T>(string path, Func<string, bool, T?> parse)
+        where T : class
     {
         try
         {
-            return File.Exists(path) ? Parse(path, InputFile.ReadAllText(path)) : null;
+            return File.Exists(path) ? Parse(path, InputFile.ReadAllText(path), parse) : null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -57,27 +75,21 @@ internal sealed record StoreManifest
         }
     }
 
-    /// <summary>Replaces the file, durably.</summary>
-    public void Write(string path) => DurableFile.WriteAllText(path, JsonSerializer.Serialize(this, Json) + "\n");
-
-    private static StoreManifest Parse(string path, string text)
+    private static T? Parse<T>(string path, string text, Func<string, bool, T?> parse)
     {
         try
         {
             // The format is read first: in another version, the other members may mean something else.
-            using (var document = JsonDocument.Parse(text))
+            using var document = JsonDocument.Parse(text);
+            var format = document.RootElement.GetProperty("format").GetInt32();
+            if (format is < StoreFormats.First or > StoreFormats.Newest)
             {
-                var format = document.RootElement.GetProperty("format").GetInt32();
-                if (format is < StoreFormats.First or > StoreFormats.Newest)
-                {
-                    throw new StoreDirectoryException(
-                        $"'{path}' says that the store has format {format}; this program reads formats {StoreFormats.First} to "
-                        + $"{StoreFormats.Newest}. Use the version of Synod that wrote it, or a later one.");
-                }
+                throw new StoreDirectoryException(
+                    $"'{path}' says that the store has format {format}; this program reads formats {StoreFormats.First} to "
+                    + $"{StoreFormats.Newest}. Use the version of Synod that wrote it, or a later one.");
             }
 
-            var manifest = JsonSerializer.Deserialize<StoreManifest>(text, Json);
-            return manifest is { IsPlausible: true } ? manifest : throw Garbage(path, "its members make no sense.", null);
+            return parse(text, document.RootElement.TryGetProperty("machines", out _));
         }
         catch (Exception error)
             when (error is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
@@ -85,6 +97,8 @@ internal sealed record StoreManifest
             throw Garbage(path, error.Message, error);
         }
     }
+
+    private static StoreDirectoryException Senseless(string path) => Garbage(path, "its members make no sense.", null);
 
     private static StoreDirectoryException Garbage(string path, string words, Exception? inner) => new(
         $"'{path}' is unreadable: {words} Nothing in the directory was changed; restore this file from a backup.", inner);

@@ -206,7 +206,7 @@ internal sealed class SegmentFile(SegmentDirectory directory, SegmentName name, 
             var handle = Open();
             try
             {
-                RandomAccess.Write(handle, bytes, offset);
+                DurableFile.Write(handle, bytes, offset);
                 return;
             }
             catch (ObjectDisposedException) when (WasClosed(handle))

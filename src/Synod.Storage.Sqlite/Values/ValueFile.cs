@@ -255,7 +255,7 @@ internal sealed class ValueFile : IDisposable
             throw new IOException("no room", ValueLog.DiskFull);
         }
 
-        RandomAccess.Write(_handle, bytes, offset);
+        DurableFile.Write(_handle, bytes, offset);
         RandomAccess.FlushToDisk(_handle);
     }
 }

@@ -1,0 +1,41 @@
+using Synod.Hosting;
+using Synod.Runtime;
+using Synod.Storage.AzureTables;
+using Synod.Storage.Machines;
+using Synod.Storage.Sqlite;
+
+namespace Synod.Cli;
+
+/// <summary>The store that a data directory stands for, open to be read: a single server's, or the whole store of a machine.</summary>
+internal sealed class DataDirectory(AuditedStore store, IAsyncDisposable reader) : IAsyncDisposable
+{
+    public AuditedStore Store => store;
+
+    /// <summary>The file of a directory's signing key.</summary>
+    public static string KeyOf(string path) => MachineDirectory.Describe(path)?.Key ?? Path.Combine(path, SigningKeyFile.Name);
+
+    /// <exception cref="StoreDirectoryException">The directory has no store.</exception>
+    /// <exception cref="KeyFileException">A machine's signing key cannot be read.</exception>
+    public static async Task<DataDirectory> OpenAsync(string path, CancellationToken cancellationToken)
+    {
+        if (MachinesReader.Open(path, KeyVaultKeys.Connect) is not { } machines)
+        {
+            var single = SqliteStoreReader.Open(path);
+            return new DataDirectory(AuditedStore.Of(single), single);
+        }
+
+        var acceptors = await machines.OpenAcceptorsAsync(cancellationToken);
+        var all = new AuditedStore(
+            Path.GetFullPath(path), [.. acceptors.Select(one => new AuditedAcceptor(one.Location, one.Votes, one.Lost))], null, null);
+        try
+        {
+            return new DataDirectory(all with { Witness = new IndexWitness(machines.OpenIndex()) }, machines);
+        }
+        catch (StoreException e)
+        {
+            return new DataDirectory(all with { WitnessLost = e.Message }, machines);
+        }
+    }
+
+    public ValueTask DisposeAsync() => reader.DisposeAsync();
+}

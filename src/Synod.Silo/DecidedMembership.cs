@@ -1,0 +1,123 @@
+using System.Globalization;
+using System.Text.Json;
+
+namespace Synod.Silo;
+
+/// <summary>
+/// Orleans' list of silos as a <see cref="DecidedText"/>: all rows are one text, whose version is that of the table. So a silo that reaches
+/// no majority of the machines can declare no other silo dead.
+/// </summary>
+/// <remarks>
+/// Without a majority a call waits. Orleans pauses longer after each failure, up to a minute, and would notice late that one is back.
+/// </remarks>
+/// <param name="text">The text.</param>
+/// <param name="exchangeSignsOfLife">Tells the machines of a living silo, if it gets one, and returns the age of each sign.</param>
+/// <param name="leaving">Cancelled when this silo leaves. From then on no call waits: the others notice by their probes.</param>
+internal sealed class DecidedMembership(
+    DecidedText text, Func<string?, Task<IReadOnlyDictionary<string, TimeSpan>>> exchangeSignsOfLife, CancellationToken leaving)
+    : IMembershipTable
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+
+    public Task InitializeMembershipTable(bool tryInitTableVersion) => Task.CompletedTask;
+
+    public Task DeleteMembershipTableEntries(string clusterId) => RemoveAsync(_ => true);
+
+    public Task CleanupDefunctSiloEntries(DateTimeOffset beforeDate) =>
+        RemoveAsync(row => row.Status == SiloStatus.Dead && row.NewestTime() < beforeDate.UtcDateTime);
+
+    public async Task<MembershipTableData> ReadAll()
+    {
+        var signs = exchangeSignsOfLife(null);
+        var (table, ages, now) = (await ReadAsync(), await signs, DateTime.UtcNow);
+        var tag = TagOf(table);
+        return new MembershipTableData(
+            [.. RowsOf(table).Select(row => Tuple.Create(row.ToEntry(ages.TryGetValue(row.Silo, out var age) ? now - age : null), tag))],
+            new TableVersion(checked((int)table.Number), tag));
+    }
+
+    public async Task<MembershipTableData> ReadRow(SiloAddress key)
+    {
+        var all = await ReadAll();
+        return all.TryGet(key) is { } row ? new MembershipTableData(row, all.Version) : new MembershipTableData(all.Version);
+    }
+
+    public Task<bool> InsertRow(MembershipEntry entry, TableVersion tableVersion) => WriteAsync(Row.Of(entry), tableVersion, isNew: true);
+
+    // The table's version protects the row too.
+    public Task<bool> UpdateRow(MembershipEntry entry, string etag, TableVersion tableVersion) =>
+        WriteAsync(Row.Of(entry), tableVersion, isNew: false);
+
+    // It changes no version, so it is not decided: the machines keep it in memory.
+    public Task UpdateIAmAlive(MembershipEntry entry) => exchangeSignsOfLife(entry.SiloAddress.ToParsableString());
+
+    private static string TagOf(TextVersion table) => table.Number.ToString(CultureInfo.InvariantCulture);
+
+    private static Row[] RowsOf(TextVersion table) =>
+        table.Text is null ? [] : JsonSerializer.Deserialize<Row[]>(table.Text, MachineJson.Options)!;
+
+    private async Task<bool> WriteAsync(Row row, TableVersion expected, bool isNew)
+    {
+        var table = await ReadAsync();
+        var rows = RowsOf(table);
+        return expected.VersionEtag == TagOf(table) && rows.Any(other => other.Silo == row.Silo) != isNew
+            && await ReplaceAsync(table, [.. rows.Where(other => other.Silo != row.Silo), row]);
+    }
+
+    private async Task RemoveAsync(Func<Row, bool> isGone)
+    {
+        var table = await ReadAsync();
+        while (RowsOf(table).Any(isGone) && !await ReplaceAsync(table, [.. RowsOf(table).Where(row => !isGone(row))]))
+        {
+            table = await ReadAsync();
+        }
+    }
+
+    private Task<TextVersion> ReadAsync() => WithMajorityAsync(() => text.ReadAsync(CancellationToken.None), () => text.Known);
+
+    private Task<bool> ReplaceAsync(TextVersion table, Row[] rows) => WithMajorityAsync(
+        () => text.TryReplaceAsync(table, JsonSerializer.Serialize(rows, MachineJson.Options), CancellationToken.None), () => true);
+
+    private async Task<T> WithMajorityAsync<T>(Func<Task<T>> ask, Func<T> whenLeaving)
+    {
+        while (true)
+        {
+            try
+            {
+                return await ask();
+            }
+            catch (NoQuorumException) when (leaving.IsCancellationRequested)
+            {
+                return whenLeaving();
+            }
+            catch (NoQuorumException)
+            {
+                await Task.Delay(Pause, CancellationToken.None);
+            }
+        }
+    }
+
+    private sealed record Suspicion(string By, DateTime At);
+
+    private sealed record Row(
+        string Silo, SiloStatus Status, int Gateway, string? Host, string? Name, DateTime Start, DateTime Alive, Suspicion[] Suspicions)
+    {
+        public static Row Of(MembershipEntry entry) => new(
+            entry.SiloAddress.ToParsableString(), entry.Status, entry.ProxyPort, entry.HostName, entry.SiloName, entry.StartTime,
+            entry.IAmAliveTime, [.. (entry.SuspectTimes ?? []).Select(vote => new Suspicion(vote.Item1.ToParsableString(), vote.Item2))]);
+
+        public DateTime NewestTime() => Suspicions.Select(suspicion => suspicion.At).Append(Start).Append(Alive).Max();
+
+        public MembershipEntry ToEntry(DateTime? heard) => new()
+        {
+            SiloAddress = SiloAddress.FromParsableString(Silo),
+            Status = Status,
+            ProxyPort = Gateway,
+            HostName = Host!,
+            SiloName = Name!,
+            StartTime = Start,
+            IAmAliveTime = heard ?? Alive,
+            SuspectTimes = [.. Suspicions.Select(suspicion => Tuple.Create(SiloAddress.FromParsableString(suspicion.By), suspicion.At))],
+        };
+    }
+}

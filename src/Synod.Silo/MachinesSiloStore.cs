@@ -1,0 +1,50 @@
+using Synod.Orleans;
+using Synod.Storage.Machines;
+
+namespace Synod.Silo;
+
+/// <summary>Votes on the disks of several machines, and an index on this one's.</summary>
+internal sealed class MachinesSiloStore(MachinesStore machines, Storage.Sqlite.SqliteShardIndex index) : SiloStore
+{
+    public MachinesStore Machines => machines;
+
+    public override string Id => machines.Id;
+
+    public override string Origin => machines.Origin;
+
+    public override IReadOnlyList<ISlotStore?> Votes => machines.Votes;
+
+    public override IShardIndex Index => index;
+
+    public override ICheckpointSigner Signer => machines.Signer;
+
+    public override IAccessStore Keys { get; } = new DecidedKeys(machines.TextOf(DecidedText.Keys));
+
+    public override IStoreFormat Format => machines;
+
+    public override IReadOnlyList<string> Warnings { get; } = machines.Warnings;
+
+    public override IReadOnlyList<string> PassingWarnings => machines.Missing;
+
+    /// <inheritdoc cref="MachinesStore.OpenAsync"/>
+    public static async Task<MachinesSiloStore> OpenAsync(
+        MachineLocation location, Action<MachineWait> waiting, CancellationToken cancellationToken)
+    {
+        var machines = await MachinesStore.OpenAsync(location, waiting, cancellationToken);
+        try
+        {
+            return new MachinesSiloStore(machines, machines.OpenIndex());
+        }
+        catch
+        {
+            await machines.DisposeAsync();
+            throw;
+        }
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        await index.DisposeAsync();
+        await machines.DisposeAsync();
+    }
+}

@@ -1,0 +1,33 @@
+using Synod.Gateway;
+using Synod.Storage.Machines;
+
+namespace Synod.Silo;
+
+/// <summary>
+/// Stands in for the HTTP API while a machine waits for the others, which may take as long as an operator does. It is live, answers all
+/// other requests with 503 <c>starting</c>, and prints each new cause once.
+/// </summary>
+internal sealed class WaitingGateway(TextWriter output)
+{
+    private volatile MachineWait _wait = new("The machine opens its store.", "");
+
+    public Task<BareServer> ListenAsync(string[] urls, CertificateFile? certificate) => BareServer.StartAsync(
+        host =>
+        {
+            host.UseUrls(urls);
+            if (certificate is not null)
+            {
+                host.UseSynodCertificate(() => certificate.Current);
+            }
+        },
+        http => StartingAnswers.WriteAsync(http, _wait.Summary));
+
+    public void Report(MachineWait wait)
+    {
+        if (wait != _wait)
+        {
+            _wait = wait;
+            output.WriteLine(wait.ToString());
+        }
+    }
+}

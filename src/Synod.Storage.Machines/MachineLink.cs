@@ -1,0 +1,127 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Text;
+using System.Text.Json;
+
+namespace Synod.Storage.Machines;
+
+/// <summary>The connection to the port of one machine: HTTP/2 over TLS, on which both ends prove that they have the signing key.</summary>
+/// <param name="address">The machine, as <c>HOST:PORT</c>.</param>
+/// <param name="certificates">The proofs.</param>
+internal sealed class MachineLink(string address, PeerCertificates certificates) : IMachinePeer, IDisposable
+{
+    private readonly Uri _base = new($"https://{address}/");
+
+    private readonly HttpClient _http = new(new SocketsHttpHandler
+    {
+        UseProxy = false,
+        UseCookies = false,
+        AllowAutoRedirect = false,
+        ActivityHeadersPropagator = null,
+        InitialHttp2StreamWindowSize = MachineWire.WindowBytes,
+
+        // Shards have shorter limits of their own. These end a connection whose other end is gone, and the waiting of an audit.
+        ConnectTimeout = TimeSpan.FromSeconds(10),
+        KeepAlivePingDelay = TimeSpan.FromSeconds(2),
+        KeepAlivePingTimeout = TimeSpan.FromSeconds(10),
+        SslOptions = new SslClientAuthenticationOptions
+        {
+            LocalCertificateSelectionCallback = (_, _, _, _, _) => certificates.Create(),
+            RemoteCertificateValidationCallback = (_, certificate, _, _) => certificates.IsOfPeer(certificate),
+            AllowTlsResume = false,
+        },
+    })
+    {
+        Timeout = Timeout.InfiniteTimeSpan,
+    };
+
+    public ValueTask<MachineDescription> DescribeAsync(CancellationToken cancellationToken) =>
+        AskAsync<MachineDescription>(Request(HttpMethod.Get, "machine"), cancellationToken);
+
+    public ValueTask<IReadOnlyDictionary<ShardKey, VoteMark>> HeardAsync(string store, int acceptor, CancellationToken cancellationToken) =>
+        AskAsync<IReadOnlyDictionary<ShardKey, VoteMark>>(Request(HttpMethod.Get, $"{store}/heard/{acceptor}"), cancellationToken);
+
+    public ISlotStore VotesOf(string store, int acceptor) => new MachineSlotStore(this, store, acceptor);
+
+    /// <summary>Reads how many milliseconds ago the machine heard of each silo, after telling it of one.</summary>
+    /// <param name="store">The store.</param>
+    /// <param name="silo">A silo that is alive; null to tell of none.</param>
+    /// <param name="cancellationToken">Ends the waiting.</param>
+    public ValueTask<IReadOnlyDictionary<string, long>> AliveAsync(string store, string? silo, CancellationToken cancellationToken) =>
+        AskAsync<IReadOnlyDictionary<string, long>>(
+            silo is null
+                ? Request(HttpMethod.Get, $"{store}/alive")
+                : Request(HttpMethod.Post, $"{store}/alive/{Uri.EscapeDataString(silo)}"),
+            cancellationToken);
+
+    /// <summary>Makes the machine at a place of the list raise its format.</summary>
+    public async ValueTask RaiseFormatAsync(string store, int place, int format, CancellationToken cancellationToken) =>
+        await SendAsync(Request(HttpMethod.Post, $"{store}/format/{format}", place), answer => answer, cancellationToken);
+
+    public HttpRequestMessage Request(HttpMethod method, string path, int? acceptor = null)
+    {
+        var request = new HttpRequestMessage(method, new Uri(_base, path))
+        {
+            Version = HttpVersion.Version20,
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+        };
+        if (acceptor is { } number)
+        {
+            request.Headers.TryAddWithoutValidation(MachineWire.AcceptorHeader, number.ToString(CultureInfo.InvariantCulture));
+        }
+
+        return request;
+    }
+
+    /// <summary>Sends a request, disposes of it, and reads an answer of 200 or 412.</summary>
+    /// <exception cref="StoreException">There is no such answer.</exception>
+    public async ValueTask<T> SendAsync<T>(HttpRequestMessage request, Func<MachineReply, T> read, CancellationToken cancellationToken)
+    {
+        try
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+            var body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
+            if (response.StatusCode is HttpStatusCode.OK or HttpStatusCode.PreconditionFailed)
+            {
+                var tag = response.Headers.NonValidated.TryGetValues("ETag", out var values) ? values.ToString() : null;
+                return read(new MachineReply(tag, body));
+            }
+
+            var words = $"The machine {address}: {(body.Length > 0 ? Encoding.UTF8.GetString(body) : $"{response.StatusCode}.")}";
+            throw response.StatusCode == MachineWire.Damaged ? new CorruptRecordException(words) : new StoreException(words);
+        }
+        catch (Exception e) when (
+            e is HttpRequestException or IOException or SocketException or OperationCanceledException or ObjectDisposedException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw new StoreException(
+                e.InnerException is AuthenticationException
+                    ? $"The machine {address} does not have this machine's signing key. Copy the same file to all."
+                    : $"The machine {address} does not answer: {e.GetBaseException().Message.TrimEnd('.')}.",
+                e);
+        }
+        catch (Exception e) when (e is FormatException or JsonException)
+        {
+            throw new StoreException($"The answer of the machine {address} cannot be read: {e.Message}", e);
+        }
+        finally
+        {
+            request.Dispose();
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private ValueTask<T> AskAsync<T>(HttpRequestMessage request, CancellationToken cancellationToken) => SendAsync(
+        request, answer => JsonSerializer.Deserialize<T>(answer.Body, MachineJson.Options) ?? throw new JsonException("It is null."),
+        cancellationToken);
+}
+
+/// <summary>A machine's answer.</summary>
+/// <param name="Tag">Its <c>ETag</c>; null for none.</param>
+/// <param name="Body">Its body.</param>
+internal readonly record struct MachineReply(string? Tag, byte[] Body);

@@ -1,0 +1,99 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+
+namespace Synod.Storage.Machines;
+
+/// <summary>The addresses of the machines that have a store's acceptors, in the order of their numbers.</summary>
+public sealed class MachineList
+{
+    /// <summary>The port for votes of an address that names none.</summary>
+    public const int DefaultPort = 5081;
+
+    private readonly Uri[] _machines;
+
+    private MachineList(Uri[] machines) => _machines = machines;
+
+    /// <summary>Each address as <c>HOST:PORT</c>.</summary>
+    public IReadOnlyList<string> Addresses =>
+        [.. _machines.Select(machine => string.Create(CultureInfo.InvariantCulture, $"{machine.Host}:{machine.Port}"))];
+
+    /// <summary>Reads addresses that are separated by commas: <c>HOST</c> or <c>HOST:PORT</c>.</summary>
+    /// <exception cref="FormatException">It is no such list; the message says why.</exception>
+    public static MachineList Parse(string text)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        var list = new MachineList([.. text.Split(',', StringSplitOptions.TrimEntries).Select(ParseOne)]);
+        return list._machines.Length is var count && (count == 1 || !StoreOptions.IsSetSize(count))
+            ? throw new FormatException($"A store has 3, 5 or 7 machines, not {count}: a majority of them must survive.")
+            : list.Addresses.Distinct().Count() < count ? throw new FormatException("The list names a machine twice.")
+            : list;
+    }
+
+    /// <summary>The address and the port for votes of this machine.</summary>
+    /// <param name="address">The address, if the operator named it; null for the one from which this machine reaches the others.</param>
+    /// <param name="port">The port, if the operator named it; null for the one that all addresses of the list have.</param>
+    /// <exception cref="MachineRefusedException">Either cannot be derived.</exception>
+    public IPEndPoint FindOwn(IPAddress? address, int? port)
+    {
+        port ??= _machines.Select(machine => machine.Port).Distinct().ToArray() is [var same]
+            ? same
+            : throw new MachineRefusedException("The machines have different ports. Say with --machine-port which one is this machine's.");
+
+        // A machine's own name may stand for a loopback address, as on Debian.
+        address ??= _machines.SelectMany(Resolve).Select(SourceFor).OfType<IPAddress>().OrderBy(IPAddress.IsLoopback).FirstOrDefault()
+            ?? throw new MachineRefusedException(
+                $"None of {string.Join(", ", Addresses)} has an address that this machine has a route to. Check names and network.");
+        return new IPEndPoint(address, port.Value);
+    }
+
+    /// <summary>True if the first address is this machine's, as far as names and ports tell.</summary>
+    public bool IsFirst(IPEndPoint own)
+    {
+        ArgumentNullException.ThrowIfNull(own);
+        return _machines[0].Port == own.Port && Resolve(_machines[0]).Any(
+            first => first.Equals(own.Address) || (IPAddress.IsLoopback(first) && !IPAddress.IsLoopback(own.Address)));
+    }
+
+    /// <summary>Where a machine with this address listens: on all interfaces, unless it is a loopback address.</summary>
+    public static IPAddress ListeningAddress(IPAddress own)
+    {
+        ArgumentNullException.ThrowIfNull(own);
+        return IPAddress.IsLoopback(own) ? own : own.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any;
+    }
+
+    // With a scheme that has no default port, Uri tells whether a port was written.
+    private static Uri ParseOne(string address) =>
+        address.AsSpan().IndexOfAny("/?#@\\") < 0 && Uri.TryCreate("votes://" + address, UriKind.Absolute, out var uri)
+        && uri is { Port: not 0, HostNameType: UriHostNameType.Dns or UriHostNameType.IPv4 or UriHostNameType.IPv6 }
+            ? new UriBuilder(uri) { Port = uri.Port < 0 ? DefaultPort : uri.Port }.Uri
+            : throw new FormatException($"A machine is HOST or HOST:PORT, which '{address}' is not.");
+
+    private static IEnumerable<IPAddress> Resolve(Uri machine)
+    {
+        try
+        {
+            return Dns.GetHostAddresses(machine.IdnHost).OrderBy(address => address.AddressFamily != AddressFamily.InterNetwork);
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException)
+        {
+            // The start names this machine among those that do not answer.
+            return [];
+        }
+    }
+
+    // Connecting a datagram socket only looks the route up, and sends nothing.
+    private static IPAddress? SourceFor(IPAddress target)
+    {
+        try
+        {
+            using var socket = new Socket(target.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+            socket.Connect(target, DefaultPort);
+            return ((IPEndPoint)socket.LocalEndPoint!).Address;
+        }
+        catch (SocketException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,59 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+
+namespace Synod.Storage.Machines;
+
+/// <summary>The port on which a machine offers its votes. It admits only those who have the signing key.</summary>
+internal static class MachinePort
+{
+    // Every shard may have a vote and a read under way, and all share one connection.
+    private const int MaxStreams = 4_096;
+
+    /// <exception cref="MachineRefusedException">The port cannot be listened on.</exception>
+    public static async Task<BareServer> ListenAsync(IPEndPoint own, PeerCertificates certificates, MachineRoutes routes)
+    {
+        var tls = new TlsHandshakeCallbackOptions
+        {
+            OnConnection = _ => new(new SslServerAuthenticationOptions
+            {
+                ServerCertificate = certificates.Create(),
+                ClientCertificateRequired = true,
+                RemoteCertificateValidationCallback = (_, certificate, _, _) => certificates.IsOfPeer(certificate),
+
+                // A stranger's certificate must not make this machine fetch anything.
+                CertificateChainPolicy = new()
+                {
+                    DisableCertificateDownloads = true,
+                    RevocationMode = System.Security.Cryptography.X509Certificates.X509RevocationMode.NoCheck,
+                },
+                AllowTlsResume = false,
+            }),
+        };
+        try
+        {
+            return await BareServer.StartAsync(host => host.ConfigureKestrel(kestrel => Configure(kestrel, own, tls)), routes.AnswerAsync);
+        }
+        catch (Exception e) when (e is IOException or SocketException)
+        {
+            throw new MachineRefusedException($"The port for votes, {own}, cannot be listened on: {e.Message}", e);
+        }
+    }
+
+    private static void Configure(KestrelServerOptions kestrel, IPEndPoint own, TlsHandshakeCallbackOptions tls)
+    {
+        kestrel.AddServerHeader = false;
+        kestrel.Limits.MaxRequestBodySize = MachineRoutes.MaxBodyBytes;
+        var http2 = kestrel.Limits.Http2;
+        (http2.InitialStreamWindowSize, http2.InitialConnectionWindowSize) = (MachineWire.WindowBytes, 4 * MachineWire.WindowBytes);
+        http2.MaxStreamsPerConnection = MaxStreams;
+        kestrel.Listen(MachineList.ListeningAddress(own.Address), own.Port, listen =>
+        {
+            listen.Protocols = HttpProtocols.Http2;
+            listen.UseHttps(tls);
+        });
+    }
+}

@@ -1,0 +1,134 @@
+using System.Globalization;
+using System.Numerics;
+using System.Text;
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Synod.Consensus;
+
+namespace Synod.Storage.Machines;
+
+/// <summary>Answers the requests on the machines' port (docs/formats.md, "The machines' port").</summary>
+/// <param name="node">This machine.</param>
+/// <param name="signs">The signs of life that it has heard.</param>
+internal sealed class MachineRoutes(MachineNode node, SignsOfLife signs)
+{
+    /// <summary>The longest body of a request: a record of a full block takes less than a mebibyte.</summary>
+    public const int MaxBodyBytes = 4 << 20;
+
+    public async Task AnswerAsync(HttpContext http)
+    {
+        byte[] body;
+        try
+        {
+            body = await RouteAsync(http);
+        }
+        catch (Exception e) when (e is StoreException or FormatException or JsonException or ArgumentOutOfRangeException)
+        {
+            body = Encoding.UTF8.GetBytes(e.Message);
+            http.Response.StatusCode = e switch
+            {
+                CorruptRecordException => (int)MachineWire.Damaged,
+                StoreException => StatusCodes.Status503ServiceUnavailable,
+                _ => StatusCodes.Status400BadRequest,
+            };
+        }
+
+        http.Response.ContentLength = body.Length;
+        if (body.Length > 0)
+        {
+            await http.Response.BodyWriter.WriteAsync(body);
+        }
+    }
+
+    private static byte[] Json<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, MachineJson.Options);
+
+    private static T Number<T>(string? text)
+        where T : IBinaryInteger<T> => T.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : throw new FormatException($"A number is needed where the request has '{text}'.");
+
+    private static int AcceptorOf(HttpContext http) => Number<int>(http.Request.Headers[MachineWire.AcceptorHeader]);
+
+    private static ShardKey ShardOf(string ledger, string number) =>
+        MachineJson.ShardOf(ledger, number) ?? throw new FormatException($"'{ledger}/{number}' is no shard.");
+
+    private static async Task<byte[]> BodyOfAsync(HttpContext http)
+    {
+        var body = http.Request.ContentLength is { } length and <= MaxBodyBytes
+            ? GC.AllocateUninitializedArray<byte>((int)length)
+            : throw new FormatException($"A body has a Content-Length of at most {MaxBodyBytes}.");
+        await http.Request.Body.ReadExactlyAsync(body);
+        return body;
+    }
+
+    private static async Task<byte[]> WriteAsync(HttpContext http, ISlotStore votes, ShardKey shard, Slot slot)
+    {
+        var headers = http.Request.Headers;
+        var expected = headers.IfMatch is [{ } tag] ? MachineWire.VersionOf(tag)
+            : headers.IfNoneMatch == "*" ? SlotVersion.None
+            : throw new FormatException("A write has If-Match, or If-None-Match: *.");
+
+        // Not cancelled with its request: a late vote is still one less to mend.
+        var write = await votes.WriteAsync(shard, slot, SlotRecord.Decode(await BodyOfAsync(http)), expected, CancellationToken.None);
+        if (write.Written)
+        {
+            http.Response.Headers.ETag = MachineWire.TagOf(write.Version);
+        }
+        else
+        {
+            http.Response.StatusCode = StatusCodes.Status412PreconditionFailed;
+        }
+
+        return [];
+    }
+
+    private static async Task<byte[]> ReadAsync(HttpContext http, ISlotStore votes, ShardKey shard, Slot first)
+    {
+        var slots = await votes.ReadRangeAsync(shard, first, Number<int>(http.Request.Query["limit"]), http.RequestAborted);
+        return MachineWire.Join(
+            [.. slots.SelectMany(slot => new[] { Encoding.UTF8.GetBytes(slot.Version.Value!), SlotRecord.Encode(slot.State) })]);
+    }
+
+    private static async Task<byte[]> ReadPartsAsync(HttpContext http, ISlotStore votes, ShardKey shard)
+    {
+        var wanted = JsonSerializer.Deserialize<WantedParts[]>(await BodyOfAsync(http), MachineJson.Options) is { Length: > 0 } some
+            ? some
+            : throw new FormatException("The request names no parts.");
+        return MachineWire.Join(await votes.ReadPartsAsync(shard, [.. wanted.Select(parts => parts.ToParts())], http.RequestAborted));
+    }
+
+    private async Task<byte[]> RouteAsync(HttpContext http)
+    {
+        switch (http.Request.Method, http.Request.Path.Value?.Split('/'))
+        {
+            case ("PUT", ["", var store, var ledger, var shard, var slot]):
+                return await WriteAsync(http, VotesOf(store), ShardOf(ledger, shard), new Slot(Number<ulong>(slot)));
+            case ("GET", ["", var store, var ledger, var shard, var slot]):
+                return await ReadAsync(http, VotesOf(store), ShardOf(ledger, shard), new Slot(Number<ulong>(slot)));
+            case ("POST", ["", var store, var ledger, var shard, "parts"]):
+                return await ReadPartsAsync(http, VotesOf(store), ShardOf(ledger, shard));
+            case ("POST", ["", var store, "destroy"]):
+                await VotesOf(store).DestroyReplacedAsync(http.RequestAborted);
+                return [];
+            case ("GET", ["", var store, "heard", var acceptor]):
+                return Json(node.HeardOf(store, Number<int>(acceptor)));
+            case ("GET", ["", var store, "alive"]):
+                node.RequireStore(store);
+                return Json(signs.Hear(null));
+            case ("POST", ["", var store, "alive", var silo]):
+                node.RequireStore(store);
+                return Json(signs.Hear(silo));
+            case ("POST", ["", var store, "format", var format]):
+                node.RequirePlace(store, AcceptorOf(http));
+                await node.RaiseFormatAsync(Number<int>(format));
+                return [];
+            case ("GET", ["", "machine"]):
+                return Json(node.Description);
+            default:
+                http.Response.StatusCode = StatusCodes.Status404NotFound;
+                return [];
+        }
+
+        ISlotStore VotesOf(string store) => node.VotesFor(store, AcceptorOf(http));
+    }
+}

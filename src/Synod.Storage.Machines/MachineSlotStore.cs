@@ -1,0 +1,48 @@
+using System.Text;
+using System.Text.Json;
+using Synod.Consensus;
+
+namespace Synod.Storage.Machines;
+
+/// <summary>
+/// The votes on another machine. The rules of its acceptor run here, and the condition of each write keeps them, as on tables.
+/// </summary>
+/// <param name="link">The connection.</param>
+/// <param name="store">The store's id.</param>
+/// <param name="acceptor">The acceptor's number.</param>
+internal sealed class MachineSlotStore(MachineLink link, string store, int acceptor) : ISlotStore
+{
+    public async ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>
+        await ReadRangeAsync(shard, slot, 1, cancellationToken) is [var only] ? only : null;
+
+    public ValueTask<IReadOnlyList<StoredSlot>> ReadRangeAsync(
+        ShardKey shard, Slot first, int limit, CancellationToken cancellationToken) => link.SendAsync<IReadOnlyList<StoredSlot>>(
+        link.Request(HttpMethod.Get, $"{store}/{shard}/{first}?limit={limit}", acceptor),
+        answer => [.. MachineWire.Split(answer.Body).Chunk(2).Select(pair => new StoredSlot(
+            SlotRecord.Decode(pair[^1]), new SlotVersion(Encoding.UTF8.GetString(pair[0].Span))))],
+        cancellationToken);
+
+    public ValueTask<IReadOnlyList<byte[]>> ReadPartsAsync(
+        ShardKey shard, IReadOnlyList<ValueParts> parts, CancellationToken cancellationToken)
+    {
+        var request = link.Request(HttpMethod.Post, $"{store}/{shard}/parts", acceptor);
+        request.Content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(parts.Select(WantedParts.Of), MachineJson.Options));
+        return link.SendAsync<IReadOnlyList<byte[]>>(
+            request, answer => MachineWire.Split(answer.Body).ConvertAll(part => part.ToArray()), cancellationToken);
+    }
+
+    public ValueTask<SlotWrite> WriteAsync(
+        ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken)
+    {
+        var request = link.Request(HttpMethod.Put, $"{store}/{shard}/{slot}", acceptor);
+        var (condition, tag) = expected == SlotVersion.None ? ("If-None-Match", "*") : ("If-Match", MachineWire.TagOf(expected));
+        request.Headers.TryAddWithoutValidation(condition, tag);
+        request.Content = new ByteArrayContent(SlotRecord.Encode(state));
+        return link.SendAsync(
+            request, answer => answer.Tag is { } written ? new SlotWrite(true, MachineWire.VersionOf(written)) : SlotWrite.Conflict,
+            cancellationToken);
+    }
+
+    public async ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) =>
+        await link.SendAsync(link.Request(HttpMethod.Post, $"{store}/destroy", acceptor), answer => answer, cancellationToken);
+}

@@ -1,0 +1,65 @@
+using System.Buffers.Binary;
+using System.Net;
+using Synod.Consensus;
+
+namespace Synod.Storage.Machines;
+
+/// <summary>The conventions that both ends of the machines' port share (docs/formats.md, "The machines' port").</summary>
+internal static class MachineWire
+{
+    /// <summary>The header that names the acceptor which a request is for.</summary>
+    public const string AcceptorHeader = "Synod-Acceptor";
+
+    /// <summary>The status of an answer about a damaged record.</summary>
+    public const HttpStatusCode Damaged = HttpStatusCode.UnprocessableEntity;
+
+    /// <summary>HTTP/2's window of a stream: several full blocks, so that none waits for a window update.</summary>
+    public const int WindowBytes = 4 << 20;
+
+    public static string TagOf(SlotVersion version) => $"\"{Uri.EscapeDataString(version.Value!)}\"";
+
+    public static SlotVersion VersionOf(string tag) => new(Uri.UnescapeDataString(tag.Trim('"')));
+
+    /// <summary>Joins byte strings, each after its length as a <c>u32</c>.</summary>
+    public static byte[] Join(IReadOnlyList<byte[]> parts)
+    {
+        var bytes = new byte[parts.Sum(part => sizeof(int) + part.Length)];
+        var rest = bytes.AsSpan();
+        foreach (var part in parts)
+        {
+            BinaryPrimitives.WriteInt32BigEndian(rest, part.Length);
+            part.CopyTo(rest[sizeof(int)..]);
+            rest = rest[(sizeof(int) + part.Length)..];
+        }
+
+        return bytes;
+    }
+
+    /// <summary>The reverse of <see cref="Join"/>.</summary>
+    /// <exception cref="FormatException">The bytes end within a part.</exception>
+    public static List<ReadOnlyMemory<byte>> Split(ReadOnlyMemory<byte> bytes)
+    {
+        var parts = new List<ReadOnlyMemory<byte>>();
+        while (!bytes.IsEmpty)
+        {
+            if (!BinaryPrimitives.TryReadUInt32BigEndian(bytes.Span, out var length) || length > bytes.Length - sizeof(int))
+            {
+                throw new FormatException("The bytes end within a part.");
+            }
+
+            parts.Add(bytes.Slice(sizeof(int), (int)length));
+            bytes = bytes[(sizeof(int) + (int)length)..];
+        }
+
+        return parts;
+    }
+}
+
+/// <summary><see cref="ValueParts"/> in JSON.</summary>
+internal sealed record WantedParts(ulong Slot, int FirstStart, int FirstEnd, int SecondStart, int SecondEnd)
+{
+    public static WantedParts Of(ValueParts parts) =>
+        new(parts.Slot.Number, parts.First.Start.Value, parts.First.End.Value, parts.Second.Start.Value, parts.Second.End.Value);
+
+    public ValueParts ToParts() => new(new Slot(Slot), FirstStart..FirstEnd, SecondStart..SecondEnd);
+}

@@ -1,0 +1,106 @@
+using Synod.Storage.Sqlite;
+
+namespace Synod.Storage.Machines;
+
+/// <summary>One acceptor of a store on machines.</summary>
+/// <param name="Location">Its machine's address, or its file.</param>
+/// <param name="Votes">Its votes; null if they cannot be read.</param>
+/// <param name="Lost">Why they cannot; null if they can.</param>
+public sealed record MachineAcceptor(string Location, ISlotStore? Votes, string? Lost);
+
+/// <summary>
+/// A store on machines, for a command on one of them. The directory's <c>synod.json</c> has the addresses and the path of the key, so the
+/// command reaches every machine that runs.
+/// </summary>
+public sealed class MachinesReader : IAsyncDisposable
+{
+    private readonly string _path;
+    private readonly MachineDescription _description;
+    private readonly PemCheckpointSigner _signer;
+    private readonly MachineLink[] _links;
+    private readonly List<IAsyncDisposable> _files = [];
+
+    private MachinesReader(string path, MachineDescription description, PemCheckpointSigner signer)
+    {
+        (_path, _description, _signer) = (path, description, signer);
+        _links = [.. description.Machines.Select(address => new MachineLink(address, new PeerCertificates(signer)))];
+    }
+
+    /// <summary>The keys of callers. They can be used while a majority of the machines runs.</summary>
+    public IAccessStore Keys => new DecidedKeys(new DecidedText(
+        DecidedText.Keys, [.. _links.Select((link, i) => link.VotesOf(_description.Store!, i + 1))], new CryptographicEntropy(),
+        TimeProvider.System));
+
+    /// <summary>Opens the store that a directory belongs to; null if it is not the directory of a machine.</summary>
+    /// <param name="path">The directory.</param>
+    /// <param name="connect">Returns the signer for a key at a remote address.</param>
+    /// <exception cref="StoreDirectoryException">The directory cannot be read, or has no store yet.</exception>
+    /// <exception cref="KeyFileException">The signing key cannot be read.</exception>
+    public static MachinesReader? Open(string path, Func<Uri, RemoteSigning>? connect) => MachineDirectory.Describe(path) switch
+    {
+        null => null,
+        { Store: null } => throw new StoreDirectoryException($"'{path}' has no store yet: its first start waits for all machines."),
+        var description => new MachinesReader(path, description, SigningKeyFile.Open(description.Key, storeIsNew: false, connect)),
+    };
+
+    /// <summary>Finds out which acceptors can be read. This directory's is read from its file if its machine is down.</summary>
+    public async Task<IReadOnlyList<MachineAcceptor>> OpenAcceptorsAsync(CancellationToken cancellationToken) =>
+        await Task.WhenAll(Enumerable.Range(1, _links.Length).Select(number => OpenAcceptorAsync(number, cancellationToken)));
+
+    /// <summary>Opens this machine's index, which has the shards that it leads or follows.</summary>
+    /// <exception cref="StoreException">The index cannot be read.</exception>
+    public IShardIndex OpenIndex() => Keep(MachineDirectory.OpenIndexToRead(_path, _description.Store!));
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var file in _files)
+        {
+            await file.DisposeAsync();
+        }
+
+        Array.ForEach(_links, link => link.Dispose());
+        _signer.Dispose();
+    }
+
+    private async Task<MachineAcceptor> OpenAcceptorAsync(int number, CancellationToken cancellationToken)
+    {
+        var (link, address) = (_links[number - 1], _description.Machines[number - 1]);
+        try
+        {
+            if (number == _description.Place && _description.HasAcceptor && !await AnswersAsync(link, cancellationToken))
+            {
+                var file = Keep(MachineDirectory.OpenVotesToRead(_path, _description));
+                return new MachineAcceptor(file.Path, file, null);
+            }
+
+            var votes = link.VotesOf(_description.Store!, number);
+            await votes.ReadAsync(ShardKey.Directory, default, cancellationToken);
+            return new MachineAcceptor(address, votes, null);
+        }
+        catch (StoreException e)
+        {
+            return new MachineAcceptor(address, null, $"Acceptor {number} of {_links.Length} cannot be read. {e.Message}");
+        }
+    }
+
+    private static async Task<bool> AnswersAsync(MachineLink link, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await link.DescribeAsync(cancellationToken);
+            return true;
+        }
+        catch (StoreException)
+        {
+            return false;
+        }
+    }
+
+    private T Keep<T>(T file)
+        where T : IAsyncDisposable
+    {
+        _files.Add(file);
+        return file;
+    }
+}

@@ -1,0 +1,225 @@
+using System.Net;
+using System.Security.Cryptography;
+using Synod.Consensus;
+using Synod.Storage.Sqlite;
+
+namespace Synod.Storage.Machines;
+
+/// <summary>The location of one machine of a store.</summary>
+/// <param name="Machines">The machines that have the acceptors.</param>
+/// <param name="Own">The address at which the others reach this machine, and the port on which it listens for votes.</param>
+/// <param name="Data">Its data directory.</param>
+/// <param name="Key">The file of the signing key. The first machine of the list makes it for a new store.</param>
+public sealed record MachineLocation(MachineList Machines, IPEndPoint Own, string Data, string Key)
+{
+    /// <summary>The prefix of the shards' origins; null to keep the store's. A new store then derives it from its id.</summary>
+    public string? Origin { get; init; }
+
+    /// <summary>Returns the signer for a key at a remote address; null if this host does not support remote keys.</summary>
+    public Func<Uri, RemoteSigning>? Connect { get; init; }
+}
+
+/// <summary>A store on several machines, as one of them has it open: its directory, its port, and its connections to the others.</summary>
+public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
+{
+    // The first format whose programs know machines. Every description has at least this one.
+    private const int FirstFormat = 3;
+
+    // Signs of life only delay a joining silo, so a slow machine is not waited for.
+    private static readonly TimeSpan AliveTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly PemCheckpointSigner _signer;
+    private readonly MachineDirectory _directory;
+    private readonly MachineLink[] _links;
+    private readonly MachineNode _node;
+    private readonly SignsOfLife _signs = new(TimeProvider.System);
+    private readonly CancellationTokenSource _stop = new();
+    private BareServer? _port;
+    private Task _rounds = Task.CompletedTask;
+
+    // A majority is known to have this format.
+    private volatile int _format = FirstFormat;
+
+    private MachinesStore(PemCheckpointSigner signer, MachineDirectory directory)
+    {
+        (_signer, _directory) = (signer, directory);
+        _links = [.. directory.Opened.Machines.Select(address => new MachineLink(address, new PeerCertificates(signer)))];
+        _node = new MachineNode(directory.Opened, directory, _links, new CryptographicEntropy(), TimeProvider.System);
+    }
+
+    /// <summary>This machine's description.</summary>
+    public MachineDescription Description => _node.Description;
+
+    /// <summary>The store's id.</summary>
+    public string Id => Description.Store!;
+
+    /// <summary>The prefix of the shards' origins.</summary>
+    public string Origin => Description.Origin ?? StoreOptions.DefaultOrigin(Id);
+
+    /// <summary>The full path of this machine's directory.</summary>
+    public string Root => _directory.Root;
+
+    /// <summary>The votes of each acceptor, in the order of their numbers; null for this machine's if it is lost.</summary>
+    public IReadOnlyList<ISlotStore?> Votes => _node.Votes;
+
+    /// <summary>The signing key.</summary>
+    public ICheckpointSigner Signer => _signer;
+
+    /// <summary>Dangers that an operator must know of although the store works.</summary>
+    public IReadOnlyList<string> Warnings =>
+        [.. new[] { _node.Lost, SigningKeyFile.Warning(Description.Key), NetworkShare.Warning(Root) }.OfType<string>()];
+
+    /// <inheritdoc cref="MachineNode.Missing"/>
+    public IReadOnlyList<string> Missing => _node.Missing;
+
+    /// <summary>Opens this machine's part of a store, or makes it, and waits until a majority of the acceptors votes.</summary>
+    /// <param name="location">The machine.</param>
+    /// <param name="waiting">Called each time that machines are missing.</param>
+    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <exception cref="MachineRefusedException">The machines were not started alike, or the port cannot be used.</exception>
+    /// <exception cref="StoreDirectoryException">The directory cannot be used.</exception>
+    /// <exception cref="KeyFileException">The key cannot be used.</exception>
+    /// <exception cref="StoreException">The disk fails.</exception>
+    public static async Task<MachinesStore> OpenAsync(
+        MachineLocation location, Action<MachineWait> waiting, CancellationToken cancellationToken)
+    {
+        var store = await ListenAsync(location, null);
+        try
+        {
+            await store._node.StartAsync(waiting, cancellationToken);
+            await store._node.WaitForVotersAsync(waiting, cancellationToken);
+            store._rounds = Task.Run(() => store._node.RunAsync(store._stop.Token), CancellationToken.None);
+            return store;
+        }
+        catch
+        {
+            await store.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Makes the first start of a store that begins with a backup. It ends when the other machines no longer need it.</summary>
+    /// <param name="location">The machine.</param>
+    /// <param name="backup">The backup, the same on all machines.</param>
+    /// <param name="waiting">Called each time that machines are missing.</param>
+    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <inheritdoc cref="OpenAsync" path="/exception"/>
+    public static async Task RestoreAsync(
+        MachineLocation location, RestoredVotes backup, Action<MachineWait> waiting, CancellationToken cancellationToken)
+    {
+        await using var store = await ListenAsync(location, backup);
+        await store._node.JoinAsync(waiting, cancellationToken);
+        await store._node.WaitUntilKnownAsync(waiting, cancellationToken);
+    }
+
+    /// <summary>Opens this machine's index. The caller disposes of it.</summary>
+    /// <exception cref="StoreException">The index cannot be used.</exception>
+    public SqliteShardIndex OpenIndex() => _directory.OpenIndex(Id);
+
+    /// <summary>One of the store's decided texts.</summary>
+    public DecidedText TextOf(ShardKey chain) => new(chain, Votes, new CryptographicEntropy(), TimeProvider.System);
+
+    /// <inheritdoc/>
+    public async ValueTask RaiseAsync(int format, CancellationToken cancellationToken)
+    {
+        if (format <= _format)
+        {
+            return;
+        }
+
+        var (raised, failures) = await AskMajorityAsync(
+            async (link, place) =>
+            {
+                await link.RaiseFormatAsync(Id, place, format, cancellationToken);
+                return place;
+            });
+        _format = raised.Count >= Quorum.Majority(_links.Length)
+            ? Math.Max(_format, format)
+            : throw new StoreException($"No majority of the machines has format {format}. {string.Join(' ', failures)}");
+    }
+
+    /// <summary>Tells all machines that a silo is alive, and learns from a majority how long ago each silo was.</summary>
+    /// <param name="silo">The silo; null to tell of none.</param>
+    public async Task<IReadOnlyDictionary<string, TimeSpan>> ExchangeSignsOfLifeAsync(string? silo)
+    {
+        var own = _signs.Hear(silo);
+        var (heard, _) = await AskMajorityAsync(async (link, place) =>
+        {
+            using var limit = new CancellationTokenSource(AliveTimeout);
+            return place == Description.Place ? own : await link.AliveAsync(Id, silo, limit.Token);
+        });
+        return heard.Append(own).SelectMany(ages => ages).GroupBy(age => age.Key, age => age.Value)
+            .ToDictionary(ages => ages.Key, ages => TimeSpan.FromMilliseconds(ages.Min()));
+    }
+
+    /// <summary>Closes the port, writes the notes, and closes the files.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await (_port?.DisposeAsync() ?? default);
+        await _stop.CancelAsync();
+        await _rounds;
+        Array.ForEach(_links, link => link.Dispose());
+        await _directory.DisposeAsync();
+        _signer.Dispose();
+        _stop.Dispose();
+    }
+
+    private static async Task<MachinesStore> ListenAsync(MachineLocation location, RestoredVotes? backup)
+    {
+        ArgumentNullException.ThrowIfNull(location);
+        var wanted = new MachineDescription
+        {
+            Format = StoreFormats.Newest,
+            Machines = location.Machines.Addresses,
+            Id = RandomNumberGenerator.GetHexString(32, lowercase: true),
+            Key = Path.GetFullPath(location.Key),
+            Backup = backup?.Hash,
+            Origin = StoreOptions.Fault(null, location.Origin) is { } fault ? throw new MachineRefusedException(fault) : location.Origin,
+        };
+        var directory = MachineDirectory.OpenOrCreate(location.Data, wanted, backup);
+        MachinesStore? store = null;
+        try
+        {
+            store = new MachinesStore(OpenKey(location, isNew: directory.Opened.Store is null), directory);
+            store._port = await MachinePort.ListenAsync(
+                location.Own, new PeerCertificates(store._signer), new MachineRoutes(store._node, store._signs));
+            return store;
+        }
+        catch
+        {
+            await (store?.DisposeAsync() ?? directory.DisposeAsync());
+            throw;
+        }
+    }
+
+    private static PemCheckpointSigner OpenKey(MachineLocation location, bool isNew) =>
+        isNew && !Path.Exists(location.Key) && !location.Machines.IsFirst(location.Own)
+            ? throw new KeyFileException(
+                $"The signing key '{location.Key}' is missing. Start the first machine of the list, {location.Machines.Addresses[0]}, "
+                + "which makes it, and copy it from there.")
+            : SigningKeyFile.Open(location.Key, isNew, location.Connect);
+
+    // Asks all machines, and returns when a majority has answered, or all have answered or failed.
+    private async Task<(List<T> Answers, List<string> Failures)> AskMajorityAsync<T>(Func<MachineLink, int, Task<T>> ask)
+    {
+        var (answers, failures) = (new List<T>(), new List<string>());
+        await foreach (var call in Task.WhenEach(_links.Select((link, i) => ask(link, i + 1))))
+        {
+            try
+            {
+                answers.Add(await call);
+            }
+            catch (Exception e) when (e is StoreException or OperationCanceledException)
+            {
+                failures.Add(e.Message);
+            }
+
+            if (answers.Count == Quorum.Majority(_links.Length))
+            {
+                break;
+            }
+        }
+
+        return (answers, failures);
+    }
+}

@@ -1,0 +1,194 @@
+using System.Text.Json;
+using Synod.Hosting;
+using Synod.Ledger;
+
+namespace Synod.Storage.Sqlite;
+
+/// <summary>The votes that a first start puts into a new acceptor before it counts.</summary>
+/// <param name="Hash">Identifies the backup, in hex. All machines must restore the same one.</param>
+/// <param name="Heights">The height of each shard in it.</param>
+/// <param name="FillAsync">Writes its blocks.</param>
+public sealed record RestoredVotes(
+    string Hash, IReadOnlyDictionary<ShardKey, ulong> Heights, Func<ISlotStore, CancellationToken, Task> FillAsync);
+
+/// <summary>
+/// The data directory of one of several machines: <c>synod.json</c>, the file of one acceptor, the notes and the index. One process at a
+/// time has it open.
+/// </summary>
+public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
+{
+    private readonly StoreFiles _files;
+    private readonly FileStream _held;
+    private readonly RestoredVotes? _restored;
+    private SqliteSlotStore? _votes;
+
+    private MachineDirectory(StoreFiles files, FileStream held, MachineDescription description, RestoredVotes? restored) =>
+        (_files, _held, Opened, _restored) = (files, held, description, restored);
+
+    /// <summary>The directory's full path.</summary>
+    public string Root => _files.Root;
+
+    /// <summary>The description that was on the disk when the opening ended.</summary>
+    public MachineDescription Opened { get; }
+
+    /// <summary>Reads the description; null if the directory has none, or is that of a single server.</summary>
+    /// <exception cref="StoreDirectoryException">The file cannot be read, or this program does not understand it.</exception>
+    public static MachineDescription? Describe(string path) => StoreManifest.ReadMachine(StoreFiles.In(path).Manifest);
+
+    /// <summary>Opens a machine's directory, or claims one that is missing or empty.</summary>
+    /// <param name="path">The directory.</param>
+    /// <param name="wanted">The description of a new directory. An existing one takes its addresses and its key's path.</param>
+    /// <param name="restored">The backup that a new acceptor is filled with; null for none.</param>
+    /// <exception cref="StoreDirectoryException">The directory cannot be used; the message is for an operator.</exception>
+    public static MachineDirectory OpenOrCreate(string path, MachineDescription wanted, RestoredVotes? restored)
+    {
+        ArgumentNullException.ThrowIfNull(wanted);
+        var files = StoreFiles.In(path);
+        try
+        {
+            StoreCreation.PrepareDirectory(files, allowed: wanted.Key);
+            using var opening = DirectoryLock.Take(files.Lock);
+            StoreDirectoryException.ThrowIf(
+                DirectoryLock.IsHeld(files.MachineLock) ? $"Another process has '{files.Root}' open. Stop it first." : null);
+            var found = Describe(path);
+            StoreDirectoryException.ThrowIf(found is null ? FaultOfNew(files) : Difference(files.Root, found, wanted));
+            var description = found is null ? wanted
+                : found.Store is null ? wanted with { Id = found.Id }
+                : found with { Machines = wanted.Machines, Key = wanted.Key };
+
+            // The id is durable before any other machine hears of it. An unchanged file is not written, so a full disk stops no start.
+            if (found is null || TextOf(found) != TextOf(description))
+            {
+                DurableFile.WriteAllText(files.Manifest, TextOf(description));
+            }
+
+            return new MachineDirectory(files, DirectoryLock.Take(files.MachineLock), description, restored);
+        }
+        catch (Exception error) when (IsOfTheDisk(error))
+        {
+            throw new StoreDirectoryException($"The directory '{files.Root}' cannot be read and written: {error.Message}", error);
+        }
+    }
+
+    /// <summary>Opens the acceptor of a directory only to read it, while its machine may run.</summary>
+    /// <exception cref="StoreException">The file is missing, damaged, or cannot be read.</exception>
+    public static SqliteSlotStore OpenVotesToRead(string path, MachineDescription description)
+    {
+        ArgumentNullException.ThrowIfNull(description);
+        return SqliteSlotStore.OpenToRead(StoreFiles.In(path).Acceptor(description.Place), IdentityOf(description));
+    }
+
+    /// <summary>Opens the index of a directory only to read it, while its machine may run.</summary>
+    /// <exception cref="StoreException">The index is missing, damaged, or cannot be read.</exception>
+    public static SqliteShardIndex OpenIndexToRead(string path, string store) =>
+        SqliteShardIndex.OpenToRead(StoreFiles.In(path).Index, store);
+
+    /// <summary>Opens the index, or makes an empty one. The caller disposes of it.</summary>
+    /// <exception cref="StoreException">The index cannot be used.</exception>
+    public SqliteShardIndex OpenIndex(string store) => SqliteShardIndex.Open(_files.Index, store);
+
+    /// <inheritdoc/>
+    public ValueTask DescribeAsync(MachineDescription description) => WriteAsync(_files.Manifest, TextOf(description));
+
+    /// <inheritdoc/>
+    public async ValueTask CreateVotesAsync(MachineDescription description, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(description);
+        var (path, identity) = (_files.Acceptor(description.Place), IdentityOf(description));
+
+        // An interrupted restore begins again. Its file has not voted, since the store was not written down.
+        if (_restored is not null || !File.Exists(path))
+        {
+            DeleteVotes(path);
+            SqliteSlotStore.Create(path, identity);
+        }
+
+        if (_restored is not null)
+        {
+            await using var votes = SqliteSlotStore.Open(path, identity);
+            await _restored.FillAsync(votes, cancellationToken);
+            await WriteNotesAsync(new MachineNotes([], _restored.Heights));
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<ISlotStore> OpenVotesAsync(MachineDescription description)
+    {
+        ArgumentNullException.ThrowIfNull(description);
+        var path = _files.Acceptor(description.Place);
+        return File.Exists(path)
+            ? new(_votes = SqliteSlotStore.Open(path, IdentityOf(description)))
+            : throw new CorruptRecordException($"Its file '{path}' is missing.");
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<MachineNotes?> ReadNotesAsync()
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<MachineNotes>(await File.ReadAllTextAsync(_files.MachineNotes), MachineJson.Options);
+        }
+        catch (Exception error) when (error is FileNotFoundException or JsonException)
+        {
+            // The other machines tell the same again, and all votes are checked for gaps.
+            return null;
+        }
+        catch (Exception error) when (IsOfTheDisk(error))
+        {
+            throw new StoreException($"'{_files.MachineNotes}' cannot be read: {error.Message}", error);
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask WriteNotesAsync(MachineNotes notes) =>
+        WriteAsync(_files.MachineNotes, JsonSerializer.Serialize(notes, MachineJson.Options) + "\n");
+
+    /// <summary>Waits for running operations, then closes the acceptor's file.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await (_votes?.DisposeAsync() ?? default);
+        await _held.DisposeAsync();
+    }
+
+    private static AcceptorIdentity IdentityOf(MachineDescription machine) => new(machine.Store!, machine.Place, machine.Machines.Count);
+
+    private static string TextOf(MachineDescription description) => JsonSerializer.Serialize(description, MachineJson.Indented) + "\n";
+
+    // .NET reports a file that has reached the process's size limit as an argument out of range.
+    private static bool IsOfTheDisk(Exception error) => error is IOException or UnauthorizedAccessException or ArgumentOutOfRangeException;
+
+    private static string? FaultOfNew(StoreFiles files) =>
+        File.Exists(files.Manifest)
+            ? $"'{files.Root}' is the directory of a single server. To go on with several machines, stop the server, run 'synod backup', "
+                + "and then 'synod restore FOLDER --replace --machines ...' on each machine, with a new directory."
+        : File.Exists(files.Access)
+            ? $"'{files.Access}' has keys, which machines do not read. Delete it, and use --first-key, or 'synod key create' once they run."
+        : null;
+
+    private static string? Difference(string root, MachineDescription found, MachineDescription wanted) => found.Store is null
+        ? found.Backup is not null && wanted.Backup is null ? $"The restore in '{root}' was interrupted. Repeat it." : null
+        : wanted.Backup is not null ? $"There is a store in '{root}' already."
+        : StoreOptions.Difference(
+            root, (found.Machines.Count, found.Origin ?? StoreOptions.DefaultOrigin(found.Store)), wanted.Machines.Count, wanted.Origin);
+
+    private static void DeleteVotes(string path)
+    {
+        File.Delete(path);
+        if (Path.ChangeExtension(path, null) is var values && Directory.Exists(values))
+        {
+            Directory.Delete(values, recursive: true);
+        }
+    }
+
+    private static async ValueTask WriteAsync(string path, string text)
+    {
+        try
+        {
+            await Task.Run(() => DurableFile.WriteAllText(path, text));
+        }
+        catch (Exception error) when (IsOfTheDisk(error))
+        {
+            throw new StoreException($"'{path}' cannot be written: {error.Message}", error);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+using System.Net;
+using Synod.Hosting;
+using Synod.Runtime;
+using Synod.Storage.Memory;
+
+namespace Synod.Silo.Tests;
+
+/// <summary>The list of silos keeps the contract that Orleans states at <see cref="IMembershipTable"/>.</summary>
+public sealed class DecidedMembershipTests
+{
+    private static readonly DateTime Noon = new(2026, 1, 31, 12, 0, 0, DateTimeKind.Utc);
+
+    private readonly ISlotStore?[] _votes = [new MemorySlotStore(), new MemorySlotStore(), new MemorySlotStore()];
+    private readonly Dictionary<string, TimeSpan> _ages = [];
+
+    [Fact]
+    public async Task A_row_is_read_by_another_silo_as_it_was_written_and_each_write_is_one_version()
+    {
+        var (table, entry) = (NewTable(), Entry(1));
+        var empty = await table.ReadAll();
+        Assert.True(await table.InsertRow(entry, empty.Version.Next()));
+        entry.AddSuspector(Entry(2).SiloAddress, Noon.AddSeconds(5));
+        entry.Status = SiloStatus.Dead;
+        var inserted = await table.ReadRow(entry.SiloAddress);
+        Assert.True(await table.UpdateRow(entry, inserted.Members[0].Item2, inserted.Version.Next()));
+
+        var read = await NewTable().ReadAll();
+
+        Assert.Equal((0, 1, 2), (empty.Version.Version, inserted.Version.Version, read.Version.Version));
+        Assert.Equal(entry.ToFullString(), Assert.Single(read.Members).Item1.ToFullString());
+        Assert.Empty((await table.ReadRow(Entry(2).SiloAddress)).Members);
+    }
+
+    [Fact]
+    public async Task A_stale_version_a_second_insert_and_an_update_of_nothing_change_nothing()
+    {
+        var table = NewTable();
+        var stale = (await table.ReadAll()).Version.Next();
+        await table.InsertRow(Entry(1), stale);
+        var current = (await table.ReadAll()).Version;
+
+        Assert.False(await table.InsertRow(Entry(2), stale));
+        Assert.False(await table.UpdateRow(Entry(1), current.VersionEtag, stale));
+        Assert.False(await table.InsertRow(Entry(1), current.Next()));
+        Assert.False(await table.UpdateRow(Entry(2), current.VersionEtag, current.Next()));
+        Assert.Equal(current, (await table.ReadAll()).Version);
+    }
+
+    [Fact]
+    public async Task Of_silos_that_insert_with_one_version_one_succeeds()
+    {
+        var version = (await NewTable().ReadAll()).Version.Next();
+
+        var inserted = await Task.WhenAll(Enumerable.Range(1, 8).Select(n => Task.Run(() => NewTable().InsertRow(Entry(n), version))));
+
+        Assert.Single(inserted, isInserted => isInserted);
+        Assert.Single((await NewTable().ReadAll()).Members);
+    }
+
+    [Fact]
+    public async Task A_sign_of_life_is_read_by_its_age_and_changes_no_version()
+    {
+        var table = NewTable();
+        await table.InsertRow(Entry(1), (await table.ReadAll()).Version.Next());
+        var before = DateTime.UtcNow;
+
+        await table.UpdateIAmAlive(Entry(1));
+
+        var read = await table.ReadAll();
+        Assert.Equal(1, read.Version.Version);
+        Assert.InRange(read.Members[0].Item1.IAmAliveTime, before, DateTime.UtcNow);
+    }
+
+    [Fact]
+    public async Task Only_silos_that_died_long_ago_are_forgotten()
+    {
+        var table = NewTable();
+        MembershipEntry[] entries = [Entry(1), Entry(2), Entry(3)];
+        (entries[1].Status, entries[2].Status) = (SiloStatus.Dead, SiloStatus.Dead);
+        entries[2].AddSuspector(entries[0].SiloAddress, Noon.AddHours(2));
+        foreach (var entry in entries)
+        {
+            await table.InsertRow(entry, (await table.ReadAll()).Version.Next());
+        }
+
+        await table.CleanupDefunctSiloEntries(Noon.AddHours(1));
+
+        var left = (await table.ReadAll()).Members.Select(row => row.Item1.SiloAddress);
+        Assert.Equal([entries[0].SiloAddress, entries[2].SiloAddress], left);
+    }
+
+    [Fact]
+    public async Task Without_a_majority_a_call_waits_until_its_silo_leaves()
+    {
+        (_votes[0], _votes[1]) = (null, null);
+        using var leaving = new CancellationTokenSource();
+        var insert = NewTable(leaving.Token).InsertRow(Entry(1), new TableVersion(1, "0"));
+        Assert.False(insert.IsCompleted);
+
+        await leaving.CancelAsync();
+
+        Assert.True(await insert.WaitAsync(TimeSpan.FromMinutes(1)));
+    }
+
+    private static MembershipEntry Entry(int number) => new()
+    {
+        SiloAddress = SiloAddress.New(IPAddress.Loopback, 11110 + number, 7),
+        Status = SiloStatus.Active,
+        ProxyPort = 30000,
+        HostName = "a.lan",
+        SiloName = $"silo-{number}",
+        StartTime = Noon,
+        IAmAliveTime = Noon,
+        SuspectTimes = [],
+    };
+
+    private DecidedMembership NewTable(CancellationToken leaving = default) => new(
+        new DecidedText(DecidedText.Silos, _votes, new CryptographicEntropy(), TimeProvider.System),
+        silo =>
+        {
+            if (silo is not null)
+            {
+                _ages[silo] = TimeSpan.Zero;
+            }
+
+            return Task.FromResult<IReadOnlyDictionary<string, TimeSpan>>(_ages);
+        },
+        leaving);
+}

@@ -1,0 +1,128 @@
+using System.Globalization;
+using System.Net;
+using Synod.Cli;
+using Synod.Client;
+using Synod.Hosting;
+
+namespace Synod.Silo.Tests;
+
+/// <summary>Machines as operators run them: processes that share nothing but a signing key.</summary>
+[Collection(nameof(SiloProcessTests))]
+public sealed class MachinesProcessTests
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+
+    [Fact]
+    public async Task Machines_that_are_killed_frozen_and_wiped_under_load_lose_no_payment()
+    {
+        using var scratch = new Scratch();
+        await using var machines = new ThreeMachines(scratch);
+        await machines.StartAsync(1, "Waiting for all machines");
+        using var http = new HttpClient { BaseAddress = new Uri(machines.UrlOf(1)) };
+        using var waiting = await http.GetAsync("/health/ready");
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, waiting.StatusCode);
+        Assert.Contains("2, 3", await waiting.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Contains("live", await http.GetStringAsync("/health/live"), StringComparison.Ordinal);
+
+        await machines.RecoverAsync();
+        await RunAsync(machines, "ledger create bank");
+        await using var app = await ServerProcess.StartProgramAsync("Synod.ClientApp.dll", "Paid 5", machines.Gateways, "bank", "-", "50");
+
+        await machines[1].KillAsync();
+        await PayAsync(machines, app, "killed");
+        await machines.RecoverAsync();
+
+        machines[2].Suspend();
+        await PayAsync(machines, app, "frozen");
+        await machines[2].KillAsync();
+        Directory.Delete(machines.DataOf(2), recursive: true);
+        await machines.RecoverAsync();
+        await PayAsync(machines, app, "wiped");
+
+        Assert.Contains("Acceptor 2 of 3 is lost", (await RunAsync(machines, "status")).Out, StringComparison.Ordinal);
+        app.EndInput();
+        Assert.Equal(0, await app.EndAsync().WaitAsync(Patience));
+        var till = (await RunAsync(machines, "account show till --ledger bank --json")).Json.GetProperty("balance").GetString();
+        Assert.Equal($"{PaidBy(app) + 3}", till);
+        await CliRun.AssertAuditAsync(machines.UrlOf(2));
+    }
+
+    [Fact]
+    public async Task A_single_server_becomes_three_machines_whose_directories_each_stand_for_the_whole_store()
+    {
+        using var scratch = new Scratch();
+        await using var machines = new ThreeMachines(scratch);
+        await using (var server = await ServerProcess.StartAsync(scratch.Data))
+        {
+            await BankImport.CreateLedgerAsync(server.Url);
+            await Ok($"account open ada --asset EUR/2 --metadata name=Lovelace --ledger bank --server {server.Url}".Split(' '));
+            Assert.Equal(0, await server.StopAsync());
+        }
+
+        await Ok(["backup", "--data", scratch.Data, "-o", scratch["backup"]]);
+        File.Copy(Path.Combine(scratch.Data, SigningKeyFile.Name), machines.Key);
+        await Task.WhenAll(Enumerable.Range(1, 3).Select(n => Ok(["restore", scratch["backup"], "--replace", .. machines.OptionsOf(n)])))
+            .WaitAsync(Patience);
+        await machines.RecoverAsync();
+
+        Assert.Contains("Lovelace", (await RunAsync(machines, "account show ada --ledger bank")).Out, StringComparison.Ordinal);
+        await RunAsync(machines, "erase account ada --ledger bank");
+        await CliRun.AssertAuditAsync(machines.DataOf(2));
+        await Ok(["backup", "--data", machines.DataOf(3), "-o", scratch["second"]]);
+        Assert.Contains("Lovelace", await File.ReadAllTextAsync(scratch["backup/bank-0.blocks"]), StringComparison.Ordinal);
+        Assert.DoesNotContain("Lovelace", await File.ReadAllTextAsync(scratch["second/bank-0.blocks"]), StringComparison.Ordinal);
+
+        var key = await Ok(["key", "create", "shop", "--may", "read", "--data", machines.DataOf(1), "--json"]);
+        Assert.Contains("shop", (await Ok(["key", "list", "--data", machines.DataOf(3)])).Out, StringComparison.Ordinal);
+        using var patience = new CancellationTokenSource(Patience);
+        using var looks = new PeriodicTimer(TimeSpan.FromMilliseconds(200));
+        while ((await CliRun.Of(["ledger", "list", "--server", machines.UrlOf(2)])).Code != ExitCode.Refused)
+        {
+            await looks.WaitForNextTickAsync(patience.Token);
+        }
+
+        await Ok(["ledger", "list", "--server", machines.UrlOf(2), "--api-key", key.Json.GetProperty("secret").GetString()!]);
+
+        // Also the last machine, which has no majority to tell that it leaves.
+        foreach (var number in new[] { 1, 2, 3 })
+        {
+            Assert.Equal(0, await machines[number].StopAsync().WaitAsync(Patience));
+        }
+    }
+
+    [Theory]
+    [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3", "--machines needs --key")]
+    [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2 --key k", "3, 5 or 7 machines")]
+    [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --key k", "--machine-port")]
+    [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --key k --acceptors 3", "--acceptors does not go with --machines")]
+    [InlineData("serve --silo-port 1", "--silo-port is for --machines")]
+    [InlineData("restore folder --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --data d --key k", "--machines needs --replace")]
+    public async Task Options_that_cannot_be_meant_are_refused(string line, string why)
+    {
+        var run = await CliRun.Of(line);
+
+        Assert.Equal(ExitCode.Usage, run.Code);
+        Assert.Contains(why, run.Error, StringComparison.Ordinal);
+    }
+
+    private static int PaidBy(ServerProcess app) => int.Parse(app.Output.Split("Paid ")[^1].Split('\n')[0], CultureInfo.InvariantCulture);
+
+    // One payment over HTTP, and some through a gateway.
+    private static async Task PayAsync(ThreeMachines machines, ServerProcess app, string id)
+    {
+        await RunAsync(machines, $"transfer --debit world --credit till --amount 0.01 --id {id} --ledger bank --timeout 200");
+        for (var goal = PaidBy(app) + 3; PaidBy(app) < goal;)
+        {
+            await app.HearAsync("Paid").WaitAsync(Patience);
+        }
+    }
+
+    private static Task<CliRun> RunAsync(ThreeMachines machines, string line) => Ok([.. line.Split(' '), "--server", machines.Server]);
+
+    private static async Task<CliRun> Ok(string[] arguments)
+    {
+        var run = await CliRun.Of(arguments, retry: new RetryPolicy { MaxAttempts = 100 });
+        Assert.True(run.Code == ExitCode.Ok, run.Out + run.Error);
+        return run;
+    }
+}

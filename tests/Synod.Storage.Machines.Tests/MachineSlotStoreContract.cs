@@ -1,0 +1,108 @@
+using System.Net;
+using Microsoft.Data.Sqlite;
+using Synod.Storage.Sqlite;
+
+namespace Synod.Storage.Machines.Tests;
+
+/// <summary>The votes of a machine keep the contract of slots through its port.</summary>
+[System.Diagnostics.CodeAnalysis.SuppressMessage("Reliability", "CA1001", Justification = "RemoveDataAsync disposes of the fields.")]
+public sealed class MachineSlotStoreContract : SlotStoreContract
+{
+    private readonly Scratch _scratch = new();
+    private readonly IPEndPoint _own = new(Loopback.Draw(1)[0], Trio.Port);
+    private readonly List<MachineLink> _links = [];
+    private PemCheckpointSigner _signer = null!;
+    private MachineDirectory _directory = null!;
+    private MachineNode _node = null!;
+    private BareServer _port = null!;
+
+    // A list of one machine, so that no other one mends the votes that the tests make up.
+    public override async Task InitializeAsync()
+    {
+        _signer = PemCheckpointSigner.Create(_scratch["signing.key"]);
+        var description = new MachineDescription { Format = 3, Machines = [$"{_own}"], Id = new string('a', 32), Key = "signing.key" };
+        _directory = MachineDirectory.OpenOrCreate(_scratch.Data, description, null);
+        _node = new MachineNode(description, _directory, [NewLink()], new CryptographicEntropy(), TimeProvider.System);
+        var routes = new MachineRoutes(_node, new SignsOfLife(TimeProvider.System));
+        _port = await MachinePort.ListenAsync(_own, new PeerCertificates(_signer), routes);
+        await _node.StartAsync(_ => { }, default).WaitAsync(Trio.Patience);
+    }
+
+    [Fact]
+    public async Task A_request_for_another_store_or_acceptor_is_refused()
+    {
+        var (link, store) = (NewLink(), _node.Description.Store!);
+
+        var foreign = await Assert.ThrowsAsync<StoreException>(() => WriteAsync(link.VotesOf(new string('b', 32), 1)));
+        var twice = await Assert.ThrowsAsync<StoreException>(() => WriteAsync(link.VotesOf(store, 2)));
+
+        Assert.Contains($"It has the store {store}", foreign.Message, StringComparison.Ordinal);
+        Assert.Contains("was asked as machine 2", twice.Message, StringComparison.Ordinal);
+        Assert.Null(await link.VotesOf(store, 1).ReadAsync(Sample.Shard, new Slot(1), default));
+    }
+
+    [Theory]
+    [InlineData("GET", "bank/0/x?limit=1", "A number is needed")]
+    [InlineData("GET", "bank/999/1?limit=1", "is no shard")]
+    [InlineData("GET", "bank/0/1?limit=0", "limit")]
+    [InlineData("PUT", "bank/0/1", "If-Match")]
+    [InlineData("POST", "format/99", "Use a later version")]
+    [InlineData("DELETE", "bank/0/1", "NotFound")]
+    public async Task A_request_that_makes_no_sense_is_refused_with_the_reason(string method, string path, string reason)
+    {
+        var link = NewLink();
+        var request = link.Request(new HttpMethod(method), $"{_node.Description.Store}/{path}", 1);
+
+        var refusal = await Assert.ThrowsAsync<StoreException>(() => link.SendAsync(request, answer => answer, default).AsTask());
+
+        Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_caller_without_the_signing_key_is_not_let_in(bool hasCertificate)
+    {
+        using var other = PemCheckpointSigner.Create(_scratch["other.key"]);
+        using var handler = new SocketsHttpHandler { UseProxy = false };
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => new PeerCertificates(_signer).IsOfPeer(shown);
+        handler.SslOptions.LocalCertificateSelectionCallback =
+            hasCertificate ? (_, _, _, _, _) => new PeerCertificates(other).Create() : null;
+        using var http = new HttpClient(handler);
+        using var request = NewLink().Request(HttpMethod.Get, "machine");
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => http.SendAsync(request));
+    }
+
+    protected override ValueTask<ISlotStore> OpenInstanceAsync() => new(NewLink().VotesOf(_node.Description.Store!, 1));
+
+    protected override async ValueTask FlipBitAsync(ShardKey shard, Slot slot, int at)
+    {
+        var record = SlotRecord.Encode((await _node.Votes[0]!.ReadAsync(shard, slot, default))!.State);
+        record[at < 0 ? record.Length + at : at] ^= 0x10;
+        using var file = new SqliteConnection($"Data Source={Path.Combine(_scratch.Data, "acceptor-1.db")};Pooling=False");
+        file.Open();
+        using var update = new SqliteCommand("UPDATE slot SET record = $record WHERE number = $slot", file);
+        update.Parameters.AddWithValue("$record", record);
+        update.Parameters.AddWithValue("$slot", slot.Number);
+        Assert.Equal(1, update.ExecuteNonQuery());
+    }
+
+    protected override async Task RemoveDataAsync()
+    {
+        _links.ForEach(link => link.Dispose());
+        await _port.DisposeAsync();
+        await _directory.DisposeAsync();
+        _signer.Dispose();
+        _scratch.Dispose();
+    }
+
+    private static Task<SlotWrite> WriteAsync(ISlotStore votes) =>
+        votes.WriteAsync(Sample.Shard, new Slot(1), Sample.Voted(1), SlotVersion.None, default).AsTask();
+
+    private MachineLink NewLink()
+    {
+        _links.Add(new MachineLink($"{_own}", new PeerCertificates(_signer)));
+        return _links[^1];
+    }
+}

@@ -1,0 +1,235 @@
+using System.Text;
+using Synod.Storage.Sqlite;
+
+namespace Synod.Storage.Machines.Tests;
+
+/// <summary>First starts, later ones, and disks that are lost or put back.</summary>
+public sealed class MachinesStoreTests
+{
+    [Fact]
+    public async Task A_first_start_needs_all_machines_and_a_later_one_two()
+    {
+        await using var trio = new Trio();
+        var wait = await trio.WaitingAsync(trio.LocationOf(1), "does not answer");
+        Assert.EndsWith("2, 3.", wait.Summary, StringComparison.Ordinal);
+
+        await trio.StartAsync(1, 2, 3);
+        var store = trio[1].Id;
+        Assert.Equal([(store, 1), (store, 2), (store, 3)], Enumerable.Range(1, 3).Select(n => (trio[n].Id, trio[n].Description.Place)));
+        await trio.WriteAsync(1, "first");
+        await trio.StopAsync(1, 2, 3);
+
+        await trio.StartAsync(2, 3);
+        Assert.Equal((store, "first"), (trio[3].Id, await trio.ReadAsync(3)));
+        var first = trio.List.Split(',')[0];
+        await Trio.UntilAsync(() => Task.FromResult(trio[2].Missing.Any(why => why.Contains(first, StringComparison.Ordinal))));
+    }
+
+    [Theory]
+    [InlineData("", "This directory is new")]
+    [InlineData("acceptor-2.db", "is missing")]
+    public async Task A_machine_that_lost_its_votes_says_so_and_serves_without_an_acceptor(string file, string why)
+    {
+        await using var trio = new Trio();
+        await trio.StartAsync(1, 2, 3);
+        await trio.WriteAsync(2, "kept");
+        await trio.StopAsync(2);
+        Directory.Move(Path.Combine(trio.PathOf("2"), file), trio.PathOf("gone"));
+
+        for (var start = 0; start < 2; start++)
+        {
+            await trio.StartAsync(2);
+            Assert.Matches($"^Acceptor 2 of 3 is lost.*{why}", Assert.Single(trio[2].Warnings));
+            Assert.Equal((null, "kept"), (trio[2].Votes[1], await trio.ReadAsync(2)));
+            var refusal = await Assert.ThrowsAsync<StoreException>(
+                () => trio[1].Votes[1]!.WriteAsync(Sample.Shard, new Slot(1), Sample.Voted(1), SlotVersion.None, default).AsTask());
+            Assert.Contains("is lost", refusal.Message, StringComparison.Ordinal);
+            await trio.StopAsync(2);
+        }
+    }
+
+    [Fact]
+    public async Task An_older_copy_of_a_disk_is_noticed_after_all_have_restarted_and_the_newest_is_taken_back()
+    {
+        await using var trio = new Trio();
+        await trio.StartAsync(1, 2, 3);
+        await trio.StopAsync(2);
+        Directory.CreateDirectory(trio.PathOf("old"));
+        Array.ForEach(Directory.GetFiles(trio.PathOf("2")), file => File.Copy(file, trio.PathOf("old/" + Path.GetFileName(file))));
+        await trio.StartAsync(2);
+        await trio.StopAsync(3);
+        await trio.WriteAsync(1, "on 1 and 2 only");
+        await trio.StopAsync(1, 2);
+        Directory.Move(trio.PathOf("2"), trio.PathOf("newest"));
+        Directory.Move(trio.PathOf("old"), trio.PathOf("2"));
+
+        await trio.StartAsync(1, 3);
+        await trio.StartAsync(2);
+        Assert.Contains("older copy", Assert.Single(trio[2].Warnings), StringComparison.Ordinal);
+        Assert.Equal("on 1 and 2 only", await trio.ReadAsync(2));
+
+        await trio.StopAsync(2);
+        Directory.Delete(trio.PathOf("2"), recursive: true);
+        Directory.Move(trio.PathOf("newest"), trio.PathOf("2"));
+        await trio.StartAsync(2);
+        Assert.Empty(trio[2].Warnings);
+    }
+
+    [Fact]
+    public async Task A_machine_that_was_away_fetches_its_missing_votes_also_where_it_had_promised_more()
+    {
+        await using var trio = new Trio();
+        await trio.StartAsync(1, 2, 3);
+        await trio[3].Votes[2]!.WriteAsync(DecidedText.Silos, new Slot(1), Sample.Promise(50), SlotVersion.None, default);
+        await trio.StopAsync(3);
+        for (var i = 1; i <= 20; i++)
+        {
+            await trio.WriteAsync(1, $"version {i}");
+        }
+
+        await trio.StartAsync(3);
+
+        string[] texts = [.. Enumerable.Range(1, 20).Select(i => $"version {i}")];
+        await Trio.UntilAsync(async () => (await TextsOfAsync(trio[3].Votes[2]!, DecidedText.Silos)).SequenceEqual(texts));
+        await Trio.UntilAsync(() => Task.FromResult(trio[3].Missing.Count == 0));
+    }
+
+    [Fact]
+    public async Task A_machine_outside_the_list_serves_without_an_acceptor_or_a_warning()
+    {
+        await using var trio = new Trio();
+        await trio.StartAsync(4, 1, 2, 3);
+        await trio.WriteAsync(4, "by the fourth");
+
+        Assert.Equal((trio[1].Id, 0, "by the fourth"), (trio[4].Id, trio[4].Description.Place, await trio.ReadAsync(2)));
+        Assert.Empty(trio[4].Warnings);
+    }
+
+    [Fact]
+    public async Task The_first_machine_makes_the_key_and_the_others_need_a_copy()
+    {
+        await using var trio = new Trio();
+        var missing = await Assert.ThrowsAsync<KeyFileException>(
+            () => trio.OpenAsync(trio.LocationOf(2) with { Key = trio.PathOf("made.key") }, default));
+        Assert.Contains("Start the first machine", missing.Message, StringComparison.Ordinal);
+
+        var second = trio.WaitingAsync(trio.LocationOf(2), "does not have this machine's signing key");
+        using var stop = new CancellationTokenSource();
+        var first = MachinesStore.OpenAsync(trio.LocationOf(1) with { Key = trio.PathOf("made.key") }, _ => { }, stop.Token);
+        await second;
+        await stop.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
+        Assert.True(File.Exists(trio.PathOf("made.key")));
+    }
+
+    [Fact]
+    public async Task Machines_that_were_not_started_alike_make_no_store()
+    {
+        await using var trio = new Trio();
+        using var stop = new CancellationTokenSource();
+        Task[] starts =
+            [.. Enumerable.Range(1, 3).Select(n => trio.OpenAsync(trio.LocationOf(n) with { Origin = n == 3 ? "x" : null }, stop.Token))];
+
+        var refusal = await Assert.ThrowsAsync<MachineRefusedException>(async () => await await Task.WhenAny(starts));
+        await stop.CancelAsync();
+        await Task.WhenAll(starts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+
+        Assert.StartsWith("The origin of the machine", refusal.Message, StringComparison.Ordinal);
+        Assert.All(Enumerable.Range(1, 3), n => Assert.Null(MachineDirectory.Describe(trio.PathOf($"{n}"))!.Store));
+    }
+
+    [Fact]
+    public async Task A_directory_is_for_one_process_and_one_kind_of_store()
+    {
+        await using var trio = new Trio();
+        await trio.StartAsync(1, 2, 3);
+        await SqliteStoreDirectory.OpenOrCreate(trio.PathOf("single"), null, null, TimeProvider.System).DisposeAsync();
+        await new AccessFile(trio.PathOf("locked")).ReplaceAsync(null, "keys", default);
+
+        Assert.Contains("Another process", await RefusalAsync("1"), StringComparison.Ordinal);
+        Assert.Contains("synod restore FOLDER --replace --machines", await RefusalAsync("single"), StringComparison.Ordinal);
+        Assert.Contains("--first-key", await RefusalAsync("locked"), StringComparison.Ordinal);
+        var served = Assert.Throws<StoreDirectoryException>(
+            () => SqliteStoreDirectory.OpenOrCreate(trio.PathOf("1"), null, null, TimeProvider.System));
+        Assert.Contains("Serve it with --machines", served.Message, StringComparison.Ordinal);
+
+        async Task<string> RefusalAsync(string data) => (await Assert.ThrowsAsync<StoreDirectoryException>(
+            () => trio.OpenAsync(trio.LocationOf(4) with { Data = trio.PathOf(data) }, default))).Message;
+    }
+
+    [Fact]
+    public async Task An_interrupted_restore_is_not_served_and_can_be_repeated()
+    {
+        await using var trio = new Trio();
+        var backup = new RestoredVotes(
+            "ab", new Dictionary<ShardKey, ulong> { [Sample.Shard] = 1 },
+            async (votes, token) =>
+                Assert.True((await votes.WriteAsync(Sample.Shard, new Slot(1), Sample.Voted(1), default, token)).Written));
+        var done = new TaskCompletionSource();
+        var breaking = backup with { FillAsync = async (votes, token) => { await backup.FillAsync(votes, token); await done.Task; } };
+        var third = MachinesStore.RestoreAsync(trio.LocationOf(3), breaking, _ => { }, default);
+        var others = Task.WhenAll(
+            MachinesStore.RestoreAsync(trio.LocationOf(1), backup, _ => { }, default),
+            MachinesStore.RestoreAsync(trio.LocationOf(2), backup, _ => { }, default));
+        await Trio.UntilAsync(() => Task.FromResult(File.Exists(trio.PathOf("3/acceptor-3.db"))
+            && MachineDirectory.Describe(trio.PathOf("1"))?.Store is not null
+            && MachineDirectory.Describe(trio.PathOf("2"))?.Store is not null));
+        done.SetCanceled();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => third);
+        await others.WaitAsync(Trio.Patience);
+
+        var refusal = await Assert.ThrowsAsync<StoreDirectoryException>(() => trio.StartAsync(3));
+        await trio.StartAsync(1, 2);
+        await MachinesStore.RestoreAsync(trio.LocationOf(3), backup, _ => { }, default).WaitAsync(Trio.Patience);
+        await trio.StartAsync(3);
+
+        Assert.Contains("was interrupted", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(Sample.Voted(1), (await trio[3].Votes[2]!.ReadAsync(Sample.Shard, new Slot(1), default))!.State);
+    }
+
+    [Fact]
+    public async Task The_name_of_a_forgotten_key_is_in_no_version_of_the_keys()
+    {
+        await using var trio = new Trio();
+        await trio.StartAsync(1, 2, 3);
+        await using var reader = MachinesReader.Open(trio.PathOf("2"), null)!;
+        var access = new AccessControl(new CryptographicEntropy(), TimeProvider.System);
+        await access.OpenAsync(reader.Keys, default);
+        await access.CreateAsync("stays", [new Permission(Right.Read, null, null)], default);
+        await access.CreateAsync("ada-lovelace", [new Permission(Right.Read, null, null)], default);
+        await access.RevokeAsync("ada-lovelace", default);
+
+        Assert.True(await access.ForgetAsync("ada-lovelace", default));
+
+        foreach (var votes in trio[1].Votes)
+        {
+            Assert.Equal(["", "", ""], (await TextsOfAsync(votes!, DecidedText.Keys)).Take(3));
+        }
+
+        Assert.Contains("stays", await new DecidedKeys(trio[3].TextOf(DecidedText.Keys)).ReadAsync(default), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("a.lan, B.lan:7,[::1]", "a.lan:5081,b.lan:7,[::1]:5081")]
+    [InlineData("a:443,b:80,10.0.0.3", "a:443,b:80,10.0.0.3:5081")]
+    public void A_list_is_read_with_its_ports(string text, string addresses) =>
+        Assert.Equal(addresses.Split(','), MachineList.Parse(text).Addresses);
+
+    [Theory]
+    [InlineData("a", "not 1")]
+    [InlineData("a,b", "not 2")]
+    [InlineData("a,b,A:5081", "twice")]
+    [InlineData("a,,c", "HOST or HOST:PORT")]
+    [InlineData("a,b,http://c", "HOST or HOST:PORT")]
+    [InlineData("a,b,c:0", "HOST or HOST:PORT")]
+    [InlineData("a,b,c:70000", "HOST or HOST:PORT")]
+    public void A_list_that_cannot_be_meant_is_refused(string text, string why) =>
+        Assert.Contains(why, Assert.Throws<FormatException>(() => MachineList.Parse(text)).Message, StringComparison.Ordinal);
+
+    private static async Task<string?[]> TextsOfAsync(ISlotStore votes, ShardKey chain) =>
+    [
+        .. (await votes.ReadRangeAsync(chain, new Slot(1), 100, default))
+            .Select(slot => slot.State.Vote is { } vote ? Encoding.UTF8.GetString(vote.Value.Span[20..]) : null),
+    ];
+}

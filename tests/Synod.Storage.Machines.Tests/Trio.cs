@@ -1,0 +1,83 @@
+using System.Net;
+using System.Threading.Channels;
+
+namespace Synod.Storage.Machines.Tests;
+
+/// <summary>Three machines in this process, on real sockets and files.</summary>
+internal sealed class Trio : IAsyncDisposable
+{
+    public const int Port = 21_181;
+
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    private readonly Scratch _scratch = new();
+    private readonly IPAddress[] _addresses = Loopback.Draw(4);
+    private readonly MachinesStore?[] _open = new MachinesStore?[4];
+
+    public Trio() => PemCheckpointSigner.Create(Key).Dispose();
+
+    public string Key => _scratch["signing.key"];
+
+    public string List => string.Join(',', _addresses.Take(3).Select(address => $"{address}:{Port}"));
+
+    /// <summary>All that the machines have said they wait for.</summary>
+    public Channel<MachineWait> Waits { get; } = Channel.CreateUnbounded<MachineWait>();
+
+    /// <summary>An open machine, from 1. Number 4 is not in the list.</summary>
+    public MachinesStore this[int number] => _open[number - 1]!;
+
+    public string PathOf(string name) => _scratch[name];
+
+    public MachineLocation LocationOf(int number) =>
+        new(MachineList.Parse(List), new IPEndPoint(_addresses[number - 1], Port), _scratch[$"{number}"], Key);
+
+    public Task StartAsync(params int[] numbers) => Task.WhenAll(numbers.Select(
+        async number => _open[number - 1] = await OpenAsync(LocationOf(number), default)));
+
+    public Task<MachinesStore> OpenAsync(MachineLocation location, CancellationToken stop) =>
+        MachinesStore.OpenAsync(location, wait => Waits.Writer.TryWrite(wait), stop).WaitAsync(Patience, CancellationToken.None);
+
+    public async Task StopAsync(params int[] numbers)
+    {
+        foreach (var number in numbers)
+        {
+            await (Interlocked.Exchange(ref _open[number - 1], null)?.DisposeAsync() ?? default);
+        }
+    }
+
+    /// <summary>Starts a machine that cannot start, and stops it when it gives a cause that contains a text.</summary>
+    public async Task<MachineWait> WaitingAsync(MachineLocation location, string cause)
+    {
+        using var stop = new CancellationTokenSource(Patience);
+        var opening = OpenAsync(location, stop.Token);
+        var wait = await Waits.Reader.ReadAllAsync(stop.Token).FirstAsync(wait => wait.Causes.Contains(cause, StringComparison.Ordinal));
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => opening);
+        return wait;
+    }
+
+    /// <summary>Decides the next version of the list of silos, through one machine.</summary>
+    public async Task WriteAsync(int number, string text)
+    {
+        var silos = this[number].TextOf(DecidedText.Silos);
+        Assert.True(await silos.TryReplaceAsync(await silos.ReadAsync(default), text, default));
+    }
+
+    public async Task<string?> ReadAsync(int number) => (await this[number].TextOf(DecidedText.Silos).ReadAsync(default)).Text;
+
+    public static async Task UntilAsync(Func<Task<bool>> condition)
+    {
+        using var patience = new CancellationTokenSource(Patience);
+        using var looks = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+        while (!await condition())
+        {
+            await looks.WaitForNextTickAsync(patience.Token);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync(1, 2, 3, 4);
+        _scratch.Dispose();
+    }
+}
