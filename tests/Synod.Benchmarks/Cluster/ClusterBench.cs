@@ -40,13 +40,8 @@ internal sealed class ClusterBench(ClusterPlan clusters, TimeSpan duration, Text
                 : await FindLedgerAsync(cluster, asked, silo => (silo == cluster.Silos[0]) == isLed, cancellationToken);
             await using var target = HttpTarget.At(plan.Mix(), body, asked, ledger, cluster.Usage);
             var measured = await cluster.WatchAsync(new LoadRun(target, plan).RunAsync(cancellationToken));
-            var speed = new ClusterSpeed(
-                name, measured.PerSecond, measured.Latencies.At(0.99).TotalMilliseconds,
-                measured.Cpu!.Value.TotalMicroseconds / measured.Transactions,
-                measured.ClientCpu.TotalMicroseconds / measured.Transactions);
-            await output.WriteLineAsync(
-                $"{name,-45} {speed.TransactionsPerSecond,10:N0} a second, p99 {speed.P99Ms:0.0} ms, processor time a transaction: "
-                + $"{speed.CpuMicroseconds:0.0} us, and {speed.ClientCpuMicroseconds:0.0} us for the load generator");
+            var speed = ClusterSpeed.Of(name, measured);
+            await output.WriteLineAsync(speed.ToString());
             speeds.Add(speed);
         }
 

@@ -78,7 +78,16 @@ internal sealed record FaultReport(MachineReport Machine, IReadOnlyList<FaultWai
 /// <param name="CpuMicroseconds">Processor time of all silos and of the emulator, for each transaction.</param>
 /// <param name="ClientCpuMicroseconds">Processor time of the load generator, for each transaction.</param>
 internal sealed record ClusterSpeed(
-    string Load, double TransactionsPerSecond, double P99Ms, double CpuMicroseconds, double ClientCpuMicroseconds);
+    string Load, double TransactionsPerSecond, double P99Ms, double CpuMicroseconds, double ClientCpuMicroseconds)
+{
+    public static ClusterSpeed Of(string load, LoadMeasurement measured) => new(
+        load, measured.PerSecond, measured.Latencies.At(0.99).TotalMilliseconds,
+        measured.Cpu!.Value.TotalMicroseconds / measured.Transactions, measured.ClientCpu.TotalMicroseconds / measured.Transactions);
+
+    public override string ToString() =>
+        $"{Load,-45} {TransactionsPerSecond,10:N0} a second, p99 {P99Ms:0.0} ms, processor time a transaction: "
+        + $"{CpuMicroseconds:0.0} us, and {ClientCpuMicroseconds:0.0} us for the load generator";
+}
 
 /// <summary>How a silo was lost, and the longest wait of a client.</summary>
 internal sealed record ClusterWait(ProcessSignal Fault, double LedSeconds, double OtherSeconds);

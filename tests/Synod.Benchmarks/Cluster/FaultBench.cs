@@ -67,7 +67,7 @@ internal sealed class FaultBench(ClusterPlan plan, TextWriter output)
                     + $"{waits[^1].GatewaySeconds:0.0} s over a gateway");
             }
 
-            await CheckAsync(cluster, clients, cancellationToken);
+            await CheckAsync(clients, cluster.Silos[0].Program.Address, ["--store", cluster.Store], output, cancellationToken);
             return waits;
         }
         finally
@@ -93,7 +93,8 @@ internal sealed class FaultBench(ClusterPlan plan, TextWriter output)
     private static Task PayMoreAsync(List<PayingClient> clients, CancellationToken cancellationToken) =>
         Task.WhenAll(clients.Select(client => client.PayMoreAsync(Some))).WaitAsync(cancellationToken);
 
-    private static double LongestOf<T>(List<PayingClient> clients)
+    /// <summary>The longest wait of the clients of a kind since it was last taken, in seconds.</summary>
+    public static double LongestOf<T>(List<PayingClient> clients)
         where T : PayingClient =>
         clients.OfType<T>().Max(client => client.TakeLongest().TotalSeconds);
 
@@ -135,21 +136,27 @@ internal sealed class FaultBench(ClusterPlan plan, TextWriter output)
         }
     }
 
-    private async Task CheckAsync(
-        BenchCluster cluster, List<PayingClient> clients, CancellationToken cancellationToken)
+    /// <summary>Ends the clients, compares their counts with their ledgers, and audits the store.</summary>
+    /// <param name="clients">The clients.</param>
+    /// <param name="asked">A process that is asked for the balances.</param>
+    /// <param name="store">The store, as <c>synod audit</c> takes it.</param>
+    /// <param name="output">Gets the result.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <exception cref="BenchmarkException">A payment was lost or counted twice, or the audit found a fault.</exception>
+    public static async Task CheckAsync(
+        List<PayingClient> clients, ServerAddress asked, string[] store, TextWriter output, CancellationToken cancellationToken)
     {
         var all = 0L;
         foreach (var client in clients)
         {
             var paid = await client.EndAsync();
-            var received = await HttpPayingClient.ReadCreditsAsync(
-                cluster.Silos[0].Program.Address, client.Ledger, client.Payee, cancellationToken);
+            var received = await HttpPayingClient.ReadCreditsAsync(asked, client.Ledger, client.Payee, cancellationToken);
             all += paid == received ? paid : throw new BenchmarkException(
                 $"Ledger {client.Ledger}: {paid} payments were acknowledged, and {received} are in the ledger.");
         }
 
         await using var audit = ChildProgram.Start(
-            ChildProgram.PathOf("src/Synod.Cli", "synod.dll"), ["audit", "--store", cluster.Store]);
+            ChildProgram.PathOf("src/Synod.Cli", "synod.dll"), ["audit", .. store]);
         if (await audit.WaitForExitAsync(cancellationToken) != 0)
         {
             throw new BenchmarkException("The audit found a fault:\n" + audit.LastLines);

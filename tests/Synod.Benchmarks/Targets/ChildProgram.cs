@@ -54,6 +54,12 @@ internal sealed partial class ChildProgram : IAsyncDisposable
     /// <summary>The address that a server listens on.</summary>
     public ServerAddress Address => _listens.Task.Result;
 
+    /// <summary>The id of its process.</summary>
+    public int Id => _process.Id;
+
+    /// <summary>True if its process has ended.</summary>
+    public bool HasEnded => _disposed || _process.HasExited;
+
     /// <summary>All lines that it has printed.</summary>
     public IEnumerable<string> Lines => _output;
 

@@ -1,0 +1,107 @@
+using System.CommandLine;
+
+namespace Synod.Benchmarks;
+
+/// <summary><c>machines</c>: the throughput of three machines beside other deployments, and the waits while one of them fails.</summary>
+internal static class MachinesCommand
+{
+    private enum Deployment
+    {
+        Machines,
+        Server,
+        Tables,
+    }
+
+    public static Command Build()
+    {
+        var directory = LoadOptions.Of<string?>("--directory", "The directory for data, on a disk. It is deleted afterwards.", null);
+        var on = LoadOptions.Of("--on", "machines; server, one process; or tables, three silos on the emulator.", Deployment.Machines);
+        var seconds = LoadOptions.Of("--duration", "Seconds of each load, half of them warm-up.", 20.0);
+        var command = new Command("machines", "Speeds of three machines on this computer.") { directory, on, seconds };
+        command.SetAction(async (parsed, stop) =>
+        {
+            var (parent, output) = (parsed.GetValue(directory), parsed.InvocationConfiguration.Output);
+            var duration = TimeSpan.FromSeconds(parsed.GetValue(seconds));
+            if (parsed.GetValue(on) == Deployment.Tables)
+            {
+                await using var cluster = await BenchCluster.StartAsync(new ClusterPlan(parent, 3, BenchSilo.BuiltProgram), 3, stop);
+                await MeasureAsync([.. cluster.Silos.Select(silo => silo.Program)], cluster.Usage, duration, output, stop);
+            }
+            else if (parsed.GetValue(on) == Deployment.Server)
+            {
+                using var data = BenchDirectory.Create(parent);
+                await using var server = await ChildProgram.StartServerAsync(
+                    BenchMachines.Synod, ["serve", "--data", Path.Combine(data.Root, "data"), "--urls", "http://127.0.0.1:0"], stop);
+                await MeasureAsync([server], server.Usage, duration, output, stop);
+            }
+            else
+            {
+                await using var machines = await BenchMachines.StartAsync(parent, canFail: false, stop);
+                await MeasureAsync(machines.Programs, () => UsageOf(machines.Programs), duration, output, stop);
+            }
+        });
+        command.Subcommands.Add(BuildFaults(directory));
+        return command;
+    }
+
+    private static Command BuildFaults(Option<string?> directory)
+    {
+        var rounds = LoadOptions.Of("--rounds", "How often each kind of failure happens.", 25);
+        var kinds = LoadOptions.Of("--kinds", "The kinds of failures.", Enum.GetValues<MachineFault>());
+        var json = LoadOptions.Of<string?>("--json", "A file for the result.", null);
+        var command = new Command("faults", "Eight clients of three machines while one after the other fails: counts, an audit, waits.")
+        {
+            directory, rounds, kinds, json,
+        };
+        command.SetAction(async (parsed, stop) =>
+        {
+            var output = parsed.InvocationConfiguration.Output;
+            await using var machines = await BenchMachines.StartAsync(parsed.GetValue(directory), canFail: true, stop);
+            var faults = Enumerable.Repeat(parsed.GetRequiredValue(kinds), parsed.GetValue(rounds)).SelectMany(round => round).ToArray();
+            var waits = await new MachineFaultBench(machines, output).RunAsync(faults, stop);
+            await output.WriteLineAsync("failure   times  median and longest wait in seconds: HTTP, gateway, at the return");
+            foreach (var kind in waits.GroupBy(wait => wait.Fault))
+            {
+                await output.WriteLineAsync(
+                    $"{kind.Key,-9} {kind.Count(),5}  {Both(kind.Select(w => w.HttpSeconds))}  {Both(kind.Select(w => w.GatewaySeconds))}  "
+                    + Both(kind.Select(w => w.ReturnSeconds)));
+            }
+
+            await JsonFile.WriteAsync(parsed.GetValue(json), waits, stop);
+        });
+        return command;
+
+        static string Both(IEnumerable<double> seconds) => $"{seconds.Order().ElementAt(seconds.Count() / 2),5:0.0} {seconds.Max(),5:0.0}";
+    }
+
+    private static ResourceUsage UsageOf(IReadOnlyList<ChildProgram> programs) => programs.Select(program => program.Usage()).Aggregate(
+        (sum, one) => new ResourceUsage(sum.Cpu + one.Cpu, sum.Memory + one.Memory, sum.PeakMemory + one.PeakMemory));
+
+    // Each load has a ledger of its own, and is sent to the process that leads it, unless its name says otherwise.
+    private static async Task MeasureAsync(
+        IReadOnlyList<ChildProgram> programs, Func<ResourceUsage> usage, TimeSpan duration, TextWriter output, CancellationToken stop)
+    {
+        var one = new LoadPlan { Duration = duration, WarmUpPercent = 50, Accounts = 1_000 };
+        var many = one with { Connections = 4, Batch = LoadPlan.MaxBatch };
+        (string Name, BodyKind Body, LoadPlan Plan, bool IsPassedOn)[] loads =
+        [
+            ("batches of 1,000 in bytes", BodyKind.Binary, many with { Batch = 1_000 }, false),
+            ("batches of 8,000 in bytes", BodyKind.Binary, many, false),
+            ("the same, through another process", BodyKind.Binary, many, true),
+            ("one by one, 1 at a time", BodyKind.Json, one, false),
+            ("one by one, 32 at a time", BodyKind.Json, one with { Connections = 32 }, false),
+            ("one by one, 64 at a time", BodyKind.Json, one with { Connections = 64 }, false),
+            ("the same, through another process", BodyKind.Json, one with { Connections = 64 }, true),
+        ];
+        foreach (var (number, (name, body, plan, isPassedOn)) in loads.Where(load => !load.IsPassedOn || programs.Count > 1).Index())
+        {
+            var ledger = $"bench-{number}";
+            await (await HttpPayingClient.StartAsync([programs[0].Address], ledger, stop)).DisposeAsync();
+            var leader = programs.Index().FirstOrDefault(
+                program => program.Item.Lines.Any(line => line.Contains($"Leads {ledger}/0 ", StringComparison.Ordinal))).Index;
+            var asked = programs[(leader + (isPassedOn ? 1 : 0)) % programs.Count].Address;
+            await using var target = HttpTarget.At(plan.Mix(), body, asked, ledger, usage);
+            await output.WriteLineAsync(ClusterSpeed.Of(name, await new LoadRun(target, plan).RunAsync(stop)).ToString());
+        }
+    }
+}
