@@ -263,6 +263,15 @@ public interface ISynodClient
     /// <inheritdoc cref="SynodClient.ReadBlockAsync"/>
     Task<byte[]> ReadBlockAsync(LedgerName ledger, int shard, ulong height, CancellationToken cancellationToken = default);
 
+    /// <inheritdoc cref="SynodClient.JoinConsortiumAsync"/>
+    Task<Written<LedgerSummary>> JoinConsortiumAsync(MemberList list, string member, CancellationToken cancellationToken = default) =>
+        throw IsNoMember();
+
+    /// <inheritdoc cref="SynodClient.ReadMembersAsync"/>
+    Task<ConsortiumDetails> ReadMembersAsync(LedgerName ledger, CancellationToken cancellationToken = default) => throw IsNoMember();
+
+    private static NotSupportedException IsNoMember() => new("Only a server can be a member of a consortium.");
+
     private static NotSupportedException HasNoPeriods() => new("This client knows no periods.");
 
     private static NotSupportedException HasNoFailedEvents() => new("This client knows no failed events.");
