@@ -1,3 +1,4 @@
+using Synod.Consensus;
 using Synod.Ledger;
 using static Synod.Runtime.Tests.Machine;
 
@@ -116,6 +117,51 @@ public class FaultTests
         Assert.Equal("2", await server.BalanceAsync("a"));
     }
 
+    [Fact]
+    public async Task A_block_that_an_acceptor_hides_from_the_walk_is_proposed_again_unchanged()
+    {
+        await using var machine = new Machine(acceptors: 3);
+        var server = await machine.StartWithBankAsync();
+        var hidden = new TaskCompletionSource<Slot>();
+        machine.Stores[0].BeforeWrite = (_, slot, state) => OnlyIf(state.Promised.Round == 0 && hidden.TrySetResult(slot));
+        machine.Stores[1].BeforeWrite = machine.Stores[2].BeforeWrite = (_, _, state) =>
+        {
+            // A block that is made anew would have another time.
+            machine.Time.Advance(TimeSpan.FromMilliseconds(1));
+            return OnlyIf(state.Promised.Round > 0);
+        };
+
+        Assert.False(Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay("t", "world", "a", 7))).IsRepeat);
+
+        var slot = await hidden.Task;
+        Assert.Single(machine.Stores.Select(store => Convert.ToHexString(store.Peek(BankShard, slot.Number)!.Vote!.Value.Span)).Distinct());
+    }
+
+    [Fact]
+    public async Task A_refusal_stays_true_though_an_acceptor_hides_a_block_with_the_command()
+    {
+        await using var machine = new Machine(acceptors: 3);
+        var first = await machine.StartWithBankAsync();
+        machine.Stores[1].BeforeWrite = machine.Stores[2].BeforeWrite = (_, _, _) => OnlyIf(false);
+        var results = await first.SubmitAsync(Bank, [Pay("in", "world", "a", 5), Pay("out", "a", "b", 5)], default);
+        Assert.IsType<OutcomeUnknownException>(Assert.IsType<CommandResult.Failed>(results[1]).Why);
+
+        var second = await RestartWithoutAsync(0);
+        Assert.IsType<CommandResult.Refused>(await second.SubmitOneAsync(Pay("out", "a", "b", 5)));
+
+        var third = await RestartWithoutAsync(1);
+        Assert.Equal("0", await third.BalanceAsync("b"));
+
+        async Task<EmbeddedLedgers> RestartWithoutAsync(int lost)
+        {
+            await machine.CrashAsync();
+            Array.ForEach(machine.Stores, store => store.BeforeWrite = (_, _, _) => Task.CompletedTask);
+            machine.LostAcceptors.Clear();
+            machine.LostAcceptors.Add(lost);
+            return await machine.StartAsync();
+        }
+    }
+
     // All results of a block are made before the first answer. If a look-up fails half-way, the commands are executed
     // again, and one that was already answered "refused" could then succeed.
     [Fact]
@@ -180,6 +226,8 @@ public class FaultTests
 
         Assert.IsType<OutcomeUnknownException>(Assert.IsType<CommandResult.Failed>(await result).Why);
     }
+
+    private static Task OnlyIf(bool isReached) => isReached ? Task.CompletedTask : throw new StoreException("away");
 
     private static void FailOnce(FaultySlotStore store, bool afterwards)
     {

@@ -31,6 +31,9 @@ internal sealed class BlockAssembly(BlockDraft draft, IReadOnlyList<TakenCommand
     /// <summary>The index's answer about the commands' transactions; null if it was not asked.</summary>
     public IReadOnlyDictionary<TransactionId, TransactionPlace>? LookUp { get; set; }
 
+    /// <summary>True if a command was refused.</summary>
+    public bool HasRefusal => _executed.Exists(executed => executed.Other is Outcome.Refused);
+
     /// <summary>True once an acceptor may have received the block.</summary>
     public bool IsProposed { get; private set; }
 

@@ -11,7 +11,7 @@ public sealed partial class Shard
         try
         {
             var assembly = TakePrepared() ?? await ExecuteAsync(cancellationToken);
-            if (assembly.Draft.IsEmpty && confirmations.Exists(c => c.Time > _chain.State.HeadTimestamp))
+            if (assembly.Draft.IsEmpty && (confirmations.Exists(c => c.Time > _chain.State.HeadTimestamp) || MayBeContradicted(assembly)))
             {
                 assembly.Draft.PassTime();
             }
@@ -40,6 +40,9 @@ public sealed partial class Shard
             throw;
         }
     }
+
+    // A hidden block may have an earlier copy of a refused command. The directory refuses only what no block can undo.
+    private bool MayBeContradicted(BlockAssembly assembly) => _proposer.MayHideBlock && assembly.HasRefusal && Key != ShardKey.Directory;
 
     private async ValueTask<BlockAssembly> ExecuteAsync(CancellationToken cancellationToken)
     {

@@ -144,14 +144,20 @@ public sealed partial class Shard
     }
 
     /// <summary>
-    /// Resolves a block in doubt after a walk. Either it is in the chain, or it can never be chosen: its slot has another block, or a
-    /// majority has promised us a higher ballot there without having voted.
+    /// Resolves a block in doubt after a walk. Its commands are answered if the chain has it, and wait for the next block if it can never
+    /// be chosen. If an acceptor may hide it, it is proposed again, unless its callers were told that the outcome is unknown.
     /// </summary>
     private async ValueTask ResolveInDoubtAsync(CancellationToken cancellationToken)
     {
         if (_inDoubt is not { } assembly)
         {
             return;
+        }
+
+        if (assembly.IsProposed && assembly.Draft.Height > _chain.State.Height && _proposer.MayHideBlock && _unavailable is null)
+        {
+            await _proposer.ProposeAsync(BlockCodec.Encode(assembly.Draft.Block), cancellationToken);
+            await _chain.CommitAsync(assembly.Draft, assembly.LookUp, cancellationToken);
         }
 
         if (assembly.IsProposed && assembly.Draft.Height <= _chain.State.Height)

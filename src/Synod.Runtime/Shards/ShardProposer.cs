@@ -13,6 +13,12 @@ internal sealed class ShardProposer(ProposerId self, AcceptorSet acceptors, Shar
     public ProposerId Self => self;
 
     /// <summary>
+    /// True from a walk until the next proposal, if there are several acceptors. One that was not among the walk's majority may have a vote
+    /// at the tip, and a later walk would complete that block. Only a chosen block ends this.
+    /// </summary>
+    public bool MayHideBlock => acceptors.Count > 1 && CurrentSlot().Phase == ProposerPhase.Prepared;
+
+    /// <summary>
     /// Completes and applies all blocks that may have been chosen after our last one. It ends at the tip: a prepared slot in which a
     /// majority has accepted nothing.
     /// </summary>
