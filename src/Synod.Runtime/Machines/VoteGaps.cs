@@ -44,19 +44,30 @@ internal sealed class VoteGaps(IReadOnlyDictionary<ShardKey, ulong> whole)
     /// <summary>The lowest gap of a shard; null if it has none.</summary>
     public VoteGap? FirstOf(ShardKey shard) => Read(() => _chains[shard].Gaps is [var first, ..] ? first : default(VoteGap?));
 
-    /// <summary>True if an acceptor has a record above this slot.</summary>
-    public bool IsDecided(ShardKey shard, ulong slot) => Read(() => slot < _chains[shard].Touched);
+    /// <summary>The highest slot in which an acceptor is known to have a record. All slots below it are decided.</summary>
+    public ulong TipOf(ShardKey shard) => Read(() => _chains[shard].Touched);
 
     /// <summary>Takes the slots up to this one out of the lowest gap.</summary>
     public void Mended(ShardKey shard, ulong last)
     {
         lock (_lock)
         {
-            var gaps = _chains[shard].Gaps;
-            gaps[0] = gaps[0] with { First = last + 1 };
-            if (last == gaps[0].Last)
+            _chains[shard].Take(last);
+        }
+    }
+
+    /// <summary>
+    /// Takes a slot that may still be open out of the lowest gap, although it lacks its vote. The next vote or mark at or above it makes it
+    /// a gap again. Does nothing if the slot is decided by now.
+    /// </summary>
+    public void Postpone(ShardKey shard, ulong slot)
+    {
+        lock (_lock)
+        {
+            if (_chains[shard] is var chain && slot == chain.Touched)
             {
-                gaps.RemoveAt(0);
+                chain.Take(slot);
+                chain.Newest = slot - 1;
             }
         }
     }
@@ -101,5 +112,14 @@ internal sealed class VoteGaps(IReadOnlyDictionary<ShardKey, ulong> whole)
 
         /// <summary>The highest slot in which any acceptor is known to have a record.</summary>
         public ulong Touched { get; set; }
+
+        public void Take(ulong last)
+        {
+            Gaps[0] = Gaps[0] with { First = last + 1 };
+            if (last == Gaps[0].Last)
+            {
+                Gaps.RemoveAt(0);
+            }
+        }
     }
 }

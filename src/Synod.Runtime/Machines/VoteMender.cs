@@ -17,7 +17,7 @@ internal sealed class VoteMender(IReadOnlyList<ISlotStore?> votes, int own, Vote
     // Their votes share one flush. A store ends a range of large blocks early.
     private const int SlotsAtOnce = 256;
 
-    /// <summary>Mends the gaps of a shard, until none is left or another proposer is in the way.</summary>
+    /// <summary>Mends the gaps of a shard, until none is left, or a slot is open, or another proposer is in the way.</summary>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     /// <exception cref="StoreException">This machine's acceptor cannot be read or written.</exception>
     public async Task MendAsync(ShardKey shard, CancellationToken cancellationToken)
@@ -25,17 +25,21 @@ internal sealed class VoteMender(IReadOnlyList<ISlotStore?> votes, int own, Vote
         var acceptors = MachineCalls.AcceptorsOf(shard, votes, time);
         while (gaps.FirstOf(shard) is { } gap)
         {
-            var limit = (int)Math.Min(gap.Last - gap.First + 1, SlotsAtOnce);
+            // Taken before the read, which shows the chosen block only of slots that were decided then. The tip is mended by itself.
+            var tip = gaps.TipOf(shard);
+            var isDecided = gap.First < tip;
+            var limit = isDecided ? (int)Math.Min(Math.Min(gap.Last + 1, tip) - gap.First, SlotsAtOnce) : 1;
             var answers = await acceptors.ReadAsync(new Slot(gap.First), limit, cancellationToken);
             var others = answers.Where((_, i) => i != own).OfType<IReadOnlyList<SlotState>>().ToArray();
 
             // An answer ends at its own first gap. A slot needs enough answers to make a majority with this acceptor.
             var count = Math.Max(1, others.Select(states => states.Count).OrderDescending().ElementAt(Quorum.Majority(votes.Count) - 2));
             var mended = await Task.WhenAll(Enumerable.Range(0, count).Select(i => TryMendAsync(
-                acceptors, shard, new Slot(gap.First + (ulong)i),
+                acceptors, shard, new Slot(gap.First + (ulong)i), isDecided,
                 others.Select(states => states.ElementAtOrDefault(i)?.Vote).OfType<Vote>().MaxBy(vote => vote.Ballot), cancellationToken)));
             if (mended.Contains(false))
             {
+                gaps.Postpone(shard, gap.First);
                 return;
             }
 
@@ -44,12 +48,12 @@ internal sealed class VoteMender(IReadOnlyList<ISlotStore?> votes, int own, Vote
     }
 
     private async Task<bool> TryMendAsync(
-        AcceptorSet acceptors, ShardKey shard, Slot slot, Vote? highest, CancellationToken cancellationToken)
+        AcceptorSet acceptors, ShardKey shard, Slot slot, bool isDecided, Vote? highest, CancellationToken cancellationToken)
     {
         var state = (await votes[own]!.ReadAsync(shard, slot, cancellationToken))?.State ?? SlotState.Empty;
         if (highest is null || state.Vote?.Ballot >= highest.Ballot)
         {
-            return true;
+            return state.Vote is not null;
         }
 
         if (state.Promised <= highest.Ballot)
@@ -59,9 +63,9 @@ internal sealed class VoteMender(IReadOnlyList<ISlotStore?> votes, int own, Vote
         }
 
         // An attempt in an open slot would depose the shard's leader.
-        if (!gaps.IsDecided(shard, slot.Number))
+        if (!isDecided)
         {
-            return true;
+            return false;
         }
 
         // The acceptor has promised a higher ballot, as that of a leader does while it is cut off.

@@ -28,7 +28,7 @@ internal static class MachineBugs
             new(Node, "_heard[own.Place - 1].Add(await peer.HeardAsync(own.Store!, own.Place, cancellationToken));", "")),
         OfMachines(
             "missed-votes-stay-missing", Progress, "A machine that comes back notices gaps only below its own votes.",
-            new("src/Synod.Runtime/Machines/MachineNode.Rounds.cs", "_gaps!.Heard(shard, mark);", "")) with { IsBlindSpot = true },
+            new("src/Synod.Runtime/Machines/MachineNode.Rounds.cs", "_gaps!.Heard(shard, mark);", "")),
         new()
         {
             Name = "named-block-without-its-hash",

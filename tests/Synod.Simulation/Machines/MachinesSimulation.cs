@@ -88,7 +88,21 @@ internal sealed class MachinesSimulation
 
         Require(() => _machines.All(machine => machine.IsDone), "A machine does not start, or cannot replace the text.");
         Require(() => _machines.Count(machine => machine.IsLost) <= _losses, "An acceptor counts as lost although its disk is whole.");
+        if (_losses == 0)
+        {
+            MissTheLastVote(_machines[0], writer: _machines[1]);
+        }
+
         Require(() => _machines.All(machine => machine.IsLost || machine.Disk.HasAllDecided()), "A missing vote is not mended.");
+    }
+
+    // No later vote shows the machine this gap.
+    private void MissTheLastVote(SimMachine machine, SimMachine writer)
+    {
+        Array.ForEach(_machines, other => _network.Cut(other.Name, machine.Name));
+        writer.Crash();
+        Require(() => writer.IsDone, "Two machines of three cannot replace the text.");
+        _network.MendAll();
     }
 
     private void Strike(SimMachine machine)
