@@ -7,10 +7,11 @@ namespace Synod.Grains.Tests;
 /// <summary>Who may call the grains of a cluster that has keys.</summary>
 public class AccessTests
 {
-    [Fact]
-    public async Task Grains_answer_silos_and_apps_with_a_key_that_permits_it()
+    [Theory]
+    [OnEachStore]
+    public async Task Grains_answer_silos_and_apps_with_a_key_that_permits_it(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         var access = new AccessControl(new SeededEntropy(7), TimeProvider.System);
         await access.OpenAsync(new KeysInMemory(), default);
         await using var cluster = await LedgerCluster.StartAsync(disks, configure: silo => silo.DedicateToSynod(), access: access);

@@ -10,11 +10,11 @@ public class BookkeepingTests
     private static readonly Timestamp February = Timestamp.From(new DateTimeOffset(2026, 2, 1, 0, 0, 0, TimeSpan.Zero));
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(4)]
-    public async Task Dates_changes_parts_and_formulas_are_the_same_through_the_grains(int shards)
+    [OnEachStore(1)]
+    [OnEachStore(4)]
+    public async Task Dates_changes_parts_and_formulas_are_the_same_through_the_grains(StoreKind store, int shards)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync(shards);
         var ledger = cluster.Ledger;
@@ -76,10 +76,11 @@ public class BookkeepingTests
                 .Account.Totals.Balance(NormalSide.Credit);
     }
 
-    [Fact]
-    public async Task A_period_has_sums_a_statement_and_a_journal_through_the_grains()
+    [Theory]
+    [OnEachStore]
+    public async Task A_period_has_sums_a_statement_and_a_journal_through_the_grains(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync(4);
         var (ledger, period) = (cluster.Ledger, new DateRange(February, null));

@@ -9,7 +9,7 @@ public class ClusterStatusTests
     [Fact]
     public async Task Any_silo_shows_all_silos_and_shards_and_one_that_was_lost()
     {
-        using var disks = new Disks { Warnings = ["Others can read the key."] };
+        await using var disks = new Disks { Warnings = ["Others can read the key."] };
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync(shards: 4);
 
@@ -45,7 +45,7 @@ public class ClusterStatusTests
     [Fact]
     public async Task A_silo_whose_acceptors_are_gone_is_not_ready_though_nothing_is_written()
     {
-        using var disks = new Disks();
+        await using var disks = new Disks();
         await using var cluster = await LedgerCluster.StartAsync(disks, silos: 1);
         var service = ServiceOf(cluster.Silos[0]);
         Assert.Null(await service.CheckAsync(default));
@@ -67,7 +67,7 @@ public class ClusterStatusTests
     [Fact]
     public async Task No_silo_is_ready_while_no_ledger_takes_writes_whichever_leads_it()
     {
-        using var disks = new Disks();
+        await using var disks = new Disks();
         await using (var before = await LedgerCluster.StartAsync(disks, silos: 1))
         {
             await before.OpenBankAsync();

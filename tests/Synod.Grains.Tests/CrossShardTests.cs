@@ -15,10 +15,11 @@ public class CrossShardTests
 {
     private const int Shards = 4;
 
-    [Fact]
-    public async Task Money_moves_between_shards_once_and_within_limits()
+    [Theory]
+    [OnEachStore]
+    public async Task Money_moves_between_shards_once_and_within_limits(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await StartAsync(disks);
         await cluster.OpenBankAsync(Shards);
         Assert.Equal([1, 0, 1, 2, 3], "world a b c d".Split(' ').Select(n => Placement.ShardOf(AccountId.Parse(n), Shards)));
@@ -46,10 +47,11 @@ public class CrossShardTests
         await AuditOfShards.AssertHoldsAsync(cluster, disks);
     }
 
-    [Fact]
-    public async Task Reservations_across_shards_are_posted_in_part_and_voided()
+    [Theory]
+    [OnEachStore]
+    public async Task Reservations_across_shards_are_posted_in_part_and_voided(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await StartAsync(disks);
         await cluster.OpenBankAsync(Shards);
         await DoneAsync(cluster, Pay("t-1", "world", "c", 10));
@@ -81,10 +83,11 @@ public class CrossShardTests
         Assert.Equal([keys[0], keys[2], keys[3]], receipt.Legs.Select(leg => leg.Proof.Key));
     }
 
-    [Fact]
-    public async Task A_silo_killed_under_transactions_across_shards_leaves_none_of_them_half_done()
+    [Theory]
+    [OnEachStore]
+    public async Task A_silo_killed_under_transactions_across_shards_leaves_none_of_them_half_done(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await StartAsync(disks);
         await cluster.OpenBankAsync(Shards);
         foreach (var name in "abcd")
@@ -100,10 +103,11 @@ public class CrossShardTests
         await AuditOfShards.AssertHoldsAsync(cluster, disks, load);
     }
 
-    [Fact]
-    public async Task A_leg_that_nobody_decides_is_given_back_by_the_shard_that_holds_it()
+    [Theory]
+    [OnEachStore]
+    public async Task A_leg_that_nobody_decides_is_given_back_by_the_shard_that_holds_it(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         var options = new ShardOptions { HoldTimeout = TimeSpan.Zero, HoldCheckPeriod = TimeSpan.FromMilliseconds(50) };
         await using var cluster = await StartAsync(disks, silos: 2, options);
         await cluster.OpenBankAsync(Shards);
@@ -132,11 +136,11 @@ public class CrossShardTests
     }
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(Shards)]
-    public async Task A_client_app_cannot_take_a_shards_part(int shards)
+    [OnEachStore(1)]
+    [OnEachStore(Shards)]
+    public async Task A_client_app_cannot_take_a_shards_part(StoreKind store, int shards)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await StartAsync(disks, silos: 1);
         await cluster.OpenBankAsync(shards);
         var id = TransactionId.Parse("t");

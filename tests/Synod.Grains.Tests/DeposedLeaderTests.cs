@@ -9,10 +9,11 @@ namespace Synod.Grains.Tests;
 /// </summary>
 public class DeposedLeaderTests
 {
-    [Fact]
-    public async Task A_shard_starts_though_the_directory_has_a_leader_that_missed_its_ledger()
+    [Theory]
+    [OnEachStore]
+    public async Task A_shard_starts_though_the_directory_has_a_leader_that_missed_its_ledger(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var deposed = await LedgerCluster.StartAsync(disks, silos: 1);
         await deposed.Client.GetGrain<IShardGrain>(ShardKey.Directory.ToString()).ConfirmAsync(default);
         await using var newer = await LedgerCluster.StartAsync(disks, silos: 1);
@@ -23,10 +24,11 @@ public class DeposedLeaderTests
         Assert.Equal(5, head.Accounts);
     }
 
-    [Fact]
-    public async Task A_read_is_no_older_than_the_confirmation_that_another_leader_gave()
+    [Theory]
+    [OnEachStore]
+    public async Task A_read_is_no_older_than_the_confirmation_that_another_leader_gave(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var deposed = await LedgerCluster.StartAsync(disks, silos: 1);
         await deposed.OpenBankAsync();
         await using var newer = await LedgerCluster.StartAsync(disks, silos: 1);

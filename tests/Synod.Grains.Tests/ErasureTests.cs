@@ -15,7 +15,7 @@ public class ErasureTests
     [Fact]
     public async Task What_is_erased_is_in_no_vote_and_the_next_leader_does_not_have_it()
     {
-        using var disks = new Disks();
+        await using var disks = new Disks();
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync();
         Assert.True(Metadata.TryCreate([KeyValuePair.Create("name", "Lovelace")], out var name, out _));
@@ -35,7 +35,7 @@ public class ErasureTests
 
         await cluster.KillAsync(Assert.IsType<InProcessSiloHandle>(cluster.LeaderOfBank()));
         Assert.Null((await cluster.Ledger.FindAccountAsync(Ada, null, ReadConsistency.Strong, default))!.Metadata);
-        Assert.All(disks.Votes, votes => Assert.Empty(votes.Violations));
+        Assert.Empty(disks.Violations);
     }
 
     private static async Task<int> EraseAsync(InProcessSiloHandle silo, MetadataOwner owner)

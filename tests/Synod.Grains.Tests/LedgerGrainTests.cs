@@ -9,10 +9,11 @@ namespace Synod.Grains.Tests;
 /// <summary>The ledger as a client app sees it, through the gateway of a cluster of three silos.</summary>
 public class LedgerGrainTests
 {
-    [Fact]
-    public async Task Money_moves_once_and_within_limits()
+    [Theory]
+    [OnEachStore]
+    public async Task Money_moves_once_and_within_limits(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync();
         var ledger = cluster.Ledger;
@@ -37,10 +38,11 @@ public class LedgerGrainTests
         Assert.Equal(50, asOf!.Account.Totals.Balance(NormalSide.Credit));
     }
 
-    [Fact]
-    public async Task Transactions_in_columns_travel_like_others()
+    [Theory]
+    [OnEachStore]
+    public async Task Transactions_in_columns_travel_like_others(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync();
         var batch = BulkTransactions.ToBatch(
@@ -50,10 +52,11 @@ public class LedgerGrainTests
         Assert.IsType<CommandResult.Done>((await cluster.Ledger.SubmitAsync(batch, default))[0]);
     }
 
-    [Fact]
-    public async Task A_webhook_is_everywhere_the_same_and_sent_by_one_silo()
+    [Theory]
+    [OnEachStore]
+    public async Task A_webhook_is_everywhere_the_same_and_sent_by_one_silo(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync();
         var webhook = new Webhook("orders", "https://shop.example/hook", new EventFilter("a", EventKinds.Posted), HasReceipts: true);
@@ -79,10 +82,11 @@ public class LedgerGrainTests
         Assert.Empty(await cluster.Ledger.ListWebhooksAsync(default));
     }
 
-    [Fact]
-    public async Task Transactions_that_one_silo_took_are_repeats_on_another()
+    [Theory]
+    [OnEachStore]
+    public async Task Transactions_that_one_silo_took_are_repeats_on_another(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync();
         Command[] payments = [.. Enumerable.Range(0, 1_000).Select(i => LedgerCluster.Pay($"t-{i}", "world", "a", 1))];
@@ -95,10 +99,11 @@ public class LedgerGrainTests
             .Select(Assert.IsType<CommandResult.Done>);
     }
 
-    [Fact]
-    public async Task Every_silo_answers_every_question()
+    [Theory]
+    [OnEachStore]
+    public async Task Every_silo_answers_every_question(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync(shards: 2);
         await cluster.Ledger.SubmitAsync([LedgerCluster.Pay("t", "world", "a", 5), LedgerCluster.Pay("u", "world", "b", 5)], default);
@@ -132,10 +137,11 @@ public class LedgerGrainTests
         }
     }
 
-    [Fact]
-    public async Task Reservations_are_posted_voided_and_reversed()
+    [Theory]
+    [OnEachStore]
+    public async Task Reservations_are_posted_voided_and_reversed(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync();
         var ledger = cluster.Ledger;
@@ -164,10 +170,11 @@ public class LedgerGrainTests
         Assert.NotNull(view.MetadataSalt);
     }
 
-    [Fact]
-    public async Task Accounts_and_transactions_are_listed_and_added_up()
+    [Theory]
+    [OnEachStore]
+    public async Task Accounts_and_transactions_are_listed_and_added_up(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync(shards: 2);
         var ledger = cluster.Ledger;
@@ -200,10 +207,11 @@ public class LedgerGrainTests
         Assert.Equal("t-4", Assert.Single((await waiting).Events).Creation!.Id.Value);
     }
 
-    [Fact]
-    public async Task Receipts_verify_offline_and_the_chain_audits()
+    [Theory]
+    [OnEachStore]
+    public async Task Receipts_verify_offline_and_the_chain_audits(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync();
         var ledger = cluster.Ledger;
@@ -223,10 +231,11 @@ public class LedgerGrainTests
         Assert.Null(await ledger.CheckpointAsync(1, default));
     }
 
-    [Fact]
-    public async Task Ledgers_are_listed_and_what_is_not_there_is_said()
+    [Theory]
+    [OnEachStore]
+    public async Task Ledgers_are_listed_and_what_is_not_there_is_said(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync(shards: 2);
         var directory = cluster.Client.GetGrain<IDirectoryGrain>(IDirectoryGrain.Key);
@@ -246,10 +255,11 @@ public class LedgerGrainTests
         Assert.Equal("nothing", exception.Name);
     }
 
-    [Fact]
-    public async Task A_malformed_command_is_the_callers_fault_and_nobody_elses()
+    [Theory]
+    [OnEachStore]
+    public async Task A_malformed_command_is_the_callers_fault_and_nobody_elses(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync();
         await Assert.ThrowsAsync<ArgumentException>(

@@ -12,7 +12,7 @@ public class OneIdTests
     public async Task Of_two_silos_that_get_one_id_at_the_same_moment_one_counts_a_thousand_times()
     {
         const int Times = 1_000;
-        using var disks = new Disks(acceptors: 1);
+        await using var disks = new Disks(acceptors: 1);
         await using var cluster = await StartAsync(disks, silos: 2);
         await cluster.OpenBankAsync(shards: 4);
         Assert.IsType<CommandResult.Done>(Assert.Single(await cluster.Ledger.SubmitAsync([Pay("fund", "world", "a", Times)], default)));
@@ -34,10 +34,11 @@ public class OneIdTests
         await AuditOfShards.AssertHoldsAsync(cluster, disks);
     }
 
-    [Fact]
-    public async Task An_id_stays_taken_when_the_silo_with_the_register_is_lost()
+    [Theory]
+    [OnEachStore]
+    public async Task An_id_stays_taken_when_the_silo_with_the_register_is_lost(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await StartAsync(disks);
         await cluster.OpenBankAsync(shards: 4);
         Assert.IsType<CommandResult.Done>(Assert.Single(await cluster.Ledger.SubmitAsync([Pay("t", "world", "a", 2)], default)));

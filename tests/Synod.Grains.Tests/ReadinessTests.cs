@@ -8,10 +8,11 @@ namespace Synod.Grains.Tests;
 /// <summary>What a balancer is told of a silo.</summary>
 public class ReadinessTests
 {
-    [Fact]
-    public async Task A_silo_is_starting_until_it_is_active_and_draining_once_it_leaves()
+    [Theory]
+    [OnEachStore]
+    public async Task A_silo_is_starting_until_it_is_active_and_draining_once_it_leaves(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         var seen = new ConcurrentQueue<string>();
         await using (var cluster = await LedgerCluster.StartAsync(disks, silos: 1, configure: silo => silo.Services
             .AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => new LifecycleWitness(services, seen))))
@@ -23,10 +24,11 @@ public class ReadinessTests
         Assert.Equal(["before: Starting", "after: ready", "leaving: Draining", "left: Draining"], seen);
     }
 
-    [Fact]
-    public async Task A_silo_that_is_told_to_stop_says_so_at_once_and_still_answers()
+    [Theory]
+    [OnEachStore]
+    public async Task A_silo_that_is_told_to_stop_says_so_at_once_and_still_answers(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await using var leaving = await SiloGateway.StartAsync(cluster.Silos[0]);
         await using var staying = await SiloGateway.StartAsync(cluster.Silos[1]);

@@ -8,11 +8,11 @@ namespace Synod.Grains.Tests;
 public class SentTwiceTests
 {
     [Theory]
-    [InlineData(1)]
-    [InlineData(4)]
-    public async Task The_refusal_of_a_second_copy_is_unknown_and_that_of_a_repeat_is_final(int shards)
+    [OnEachStore(1)]
+    [OnEachStore(4)]
+    public async Task The_refusal_of_a_second_copy_is_unknown_and_that_of_a_repeat_is_final(StoreKind store, int shards)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         var payment = Pay("t", "b", "world", 5);
         var network = new DelayingFilter(payment.Id);
         await using var cluster = await StartAsync(disks, silos: 2, configure: silo => silo.AddOutgoingGrainCallFilter(network));

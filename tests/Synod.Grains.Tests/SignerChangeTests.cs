@@ -12,7 +12,7 @@ public class SignerChangeTests
     [Fact]
     public async Task A_cluster_changes_its_key_under_load_and_keeps_it_when_a_leader_is_killed()
     {
-        using var disks = new Disks();
+        await using var disks = new Disks();
         using var next = new TestSigner();
         await using var cluster = await StartAsync(disks);
         await cluster.OpenBankAsync(shards: 2);

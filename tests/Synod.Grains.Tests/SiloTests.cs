@@ -10,10 +10,11 @@ namespace Synod.Grains.Tests;
 /// <summary>Silos that are lost or leave, and clusters that do not know of each other.</summary>
 public class SiloTests
 {
-    [Fact]
-    public async Task A_silo_killed_under_load_loses_nothing_that_was_acknowledged()
+    [Theory]
+    [OnEachStore]
+    public async Task A_silo_killed_under_load_loses_nothing_that_was_acknowledged(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync();
         var load = new Load(cluster, "t");
@@ -24,10 +25,11 @@ public class SiloTests
         await Audit.AssertHoldsAsync(cluster, disks, load);
     }
 
-    [Fact]
-    public async Task A_silo_that_leaves_answers_what_it_has_and_another_goes_on()
+    [Theory]
+    [OnEachStore]
+    public async Task A_silo_that_leaves_answers_what_it_has_and_another_goes_on(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync();
         var load = new Load(cluster, "t");
@@ -39,10 +41,11 @@ public class SiloTests
         await Audit.AssertHoldsAsync(cluster, disks, load);
     }
 
-    [Fact]
-    public async Task A_silo_whose_disk_takes_no_index_any_more_leaves_and_others_go_on()
+    [Theory]
+    [OnEachStore]
+    public async Task A_silo_whose_disk_takes_no_index_any_more_leaves_and_others_go_on(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync();
         var leader = Assert.IsType<InProcessSiloHandle>(cluster.LeaderOfBank());
@@ -60,11 +63,12 @@ public class SiloTests
         await Audit.AssertHoldsAsync(cluster, disks, load);
     }
 
-    [Fact]
-    public async Task Two_activations_of_every_shard_and_slot_compete_and_both_are_safe()
+    [Theory]
+    [OnEachStore]
+    public async Task Two_activations_of_every_shard_and_slot_compete_and_both_are_safe(StoreKind store)
     {
         // Two clusters over the same votes: each has an activation of its own, as one cluster may have for a while.
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var one = await LedgerCluster.StartAsync(disks, silos: 1);
         await using var other = await LedgerCluster.StartAsync(disks, silos: 1);
         await one.OpenBankAsync();
@@ -82,7 +86,7 @@ public class SiloTests
     [Fact]
     public async Task A_reservation_expires_in_a_new_cluster_without_a_request()
     {
-        using var disks = new Disks();
+        await using var disks = new Disks();
         ulong height;
         await using (var first = await LedgerCluster.StartAsync(disks, silos: 1))
         {
@@ -99,10 +103,11 @@ public class SiloTests
         Assert.IsType<PendingExpired>(found!.Resolution);
     }
 
-    [Fact]
-    public async Task A_dedicated_silo_answers_references_that_client_apps_have_from_earlier_versions()
+    [Theory]
+    [OnEachStore]
+    public async Task A_dedicated_silo_answers_references_that_client_apps_have_from_earlier_versions(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await LedgerCluster.StartAsync(disks, silos: 1, configure: silo => silo.DedicateToSynod());
         await cluster.OpenBankAsync();
         var directory = GrainId.Create(GrainType.Create("directory"), GrainIdKeyExtensions.CreateIntegerKey(IDirectoryGrain.Key));
@@ -112,10 +117,11 @@ public class SiloTests
         Assert.Single(await cluster.Client.GetGrain<IDirectoryGrain>(directory).ListAsync(default));
     }
 
-    [Fact]
-    public async Task A_cluster_that_starts_again_goes_on_where_the_last_one_ended()
+    [Theory]
+    [OnEachStore]
+    public async Task A_cluster_that_starts_again_goes_on_where_the_last_one_ended(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using (var first = await LedgerCluster.StartAsync(disks))
         {
             await first.OpenBankAsync();

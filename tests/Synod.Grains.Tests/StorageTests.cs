@@ -8,7 +8,7 @@ public class StorageTests
     [Fact]
     public async Task A_block_costs_one_write_an_acceptor_and_no_read()
     {
-        using var disks = new Disks();
+        await using var disks = new Disks();
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync();
         var height = await cluster.HeightOnAllAsync(disks);
@@ -28,7 +28,7 @@ public class StorageTests
     [Fact]
     public async Task A_storage_that_fails_around_writes_makes_no_vote_forgotten_or_invented()
     {
-        using var disks = new Disks();
+        await using var disks = new Disks();
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync();
         for (var i = 0; i < disks.Votes.Length; i++)
@@ -47,7 +47,7 @@ public class StorageTests
     [Fact]
     public async Task Without_a_majority_of_storages_nothing_is_acknowledged_and_with_one_everything_goes_on()
     {
-        using var disks = new Disks();
+        await using var disks = new Disks();
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync();
         disks.Votes[0].Fault = disks.Votes[1].Fault = () => WriteFault.Before;

@@ -7,10 +7,11 @@ namespace Synod.Grains.Tests;
 /// <summary>A ledger that keeps neighbours on one shard, on silos.</summary>
 public class TogetherTests
 {
-    [Fact]
-    public async Task All_silos_place_accounts_by_the_first_part_of_their_ids()
+    [Theory]
+    [OnEachStore]
+    public async Task All_silos_place_accounts_by_the_first_part_of_their_ids(StoreKind store)
     {
-        using var disks = new Disks();
+        await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await StartAsync(disks, silos: 2);
         string[] names = ["uk:cash", .. Enumerable.Range(0, 8).Select(i => $"eu:wallets:{i}")];
 

@@ -24,7 +24,7 @@ internal static class Audit
     }
 
     /// <summary>Nothing acknowledged is lost, nothing is there twice, no vote went back.</summary>
-    public static async Task AssertHoldsAsync(LedgerCluster cluster, Disks disks, params Load[] loads)
+    public static async Task AssertHoldsAsync(LedgerCluster cluster, ClusterStore disks, params Load[] loads)
     {
         var (_, entries) = await OfBankAsync(cluster);
         var posted = entries.Select((entry, index) => (entry, index)).Where(e => e.entry is TransactionPosted)
@@ -35,6 +35,6 @@ internal static class Audit
             Assert.Equal(place.Index, Assert.Single(posted[id]));
         }
 
-        Assert.All(disks.Votes, v => Assert.Empty(v.Violations));
+        Assert.Empty(disks.Violations);
     }
 }

@@ -17,7 +17,7 @@ internal sealed class AuditOfShards
     /// Nothing acknowledged is lost, nothing is there twice, every leg is posted that was decided and no other, and no hold is
     /// left. Whatever was pending is posted.
     /// </summary>
-    public static async Task AssertHoldsAsync(LedgerCluster cluster, Disks disks, params Load[] loads)
+    public static async Task AssertHoldsAsync(LedgerCluster cluster, ClusterStore disks, params Load[] loads)
     {
         // Holds whose driver was lost end by themselves: until then they can be seen.
         AuditOfShards audit;
@@ -32,7 +32,7 @@ internal sealed class AuditOfShards
         audit.AssertOnce(loads);
         audit.AssertLegs();
         audit.AssertTotals(accounts);
-        Assert.All(disks.Votes, v => Assert.Empty(v.Violations));
+        Assert.Empty(disks.Violations);
     }
 
     private static async Task<AuditOfShards> ReadAsync(LedgerCluster cluster)

@@ -3,31 +3,8 @@ using Orleans.Configuration;
 using Orleans.TestingHost;
 using Synod.Ledger;
 using Synod.Runtime;
-using Synod.Storage.Memory;
 
 namespace Synod.Grains.Tests;
-
-/// <summary>What is left when all silos are gone, and what several clusters may share. An index is each silo's own.</summary>
-internal sealed class Disks(int acceptors = 3) : IDisposable
-{
-    public VotesOnDisk[] Votes { get; } = [.. Enumerable.Range(1, acceptors).Select(number => new VotesOnDisk(number))];
-
-    public TestSigner Signer { get; } = new();
-
-    /// <summary>How far the clocks of silos that are started are ahead of the right time.</summary>
-    public TimeSpan ClockError { get; set; }
-
-    /// <summary>What operators must know of them.</summary>
-    public IReadOnlyList<string> Warnings { get; init; } = [];
-
-    public void Dispose() => Signer.Dispose();
-}
-
-/// <summary>A clock that is ahead of the right time.</summary>
-internal sealed class WrongClock(TimeSpan ahead) : TimeProvider
-{
-    public override DateTimeOffset GetUtcNow() => System.GetUtcNow() + ahead;
-}
 
 /// <summary>Silos in this process, each with its own grains, over disks that outlive them.</summary>
 internal sealed class LedgerCluster : IAsyncDisposable
@@ -46,7 +23,8 @@ internal sealed class LedgerCluster : IAsyncDisposable
     public IReadOnlyList<InProcessSiloHandle> Silos => [.. _cluster.GetActiveSilos()];
 
     public static async Task<LedgerCluster> StartAsync(
-        Disks disks, short silos = 3, ShardOptions? options = null, Action<ISiloBuilder>? configure = null, AccessControl? access = null)
+        ClusterStore disks, short silos = 3, ShardOptions? options = null, Action<ISiloBuilder>? configure = null,
+        AccessControl? access = null)
     {
         var builder = new InProcessTestClusterBuilder(silos);
         builder.ConfigureHost(host => host.Logging.SetMinimumLevel(LogLevel.Error));
@@ -59,17 +37,7 @@ internal sealed class LedgerCluster : IAsyncDisposable
                 options.NumMissedProbesLimit = 2;
                 options.TableRefreshTimeout = TimeSpan.FromSeconds(2);
             });
-            silo.AddSynodGrains(
-                _ => new ClusterPorts(
-                    disks.Votes, new FaultyShardIndex(), disks.Signer, new SeededEntropy(Random.Shared.Next()),
-                    new WrongClock(disks.ClockError), "test.example")
-                {
-                    Store = "test",
-                    SlotStorages = disks.Votes,
-                    Access = access,
-                    Warnings = disks.Warnings,
-                },
-                options);
+            silo.AddSynodGrains(_ => disks.NewPorts() with { Access = access }, options);
             configure?.Invoke(silo);
         });
         var cluster = builder.Build();

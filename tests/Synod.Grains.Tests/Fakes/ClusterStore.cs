@@ -1,0 +1,102 @@
+using System.Net;
+using Synod.Storage.Machines;
+using Synod.Storage.Memory;
+using Synod.TestKit;
+
+namespace Synod.Grains.Tests;
+
+/// <summary>Where a cluster has its votes.</summary>
+public enum StoreKind
+{
+    /// <summary>In grain storage, as on Azure's tables: slots are grains.</summary>
+    GrainStorage,
+
+    /// <summary>In the files of three machines, which reach each other by TLS.</summary>
+    Machines,
+}
+
+/// <summary>The data that outlives all silos, and that several clusters may share. An index is each silo's own.</summary>
+internal abstract class ClusterStore : IAsyncDisposable
+{
+    /// <summary>Votes or promises that went back, as far as the store watches for them.</summary>
+    public virtual IEnumerable<string> Violations => [];
+
+    public static async Task<ClusterStore> OpenAsync(StoreKind kind) =>
+        kind == StoreKind.Machines ? await MachineDisks.OpenAsync() : new Disks();
+
+    /// <summary>The ports of a silo that starts.</summary>
+    public abstract ClusterPorts NewPorts();
+
+    public abstract ValueTask DisposeAsync();
+}
+
+/// <summary>Grain storage in memory, with faults.</summary>
+internal sealed class Disks(int acceptors = 3) : ClusterStore
+{
+    public VotesOnDisk[] Votes { get; } = [.. Enumerable.Range(1, acceptors).Select(number => new VotesOnDisk(number))];
+
+    public TestSigner Signer { get; } = new();
+
+    /// <summary>How far the clocks of silos that are started are ahead of the right time.</summary>
+    public TimeSpan ClockError { get; set; }
+
+    /// <summary>What operators must know of them.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    public override IEnumerable<string> Violations => Votes.SelectMany(votes => votes.Violations);
+
+    public override ClusterPorts NewPorts() =>
+        new(Votes, new FaultyShardIndex(), Signer, new SeededEntropy(Random.Shared.Next()), new WrongClock(ClockError), "test.example")
+        {
+            Store = "test",
+            SlotStorages = Votes,
+            Warnings = Warnings,
+        };
+
+    public override ValueTask DisposeAsync()
+    {
+        Signer.Dispose();
+        return default;
+    }
+
+    private sealed class WrongClock(TimeSpan ahead) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => System.GetUtcNow() + ahead;
+    }
+}
+
+/// <summary>Three machines in this process, on real sockets and files. Silos take them in turn.</summary>
+internal sealed class MachineDisks(Scratch scratch, MachinesStore[] machines) : ClusterStore
+{
+    private const int Port = 21_191;
+
+    private int _silos;
+
+    public static async Task<MachineDisks> OpenAsync()
+    {
+        var scratch = new Scratch();
+        var own = Loopback.Draw(3).Select(address => new IPEndPoint(address, Port)).ToArray();
+        var list = MachineList.Parse(string.Join<IPEndPoint>(',', own));
+        Hosting.PemCheckpointSigner.Create(scratch["signing.key"]).Dispose();
+        var opening = own.Select(
+            (address, i) => MachinesStore.OpenAsync(new(list, address, scratch[$"{i}"], scratch["signing.key"]), _ => { }, default));
+        return new MachineDisks(scratch, await Task.WhenAll(opening).WaitAsync(TimeSpan.FromMinutes(2)));
+    }
+
+    public override ClusterPorts NewPorts()
+    {
+        var machine = machines[Interlocked.Increment(ref _silos) % machines.Length];
+        var entropy = new SeededEntropy(Random.Shared.Next());
+        return new(machine.Votes, new FaultyShardIndex(), machine.Signer, entropy, TimeProvider.System, "test.example")
+        {
+            Store = machine.Id,
+            Format = machine,
+        };
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(machines.Select(machine => machine.DisposeAsync().AsTask()));
+        scratch.Dispose();
+    }
+}
