@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Synod.Client;
 using Synod.Hosting;
+using Synod.Proofs;
 
 namespace Synod.Cli;
 
@@ -156,12 +157,15 @@ internal static class ReceiptWords
             Says(entry) + (entry.Additions?.EffectiveAt is { } date ? $", with effect from {date}" : "")
                 + (entry.Additions?.IsPastOverdraft == true ? ", and no overdrafts were asked" : ""),
             [.. TransfersOf(entry).Select(t => new TransferReport(t.Debit.Value, t.Credit.Value, t.Amount.ToString()))],
-            proof.Key.Members is { Members.Count: var members }
-                ? $"{string.Join(", ", proof.Signers)} ({proof.Signers.Count} of {members})"
-                : $"{proof.Key.Name}+{proof.Key.KeyId:x8}",
+            SignersOf(proof),
             proof.Checkpoint.Height,
             proof.Checkpoint.Root.ToString());
     }
+
+    /// <summary>The members that have signed, or else the key.</summary>
+    public static string SignersOf(VerifiedReceipt proof) => proof.Key.Members is { Members.Count: var members }
+        ? $"{string.Join(", ", proof.Signers)} ({proof.Signers.Count} of {members})"
+        : $"{proof.Key.Name}+{proof.Key.KeyId:x8}";
 
     private static string Says(Entry entry) => entry switch
     {

@@ -140,7 +140,7 @@ internal static class StatementCommands
                 posting.Proven.Proof.Index, posting.Proven.Entry.Timestamp.ToString(), posting.Proven.Entry.EffectiveAt.ToString(),
                 ReceiptWords.TransactionOf(posting.Proven.Entry)!, posting.Debits.ToString(CultureInfo.InvariantCulture),
                 posting.Credits.ToString(CultureInfo.InvariantCulture)))],
-            Describe(end, proof), $"{proof.Key.Name}+{proof.Key.KeyId:x8}");
+            Describe(end, proof), ReceiptWords.SignersOf(proof));
     }
 
     private static StatedBalance Describe(Entry entry, VerifiedReceipt proof) =>
