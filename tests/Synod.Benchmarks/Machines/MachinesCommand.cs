@@ -85,6 +85,7 @@ internal static class MachinesCommand
         var many = one with { Connections = 4, Batch = LoadPlan.MaxBatch };
         (string Name, BodyKind Body, LoadPlan Plan, bool IsPassedOn)[] loads =
         [
+            ("warm-up, while the code is compiled", BodyKind.Binary, many, false),
             ("batches of 1,000 in bytes", BodyKind.Binary, many with { Batch = 1_000 }, false),
             ("batches of 8,000 in bytes", BodyKind.Binary, many, false),
             ("the same, through another process", BodyKind.Binary, many, true),

@@ -20,7 +20,7 @@ internal static class VersusCommand
         var tracing = LoadOptions.Of("--tracing", "Traces are sent to a collector in this process, which drops them.", false);
         var directory = LoadOptions.Of<string?>("--directory", "Where stores are made, on a disk. They are deleted afterwards.", null);
         var json = LoadOptions.Of<string?>("--json", "A file for the result.", null);
-        var command = new Command("versus", "Small requests to several builds, which stay up and get short rounds in turn.")
+        var command = new Command("versus", "Loads on several builds, which stay up and get short rounds in turn.")
         {
             programs, only, rounds, seconds, warmUp, keys, tracing, directory, json,
         };

@@ -28,7 +28,7 @@ internal sealed record VersusPlan(
 /// <summary>A load with a name.</summary>
 internal sealed record VersusLoad(string Name, BodyKind Body, LoadPlan Plan)
 {
-    /// <summary>The loads whose speed depends on the cost of a request and of a block, more than on that of a transaction.</summary>
+    /// <summary>Small requests, the largest batches, and transfers between shards.</summary>
     public static IReadOnlyList<VersusLoad> All { get; } =
     [
         new("one by one, 64 connections", BodyKind.Json, new LoadPlan { Connections = 64 }),
@@ -36,5 +36,14 @@ internal sealed record VersusLoad(string Name, BodyKind Body, LoadPlan Plan)
         new("one client, 10 at once", BodyKind.Json, new LoadPlan { Batch = 10 }),
         new("one client, 100 at once", BodyKind.Json, new LoadPlan { Batch = 100 }),
         new("one client, 1,000 in bytes", BodyKind.Binary, new LoadPlan { Batch = 1_000 }),
+        new("four clients, 8,000 in bytes", BodyKind.Binary, new LoadPlan { Connections = 4, Batch = LoadPlan.MaxBatch }),
+        .. OnFourShards(LoadPlan.MaxBatch, 0, 10, 100),
+        .. OnFourShards(1_000, 0, 10, 100),
+        .. OnFourShards(100, 0, 10, 100),
+        new("four shards, one by one, 100 % between", BodyKind.Json, new() { Connections = 64, Shards = 4, CrossShardPercent = 100 }),
     ];
+
+    private static IEnumerable<VersusLoad> OnFourShards(int batch, params int[] percents) => percents.Select(percent => new VersusLoad(
+        $"four shards, {batch} at once, {percent} % between", BodyKind.Binary,
+        new LoadPlan { Connections = 4, Batch = batch, Shards = 4, CrossShardPercent = percent }));
 }
