@@ -1,14 +1,7 @@
-using System.CommandLine;
-using System.CommandLine.Parsing;
 using Synod.Server;
 
-var command = new RootCommand("Synod: a double-entry ledger that can be proved.");
-foreach (var option in ServerCommand.Options)
-{
-    command.Options.Add(option);
-}
-
-command.SetAction(async (parsed, stop) =>
+const string Description = "Synod: a double-entry ledger that can be proved.";
+return await ServiceProgram.RunAsync(Description, ServerCommand.Options, args, async (parsed, stop) =>
 {
     try
     {
@@ -22,12 +15,3 @@ command.SetAction(async (parsed, stop) =>
         return 1;
     }
 });
-
-using var console = BackgroundConsole.Begin();
-
-// The host turns SIGTERM and Ctrl+C into a drain; the parser's own handling would cut it short.
-return await command.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = ReadArguments })
-    .InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
-
-static bool ReadArguments(string file, out IReadOnlyList<string>? arguments, out string? problem) =>
-    ArgumentFile.TryRead(file, CommandLineParser.SplitCommandLine, out arguments, out problem);

@@ -9,130 +9,57 @@ public static class ServerCommand
     // and sealing would wait that long.
     private const int LeastThreads = 4;
 
-    private static readonly Option<string?> Data = new("--data")
-    {
-        Description = "The directory that holds the ledgers, ./data by default; made if it is missing. With --store it holds only the "
-            + "index, and is a scratch place by default.",
-    };
+    private static readonly OptionMaker Make = new(variables: null);
+    private static readonly ServiceArguments Service = new(Make);
 
-    private static readonly Option<string> Urls = new("--urls")
-    {
-        Description = "Where to listen; several addresses are separated by semicolons.",
-        DefaultValueFactory = _ => "http://127.0.0.1:5080",
-    };
+    private static readonly Option<string?> Data = Make.Text(
+        "--data", "The directory that holds the ledgers, ./data by default; made if it is missing. With --store it holds only the index, "
+            + "and is a scratch place by default.");
 
-    private static readonly Option<int?> Acceptors = new("--acceptors")
-    {
-        Description = "1, 3, 5 or 7 files or tables of votes, of which a majority must survive. "
-            + "Fixed when the store is made; 1 by default.",
-    };
+    private static readonly Option<string?> Urls = Make.Text(
+        "--urls", "Where to listen; several addresses are separated by semicolons.", "http://127.0.0.1:5080");
 
-    private static readonly Option<string?> Origin = new("--origin")
-    {
-        Description = "The prefix of the names of all checkpoints, for example example.com/ledgers. Fixed when the store is made.",
-    };
+    private static readonly Option<int?> Acceptors = Make.Number(
+        "--acceptors",
+        "1, 3, 5 or 7 files or tables of votes, of which a majority must survive. Fixed when the store is made; 1 by default.");
 
-    private static readonly Option<string[]> Stores = new("--store")
-    {
-        Description = "Azure tables instead of a directory: a connection string, UseDevelopmentStorage=true, or an https address. "
-            + "Once for all acceptors, or once for each.",
-        DefaultValueFactory = _ => [],
-    };
+    private static readonly Option<string?> Origin = Make.Text(
+        "--origin", "The prefix of the names of all checkpoints, for example example.com/ledgers. Fixed when the store is made.");
 
-    private static readonly Option<string?> Key = new("--key")
-    {
-        Description = "The signing key of a store on tables or on machines, a PEM file; made for a new store.",
-    };
+    private static readonly Option<string[]> Stores = Make.Texts(
+        "--store", "Azure tables instead of a directory: a connection string, UseDevelopmentStorage=true, or an https address. Once for "
+            + "all acceptors, or once for each.");
 
-    private static readonly Option<string?> ServiceId = new("--service-id")
-    {
-        Description = "The service id of silos on the same tables. Fixed when the store is made; synod by default.",
-    };
+    private static readonly Option<string?> Key = Make.Text(
+        "--key", "The signing key of a store on tables or on machines, a PEM file; made for a new store.");
 
-    private static readonly Option<bool> PrivateWebhooks = new("--private-webhooks")
-    {
-        Description = "Let webhooks send to every address, and over http: to this machine, and to networks that only it can reach.",
-    };
+    private static readonly Option<string?> ServiceId = Make.Text(
+        "--service-id", "The service id of silos on the same tables. Fixed when the store is made; synod by default.");
 
-    private static readonly Option<string?> Certificate = new("--certificate")
-    {
-        Description = "The certificate of https addresses in --urls, a PEM file. It is read again when it changes.",
-    };
-
-    private static readonly Option<string?> CertificateKey = new("--certificate-key")
-    {
-        Description = "The certificate's private key, a PEM file; by default it is in the file of --certificate.",
-    };
-
-    private static readonly Option<string?> Issuer = new("--issuer")
-    {
-        Description = "The OpenID Connect provider whose tokens callers may send beside keys, an https address.",
-    };
-
-    private static readonly Option<string?> Audience = new("--audience")
-    {
-        Description = "The audience that the provider's tokens for this service name.",
-    };
-
-    private static readonly Option<string?> PermissionsClaim = new("--permissions-claim")
-    {
-        Description = "The claim of a token that names permissions, such as bank/write; scope by default.",
-    };
-
-    private static readonly Option<bool> NoConsole = new("--no-console") { Description = "Serve the API alone, without the web console." };
-
-    private static readonly Option<string?> ConsoleClientId = new("--console-client-id")
-    {
-        Description = "The id of a public client at the --issuer, as which the console signs people in.",
-    };
-
-    private static readonly Option<string?> ConsoleScope = new("--console-scope")
-    {
-        Description = "The scopes that the console asks for, with blanks between them; openid by default.",
-    };
-
-    private static readonly Option<int?> RateLimit = new("--rate-limit")
-    {
-        Description = "How many requests a caller may send in a second; any number by default.",
-    };
-
-    private static readonly Option<string?> MemberPort = new("--member-port")
-    {
-        Description = "Where the other members of a consortium connect: a port, or an IP address and a port.",
-    };
-
-    private static readonly Option<LogFormat> Log = new("--log") { Description = "How the log is written: as text, or in JSON." };
+    private static readonly Option<string?> MemberPort = Make.Text(
+        "--member-port", "Where the other members of a consortium connect: a port, or an IP address and a port.");
 
     /// <summary>The options, in the order of the help text.</summary>
     public static IReadOnlyList<Option> Options { get; } =
-    [
-        Data, Urls, Certificate, CertificateKey, Acceptors, Origin, Stores, Key, ServiceId, PrivateWebhooks, Issuer,
-        Audience, PermissionsClaim, NoConsole, ConsoleClientId, ConsoleScope, RateLimit, MemberPort, Log,
-    ];
+        [Data, Urls, Acceptors, Origin, Stores, Key, ServiceId, MemberPort, .. Service.All];
 
     /// <summary>Reads the options from a parsed command line.</summary>
     public static ServerOptions Read(ParseResult parsed)
     {
         ArgumentNullException.ThrowIfNull(parsed);
-        return new ServerOptions(parsed.GetValue(Data), parsed.GetValue(Urls)!, parsed.GetValue(Acceptors), parsed.GetValue(Origin))
+        var own = new ServerOptions(parsed.GetValue(Data), parsed.GetValue(Urls)!, parsed.GetValue(Acceptors), parsed.GetValue(Origin))
         {
             Stores = parsed.GetValue(Stores)!,
             Key = parsed.GetValue(Key),
             ServiceId = parsed.GetValue(ServiceId),
-            AllowsPrivateWebhooks = parsed.GetValue(PrivateWebhooks),
-            RateLimit = parsed.GetValue(RateLimit),
-            Certificate = parsed.GetValue(Certificate),
-            CertificateKey = parsed.GetValue(CertificateKey),
-            Issuer = parsed.GetValue(Issuer),
-            Audience = parsed.GetValue(Audience),
-            PermissionsClaim = parsed.GetValue(PermissionsClaim),
-            HasConsole = !parsed.GetValue(NoConsole),
-            ConsoleClientId = parsed.GetValue(ConsoleClientId),
-            ConsoleScope = parsed.GetValue(ConsoleScope),
             MemberPort = parsed.GetValue(MemberPort),
-            Log = parsed.GetValue(Log),
         };
+        return ReadService(parsed, own);
     }
+
+    /// <summary>Adds the options of the HTTP service, from a parsed command line, to others.</summary>
+    public static T ReadService<T>(ParseResult parsed, T others)
+        where T : ServiceOptions => Service.Read(parsed, others);
 
     /// <summary>Serves until SIGTERM, Ctrl+C or the token. It sets up the threads and sockets of the whole process.</summary>
     /// <exception cref="Storage.Sqlite.StoreDirectoryException">The data directory cannot be used.</exception>

@@ -2,10 +2,8 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net.Sockets;
 using Synod.Gateway;
-using Synod.Import.Http;
 using Synod.Ledger;
 using Synod.Members;
-using Synod.Tokens;
 
 namespace Synod.Server;
 
@@ -27,10 +25,11 @@ public sealed class SynodServer : IAsyncDisposable
     private MemberNetwork? _network;
     private MemberFiles? _memberships;
 
-    private SynodServer(ServerOptions options, CertificateFile? certificate, ProviderOptions? provider, TextWriter output)
+    private SynodServer(ServerOptions options, TextWriter output)
     {
-        _access = new AccessControl(new CryptographicEntropy(), TimeProvider.System, isLocked: provider is not null);
-        _app = Build(options, certificate, provider, _starting, _access, new LastBackup(() => _store?.BackupNote));
+        var host = new GatewayHost(options, options.Urls, output);
+        _access = host.Access;
+        _app = host.Build(Name, _starting, new LastBackup(() => _store?.BackupNote), builder => Configure(builder, options.Log));
         _output = output;
         _turns = new LedgerTurns(
             stop => OpenStoreAsync(options, stop), _starting, TimeProvider.System,
@@ -58,20 +57,11 @@ public sealed class SynodServer : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(output);
-        if (options.RateLimit < 1)
-        {
-            throw new ServerStartException("--rate-limit is 1 or more.");
-        }
-
         var watch = Stopwatch.StartNew();
         SynodServer? server = null;
         try
         {
-            var certificate = CertificateFile.Open(
-                options.Certificate, options.CertificateKey, options.Urls, warning => output.WriteLine("Warning: " + warning));
-            var provider = ProviderOptions.Read(
-                options.Issuer, options.Audience, options.PermissionsClaim, options.ConsoleClientId, options.ConsoleScope);
-            server = new SynodServer(options, certificate, provider, output);
+            server = new SynodServer(options, output);
             if (options.Stores.Count == 0)
             {
                 // The access rules are read before the first request is answered.
@@ -128,23 +118,10 @@ public sealed class SynodServer : IAsyncDisposable
         _memberships?.Dispose();
     }
 
-    private static WebApplication Build(
-        ServerOptions options, CertificateFile? certificate, ProviderOptions? provider, StartingLedgers ledgers, AccessControl access,
-        LastBackup backup)
+    private static void Configure(WebApplicationBuilder builder, LogFormat log)
     {
-        // Only the command line configures the server, never a file in the working directory.
-        var builder = WebApplication.CreateBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
-        builder.WebHost.UseUrls(options.Urls.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
-        builder.WebHost.ConfigureSynodKestrel().LimitSynodConnections(ProcessLimits.Connections);
-
-        // Allocates the buffer before data arrives. That costs 4 KiB for an idle connection, and saves a system call for each request.
-        builder.WebHost.UseSockets(sockets => sockets.WaitForDataBeforeAllocatingBuffer = false);
-        if (certificate is not null)
-        {
-            builder.WebHost.UseSynodCertificate(() => certificate.Current);
-        }
-
-        builder.LogToConsole(options.Log, new Dictionary<string, LogLevel>
+        builder.Services.AddHostedService<OldGarbage>();
+        builder.LogToConsole(log, new Dictionary<string, LogLevel>
         {
             ["Microsoft"] = LogLevel.Warning,
 
@@ -155,27 +132,6 @@ public sealed class SynodServer : IAsyncDisposable
             ["Microsoft.Extensions.Hosting.Internal.Host"] = LogLevel.Critical,
             ["Synod"] = LogLevel.Warning,
         });
-        builder.ExportTelemetry(Name);
-        builder.Services.CollectMetrics(Name);
-        builder.Services.AddHostedService<OldGarbage>();
-        if (provider is not null)
-        {
-            builder.Services.AddSynodTokens(provider);
-        }
-
-        builder.Services.AddSynodAccess(access).AddSynodGateway(new GatewayOptions
-        {
-            AllowsPrivateWebhooks = options.AllowsPrivateWebhooks,
-            RequestsPerSecond = options.RateLimit,
-            HasConsole = options.HasConsole,
-        });
-        builder.Services.AddSingleton<ILedgerService>(ledgers).AddSingleton(backup);
-        var app = builder.Build();
-        app.UseSynodShortWay();
-        app.MapSynodGateway();
-        app.MapImportPreview();
-        app.MapMetrics();
-        return app;
     }
 
     private async Task ListenAsync(ServerOptions options, CancellationToken cancellationToken)

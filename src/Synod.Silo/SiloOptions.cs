@@ -7,7 +7,7 @@ namespace Synod.Silo;
 /// <param name="Stores">Connections to table services, one for all acceptors or one for each; none with machines.</param>
 /// <param name="Key">The file of the signing key.</param>
 /// <param name="Urls">Where the gateway listens.</param>
-public sealed record SiloOptions(IReadOnlyList<string> Stores, string Key, string Urls)
+public sealed record SiloOptions(IReadOnlyList<string> Stores, string Key, string Urls) : ServiceOptions
 {
     /// <summary>The machines whose disks have the votes, instead of <see cref="Stores"/>; null for none.</summary>
     public MachineList? Machines { get; init; }
@@ -48,45 +48,12 @@ public sealed record SiloOptions(IReadOnlyList<string> Stores, string Key, strin
     /// <summary>True for a cluster of one silo that no other silo can join, for a first run.</summary>
     public bool IsAlone { get; init; }
 
-    /// <summary>The PEM file with the certificate of https addresses; null for none.</summary>
-    public string? Certificate { get; init; }
-
-    /// <summary>The PEM file with the certificate's private key; null if it is in the same file.</summary>
-    public string? CertificateKey { get; init; }
-
     /// <summary>True to encrypt the traffic between silos, and to admit only silos to their port.</summary>
     public bool HasSiloTls { get; init; }
 
-    /// <summary>True to encrypt the traffic of Orleans' client apps, with <see cref="Certificate"/>.</summary>
+    /// <summary>True to encrypt the traffic of Orleans' client apps, with <see cref="ServiceOptions.Certificate"/>.</summary>
     public bool HasGatewayTls { get; init; }
 
     /// <summary>The hash of the first key, for a service that has never had one; null for none.</summary>
     public string? FirstKey { get; init; }
-
-    /// <summary>The OpenID Connect provider whose tokens callers of the HTTP API may send; null for none.</summary>
-    public string? Issuer { get; init; }
-
-    /// <summary>The audience that tokens for this service name, with <see cref="Issuer"/>.</summary>
-    public string? Audience { get; init; }
-
-    /// <summary>The claim of a token that names permissions, with <see cref="Issuer"/>; null for <c>scope</c>.</summary>
-    public string? PermissionsClaim { get; init; }
-
-    /// <summary>False to serve no web console.</summary>
-    public bool HasConsole { get; init; } = true;
-
-    /// <summary>The console's client id at the <see cref="Issuer"/>; null if the console takes only pasted keys.</summary>
-    public string? ConsoleClientId { get; init; }
-
-    /// <summary>The scopes that the console asks for; null for <c>openid</c>.</summary>
-    public string? ConsoleScope { get; init; }
-
-    /// <summary>How the log is written.</summary>
-    public LogFormat Log { get; init; }
-
-    /// <summary>True to let webhooks send to private addresses, and over http.</summary>
-    public bool AllowsPrivateWebhooks { get; init; }
-
-    /// <summary>How many requests a caller may send to this silo in a second; null for any number.</summary>
-    public int? RateLimit { get; init; }
 }

@@ -1,11 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using Synod.Gateway;
-using Synod.Import.Http;
 using Synod.Orleans;
 using Synod.Orleans.AzureTables;
 using Synod.Storage.Machines;
-using Synod.Tokens;
 
 namespace Synod.Silo;
 
@@ -27,15 +25,15 @@ public sealed class SynodSilo : IAsyncDisposable
     private readonly AccessControl _access;
     private readonly TextWriter _output;
 
-    private SynodSilo(
-        SiloOptions options, SiloStore store, AccessControl access, CertificateFile? certificate, ProviderOptions? provider,
-        TextWriter output)
+    private SynodSilo(SiloOptions options, SiloStore store, GatewayHost host, TextWriter output)
     {
         _store = store;
-        _access = access;
+        _access = host.Access;
         _output = output;
-        _silo = BuildSilo(options, store, access, certificate);
-        _gateway = BuildGateway(options, certificate, provider, access, _silo, new LastBackup(() => BackupNoteOf(store)));
+        _silo = BuildSilo(options, store, host.Access, host.Certificate);
+        _gateway = host.Build(
+            Name, _silo.Services.GetRequiredService<ILedgerService>(), new LastBackup(() => BackupNoteOf(store)),
+            builder => ConfigureGateway(builder, options));
 
         // If either host stops, the other stops too.
         var (one, other) = (LifetimeOf(_silo), LifetimeOf(_gateway));
@@ -54,11 +52,6 @@ public sealed class SynodSilo : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(output);
-        if (options.RateLimit < 1)
-        {
-            throw new SiloStartException("--rate-limit is 1 or more.");
-        }
-
         output = ConsoleLog.LinesOf(output, options.Log, "Synod.Silo");
         SynodSilo? silo = null;
         SiloStore? store = null;
@@ -72,28 +65,23 @@ public sealed class SynodSilo : IAsyncDisposable
 
             RequireFree(SynodCluster.ListeningAddress(options), options.SiloPort);
             RequireFree(SynodCluster.ListeningAddress(options), options.GatewayPort);
-            var certificate = CertificateFile.Open(
-                options.Certificate, options.CertificateKey, options.Urls, warning => output.WriteLine("Warning: " + warning),
-                isForOthers: options.HasGatewayTls);
-            if (options.HasGatewayTls && certificate is null)
+            var host = new GatewayHost(options, options.Urls, output, options.HasGatewayTls);
+            if (options.HasGatewayTls && host.Certificate is null)
             {
                 throw new SiloStartException("--gateway-tls needs a --certificate, which client apps see.");
             }
 
-            var provider = ProviderOptions.Read(
-                options.Issuer, options.Audience, options.PermissionsClaim, options.ConsoleClientId, options.ConsoleScope);
             store = machine is null
                 ? await OpenTablesAsync(options, cancellationToken)
-                : await OpenMachineAsync(machine, options, certificate, output, cancellationToken);
-            var access = new AccessControl(new CryptographicEntropy(), TimeProvider.System, isLocked: provider is not null);
-            await access.OpenAsync(store.Keys!, cancellationToken);
-            access.KnowAuthorsBy(store.Signer);
+                : await OpenMachineAsync(machine, host, output, cancellationToken);
+            await host.Access.OpenAsync(store.Keys!, cancellationToken);
+            host.Access.KnowAuthorsBy(store.Signer);
             if (options.FirstKey is { } first)
             {
-                await access.EnsureFirstAsync(first, cancellationToken);
+                await host.Access.EnsureFirstAsync(first, cancellationToken);
             }
 
-            silo = new SynodSilo(options, store, access, certificate, provider, output);
+            silo = new SynodSilo(options, store, host, output);
             await silo._gateway.StartAsync(cancellationToken);
             await silo._silo.StartAsync(cancellationToken);
             await silo.ReportAsync(options);
@@ -153,9 +141,6 @@ public sealed class SynodSilo : IAsyncDisposable
 
     private static bool HasGatewayTls(SiloOptions options) => options.HasGatewayTls || options.Certificate is not null;
 
-    private static string[] UrlsOf(SiloOptions options) =>
-        options.Urls.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-
     private static async Task<SiloStore> OpenTablesAsync(SiloOptions options, CancellationToken cancellationToken) =>
         await TablesSiloStore.OpenAsync(
             new TablesLocation(options.Stores, options.Key) { ServiceId = options.ServiceId },
@@ -163,12 +148,12 @@ public sealed class SynodSilo : IAsyncDisposable
             cancellationToken);
 
     private static async Task<SiloStore> OpenMachineAsync(
-        MachineLocation machine, SiloOptions options, CertificateFile? certificate, TextWriter output, CancellationToken cancellationToken)
+        MachineLocation machine, GatewayHost host, TextWriter output, CancellationToken cancellationToken)
     {
         ThreadPool.GetMinThreads(out var workers, out var completions);
         ThreadPool.SetMinThreads(Math.Max(workers, LeastThreadsOfMachine), completions);
         var waiting = new WaitingGateway(output);
-        await using var server = await waiting.ListenAsync(UrlsOf(options), certificate);
+        await using var server = await waiting.ListenAsync(host.Urls, host.Certificate);
         return await MachinesSiloStore.OpenAsync(machine, waiting.Report, cancellationToken);
     }
 
@@ -188,46 +173,12 @@ public sealed class SynodSilo : IAsyncDisposable
         return builder.Build();
     }
 
-    private static WebApplication BuildGateway(
-        SiloOptions options, CertificateFile? certificate, ProviderOptions? provider, AccessControl access, IHost silo, LastBackup backup)
+    private static void ConfigureGateway(WebApplicationBuilder builder, SiloOptions options)
     {
-        // Only the command line and the environment configure the silo, never a file in the working directory.
-        var builder = WebApplication.CreateBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
-        builder.WebHost.UseUrls(UrlsOf(options));
-        builder.WebHost.ConfigureSynodKestrel().LimitSynodConnections(ProcessLimits.Connections);
-        if (certificate is not null)
-        {
-            builder.WebHost.UseSynodCertificate(() => certificate.Current);
-        }
-
-        // Saves each request a system call and two changes of thread: it runs on the pool thread that received it, and its answer is sent
-        // by the thread that wrote it. So a request must never block a thread while it waits for its body.
-        builder.WebHost.UseSockets(sockets =>
-        {
-            sockets.WaitForDataBeforeAllocatingBuffer = false;
-            sockets.UnsafePreferInlineScheduling = true;
-        });
+        // Saves each request two changes of thread: it runs on the pool thread that received it, and its answer is sent by the thread that
+        // wrote it. So a request must never block a thread while it waits for its body.
+        builder.WebHost.UseSockets(sockets => sockets.UnsafePreferInlineScheduling = true);
         LogToConsole(builder, options);
-        builder.ExportTelemetry(Name);
-        builder.Services.CollectMetrics(Name);
-        if (provider is not null)
-        {
-            builder.Services.AddSynodTokens(provider);
-        }
-
-        builder.Services.AddSynodAccess(access).AddSynodGateway(new GatewayOptions
-        {
-            AllowsPrivateWebhooks = options.AllowsPrivateWebhooks,
-            RequestsPerSecond = options.RateLimit,
-            HasConsole = options.HasConsole,
-        });
-        builder.Services.AddSingleton(silo.Services.GetRequiredService<ILedgerService>()).AddSingleton(backup);
-        var gateway = builder.Build();
-        gateway.UseSynodShortWay();
-        gateway.MapSynodGateway();
-        gateway.MapImportPreview();
-        gateway.MapMetrics();
-        return gateway;
     }
 
     private static void LogToConsole(IHostApplicationBuilder builder, SiloOptions options) => builder.LogToConsole(

@@ -21,21 +21,15 @@ public class StructureTests
         ["Synod.Gateway"] = ["Synod.Runtime"],
         ["Synod.Telemetry"] = ["Synod.Gateway", "Synod.Runtime"],
         ["Synod.Tokens"] = ["Synod.Gateway"],
+        ["Synod.Serving"] = ["Synod.Hosting", "Synod.Import.Http", "Synod.Telemetry", "Synod.Tokens"],
         ["Synod.Server"] =
-        [
-            "Synod.Gateway", "Synod.Hosting", "Synod.Import.Http", "Synod.Members", "Synod.Storage.AzureTables", "Synod.Storage.Sqlite",
-            "Synod.Telemetry",
-            "Synod.Tokens",
-        ],
+            ["Synod.Gateway", "Synod.Hosting", "Synod.Members", "Synod.Serving", "Synod.Storage.AzureTables", "Synod.Storage.Sqlite"],
         ["Synod.Grains.Abstractions"] = ["Synod.Runtime"],
         ["Synod.Grains"] = ["Synod.Grains.Abstractions"],
         ["Synod.Orleans"] = ["Synod.Grains", "Synod.Hosting", "Synod.Storage.Sqlite"],
         ["Synod.Orleans.AzureTables"] = ["Synod.Orleans", "Synod.Storage.AzureTables"],
         ["Synod.Orleans.Testing"] = ["Synod.Orleans", "Synod.Storage.Memory"],
-        ["Synod.Silo"] =
-        [
-            "Synod.Gateway", "Synod.Import.Http", "Synod.Orleans.AzureTables", "Synod.Storage.Machines", "Synod.Telemetry", "Synod.Tokens",
-        ],
+        ["Synod.Silo"] = ["Synod.Gateway", "Synod.Orleans.AzureTables", "Synod.Serving", "Synod.Storage.Machines"],
         ["Synod.Client"] = ["Synod.Ledger", "Synod.Proofs"],
         ["Synod.InProcess"] = ["Synod.Client", "Synod.Gateway"],
         ["Synod.Embedded"] = ["Synod.Gateway", "Synod.Hosting", "Synod.InProcess", "Synod.Storage.Sqlite"],

@@ -42,7 +42,8 @@ internal static class ServeCommand
                 throw CliException.Usage("--member-port does not go with --machines: a member of a consortium is a single server.");
             }
 
-            await ServeMachineAsync(SiloSettings.ReadBeyondServer(parsed, SiloOptionsOf(server)), output, stop);
+            var silo = ServerCommand.ReadService(parsed, SiloOptionsOf(server));
+            await ServeMachineAsync(SiloSettings.ReadBeyondServer(parsed, silo), output, stop);
         }
         else
         {
@@ -84,16 +85,5 @@ internal static class ServeCommand
         Acceptors = server.Acceptors,
         Origin = server.Origin,
         ServiceId = server.ServiceId,
-        Certificate = server.Certificate,
-        CertificateKey = server.CertificateKey,
-        Issuer = server.Issuer,
-        Audience = server.Audience,
-        PermissionsClaim = server.PermissionsClaim,
-        HasConsole = server.HasConsole,
-        ConsoleClientId = server.ConsoleClientId,
-        ConsoleScope = server.ConsoleScope,
-        Log = server.Log,
-        AllowsPrivateWebhooks = server.AllowsPrivateWebhooks,
-        RateLimit = server.RateLimit,
     };
 }

@@ -1,0 +1,85 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Synod.Gateway;
+using Synod.Hosting;
+using Synod.Import.Http;
+using Synod.Runtime;
+using Synod.Telemetry;
+using Synod.Tokens;
+
+namespace Synod.Serving;
+
+/// <summary>The web application of a server or a silo. Its options are checked when this is made, before any store is opened.</summary>
+internal sealed class GatewayHost
+{
+    private readonly ServiceOptions _options;
+    private readonly ProviderOptions? _provider;
+
+    /// <summary>Checks the options, and reads the certificate.</summary>
+    /// <param name="options">The options.</param>
+    /// <param name="urls">Where to listen, with semicolons between the addresses.</param>
+    /// <param name="output">Gets warnings.</param>
+    /// <param name="isCertificateForOthers">True if the certificate is used without an https address too.</param>
+    /// <exception cref="FormatException">An option cannot be meant.</exception>
+    /// <exception cref="KeyFileException">The certificate cannot be used.</exception>
+    public GatewayHost(ServiceOptions options, string urls, TextWriter output, bool isCertificateForOthers = false)
+    {
+        _options = options.RateLimit < 1 ? throw new FormatException("--rate-limit is 1 or more.") : options;
+        Urls = urls.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        Certificate = CertificateFile.Open(
+            options.Certificate, options.CertificateKey, urls, warning => output.WriteLine("Warning: " + warning), isCertificateForOthers);
+        _provider = ProviderOptions.Read(
+            options.Issuer, options.Audience, options.PermissionsClaim, options.ConsoleClientId, options.ConsoleScope);
+        Access = new AccessControl(new CryptographicEntropy(), TimeProvider.System, isLocked: _provider is not null);
+    }
+
+    public string[] Urls { get; }
+
+    /// <summary>The certificate; null if there is none.</summary>
+    public CertificateFile? Certificate { get; }
+
+    /// <summary>The rules of access. The host opens them on its store.</summary>
+    public AccessControl Access { get; }
+
+    /// <summary>Builds the application.</summary>
+    /// <param name="name">The program's name in traces and metrics.</param>
+    /// <param name="ledgers">Answers the requests.</param>
+    /// <param name="backup">Tells of the last backup.</param>
+    /// <param name="configure">Adds the host's logging, and whatever else is its own.</param>
+    public WebApplication Build(string name, ILedgerService ledgers, LastBackup backup, Action<WebApplicationBuilder> configure)
+    {
+        // Only the options configure the program, never a file in the working directory.
+        var builder = WebApplication.CreateBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
+        builder.WebHost.UseUrls(Urls).ConfigureSynodKestrel().LimitSynodConnections(ProcessLimits.Connections);
+
+        // Allocates the buffer before data arrives. That costs 4 KiB for an idle connection, and saves a system call for each request.
+        builder.WebHost.UseSockets(sockets => sockets.WaitForDataBeforeAllocatingBuffer = false);
+        if (Certificate is { } certificate)
+        {
+            builder.WebHost.UseSynodCertificate(() => certificate.Current);
+        }
+
+        configure(builder);
+        builder.ExportTelemetry(name);
+        builder.Services.CollectMetrics(name);
+        if (_provider is not null)
+        {
+            builder.Services.AddSynodTokens(_provider);
+        }
+
+        builder.Services.AddSynodAccess(Access).AddSynodGateway(new GatewayOptions
+        {
+            AllowsPrivateWebhooks = _options.AllowsPrivateWebhooks,
+            RequestsPerSecond = _options.RateLimit,
+            HasConsole = _options.HasConsole,
+        });
+        builder.Services.AddSingleton(ledgers).AddSingleton(backup);
+        var app = builder.Build();
+        app.UseSynodShortWay();
+        app.MapSynodGateway();
+        app.MapImportPreview();
+        app.MapMetrics();
+        return app;
+    }
+}

@@ -1,0 +1,52 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using Synod.Telemetry;
+
+namespace Synod.Serving;
+
+/// <summary>Makes the options of a command line.</summary>
+/// <param name="variables">Reads an environment variable, which then stands in for a missing option; null to read none.</param>
+internal sealed class OptionMaker(Func<string, string?>? variables)
+{
+    /// <summary>The environment variable of an option.</summary>
+    public static string VariableOf(string option) => "SYNOD_" + option.TrimStart('-').Replace('-', '_').ToUpperInvariant();
+
+    public Option<string?> Text(string name, string description, string? otherwise = null) =>
+        Make(name, description, otherwise, (text, _) => text);
+
+    /// <summary>An option that may be repeated. In a variable its values have blanks between them.</summary>
+    public Option<string[]> Texts(string name, string description) =>
+        Make<string[]>(name, description, [], (text, _) => text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+
+    public Option<bool> Flag(string name, string description) => Make(name, description, false, (text, _) => text == "true");
+
+    public Option<int?> Number(string name, string description, int? otherwise = null) => Make(
+        name, description, otherwise,
+        (text, result) => int.TryParse(text, out var number) ? number : Refuse<int>(result, name, "a number"));
+
+    public Option<LogFormat> Format(string name, string description) => Make(
+        name, description, LogFormat.Text,
+        (text, result) => Enum.TryParse<LogFormat>(text, ignoreCase: true, out var format)
+            ? format
+            : Refuse<LogFormat>(result, name, "text or json"));
+
+    private Option<T> Make<T>(string name, string description, T otherwise, Func<string, ArgumentResult, T> parse)
+    {
+        var option = new Option<T>(name) { Description = variables is null ? description : $"{description} [{VariableOf(name)}]" };
+        if (variables is not null || !EqualityComparer<T>.Default.Equals(otherwise, default))
+        {
+            // An empty variable counts as none: a template cannot leave one out.
+            option.DefaultValueFactory =
+                result => variables?.Invoke(VariableOf(name)) is { Length: > 0 } text ? parse(text, result) : otherwise;
+        }
+
+        return option;
+    }
+
+    private T Refuse<T>(ArgumentResult result, string name, string wanted)
+        where T : struct
+    {
+        result.AddError($"{VariableOf(name)} is {wanted}, not '{variables!(VariableOf(name))}'.");
+        return default;
+    }
+}

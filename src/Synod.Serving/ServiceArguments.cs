@@ -1,0 +1,64 @@
+using System.CommandLine;
+using Synod.Telemetry;
+
+namespace Synod.Serving;
+
+/// <summary>The part of a command line that sets <see cref="ServiceOptions"/>.</summary>
+/// <param name="make">Makes each option.</param>
+internal sealed class ServiceArguments(OptionMaker make)
+{
+    private readonly Option<string?> _certificate = make.Text(
+        "--certificate", "The certificate of https addresses in --urls, a PEM file. It is read again when it changes.");
+
+    private readonly Option<string?> _certificateKey = make.Text(
+        "--certificate-key", "The certificate's private key, a PEM file; by default it is in the file of --certificate.");
+
+    private readonly Option<bool> _privateWebhooks = make.Flag(
+        "--private-webhooks",
+        "Let webhooks send to every address, and over http: to this machine, and to networks that only it can reach.");
+
+    private readonly Option<string?> _issuer = make.Text(
+        "--issuer", "The OpenID Connect provider whose tokens callers may send beside keys, an https address; the same on all silos.");
+
+    private readonly Option<string?> _audience = make.Text("--audience", "The audience that the provider's tokens for this service name.");
+
+    private readonly Option<string?> _permissionsClaim = make.Text(
+        "--permissions-claim", "The claim of a token that names permissions, such as bank/write; scope by default.");
+
+    private readonly Option<bool> _noConsole = make.Flag("--no-console", "Serve the API alone, without the web console.");
+
+    private readonly Option<string?> _consoleClientId = make.Text(
+        "--console-client-id", "The id of a public client at the --issuer, as which the console signs people in.");
+
+    private readonly Option<string?> _consoleScope = make.Text(
+        "--console-scope", "The scopes that the console asks for, with blanks between them; openid by default.");
+
+    private readonly Option<int?> _rateLimit = make.Number(
+        "--rate-limit", "How many requests a caller may send to this process in a second; any number by default.");
+
+    private readonly Option<LogFormat> _log = make.Format("--log", "How the log is written: as text, or in JSON.");
+
+    /// <summary>The options, in the order of the help text.</summary>
+    public IReadOnlyList<Option> All =>
+    [
+        _certificate, _certificateKey, _privateWebhooks, _issuer, _audience, _permissionsClaim, _noConsole, _consoleClientId, _consoleScope,
+        _rateLimit, _log,
+    ];
+
+    /// <summary>Adds their values to other options.</summary>
+    public T Read<T>(ParseResult parsed, T others)
+        where T : ServiceOptions => others with
+        {
+            Certificate = parsed.GetValue(_certificate),
+            CertificateKey = parsed.GetValue(_certificateKey),
+            AllowsPrivateWebhooks = parsed.GetValue(_privateWebhooks),
+            Issuer = parsed.GetValue(_issuer),
+            Audience = parsed.GetValue(_audience),
+            PermissionsClaim = parsed.GetValue(_permissionsClaim),
+            HasConsole = !parsed.GetValue(_noConsole),
+            ConsoleClientId = parsed.GetValue(_consoleClientId),
+            ConsoleScope = parsed.GetValue(_consoleScope),
+            RateLimit = parsed.GetValue(_rateLimit),
+            Log = parsed.GetValue(_log),
+        };
+}

@@ -1,0 +1,40 @@
+using Synod.Telemetry;
+
+namespace Synod.Serving;
+
+/// <summary>The options of the HTTP service, which a server and a silo both have.</summary>
+public abstract record ServiceOptions
+{
+    /// <summary>The PEM file with the certificate of https addresses; null for none.</summary>
+    public string? Certificate { get; init; }
+
+    /// <summary>The PEM file with the certificate's private key; null if it is in the same file.</summary>
+    public string? CertificateKey { get; init; }
+
+    /// <summary>The OpenID Connect provider whose tokens callers may send; null for none.</summary>
+    public string? Issuer { get; init; }
+
+    /// <summary>The audience that tokens for this service name, with <see cref="Issuer"/>.</summary>
+    public string? Audience { get; init; }
+
+    /// <summary>The claim of a token that names permissions, with <see cref="Issuer"/>; null for <c>scope</c>.</summary>
+    public string? PermissionsClaim { get; init; }
+
+    /// <summary>False to serve no web console.</summary>
+    public bool HasConsole { get; init; } = true;
+
+    /// <summary>The console's client id at the <see cref="Issuer"/>; null if the console takes only pasted keys.</summary>
+    public string? ConsoleClientId { get; init; }
+
+    /// <summary>The scopes that the console asks for; null for <c>openid</c>.</summary>
+    public string? ConsoleScope { get; init; }
+
+    /// <summary>How the log is written.</summary>
+    public LogFormat Log { get; init; }
+
+    /// <summary>How many requests a caller may send in a second; null for any number.</summary>
+    public int? RateLimit { get; init; }
+
+    /// <summary>True to let webhooks send to private addresses, and over http.</summary>
+    public bool AllowsPrivateWebhooks { get; init; }
+}
