@@ -1,14 +1,20 @@
+// @ts-check
 // One part of a receipt: an entry is in a tree (RFC 9162), and a trusted key has signed that tree's checkpoint (C2SP).
 
 import { ProofError, readChange, readCheckpointProof, readPart, splitKeys } from './text.js';
 
+/** @import { Bytes, Checkpoint, Key, Member, Part, Signed } from './types.js' */
+
 const HALF_OF_ORDER = 0x7fffffff800000007fffffffffffffffde737d56d38bcf4279dce5617e3192a8n;
 
-/** Verifies a part by itself. */
+/**
+ * Verifies a part by itself.
+ * @type {(text: string, keys: string[]) => Promise<Omit<Part, 'entry'> & {bytes: Bytes}>}
+ */
 export async function verifyPart(text, keys) {
   const { bytes, index, path, note } = readPart(text);
   const { keyId, signers } = await checkSignature(note, await readKeys(keys));
-  const steps = [];
+  const steps = /** @type {Part['steps']} */ ([]);
   const leafHash = await sha256(Uint8Array.of(0), bytes);
   if (index >= note.size || !equal(await climb(leafHash, index, note.size, path, steps), note.root)) {
     throw new ProofError('the entry, its index and its path do not lead to the root that was signed: one of them was changed.');
@@ -21,7 +27,7 @@ export async function verifyPart(text, keys) {
  * Verifies the signature of a checkpoint that comes with a proof, as `GET …/checkpoint?old=` answers. {@link continues} checks the proof.
  * @param {string | Uint8Array} file The answer.
  * @param {string[]} keys The verifier keys that you trust, as for a receipt.
- * @returns {Promise<import('./types.js').Checkpoint>} The checkpoint.
+ * @returns {Promise<Checkpoint>} The checkpoint.
  * @throws {ProofError} No trusted key has signed it.
  */
 export async function verifyCheckpoint(file, keys) {
@@ -32,7 +38,7 @@ export async function verifyCheckpoint(file, keys) {
 
 /**
  * Says whether a checkpoint's tree is an earlier one with entries appended and none changed (RFC 9162, section 2.1.4.2).
- * @param {Pick<import('./types.js').Checkpoint, 'oldSize' | 'path' | 'treeSize' | 'root'>} later A verified checkpoint.
+ * @param {Pick<Checkpoint, 'oldSize' | 'path' | 'treeSize' | 'root'>} later A verified checkpoint.
  * @param {{treeSize: bigint, root: Uint8Array}} earlier The earlier tree, which is not empty.
  * @returns {Promise<boolean>} False also if the proof begins with another size.
  */
@@ -70,12 +76,12 @@ export async function continues({ oldSize, path, treeSize, root }, earlier) {
  * The keys of texts that have them, a line each, and those that signed changes lead to. A key that was replaced has `last`, the size of the
  * largest tree that it may sign. Changes that no trusted key has signed are ignored.
  * @param {string[]} texts
- * @returns {Promise<{name: string, id: number, last?: bigint}[]>}
+ * @returns {Promise<Key[]>}
  */
 export async function readKeys(texts) {
   const parts = texts.flatMap(splitKeys);
   const keys = parts.flatMap(part => part.key ?? []);
-  for (const { change } of parts.filter(part => part.change !== undefined)) {
+  for (const change of parts.flatMap(part => part.change ?? [])) {
     const note = readChange(change);
     const signer = keys.find(key => key.name === note.origin && note.signatures.some(one => one.name === key.name && one.id === key.id));
     if (signer === undefined) {
@@ -83,7 +89,7 @@ export async function readKeys(texts) {
     }
 
     await checkSignature(note, [{ ...signer, last: undefined }]);
-    if (signer.last !== undefined && (signer.last !== note.size || !equal(signer.next.spki, note.next.spki))) {
+    if (signer.last !== undefined && (signer.last !== note.size || !equal(signer.next?.spki ?? null, note.next.spki))) {
       throw new ProofError(`a key of ${note.origin} has two successors: one of the changes is forged, or of a copy of the log.`);
     }
 
@@ -96,11 +102,13 @@ export async function readKeys(texts) {
   return keys;
 }
 
+/** @type {(left: Uint8Array | null, right: Uint8Array) => boolean} */
 export function equal(left, right) {
   return left !== null && left.length === right.length && left.every((byte, i) => byte === right[i]);
 }
 
 // The names of the RFC: fn is the node's number in its level, sn that of the level's last node. Each step is added to `steps`.
+/** @type {(leafHash: Bytes, index: bigint, size: bigint, path: Bytes[], steps: Part['steps']) => Promise<Bytes | null>} */
 async function climb(leafHash, index, size, path, steps) {
   let [fn, sn, hash] = [index, size - 1n, leafHash];
   for (const sibling of path) {
@@ -124,12 +132,14 @@ async function climb(leafHash, index, size, path, steps) {
 }
 
 // The last node of a level that has no sibling moves up unchanged.
+/** @type {(fn: bigint, sn: bigint) => [bigint, bigint]} */
 function skipLoneLevels(fn, sn) {
   return fn !== 0n && (fn & 1n) === 0n ? skipLoneLevels(fn >> 1n, sn >> 1n) : [fn, sn];
 }
 
 // A key's name is not part of what it signs, so that only a key with the name of the checkpoint's origin counts. Signatures by keys that
 // nobody trusts, such as those of witnesses, are ignored. Returns the id of a key that signed, and in a consortium the members.
+/** @type {(note: Signed, keys: Key[]) => Promise<{keyId: number, signers: string[]}>} */
 async function checkSignature(note, keys) {
   const trusted = keys.filter(key => key.name === note.origin);
   const signatures = note.signatures.filter(one => one.name === note.origin && trusted.some(key => key.id === one.id));
@@ -138,15 +148,16 @@ async function checkSignature(note, keys) {
   }
 
   const message = new TextEncoder().encode(note.text);
-  let signers;
+  let signers = /** @type {string[]} */ ([]);
   for (const { id, der } of signatures) {
     const checks = await Promise.all(trusted.filter(key => key.id === id).map(key => signersOf(key, der, message)));
-    signers = checks.find(names => names !== null);
-    if (signers === undefined) {
+    const found = checks.find(names => names !== null);
+    if (found === undefined) {
       throw new ProofError('the signature does not match: the signed text or the signature was changed.');
     }
 
-    const { last } = trusted.find(key => key.id === id);
+    signers = found;
+    const last = trusted.find(key => key.id === id)?.last;
     if (last !== undefined && note.size > last) {
       throw new ProofError(`the key that signed was replaced: it signs trees of at most ${last} entries.`);
     }
@@ -156,6 +167,7 @@ async function checkSignature(note, keys) {
 }
 
 // Null unless the signature holds.
+/** @type {(key: Key, signature: Bytes, message: Bytes) => Promise<string[] | null>} */
 async function signersOf({ name, id, spki, members }, signature, message) {
   const digest = await (members ? sha256(new TextEncoder().encode(`${name}\n`), Uint8Array.of(0xff), spki) : sha256(spki));
   if (new DataView(digest.buffer).getUint32(0) !== id) {
@@ -166,6 +178,7 @@ async function signersOf({ name, id, spki, members }, signature, message) {
 }
 
 // The votes of all members, or the finals of more than two thirds: each a member's number, r and s.
+/** @type {(members: Member[], signature: Bytes, message: Bytes) => Promise<string[] | null>} */
 async function membersOf(members, signature, message) {
   const kind = { 1: 'vote', 2: 'final' }[signature[0]];
   const count = kind === 'vote' ? members.length : (2 * members.length + 1) / 3;
@@ -181,6 +194,7 @@ async function membersOf(members, signature, message) {
   return checks.includes(false) ? null : ballots.map(ballot => members[ballot[0]].name);
 }
 
+/** @type {(spki: Bytes, numbers: Bytes, message: Bytes) => Promise<boolean>} */
 async function verify(spki, numbers, message) {
   const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
   const key = await crypto.subtle.importKey('spki', spki, algorithm, false, ['verify']);
@@ -188,6 +202,7 @@ async function verify(spki, numbers, message) {
 }
 
 // DER of two numbers below 2^256, in its one form, and of the two signatures that verify the one with the smaller s.
+/** @type {(der: Bytes) => Bytes} */
 function readDer(der) {
   const [r, next] = readInteger(der, 2);
   const [s, end] = readInteger(der, next);
@@ -199,6 +214,7 @@ function readDer(der) {
   return concat(r, s);
 }
 
+/** @type {(der: Bytes, start: number) => [Bytes, number]} */
 function readInteger(der, start) {
   const bytes = der.slice(start + 2, start + 2 + der[start + 1]);
   const isPositive = bytes[0] < 0x80 && (bytes[0] !== 0 || bytes[1] >= 0x80);
@@ -210,10 +226,12 @@ function readInteger(der, start) {
   return [concat(new Uint8Array(32 - digits.length), digits), start + 2 + bytes.length];
 }
 
+/** @type {(...pieces: Uint8Array[]) => Promise<Bytes>} */
 export async function sha256(...pieces) {
   return new Uint8Array(await crypto.subtle.digest('SHA-256', concat(...pieces)));
 }
 
+/** @type {(...pieces: Uint8Array[]) => Bytes} */
 function concat(...pieces) {
   const whole = new Uint8Array(pieces.reduce((length, piece) => length + piece.length, 0));
   let at = 0;

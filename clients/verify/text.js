@@ -1,10 +1,14 @@
+// @ts-check
 // The texts of receipts: each has exactly one form, so that every changed character is refused.
+
+/** @import { Bytes, Key, Member, Note, Signature, Signed } from './types.js' */
 
 const MAGIC = 'c2sp.org/tlog-proof@v1';
 const BORDER = `\n${MAGIC}\n`;
 
 /** A file proves nothing. `part` is the number of the part at fault, from 1; undefined if there is only one. */
 export class ProofError extends Error {
+  /** @param {string} message @param {number} [part] */
   constructor(message, part) {
     super(part === undefined ? message : `Part ${part}: ${message}`);
     this.name = 'ProofError';
@@ -12,7 +16,10 @@ export class ProofError extends Error {
   }
 }
 
-/** The parts of a file, each of them a receipt by itself. */
+/**
+ * The parts of a file, each of them a receipt by itself.
+ * @type {(file: string | Uint8Array) => string[]}
+ */
 export function splitParts(file) {
   const text = typeof file === 'string' ? file : decodeUtf8(file);
   const parts = [];
@@ -25,7 +32,10 @@ export function splitParts(file) {
   return [...parts, text.slice(start)];
 }
 
-/** Reads a receipt of one part. */
+/**
+ * Reads a receipt of one part.
+ * @type {(text: string) => {bytes: Bytes, index: bigint, path: Bytes[], note: Note}}
+ */
 export function readPart(text) {
   const border = text.indexOf('\n\n');
   const lines = text.slice(0, border < 0 ? text.length : border).split('\n');
@@ -37,7 +47,10 @@ export function readPart(text) {
   return { bytes, index, path, note: readNote(text.slice(border + 2)) };
 }
 
-/** Reads a checkpoint with the proof that it continues an earlier tree. */
+/**
+ * Reads a checkpoint with the proof that it continues an earlier tree.
+ * @type {(file: string | Uint8Array) => {oldSize: bigint, path: Bytes[], note: Note}}
+ */
 export function readCheckpointProof(file) {
   const text = typeof file === 'string' ? file : decodeUtf8(file);
   const border = text.indexOf('\n\n');
@@ -47,7 +60,10 @@ export function readCheckpointProof(file) {
   return { oldSize, path: hashes.map(readHash), note: readNote(text.slice(border + 2)) };
 }
 
-/** Reads a verifier key, `name+id+key`. */
+/**
+ * Reads a verifier key, `name+id+key`.
+ * @type {(text: string) => Key}
+ */
 export function readKey(text) {
   const [name, id, ...rest] = text.trim().split('+');
   const material = readBase64(rest.join('+'));
@@ -59,6 +75,7 @@ export function readKey(text) {
 }
 
 // The key of a consortium ledger is its member list.
+/** @type {(origin: string, bytes: Bytes) => Member[]} */
 function readMembers(origin, bytes) {
   const [first, ledger, ...lines] = decodeUtf8(bytes).split('\n');
   const members = lines.map(line => line.split(' ')).filter(([word]) => word === 'member')
@@ -69,10 +86,13 @@ function readMembers(origin, bytes) {
   return members;
 }
 
-/** The parts of a text of trusted keys: keys, a line each, and the notes of changes. */
+/**
+ * The parts of a text of trusted keys: keys, a line each, and the notes of changes.
+ * @type {(text: string) => {key?: Key, change?: string}[]}
+ */
 export function splitKeys(text) {
   const parts = [];
-  let note = null;
+  let note = /** @type {{change: string, isSigned: boolean} | null} */ (null);
   for (const line of text.split(/\r?\n/)) {
     const isSignature = line.startsWith('\u2014 ');
     if (note?.isSigned && !isSignature) {
@@ -95,7 +115,10 @@ export function splitKeys(text) {
   return parts;
 }
 
-/** Reads the note by which a key names the one after it. */
+/**
+ * Reads the note by which a key names the one after it.
+ * @type {(source: string) => Signed & {next: Key}}
+ */
 export function readChange(source) {
   const { text, signatures } = readSigned(source);
   const lines = text.split('\n');
@@ -105,6 +128,7 @@ export function readChange(source) {
   return { text, signatures, origin: lines[0], size: readNumber(after(lines[1], 'next key after ')), next };
 }
 
+/** @type {(source: string) => Note} */
 function readNote(source) {
   const { text, signatures } = readSigned(source);
   const lines = text.split('\n');
@@ -116,12 +140,14 @@ function readNote(source) {
   };
 }
 
+/** @type {(source: string) => Pick<Signed, 'text' | 'signatures'>} */
 function readSigned(source) {
   const border = source.lastIndexOf('\n\n');
   require(border >= 0 && source.endsWith('\n') && border + 2 < source.length, 'there is no signature.');
   return { text: source.slice(0, border + 1), signatures: source.slice(border + 2, -1).split('\n').map(readSignature) };
 }
 
+/** @type {(line: string) => Signature} */
 function readSignature(line) {
   const [dash, name, base64, ...rest] = line.split(' ');
   const bytes = readBase64(base64);
@@ -129,23 +155,27 @@ function readSignature(line) {
   return { name, id: new DataView(bytes.buffer).getUint32(0), der: bytes.slice(4) };
 }
 
+/** @type {(line: string | undefined, prefix: string) => string} */
 function after(line, prefix) {
-  require(line?.startsWith(prefix), `there is no line '${prefix.trim()}'.`);
+  require(line !== undefined && line.startsWith(prefix), `there is no line '${prefix.trim()}'.`);
   return line.slice(prefix.length);
 }
 
+/** @type {(text: string) => Bytes} */
 function readHash(text) {
   const bytes = readBase64(text);
   require(bytes.length === 32, 'a hash does not have 32 bytes.');
   return bytes;
 }
 
+/** @type {(text: string) => bigint} */
 function readNumber(text) {
   require(/^(0|[1-9][0-9]{0,19})$/.test(text) && BigInt(text) < 1n << 64n, 'a number is not written as it should be.');
   return BigInt(text);
 }
 
 // Decoders accept several texts for the same bytes; only one of them counts.
+/** @type {(text: string | undefined) => Bytes} */
 function readBase64(text) {
   let binary = null;
   try {
@@ -158,6 +188,7 @@ function readBase64(text) {
   return Uint8Array.from(binary, character => character.charCodeAt(0));
 }
 
+/** @type {(bytes: Uint8Array) => string} */
 function decodeUtf8(bytes) {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
@@ -166,6 +197,7 @@ function decodeUtf8(bytes) {
   }
 }
 
+/** @type {(condition: boolean, otherwise: string) => asserts condition} */
 function require(condition, otherwise) {
   if (!condition) {
     throw new ProofError(otherwise);

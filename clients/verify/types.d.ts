@@ -43,3 +43,34 @@ export interface Part extends Tree {
 export interface Receipt { subject: Part; decision: Part | null; legs: Part[]; versions: Part[] }
 
 export interface Statement { begin: Part | null; postings: (Part & { debits: bigint; credits: bigint })[]; end: Part }
+
+// The types below are the verifier's own.
+
+export type Bytes = Uint8Array<ArrayBuffer>;
+
+/** An entry as the verifier reads it: each field only after it has checked the kind. */
+export interface Fields extends Required<Entry> {
+  agreement: { attempt: number; assets: string[]; votes: { shard: number; prepared: { position: bigint; leaf: Bytes } }[] };
+  formulas?: { of: string }[];
+  assets: string[];
+  home: number;
+  attempt: number;
+  isPending: boolean;
+  revision: number;
+  creation: bigint;
+  before: bigint;
+}
+
+export interface Proven extends Part { entry: Fields }
+
+export interface Member { name: string; spki: Bytes }
+
+/** A key that was replaced has its successor, and the size of the `last` tree that it may sign. */
+export interface Key { name: string; id: number; spki: Bytes; members?: Member[]; last?: bigint; next?: Key }
+
+export interface Signature { name: string; id: number; der: Bytes }
+
+/** A signed text about a tree of `size` entries. */
+export interface Signed { text: string; signatures: Signature[]; origin: string; size: bigint }
+
+export interface Note extends Signed { root: Bytes; height: bigint }
