@@ -24,8 +24,8 @@ public sealed record ShardOptions
     public int CommandsPerBlock { get; init; } = Block.MaxEntries;
 
     /// <summary>
-    /// How many due reservations may expire in a block before its commands, and how many more on their behalf. With more commands than
-    /// this, the limit is their number, up to half a block. So reservations expire as fast as they are made.
+    /// How many due reservations may expire at the start of a block. As many more may expire when its commands need that. A block with more
+    /// commands has their number as its limit, up to half a block, so that reservations expire as fast as they are made.
     /// </summary>
     public int ExpiriesPerBlock { get; init; } = Block.MaxEntries / 8;
 
@@ -57,8 +57,8 @@ public sealed record ShardOptions
     public TimeSpan HoldCheckPeriod { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long after it was sent to another process a command may still get into a block. After a lost answer its caller waits so long for
-    /// "unknown".
+    /// A command that is sent to another process must get into a block within this time. If its answer is lost, its caller waits this long
+    /// before it answers "unknown".
     /// </summary>
     public TimeSpan CommandLifetime { get; init; } = TimeSpan.FromSeconds(5);
 

@@ -3,7 +3,7 @@ using Synod.Ledger;
 namespace Synod.Storage.Sqlite;
 
 /// <summary>
-/// Rows of a shard's newest blocks that are not in the tables yet. A transaction of SQLite costs much more than a row, so that
+/// Rows of a shard's newest blocks that are not in the tables yet. A transaction of SQLite costs much more than a row. Therefore
 /// many blocks share one. Reads look here first.
 /// </summary>
 /// <remarks>Not thread-safe: the caller locks.</remarks>

@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Synod.Storage.Sqlite;
 
 /// <summary>
-/// The corrections of one shard's accounts: the newest in memory, the others in sorted runs. The sum of an account's corrections before a
-/// date takes a few pages of each run, in any order of recording. Runs are rewritten only to merge them.
+/// The corrections of one shard's accounts: the newest in memory, the others in sorted runs. Summing an account's corrections before a
+/// date reads a few pages of each run, however they were recorded. Runs are rewritten only to merge them.
 /// </summary>
 /// <remarks>Changes need exclusive access, unless a member says otherwise.</remarks>
 /// <param name="directory">Where the runs are.</param>
@@ -28,7 +28,7 @@ internal sealed class CorrectionTree(SegmentDirectory directory, Func<SegmentNam
     /// <summary>Stages corrections, replacing any staged before. Other threads may read meanwhile.</summary>
     public void Stage(IReadOnlyList<Correction> corrections) => _staged = corrections;
 
-    /// <summary>Makes the staged corrections count.</summary>
+    /// <summary>Adds the staged corrections to those that reads see.</summary>
     public void CountStaged()
     {
         foreach (ref readonly var correction in Items.Of(_staged))
