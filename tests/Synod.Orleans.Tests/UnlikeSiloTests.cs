@@ -67,10 +67,10 @@ public sealed class UnlikeSiloTests : IDisposable
         var failure = await Record.ExceptionAsync(() => Task.WhenAll(starts));
 
         var started = await Task.WhenAll(starts.Where(start => start.IsCompletedSuccessfully));
-        var listed = await plain.Services.GetRequiredService<IMembershipTable>().ReadAllAsync(default);
+        var active = await CountActiveAsync(plain, most: 1 + started.Length);
         await Task.WhenAll(started.Select(silo => silo.DisposeAsync().AsTask()));
         Assert.IsType<SiloRefusedException>(failure);
-        Assert.Equal(1 + started.Length, listed.Members.Count(member => member.Item1.Status == SiloStatus.Active));
+        Assert.Equal(1 + started.Length, active);
 
         // Both have passed the first check before either becomes active.
         Task<TheirSilo> StartAsync(string data) => TheirSilo.WithLedgerAsync(_scratch[data], plain, silo => silo.AddStartupTask(
@@ -93,6 +93,23 @@ public sealed class UnlikeSiloTests : IDisposable
     }
 
     public void Dispose() => _scratch.Dispose();
+
+    // A silo that is refused after it has joined stops without grace. Its row may stay active until the others miss their probes.
+    private static async Task<int> CountActiveAsync(TheirSilo primary, int most)
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(3));
+        using var looks = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+        while (true)
+        {
+            var listed = await primary.Services.GetRequiredService<IMembershipTable>().ReadAllAsync(patience.Token);
+            if (listed.Members.Count(member => member.Item1.Status == SiloStatus.Active) is var active && active <= most)
+            {
+                return active;
+            }
+
+            await looks.WaitForNextTickAsync(patience.Token);
+        }
+    }
 
     // A silo finds the class of a grain in the manifests that it has fetched.
     private static async Task KnowAsync(TheirSilo asking, TheirSilo other) => await asking.Services

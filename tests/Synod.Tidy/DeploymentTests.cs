@@ -13,10 +13,10 @@ public class DeploymentTests
     [Fact]
     public void The_template_sets_every_variable_that_the_silo_reads()
     {
-        var settings = Repository.Read("src/Synod.Silo/SiloSettings.cs");
+        var settings = Repository.Read("src/Synod.Silo/SiloSettings.cs") + Repository.Read("src/Synod.Serving/ServiceArguments.cs");
         var options = Find(settings, @"""--([a-z-]+)""");
 
-        Assert.Equal(Regex.Count(settings, @"static readonly Option<"), options.Length);
+        Assert.Equal(Regex.Count(settings, @"readonly Option<"), options.Length);
         Assert.Equal(options.Select(VariableOf).Order(), Find(Repository.Read(Silos), @"name: '(SYNOD_\w+)'").Order());
         Assert.Subset(options.Select(VariableOf).ToHashSet(), Find(Repository.Read("Dockerfile"), @"\b(SYNOD_\w+)=").ToHashSet());
 
