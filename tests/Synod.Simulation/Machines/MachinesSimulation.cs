@@ -102,6 +102,9 @@ internal sealed class MachinesSimulation
         Array.ForEach(_machines, other => _network.Cut(other.Name, machine.Name));
         writer.Crash();
         Require(() => writer.IsDone, "Two machines of three cannot replace the text.");
+
+        // The writer's requests to the machine wait behind each other, and must all have timed out.
+        _world.RunUntil(() => false, _world.Now + TimeSpan.FromSeconds(6));
         _network.MendAll();
     }
 
