@@ -202,6 +202,29 @@ public class ListTests
     }
 
     [Fact]
+    public async Task A_reader_that_waited_in_vain_leaves_nothing_in_an_idle_shard()
+    {
+        const int Readers = 40;
+        await using var bank = await ShardedBank.StartAsync(TimeProvider.System);
+        var (request, requests) = (new AsyncLocal<object>(), new List<WeakReference>());
+        for (var i = 0; i < Readers; i++)
+        {
+            // A task that still waits keeps the context of its request alive.
+            await Task.Run(async () =>
+            {
+                requests.Add(new WeakReference(request.Value = new object()));
+                var events = new ReadEvents(new EventFilter("", EventKinds.Posted), null, 10, TimeSpan.FromMilliseconds(10));
+                Assert.Empty((await bank.Ledger.AskAsync(events, default)).Events);
+            });
+        }
+
+        GC.Collect();
+
+        // The last ones may still be on a thread's stack.
+        Assert.InRange(requests.Count(reference => reference.IsAlive), 0, Readers / 4);
+    }
+
+    [Fact]
     public async Task All_accounts_come_to_zero_while_money_moves_between_shards()
     {
         const int Payers = 4;

@@ -18,11 +18,11 @@ internal sealed class ShardChain(
     private readonly BlockIndexing _indexing = new(shard, index, signer, decisionOf);
     private readonly TrailingSnapshots _snapshots = new(shard, log);
 
+    // Guarded by _lock: the readers that wait for the next block. Each has its own task, so one that gives up leaves nothing behind.
+    private readonly HashSet<TaskCompletionSource> _waiters = [];
+
     // Written by the loop under _lock; read by the loop freely and by others under _lock.
     private ShardState _state = new(shard);
-
-    // Guarded by _lock: completes with the next block; null if no reader waits for one.
-    private TaskCompletionSource? _growth;
 
     // Used by the loop only. This block is in the index, or is being appended to it.
     private ulong _indexHeight;
@@ -45,13 +45,30 @@ internal sealed class ShardChain(
     }
 
     /// <summary>Completes when the shard's tree has more entries than this.</summary>
-    public Task GrowthAsync(ulong size)
+    /// <exception cref="TimeoutException">It has not in time.</exception>
+    public async Task GrowthAsync(ulong size, TimeSpan wait, TimeProvider time, CancellationToken cancellationToken)
     {
+        var waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_lock)
         {
-            return _state.TreeSize > size
-                ? Task.CompletedTask
-                : (_growth ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).StayOnScheduler();
+            if (_state.TreeSize > size)
+            {
+                return;
+            }
+
+            _waiters.Add(waiter);
+        }
+
+        try
+        {
+            await waiter.StayOnScheduler().WaitAsync(wait, time, cancellationToken);
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                _waiters.Remove(waiter);
+            }
         }
     }
 
@@ -187,14 +204,14 @@ internal sealed class ShardChain(
             await CheckIndexAsync(header, cancellationToken);
         }
 
-        TaskCompletionSource? growth;
         lock (_lock)
         {
             _state.Commit(draft);
-            (growth, _growth) = (_growth, null);
+            foreach (var waiter in _waiters)
+            {
+                waiter.TrySetResult();
+            }
         }
-
-        growth?.TrySetResult();
 
         var interval = Math.Max(options.SnapshotEveryEntries, _state.AccountCount / AccountsPerEntry);
         if (_state.TreeSize - _snapshotTreeSize >= (ulong)interval && !_snapshots.IsRunning)

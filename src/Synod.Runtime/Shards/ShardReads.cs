@@ -53,7 +53,7 @@ internal sealed partial class ShardReads(
         _leadership.ThrowIfUnavailable();
         try
         {
-            await _chain.GrowthAsync(size).WaitAsync(wait, _time, cancellationToken);
+            await _chain.GrowthAsync(size, wait, _time, cancellationToken);
             return true;
         }
         catch (TimeoutException)
