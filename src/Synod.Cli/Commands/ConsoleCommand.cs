@@ -6,7 +6,7 @@ namespace Synod.Cli;
 internal static class ConsoleCommand
 {
     // Fixed, since a browser keeps the keys that it has seen by the port.
-    private const int DefaultPort = 5081;
+    private const int DefaultPort = 5090;
 
     public static Command Build(CommonOptions options)
     {
