@@ -58,7 +58,7 @@ public sealed class MemberJournal(string directory) : IMemberJournal
         }
 
         Checksum.Seal((ulong)_end, frame);
-        RandomAccess.Write(_ballots!, frame, _end);
+        DurableFile.Write(_ballots!, frame, _end);
         RandomAccess.FlushToDisk(_ballots!);
         _end += frame.Length;
     });
@@ -73,7 +73,7 @@ public sealed class MemberJournal(string directory) : IMemberJournal
         BinaryPrimitives.WriteInt32BigEndian(record, signature.Length);
         signature.CopyTo(record, Number);
         Checksum.Seal(height, record);
-        RandomAccess.Write(_decisions!, record, (long)height * DecisionSize);
+        DurableFile.Write(_decisions!, record, (long)height * DecisionSize);
         RandomAccess.FlushToDisk(_decisions!);
     });
 
