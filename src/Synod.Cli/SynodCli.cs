@@ -57,7 +57,7 @@ public static class SynodCli
             StatusCommand.Build(options),
             ConsoleCommand.Build(options),
             LedgerCommands.Build(options),
-        ConsortiumCommands.Build(options),
+            ConsortiumCommands.Build(options),
             ClockCommand.Build(options),
             KeyCommands.Build(options),
             WhoAmICommand.Build(options),

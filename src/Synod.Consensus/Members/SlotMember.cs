@@ -281,7 +281,7 @@ public sealed class SlotMember(Committee committee, int self, ulong slot, bool a
     {
         public List<MemberBallot> Ballots { get; } = [];
 
-        /// <summary>What the pass of the round's proposal demands; null until there is a proposal.</summary>
+        /// <summary>The only block that this round may vote for; <see cref="BlockId.None"/> for any; null before its proposal.</summary>
         public BlockId? Demanded { get; set; }
 
         /// <summary>A quorum of votes for one block; null if none is known.</summary>

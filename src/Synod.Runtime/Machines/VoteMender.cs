@@ -25,7 +25,7 @@ internal sealed class VoteMender(IReadOnlyList<ISlotStore?> votes, int own, Vote
         var acceptors = MachineCalls.AcceptorsOf(shard, votes, time);
         while (gaps.FirstOf(shard) is { } gap)
         {
-            // Taken before the read, which shows the chosen block only of slots that were decided then. The tip is mended by itself.
+            // Taken before the read, which shows the chosen block only of slots that were decided then. The tip is read alone.
             var tip = gaps.TipOf(shard);
             var isDecided = gap.First < tip;
             var limit = isDecided ? (int)Math.Min(Math.Min(gap.Last + 1, tip) - gap.First, SlotsAtOnce) : 1;

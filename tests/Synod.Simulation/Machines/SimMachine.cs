@@ -78,7 +78,7 @@ internal sealed class SimMachine(
         Disk = disk;
     }
 
-    // What a host does.
+    // Opens the disk, starts the node and runs it until it is stopped, as a silo does.
     private async Task LiveAsync(SimProcess process)
     {
         var (disk, entropy) = (Disk.OpenIn(process, _random), new SimEntropy(_random.Fork()));
