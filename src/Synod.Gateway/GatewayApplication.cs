@@ -50,6 +50,7 @@ public static class GatewayApplication
         EventEndpoints.Map(api);
         WebhookEndpoints.Map(api);
         BlockEndpoints.Map(api);
+        FollowerEndpoints.MapBlocks(api);
         if (!isGuest)
         {
             KeyEndpoints.Map(api);
@@ -64,6 +65,7 @@ public static class GatewayApplication
         else
         {
             StatusEndpoints.Map(all);
+            FollowerEndpoints.MapKeyChanges(all);
             CallerEndpoints.Map(all);
             MapPages(all, app.Services);
             all.MapOpenApi($"/openapi/{GatewayDocument.Name}.json").WithMetadata(new ForEveryCaller());

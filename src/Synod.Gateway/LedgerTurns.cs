@@ -34,6 +34,9 @@ public sealed partial class LedgerTurns(
     // Null while this process stands by.
     private volatile OpenLedgers? _open;
 
+    /// <summary>The open ledgers, even before they serve requests; null while this process stands by.</summary>
+    public ILedgerService? Ledgers => _open?.Ledgers;
+
     /// <summary>The shards that this process leads, or is about to.</summary>
     public IEnumerable<Shard> Shards => _open?.Ledgers.Shards ?? [];
 

@@ -97,6 +97,14 @@ public sealed class SigningKeyEditor(string path)
         return true;
     });
 
+    /// <summary>Adds all keys of another file, in place of copies that this one has. The key that signs stays the same.</summary>
+    /// <exception cref="KeyFileException">A file cannot be read, or this one cannot be written.</exception>
+    public void Adopt(string other) => Edit(keys => new SigningKeyEditor(other).Edit(adopted =>
+    {
+        Write(keys.Take(1).Concat(adopted).Concat(keys).DistinctBy(key => key.Hash).Select(key => key.ToPem()));
+        return true;
+    }));
+
     private static string IdOf(PemKey key) => key.Hash[..IdLength];
 
     private static IEnumerable<string> PublicPemsOf(IEnumerable<ReadOnlyMemory<byte>> publicKeys)

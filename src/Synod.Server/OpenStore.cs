@@ -40,6 +40,7 @@ internal sealed record OpenStore(
     public static Task<OpenStore> OpenOrCreateAsync(ServerOptions options, CancellationToken cancellationToken) =>
         options switch
         {
+            { Trust: not null } => throw new ServerStartException("--trust is for --follow."),
             { Stores: [], ServiceId: not null } => throw new ServerStartException("--service-id is for a store on tables (--store)."),
             { Stores: [], Key: not null } => throw new ServerStartException(
                 "--key is for a store on tables (--store); a directory has its own signing.key."),

@@ -39,20 +39,32 @@ public static class ServerCommand
     private static readonly Option<string?> MemberPort = Make.Text(
         "--member-port", "Where the other members of a consortium connect: a port, or an IP address and a port.");
 
+    private static readonly Option<string[]> Follow = Make.Texts(
+        "--follow", "Keep a verified copy of the service at this URL, and answer reads from it. Further ones are compared, and stand in "
+            + "for the first. Their keys are in SYNOD_API_KEY, SYNOD_API_KEY_2 and so on.");
+
+    private static readonly Option<string?> Trust = Make.Text("--trust", "With --follow: the file of the service's trusted keys.");
+
     /// <summary>The options, in the order of the help text.</summary>
     public static IReadOnlyList<Option> Options { get; } =
-        [Data, Urls, Acceptors, Origin, Stores, Key, ServiceId, MemberPort, .. Service.All];
+        [Data, Urls, Acceptors, Origin, Stores, Key, ServiceId, MemberPort, Follow, Trust, .. Service.All];
 
     /// <summary>Reads the options from a parsed command line.</summary>
-    public static ServerOptions Read(ParseResult parsed)
+    /// <param name="parsed">The command line.</param>
+    /// <param name="environment">Reads an environment variable; null for those of this process.</param>
+    /// <exception cref="ServerStartException">A service to follow cannot be meant.</exception>
+    public static ServerOptions Read(ParseResult parsed, Func<string, string?>? environment = null)
     {
         ArgumentNullException.ThrowIfNull(parsed);
+        environment ??= Environment.GetEnvironmentVariable;
         var own = new ServerOptions(parsed.GetValue(Data), parsed.GetValue(Urls)!, parsed.GetValue(Acceptors), parsed.GetValue(Origin))
         {
             Stores = parsed.GetValue(Stores)!,
             Key = parsed.GetValue(Key),
             ServiceId = parsed.GetValue(ServiceId),
             MemberPort = parsed.GetValue(MemberPort),
+            Follows = [.. parsed.GetValue(Follow)!.Select((url, i) => ReadFollowed(url, i, environment))],
+            Trust = parsed.GetValue(Trust),
         };
         return ReadService(parsed, own);
     }
@@ -71,11 +83,11 @@ public static class ServerCommand
         output = ConsoleLog.LinesOf(output, options.Log, "Synod.Server");
         ThreadPool.GetMinThreads(out var workers, out var completions);
         ThreadPool.SetMinThreads(Math.Max(workers, LeastThreads), completions);
-        if (options.Stores.Count == 0)
+        if (options.Stores.Count == 0 && !options.IsFollower)
         {
             // The thread that polls the sockets also reads them. Kestrel dispatches to the pool anyway, so this saves each request one
-            // thread switch. One such thread is enough. Not with Azure tables: the continuations of their answers would run on that thread
-            // too.
+            // thread switch. One such thread is enough. Not with Azure tables or in a follower: the continuations of the answers that they
+            // get would run on that thread too.
             SetUnlessSet("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
             SetUnlessSet("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT", "1");
         }
@@ -90,6 +102,21 @@ public static class ServerCommand
             // Stopped before it was ready, so no accepted request needs an answer.
             await output.WriteLineAsync("Stopped");
         }
+    }
+
+    // Each service has a key of its own: another person's follower must not get the key of the original.
+    private static FollowedService ReadFollowed(string text, int index, Func<string, string?> environment)
+    {
+        if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url is not { Scheme: "http" or "https", UserInfo: "", Query: "" })
+        {
+            throw new ServerStartException("--follow takes a URL such as https://ledger.example.com, without a user or a query.");
+        }
+
+        var variable = FollowedService.FirstKeyVariable + (index == 0 ? "" : $"_{index + 1}");
+        var key = environment(variable)?.Trim() is { Length: > 0 } set ? set : null;
+        return key?.All(c => c is > ' ' and <= '~') == false
+            ? throw new ServerStartException($"{variable} has no key: a key is one word of ASCII.")
+            : new FollowedService(url, variable, key);
     }
 
     // A value that the operator set wins.

@@ -20,4 +20,26 @@ public sealed record ServerOptions(string? Data, string Urls, int? Acceptors = n
 
     /// <summary>Where other members of consortia connect: a port, or an IP address and a port; null to be no member.</summary>
     public string? MemberPort { get; init; }
+
+    /// <summary>The services to follow, the preferred one first; none for a server with ledgers of its own.</summary>
+    public IReadOnlyList<FollowedService> Follows { get; init; } = [];
+
+    /// <summary>The file of trusted keys, with <see cref="Follows"/>.</summary>
+    public string? Trust { get; init; }
+
+    /// <inheritdoc/>
+    public override bool IsFollower => Follows.Count > 0;
+}
+
+/// <summary>A service that a follower copies or compares.</summary>
+/// <param name="Url">Its address.</param>
+/// <param name="KeyVariable">The environment variable that has its key, for messages.</param>
+/// <param name="Key">A key of that service that may read all ledgers; null if it needs none.</param>
+public sealed record FollowedService(Uri Url, string KeyVariable = FollowedService.FirstKeyVariable, string? Key = null)
+{
+    /// <summary>The variable with the key of the first service. That of the second ends in <c>_2</c>, and so on.</summary>
+    public const string FirstKeyVariable = "SYNOD_API_KEY";
+
+    /// <summary>The address, and never the key.</summary>
+    public override string ToString() => Url.ToString();
 }

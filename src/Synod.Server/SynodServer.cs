@@ -21,6 +21,9 @@ public sealed class SynodServer : IAsyncDisposable
     // Null until the addresses are bound.
     private OpenStore? _store;
 
+    // Null without --follow.
+    private FollowerHost? _follower;
+
     // Both null without --member-port.
     private MemberNetwork? _network;
     private MemberFiles? _memberships;
@@ -29,7 +32,8 @@ public sealed class SynodServer : IAsyncDisposable
     {
         var host = new GatewayHost(options, options.Urls, output);
         _access = host.Access;
-        _app = host.Build(Name, _starting, new LastBackup(() => _store?.BackupNote), builder => Configure(builder, options.Log));
+        _app = host.Build(
+            Name, _starting, new LastBackup(() => _store?.BackupNote ?? _follower?.BackupNote), builder => Configure(builder, options.Log));
         _output = output;
         _turns = new LedgerTurns(
             stop => OpenStoreAsync(options, stop), _starting, TimeProvider.System,
@@ -69,8 +73,8 @@ public sealed class SynodServer : IAsyncDisposable
             }
 
             await server.ListenAsync(options, cancellationToken);
-            server._network = MemberPort.Listen(options, server._app.Services.GetRequiredService<ILogger<MemberNetwork>>());
-            await server.OpenAsync(options, watch, cancellationToken);
+            await (options.IsFollower ? server.FollowAsync(options) : server.OpenAsync(options, watch, cancellationToken));
+            await server.ReportAddressesAsync();
             return server;
         }
         catch (Exception e)
@@ -114,6 +118,7 @@ public sealed class SynodServer : IAsyncDisposable
         await _app.DisposeAsync();
         _gauges.Dispose();
         await _turns.DisposeAsync();
+        await (Interlocked.Exchange(ref _follower, null)?.DisposeAsync() ?? default);
         await (_network?.DisposeAsync() ?? default);
         _memberships?.Dispose();
     }
@@ -154,15 +159,38 @@ public sealed class SynodServer : IAsyncDisposable
 
     private async Task OpenAsync(ServerOptions options, Stopwatch watch, CancellationToken cancellationToken)
     {
+        _network = MemberPort.Listen(options, _app.Services.GetRequiredService<ILogger<MemberNetwork>>());
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _app.Lifetime.ApplicationStopping);
         var recovered = await _turns.OpenAsync(stopping.Token);
         await ReportAsync(_store!, recovered, watch.Elapsed);
+        if (await Succession.FindAsync(_turns.Ledgers!, stopping.Token) is { } replaced)
+        {
+            throw new ServerStartException(replaced);
+        }
+
         _turns.Serve();
         if (_network is not null)
         {
             await _output.WriteLineAsync($"Members connect to {_network.Address}");
         }
+    }
 
+    private async Task FollowAsync(ServerOptions options)
+    {
+        _follower = await FollowerHost.OpenAsync(options, Addresses, _app.Services.GetRequiredService<ILogger<Follower>>());
+        _access.KnowAuthorsBy(_follower.Store.Signer);
+        foreach (var warning in _follower.Follower.Warnings)
+        {
+            await _output.WriteLineAsync("Warning: " + warning);
+        }
+
+        await _output.WriteLineAsync($"Data in {_follower.Store.Root}, a copy of {string.Join(" or ", options.Follows)}");
+        _starting.Open(_follower.Follower);
+        _follower.Start();
+    }
+
+    private async Task ReportAddressesAsync()
+    {
         foreach (var address in Addresses)
         {
             await _output.WriteLineAsync($"Listening on {address}");

@@ -73,6 +73,7 @@ internal sealed class GatewayHost
             AllowsPrivateWebhooks = _options.AllowsPrivateWebhooks,
             RequestsPerSecond = _options.RateLimit,
             HasConsole = _options.HasConsole,
+            IsFollower = _options.IsFollower,
         });
         builder.Services.AddSingleton(ledgers).AddSingleton(backup);
         var app = builder.Build();

@@ -35,6 +35,9 @@ public abstract record ServiceOptions
     /// <summary>How many requests a caller may send in a second; null for any number.</summary>
     public int? RateLimit { get; init; }
 
+    /// <summary>True if the process only follows another service.</summary>
+    public virtual bool IsFollower => false;
+
     /// <summary>True to let webhooks send to private addresses, and over http.</summary>
     public bool AllowsPrivateWebhooks { get; init; }
 }

@@ -122,12 +122,19 @@ public sealed class SynodSilo : IAsyncDisposable
     /// <summary>
     /// Serves until SIGTERM, Ctrl+C or the token, then leaves the cluster: its shards answer their waiting commands, and move.
     /// </summary>
+    /// <exception cref="SiloStartException">It has ended because a follower was promoted in the service's place.</exception>
     public async Task RunUntilStoppedAsync(CancellationToken cancellationToken)
     {
+        var succession = StopIfReplacedAsync(LifetimeOf(_gateway));
         await _gateway.WaitForShutdownAsync(cancellationToken);
         await _output.WriteLineAsync("Leaving");
         await _gateway.StopAsync(CancellationToken.None);
         await _silo.StopAsync(CancellationToken.None);
+        if (await succession is { } replaced)
+        {
+            throw new SiloStartException(replaced);
+        }
+
         await _output.WriteLineAsync("Stopped");
     }
 
@@ -222,6 +229,31 @@ public sealed class SynodSilo : IAsyncDisposable
         $"Data on {string.Join(", ", store.Description.Machines)}, origin {store.Origin}; this machine has "
         + (store.Description.Place is > 0 and var place && store.Votes[place - 1] is not null ? $"acceptor {place}" : "no acceptor")
         + $", in {store.Root}";
+
+    // While it serves, since the ledgers that list the followers answer only when enough silos have joined.
+    private async Task<string?> StopIfReplacedAsync(IHostApplicationLifetime lifetime)
+    {
+        var stop = lifetime.ApplicationStopping;
+        while (!stop.IsCancellationRequested)
+        {
+            try
+            {
+                var replaced = await Succession.FindAsync(_silo.Services.GetRequiredService<ILedgerService>(), stop);
+                if (replaced is not null)
+                {
+                    lifetime.StopApplication();
+                }
+
+                return replaced;
+            }
+            catch (Exception e) when (e is UnavailableException || stop.IsCancellationRequested)
+            {
+                await Task.Delay(TimeSpan.FromSeconds(1), stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+
+        return null;
+    }
 
     private async Task ReportAsync(SiloOptions options)
     {

@@ -229,7 +229,7 @@ public sealed class ErasureTests : IDisposable
     private IEnumerable<string> Found(params string[] words) => Found([.. FilesIn(_directory.Data)], words);
 
     // Empty files are not opened: they may be locks.
-    private static IEnumerable<byte[]> FilesIn(string folder) =>
+    internal static IEnumerable<byte[]> FilesIn(string folder) =>
         Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories).Where(path => new FileInfo(path).Length > 0).Select(path =>
         {
             using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);

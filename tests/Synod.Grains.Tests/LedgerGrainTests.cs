@@ -131,6 +131,7 @@ public class LedgerGrainTests
             await AnswersAsync(new FindCheckpoint(1));
             await AnswersAsync(new ProveCheckpoint(1, 1));
             await AnswersAsync(new FindBlock(1, 1));
+            await AnswersAsync(new ReadBlocks(1, 1));
 
             async Task AnswersAsync<T>(ILedgerQuestion<T> question) =>
                 Assert.NotNull(await ledgers.AskAsync(LedgerCluster.Bank, question, default));

@@ -72,6 +72,8 @@ public sealed class MachinesProcessTests
         Assert.Contains("Lovelace", await File.ReadAllTextAsync(scratch["backup/bank-0.blocks"]), StringComparison.Ordinal);
         Assert.DoesNotContain("Lovelace", await File.ReadAllTextAsync(scratch["second/bank-0.blocks"]), StringComparison.Ordinal);
 
+        await FollowedSiloTests.CopyAsync(scratch, machines.UrlOf(1), "http://127.0.0.1:" + Ports.Free());
+
         var key = await Ok(["key", "create", "shop", "--may", "read", "--data", machines.DataOf(1), "--json"]);
         Assert.Contains("shop", (await Ok(["key", "list", "--data", machines.DataOf(3)])).Out, StringComparison.Ordinal);
         using var patience = new CancellationTokenSource(Patience);

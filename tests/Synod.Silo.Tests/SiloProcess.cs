@@ -40,6 +40,8 @@ internal sealed class SiloProcess : IAsyncDisposable
 
     public void Suspend() => _process.Suspend();
 
+    public Task<int> EndAsync() => _process.EndAsync();
+
     public Task<int> StopAsync() => _process.StopAsync();
 
     public ValueTask DisposeAsync() => _process.DisposeAsync();

@@ -16,7 +16,7 @@ public class FloorTests
             "Bulk", "Export",
             "Audit",
         ],
-        ["Synod.Runtime"] = ["Ports", "Answers", "Acceptors", "Chain", "Shards", "Machines", "Ledgers", "Questions", "Access"],
+        ["Synod.Runtime"] = ["Ports", "Answers", "Acceptors", "Chain", "Shards", "Machines", "Ledgers", "Questions", "Access", "Followers"],
         ["Synod.Import"] = [".", "Words", "Reading", "Mapping", "Running", "Suggesting", "Previewing"],
         ["Synod.Gateway"] =
         [

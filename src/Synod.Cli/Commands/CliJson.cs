@@ -29,6 +29,7 @@ namespace Synod.Cli;
 [JsonSerializable(typeof(BenchReport))]
 [JsonSerializable(typeof(IReadOnlyList<ListedSigningKey>))]
 [JsonSerializable(typeof(KeyHistoryReport))]
+[JsonSerializable(typeof(PromotionReport))]
 [JsonSerializable(typeof(KeyChangesReport))]
 internal sealed partial class CliJson : JsonSerializerContext;
 

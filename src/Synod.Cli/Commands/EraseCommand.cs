@@ -37,6 +37,7 @@ internal static class EraseCommand
                 "backups: back up to the same folder again, and delete all other copies",
                 "exports, and whatever else was made of answers",
                 "mirrors: the next synod mirror erases it there",
+                .. (erasure.Followers ?? []).Select(url => $"the follower {url}, and its own followers: until they have caught up"),
                 .. webhooks.Select(webhook => $"the receiver of the webhook {webhook.Id}: {webhook.Url}"),
             ];
             var report = new ErasureReport(session.Get(owner).ToString(), erasure.Entries, erasure.MissingAcceptors, elsewhere);

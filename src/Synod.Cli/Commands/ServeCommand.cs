@@ -22,24 +22,29 @@ internal static class ServeCommand
         {
             var output = new CommandOutput(options.Host, parsed.GetValue(options.Json));
             var log = output.IsJson ? options.Host.Error : options.Host.Out;
-            return (int)await CommandRunner.GuardAsync(output, () => ServeAsync(parsed, log, stop), stop);
+            return (int)await CommandRunner.GuardAsync(output, () => ServeAsync(parsed, options.Host, log, stop), stop);
         });
         return command;
     }
 
-    private static async Task<ExitCode> ServeAsync(ParseResult parsed, TextWriter output, CancellationToken stop)
+    private static async Task<ExitCode> ServeAsync(ParseResult parsed, CliHost host, TextWriter output, CancellationToken stop)
     {
         var (isOut, isError) = (ReferenceEquals(output, Console.Out), ReferenceEquals(output, Console.Error));
 
         // An unread console must not block the server.
         using var console = isOut || isError ? BackgroundConsole.Begin() : null;
         output = isOut ? Console.Out : isError ? Console.Error : output;
-        var server = ServerCommand.Read(parsed);
+        var server = ServerCommand.Read(parsed, host.Environment);
         if (SiloSettings.HasMachines(parsed))
         {
             if (server.MemberPort is not null)
             {
                 throw CliException.Usage("--member-port does not go with --machines: a member of a consortium is a single server.");
+            }
+
+            if (server.IsFollower || server.Trust is not null)
+            {
+                throw CliException.Usage("--follow and --trust do not go with --machines: a follower is a single server.");
             }
 
             var silo = ServerCommand.ReadService(parsed, SiloOptionsOf(server));

@@ -70,4 +70,8 @@ internal sealed record LedgerList(IReadOnlyList<LedgerSummary> Ledgers);
 /// <param name="MissingAcceptors">
 /// The numbers of acceptors that may still have some of the metadata, since they did not answer. Repeat the erasure when they are back.
 /// </param>
-public sealed record ErasureDetails(int Entries, IReadOnlyList<int> MissingAcceptors);
+public sealed record ErasureDetails(int Entries, IReadOnlyList<int> MissingAcceptors)
+{
+    /// <summary>The followers seen in the last month; null for none. One that is away keeps the metadata until it is back.</summary>
+    public IReadOnlyList<string>? Followers { get; init; }
+}

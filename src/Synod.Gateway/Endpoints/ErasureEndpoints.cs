@@ -29,7 +29,7 @@ internal static class ErasureEndpoints
     {
         var (name, account) = (call.Path.Ledger(ledger), call.Path.Account(id));
         return await call.SendAsync(new EraseMetadata(name, new MetadataOwner(account))) is { } erasure
-            ? Answer(erasure)
+            ? await AnswerAsync(call, name, erasure)
             : new ProblemAnswer(Missing.Account(name, account));
     }
 
@@ -37,10 +37,23 @@ internal static class ErasureEndpoints
     {
         var (name, transaction) = (call.Path.Ledger(ledger), call.Path.Transaction(id));
         return await call.SendAsync(new EraseMetadata(name, new MetadataOwner(transaction))) is { } erasure
-            ? Answer(erasure)
+            ? await AnswerAsync(call, name, erasure)
             : new ProblemAnswer(Missing.Transaction(name, transaction));
     }
 
-    private static IResult Answer(MetadataErasure erasure) =>
-        Answers.Json(new ErasureBody(erasure.Entries, erasure.MissingAcceptors), GatewayJson.Written.ErasureBody);
+    private static async Task<IResult> AnswerAsync(GatewayCall call, LedgerName ledger, MetadataErasure erasure)
+    {
+        IReadOnlyList<KnownFollower> known;
+        try
+        {
+            known = await call.AskAsync(ledger, new ListFollowers(OnlyRecent: true));
+        }
+        catch (UnavailableException e)
+        {
+            throw new OutcomeUnknownException("It was erased, and the followers cannot be listed now: repeat it to see them.", e);
+        }
+
+        string[]? followers = known.Count == 0 ? null : [.. known.Select(follower => follower.Address)];
+        return Answers.Json(new ErasureBody(erasure.Entries, erasure.MissingAcceptors, followers), GatewayJson.Written.ErasureBody);
+    }
 }

@@ -42,9 +42,8 @@ internal static class EventEndpoints
         call.Http.Response.Headers.Vary = "Accept";
         if (!HeaderInput.Prefers(call.Http.Request, EventStream.MediaType))
         {
-            return await call.AskWaitingAsync(name, new ReadEvents(filter, from, limit, wait)) is { } page
-                ? Answers.Json(new EventsBody([.. Show(page)], cursors.Write(page.Next)), GatewayJson.Written.EventsBody)
-                : throw new UnavailableException(UnavailableReason.Draining, "The server is shutting down.");
+            var page = await call.AskUntilStopAsync(name, new ReadEvents(filter, from, limit, wait));
+            return Answers.Json(new EventsBody([.. Show(page)], cursors.Write(page.Next)), GatewayJson.Written.EventsBody);
         }
 
         return new EventStream(

@@ -13,7 +13,7 @@ internal sealed class GatewayCall
         Http = httpContext;
         _parts = GatewayParts.Of(httpContext)!;
         Path = new PathInput(httpContext, Errors);
-        Query = new QueryInput(httpContext, Errors, httpContext.QueryDocs());
+        Query = new QueryInput(httpContext, Errors, httpContext.QueryDocs()) { IsFollower = _parts.Options.IsFollower };
     }
 
     public HttpContext Http { get; }
@@ -48,9 +48,8 @@ internal sealed class GatewayCall
     public Task<T> AskAsync<T>(LedgerName ledger, ILedgerQuestion<T> question) => SendAsync(new Ask<T>(ledger, question));
 
     /// <summary>Asks a ledger a question that may wait for a long time, unless something is wrong with the input so far.</summary>
-    /// <returns>The answer; null if the host began to stop before there was one.</returns>
-    public async Task<T?> AskWaitingAsync<T>(LedgerName ledger, ILedgerQuestion<T> question)
-        where T : class
+    /// <exception cref="UnavailableException">The host began to stop before there was an answer.</exception>
+    public async Task<T> AskUntilStopAsync<T>(LedgerName ledger, ILedgerQuestion<T> question)
     {
         Errors.ThrowIfAny();
         using var end = CancellationTokenSource.CreateLinkedTokenSource(Http.RequestAborted, _parts.Stopping);
@@ -59,6 +58,21 @@ internal sealed class GatewayCall
             return await _parts.Mediator.Send(new Ask<T>(ledger, question), end.Token);
         }
         catch (OperationCanceledException) when (_parts.Stopping.IsCancellationRequested)
+        {
+            throw new UnavailableException(UnavailableReason.Draining, "The server is shutting down.");
+        }
+    }
+
+    /// <inheritdoc cref="AskUntilStopAsync"/>
+    /// <returns>The answer; null if the host began to stop before there was one.</returns>
+    public async Task<T?> AskWaitingAsync<T>(LedgerName ledger, ILedgerQuestion<T> question)
+        where T : class
+    {
+        try
+        {
+            return await AskUntilStopAsync(ledger, question);
+        }
+        catch (UnavailableException) when (_parts.Stopping.IsCancellationRequested)
         {
             return null;
         }

@@ -35,11 +35,16 @@ internal sealed class QueryInput
         }
     }
 
+    /// <summary>See <see cref="GatewayOptions.IsFollower"/>.</summary>
+    public bool IsFollower { get; init; }
+
     /// <summary>True if the query asks for a list of accounts, and not for some by their ids.</summary>
     public bool ListsAccounts => _query.Count > 0 && !_query.Keys.Any(name => name is "id" or "effectiveBefore" or "known");
 
     public ReadConsistency Consistency() => One("consistency") switch
     {
+        null when IsFollower => ReadConsistency.Local,
+        "strong" when IsFollower => throw Shard.OnlyFollows,
         null or "strong" => ReadConsistency.Strong,
         "local" => ReadConsistency.Local,
         _ => Wrong<ReadConsistency>("consistency", "The consistency is strong or local"),

@@ -81,7 +81,7 @@ internal sealed record OperationDoc
         [
             ProblemType.MalformedRequest, ProblemType.Unauthorized, ProblemType.Forbidden, ProblemType.OtherSite, ProblemType.Overloaded,
             ProblemType.InternalError, ProblemType.NoQuorum,
-            ProblemType.Fenced, ProblemType.Starting, ProblemType.Draining, ProblemType.Stopped, ProblemType.Clock,
+            ProblemType.Fenced, ProblemType.Starting, ProblemType.Draining, ProblemType.Stopped, ProblemType.Clock, ProblemType.Follower,
         ];
         ProblemType[] ofBodies = Body is null
             ? []

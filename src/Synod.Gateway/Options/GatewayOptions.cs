@@ -30,6 +30,9 @@ public sealed record GatewayOptions
     /// </summary>
     public bool IsGuest { get; init; }
 
+    /// <summary>True in a follower: reads are local unless they ask for <c>strong</c>, and those that do are refused.</summary>
+    public bool IsFollower { get; init; }
+
     /// <summary>False to serve no console: <c>/</c> then has a few links, for callers with a key.</summary>
     public bool HasConsole { get; init; } = true;
 

@@ -100,6 +100,7 @@ internal static class Outcomes
         UnavailableReason.Overloaded or UnavailableReason.TooLate => ProblemType.Overloaded,
         UnavailableReason.Stopped => ProblemType.Stopped,
         UnavailableReason.Clock => ProblemType.Clock,
+        UnavailableReason.Follower => ProblemType.Follower,
         _ => throw new InvalidOperationException($"There is no problem for the reason {reason}."),
     };
 

@@ -98,6 +98,7 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
     public static ProblemType NoQuorum { get; } = new(503, "no-quorum", "No majority of acceptors answers.", WaitingHelps: true);
     public static ProblemType Fenced { get; } = new(503, "fenced", "Another process leads now.");
     public static ProblemType Standby { get; } = new(503, "standby", "A newer process leads, and this one stands by.", WaitingHelps: true);
+    public static ProblemType Follower { get; } = new(503, "follower", "This is a follower, which only answers reads from its copy.");
     public static ProblemType Starting { get; } = new(503, "starting", "The service is starting.", WaitingHelps: true);
     public static ProblemType Draining { get; } = new(503, "draining", "The service is shutting down.", WaitingHelps: true);
     public static ProblemType Stopped { get; } = new(503, "stopped", "The service has stopped, and needs an operator.");
@@ -117,6 +118,6 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
         AlreadyExpired, AmountExceedsPending, NotPosted, AlreadyReversed, AmountExceedsOriginal, EffectiveInFuture, PeriodClosed,
         AccountChanged, AccountFrozen, AccountClosed, AccountNotEmpty, NothingToMove, FormulasApart, ShardFull, MetadataChanged,
         LimitReached, Overloaded,
-        HeadersTooLarge, InternalError, NoQuorum, Fenced, Standby, Starting, Draining, Stopped, Clock, Undecided, OutcomeUnknown,
+        HeadersTooLarge, InternalError, NoQuorum, Fenced, Standby, Starting, Draining, Stopped, Clock, Follower, Undecided, OutcomeUnknown,
     ];
 }

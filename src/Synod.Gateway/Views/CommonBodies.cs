@@ -77,4 +77,7 @@ internal sealed record ClockBody([property: Description("How far the time was ad
 internal sealed record ErasureBody(
     [property: Description("How many entries came with metadata, erased before or now.")] int Entries,
     [property: Description("The numbers of acceptors that may still have some of it: erase it again when they are back.")]
-    IReadOnlyList<int> MissingAcceptors);
+    IReadOnlyList<int> MissingAcceptors,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [property: Description("The followers seen in the last month, if any. One that is away keeps the metadata until it is back.")]
+    IReadOnlyList<string>? Followers);

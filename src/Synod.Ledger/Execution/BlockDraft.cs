@@ -48,6 +48,9 @@ public sealed partial class BlockDraft
     /// <summary>The first line of the block's checkpoint; empty until the shard is opened.</summary>
     public string Origin => Overlay.Signers.Newest?.Origin ?? "";
 
+    /// <summary>All keys that the chain has named, with this block.</summary>
+    public SignerHistory Signers => Overlay.Signers;
+
     /// <summary>The public key that signs the block's checkpoint: SPKI, DER.</summary>
     public ReadOnlyMemory<byte> SignerKey => Overlay.Signers.Newest?.Key ?? default;
 

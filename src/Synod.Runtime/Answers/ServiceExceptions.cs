@@ -32,6 +32,9 @@ public enum UnavailableReason
 
     /// <summary>The command's turn came after its time. Its sender tries again, unless a part of the batch was executed.</summary>
     TooLate,
+
+    /// <summary>This process is a follower: it writes nothing, and cannot tell whether its copy is current.</summary>
+    Follower,
 }
 
 /// <summary>The service cannot answer, and the request had no effect.</summary>

@@ -34,6 +34,15 @@ internal sealed class ChosenBlocks(ShardKey shard, AcceptorSet acceptors, Traili
     public async ValueTask<ReadBlock?> AtAsync(ulong height, CancellationToken cancellationToken) =>
         await index.BlockAsync(shard, height, cancellationToken) is { } row ? await WholeAsync(row, cancellationToken) : null;
 
+    /// <summary>A block's bytes and checkpoint, for a reader that passes them on. They are neither parsed nor cached.</summary>
+    /// <exception cref="CorruptRecordException">The index has no such block, or no acceptor has it.</exception>
+    public async Task<SignedBlock> SignedAsync(ulong height, CancellationToken cancellationToken)
+    {
+        var row = await index.BlockAsync(shard, height, cancellationToken)
+            ?? throw new CorruptRecordException($"The index of {shard} lacks block {height}.");
+        return new SignedBlock((await FindAsync(row, cancellationToken)).Value, row.Checkpoint);
+    }
+
     /// <summary>The block that holds an entry, or a part of it that does.</summary>
     /// <exception cref="CorruptRecordException">The index has no such entry, or no acceptor has its block.</exception>
     public async ValueTask<ReadBlock> OfEntryAsync(ulong entry, CancellationToken cancellationToken)

@@ -71,7 +71,11 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
 
     private static async Task<int> SubmitAsync(IShard participant, Command[] commands, CancellationToken cancellationToken)
     {
-        if (commands.Length > 0
+        if (participant is Shard { IsCopy: true } copy)
+        {
+            await copy.AwaitCopiedAsync(commands, cancellationToken);
+        }
+        else if (commands.Length > 0
             && (await participant.SubmitAsync(commands, cancellationToken)).OfType<CommandResult.Failed>().FirstOrDefault() is { } failed)
         {
             throw new UnavailableException(UnavailableReason.NoQuorum, failed.Why.Message, failed.Why);

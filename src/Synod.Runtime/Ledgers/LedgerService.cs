@@ -110,14 +110,15 @@ public abstract class LedgerService : ILedgerService
         AnswerAsync(async () => await (await FindBooksAsync(ledger, cancellationToken)).CloseBooksAsync(before, cancellationToken));
 
     /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
+    public virtual ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
         LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
         AnswerAsync(() => ledger != LedgerName.Directory && FindOpen(ledger) is { } open
             ? open.SubmitAsync(commands, cancellationToken)
             : FindAndSubmitAsync(ledger, commands, cancellationToken));
 
     /// <inheritdoc/>
-    public ValueTask<MetadataErasure?> EraseMetadataAsync(LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken) =>
+    public virtual ValueTask<MetadataErasure?> EraseMetadataAsync(
+        LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken) =>
         AnswerAsync(async () => await (await FindBooksAsync(ledger, cancellationToken)).EraseMetadataAsync(owner, cancellationToken));
 
     /// <inheritdoc/>

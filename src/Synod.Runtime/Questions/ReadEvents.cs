@@ -13,9 +13,6 @@ namespace Synod.Runtime;
 public sealed record ReadEvents(EventFilter Filter, IReadOnlyList<ulong>? From, int Limit, TimeSpan Wait = default)
     : ILedgerQuestion<EventPage>
 {
-    // A call to another silo times out if it takes much longer.
-    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
-
     private static readonly Comparer<ChainPlace> OldestFirst = Comparer<ChainPlace>.Create((one, other) => other.CompareTo(one));
 
     /// <inheritdoc/>
@@ -37,7 +34,7 @@ public sealed record ReadEvents(EventFilter Filter, IReadOnlyList<ulong>? From, 
             }
 
             positions = [.. page.Next];
-            await GrowthAsync(ledger, positions, left < LongestWait ? left : LongestWait, cancellationToken);
+            await GrowthAsync(ledger, positions, AwaitGrowth.Shorten(left), cancellationToken);
         }
     }
 
@@ -73,6 +70,12 @@ public sealed record ReadEvents(EventFilter Filter, IReadOnlyList<ulong>? From, 
 /// <param name="Wait">How long to wait.</param>
 internal sealed record AwaitGrowth(ulong Size, TimeSpan Wait) : ShardQuestion<bool>
 {
+    // A call to another silo times out if it takes much longer.
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
+
+    /// <summary>As much of a wait as one question to a shard may take.</summary>
+    public static TimeSpan Shorten(TimeSpan wait) => wait < LongestWait ? wait : LongestWait;
+
     internal override ValueTask<bool> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
         shard.GrowthAsync(Size, Wait, cancellationToken);
 }

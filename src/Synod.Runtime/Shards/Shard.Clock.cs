@@ -89,7 +89,7 @@ public sealed partial class Shard
 
     private ClockReading ReadClock(bool accepts = false)
     {
-        if (IsOfConsortium)
+        if (IsOfConsortium || IsCopy)
         {
             return ReadMemberClock();
         }

@@ -57,6 +57,14 @@ public sealed partial class Shard
             await WriteDownAsync(new MetadataErased(owner, some).ToText());
         }
 
+        await EraseEntriesAsync(entries, votes);
+
+        // Forces a new block. An answer from before the erasure names the newest block, and would otherwise still count as current.
+        await ConfirmAsync(IsOfConsortium ? new(Read(s => s.HeadTimestamp).Microseconds + 1) : Now(), CancellationToken.None);
+    }
+
+    private async ValueTask EraseEntriesAsync(IReadOnlyList<ulong> entries, VoteErasure votes)
+    {
         // The terms are erased first, since they are read from the metadata in the votes.
         await _chain.Index.EraseTermsAsync(Key, await TermsOfAsync(entries), CancellationToken.None);
         foreach (var (row, positions) in await PositionsOfAsync(entries))
@@ -66,9 +74,6 @@ public sealed partial class Shard
 
         _blocks.Forget();
         await votes.DestroyReplacedAsync(CancellationToken.None);
-
-        // Forces a new block. An answer from before the erasure names the newest block, and would otherwise still count as current.
-        await ConfirmAsync(IsOfConsortium ? new(Read(s => s.HeadTimestamp).Microseconds + 1) : Now(), CancellationToken.None);
     }
 
     /// <summary>The entries that came with metadata, erased or not; null if there is no such account or transaction.</summary>

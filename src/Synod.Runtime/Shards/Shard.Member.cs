@@ -104,7 +104,7 @@ public sealed partial class Shard
         }
     }
 
-    // The other members refuse a wrong time, so this clock needs no guard of its own.
+    // The other members refuse a wrong time, and a follower makes no blocks. So this clock needs no guard of its own.
     private ClockReading ReadMemberClock()
     {
         var (wall, newest) = (Timestamp.From(_ports.Time.GetUtcNow()), Read(state => state.HeadTimestamp));

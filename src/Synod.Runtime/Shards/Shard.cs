@@ -74,7 +74,7 @@ public sealed partial class Shard : IShard, ILeadership
         _seat = ports.Member is { } member ? new MemberSeat(member, ports.Time, log) : null;
         _chain = _isWarm ? follower!.Chain : new ShardChain(
             key, _acceptors, ports.Index, ports.Signer, options, log,
-            IsOfConsortium ? height => _seat?.Journal.FindDecision(height) : null);
+            IsOfConsortium ? height => _seat?.Journal.FindDecision(height) : ports.CopiedSignature);
         _proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain);
         _blocks = new ChosenBlocks(key, _acceptors, _chain.Index);
         _earlier = new EarlierTransactions(key, _chain.Index, _blocks);
@@ -122,7 +122,7 @@ public sealed partial class Shard : IShard, ILeadership
         }
 
         var submission = new WaitingCommands(commands, validity);
-        if ((_unavailable ?? FindClockDoubt() ?? _mailbox.TryAdd(submission)) is { } refusal)
+        if (((IsCopy ? OnlyFollows : _unavailable) ?? FindClockDoubt() ?? _mailbox.TryAdd(submission)) is { } refusal)
         {
             return new([.. commands.Select(_ => new CommandResult.Failed(refusal))]);
         }
@@ -144,6 +144,12 @@ public sealed partial class Shard : IShard, ILeadership
     private async ValueTask ConfirmAsync(Timestamp time, CancellationToken cancellationToken)
     {
         ThrowIfUnavailable();
+        if (IsCopy)
+        {
+            RequireCopied(time);
+            return;
+        }
+
         try
         {
             var confirmed = _mailbox.AddConfirmation(time);

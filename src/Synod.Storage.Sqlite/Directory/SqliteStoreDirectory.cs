@@ -78,7 +78,13 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
     /// </param>
     /// <param name="clock">The source of a new store's creation time.</param>
     /// <exception cref="StoreDirectoryException">The directory cannot be used; the message is for an operator.</exception>
-    public static SqliteStoreDirectory OpenOrCreate(string path, int? acceptors, string? origin, TimeProvider clock)
+    public static SqliteStoreDirectory OpenOrCreate(string path, int? acceptors, string? origin, TimeProvider clock) =>
+        FollowerDirectory.IsAt(path)
+            ? throw new StoreDirectoryException($"'{path}' is a follower's directory. Serve it with --follow, or see synod promote.")
+            : OpenAnyOrCreate(path, acceptors, origin, clock);
+
+    /// <summary>The same for a directory that may be a follower's.</summary>
+    internal static SqliteStoreDirectory OpenAnyOrCreate(string path, int? acceptors, string? origin, TimeProvider clock)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
         ArgumentNullException.ThrowIfNull(clock);

@@ -28,6 +28,10 @@ internal sealed class RunningServer : IAsyncDisposable
             ServiceId = serviceId,
         });
 
+    /// <summary>A follower of other services.</summary>
+    public static Task<RunningServer> StartFollowerAsync(string data, string trust, params FollowedService[] sources) =>
+        StartAsync(new ServerOptions(data, "http://127.0.0.1:0") { Follows = sources, Trust = trust });
+
     /// <summary>The key that commands send; empty for none.</summary>
     public string Key { get; set; } = "";
 

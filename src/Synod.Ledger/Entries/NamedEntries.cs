@@ -1,7 +1,7 @@
-namespace Synod.Cli;
+namespace Synod.Ledger;
 
 /// <summary>References to entries of other shards: a decision names its votes, and the end of a hold names its decision.</summary>
-internal static class NamedEntries
+public static class NamedEntries
 {
     /// <summary>The entries that an entry names, each by the number of its shard and its position in that shard's tree.</summary>
     /// <param name="entry">The entry.</param>

@@ -1,0 +1,111 @@
+using System.CommandLine;
+using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Hosting;
+using Synod.Proofs;
+using Synod.Runtime;
+using Synod.Storage.Sqlite;
+
+namespace Synod.Cli;
+
+/// <summary>
+/// <c>synod promote</c>: makes a follower's directory a server's (docs/followers.md). The follower's own key becomes the signing key, and
+/// the first start names it in every chain, in an entry that the original's key signs.
+/// </summary>
+internal static class PromoteCommand
+{
+    public static Command Build(CommonOptions options)
+    {
+        var data = Parsed.Required("--data", "DIR", "The follower's directory. Stop the follower first.", text => text);
+        var key = Parsed.Option("--key", "FILE", "The original's signing key, which signs the change to a new one.", text => text);
+        var lost = new Option<bool>("--lost")
+        {
+            Description = "The original's key is lost. Verifiers that trust it refuse the new one until people give it to them.",
+        };
+        var command = new Command("promote", "Let a follower's copy go on in place of a service that is gone for good.")
+        {
+            data, key, lost,
+        };
+        return command.Does(options, async session =>
+        {
+            var path = session.Get(data);
+            if (session.Get(lost) == session.Get(key) is not null)
+            {
+                throw CliException.Usage("Give the original's signing key (--key), or say that it is --lost.");
+            }
+
+            if (!FollowerDirectory.IsAt(path))
+            {
+                throw CliException.Usage($"'{path}' is no follower's directory.");
+            }
+
+            await using var directory = await FollowerDirectory.OpenOrCreateAsync(path, session.Host.Clock);
+            var heads = await ReadHeadsAsync(directory, session.Host.Clock);
+            if (!ShardOrigin.TryParse(heads[0].Signers.Newest?.Origin, out var origin))
+            {
+                throw CliException.Usage($"The follower in '{path}' has not copied anything yet.");
+            }
+
+            TakeKeys(session, heads, session.Get(key), Path.Combine(path, SigningKeyFile.Name));
+            directory.Promote(origin.Prefix);
+            Print(session, heads);
+        });
+    }
+
+    private static async Task<IReadOnlyList<CopiedHead>> ReadHeadsAsync(FollowerDirectory directory, TimeProvider clock)
+    {
+        var follower = new Follower(directory.PortsFor([], clock), [], new ShardOptions(), NullLogger.Instance);
+        try
+        {
+            await follower.LoadAsync();
+            return follower.Heads;
+        }
+        catch (UnavailableException e)
+        {
+            throw new CliException(ExitCode.Unavailable, e.Message);
+        }
+        finally
+        {
+            await follower.EndAsync();
+        }
+    }
+
+    private static void TakeKeys(CommandSession session, IReadOnlyList<CopiedHead> heads, string? original, string own)
+    {
+        // The key of a consortium ledger is its member list, which is no key of the store.
+        var chains = heads.Select(head => head.Signers).Where(signers => signers is { Newest: not null, Members: null }).ToArray();
+        var editor = new SigningKeyEditor(own);
+        if (original is not null)
+        {
+            var newest = chains.Select(signers => $"{VerifierKey.For(signers.Newest!.Origin, signers.Newest.Key).KeyId:x8}");
+            var given = new SigningKeyEditor(original).List().Where(one => one.CanSign).Select(one => one.Id);
+            if (newest.Except(given).FirstOrDefault() is { } id)
+            {
+                throw new KeyFileException($"'{original}' does not have the key {id}, which signs the ledgers of the copy.");
+            }
+
+            // Refuses a key in a vault now, which a server on a directory would refuse at its start.
+            PemCheckpointSigner.Load(original).Dispose();
+            editor.Adopt(original);
+        }
+
+        editor.Know(chains.SelectMany(signers => signers).Select(signer => signer.Key).DistinctBy(key => Convert.ToHexString(key.Span)));
+        session.CheckOwner(own);
+    }
+
+    private static void Print(CommandSession session, IReadOnlyList<CopiedHead> heads)
+    {
+        var report = new PromotionReport([.. heads.Select(head =>
+            new PromotedShard(head.Shard.Ledger.Value, head.Shard.Number, head.Height, head.Height == 0 ? null : $"{head.Timestamp}"))]);
+        session.Output.Result(report, CliJson.Default.PromotionReport, console => console.WriteTable(
+            ["shard", ">newest block", "made at"],
+            report.Shards.Select(shard => new[] { $"{shard.Ledger}/{shard.Shard}", Texts.Number(shard.Height), shard.Timestamp ?? "" })));
+        session.Output.Note(
+            "Whatever the original recorded after these blocks is lost. Serve the directory without --follow, and hand out the new "
+            + "synod signing-key history.");
+    }
+}
+
+/// <summary>Where the chains of a promoted follower end.</summary>
+internal sealed record PromotionReport(IReadOnlyList<PromotedShard> Shards);
+
+internal sealed record PromotedShard(string Ledger, int Shard, ulong Height, string? Timestamp);

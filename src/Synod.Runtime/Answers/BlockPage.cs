@@ -1,0 +1,71 @@
+using System.Buffers.Binary;
+using System.Text;
+
+namespace Synod.Runtime;
+
+/// <summary>A block's bytes, and its signed checkpoint.</summary>
+/// <param name="Bytes">The block.</param>
+/// <param name="Checkpoint">The signed note; empty if the key that had to sign it is gone.</param>
+public readonly record struct SignedBlock(ReadOnlyMemory<byte> Bytes, string Checkpoint);
+
+/// <summary>Consecutive blocks as a follower gets them (docs/formats.md, "Page of blocks").</summary>
+public static class BlockPage
+{
+    /// <summary>The most blocks of a page.</summary>
+    public const int MostBlocks = 256;
+
+    /// <summary>A page ends with the block that brings it to this size.</summary>
+    public const int EnoughBytes = 1 << 20;
+
+    /// <summary>True if a page has reached a limit, so that more blocks may be waiting.</summary>
+    public static bool IsFull(IReadOnlyCollection<SignedBlock> page) =>
+        page.Count >= MostBlocks || page.Sum(block => block.Bytes.Length) >= EnoughBytes;
+
+    /// <summary>The bytes of a page.</summary>
+    public static ReadOnlyMemory<byte> Encode(IReadOnlyCollection<SignedBlock> page)
+    {
+        var size = page.Sum(block => (2 * sizeof(int)) + block.Bytes.Length + Encoding.UTF8.GetByteCount(block.Checkpoint));
+        var bytes = GC.AllocateUninitializedArray<byte>(size);
+        var rest = bytes.AsSpan();
+        foreach (var (block, checkpoint) in page)
+        {
+            Write(ref rest, block.Span);
+            Write(ref rest, Encoding.UTF8.GetBytes(checkpoint));
+        }
+
+        return bytes;
+    }
+
+    /// <summary>Reads a page. It verifies nothing.</summary>
+    /// <exception cref="FormatException">The bytes are not a page.</exception>
+    public static IReadOnlyList<SignedBlock> Decode(ReadOnlyMemory<byte> bytes)
+    {
+        var page = new List<SignedBlock>();
+        while (!bytes.IsEmpty)
+        {
+            // Copied, so that a block that stays in memory does not hold its whole page.
+            page.Add(new SignedBlock(Read(ref bytes).ToArray(), Encoding.UTF8.GetString(Read(ref bytes).Span)));
+        }
+
+        return page;
+    }
+
+    private static void Write(ref Span<byte> rest, scoped ReadOnlySpan<byte> part)
+    {
+        BinaryPrimitives.WriteInt32BigEndian(rest, part.Length);
+        part.CopyTo(rest[sizeof(int)..]);
+        rest = rest[(sizeof(int) + part.Length)..];
+    }
+
+    private static ReadOnlyMemory<byte> Read(ref ReadOnlyMemory<byte> rest)
+    {
+        if (!BinaryPrimitives.TryReadUInt32BigEndian(rest.Span, out var length) || length > rest.Length - sizeof(int))
+        {
+            throw new FormatException("It is not a page of blocks, or was cut off.");
+        }
+
+        var part = rest.Slice(sizeof(int), (int)length);
+        rest = rest[(sizeof(int) + part.Length)..];
+        return part;
+    }
+}

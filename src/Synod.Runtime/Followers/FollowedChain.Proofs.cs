@@ -1,0 +1,181 @@
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <content>Signatures of new blocks, and the comparison of the copy with a source.</content>
+internal sealed partial class FollowedChain
+{
+    /// <summary>Checks that a source's chain and the copy are one history: the longer one continues the other.</summary>
+    /// <remarks>It may run while blocks are copied.</remarks>
+    /// <exception cref="SourceException">The source cannot be used now.</exception>
+    /// <exception cref="DiscrepancyException">They are two histories.</exception>
+    public async ValueTask CompareAsync(IBlockSource source, CancellationToken stop)
+    {
+        if (Shard.Read(state => state.Head) is not { } head)
+        {
+            return;
+        }
+
+        var (proof, theirs) = await ProveAsync(source, 0, null, stop);
+        if (theirs.Height > head.Height)
+        {
+            if (Continues((await ProveAsync(source, head.TreeSize, theirs.Height, stop)).Proof, head))
+            {
+                return;
+            }
+
+            // Two checkpoints of one height need no proof to contradict each other.
+            if (await ProveAsync(source, 0, head.Height, stop) is var same && same.Checkpoint.BlockHash != head.Hash())
+            {
+                (proof, theirs) = same;
+            }
+        }
+        else if ((await Chain.Index.BlockAsync(Key, theirs.Height, CancellationToken.None))?.Hash == theirs.BlockHash)
+        {
+            return;
+        }
+
+        var height = Math.Min(theirs.Height, head.Height);
+        var guilt = FindFault(proof.Note, VerifiersOf(theirs.Origin, Shard.Read(state => state.Signers))) is null
+            ? "The service's key has signed both."
+            : "No trusted key has signed the other one.";
+        throw await AccuseAsync(
+            source, $"It has another history of {Key} than this copy, at block {height} or before. {guilt}", proof.Note.ToString(), height);
+    }
+
+    /// <summary>The leading blocks that name each other, and for the last of which a trusted key vouches; at least one.</summary>
+    /// <param name="source">Their source.</param>
+    /// <param name="first">The first block, executed. Its key signs all of them.</param>
+    /// <param name="blocks">The blocks.</param>
+    /// <param name="stop">Stops the waiting.</param>
+    private async ValueTask<List<VerifiedBlock>> VerifyAsync(
+        IBlockSource source, BlockDraft first, SignedBlock[] blocks, CancellationToken stop)
+    {
+        var (key, run) = (_trust.VerifierOf(Key, first.Origin, first.SignerKey), new List<VerifiedBlock>());
+        foreach (var block in blocks)
+        {
+            var header = BlockCodec.FindHeader(block.Bytes.Span);
+            if (header is null || (run is [.., { Header: var last }] && (header.Previous, header.Height) != (last.Hash(), last.Height + 1)))
+            {
+                break;
+            }
+
+            if (ReadCheckpoint(block.Checkpoint, header, key, out var note) is { } fault)
+            {
+                // A later block may have a new key. It is judged when it is the first.
+                if (run.Count > 0)
+                {
+                    break;
+                }
+
+                throw await AccuseAsync(source, $"Block {header.Height} of {Key} has a wrong checkpoint. {fault}", block.Checkpoint);
+            }
+
+            run.Add(new VerifiedBlock(block, header, note));
+        }
+
+        var signed = run.FindLastIndex(block => block.Note is not null) + 1;
+        if (signed > 0 && FollowerTrust.Has(_trust.KeysOf(Key, first.Signers, _ledger.Members), first.SignerKey))
+        {
+            return run[..signed];
+        }
+
+        await RequireVouchedAsync(source, run[^1].Header, first.Signers, stop);
+        return run;
+    }
+
+    // For blocks whose key is gone, or is older than the trusted ones. The newest checkpoint covers them.
+    private async ValueTask RequireVouchedAsync(IBlockSource source, BlockHeader header, SignerHistory signers, CancellationToken stop)
+    {
+        var (proof, newest) = await ProveAsync(source, header.TreeSize, null, stop);
+        if (FindFault(proof.Note, VerifiersOf(newest.Origin, signers)) is not null)
+        {
+            throw new SourceException(
+                $"It signs {Key} with the key {proof.Note.Signatures[0].KeyId:x8}, which the file of trusted keys does not allow.");
+        }
+
+        if (!Continues(proof, header))
+        {
+            throw await AccuseAsync(source, $"Its block {header.Height} of {Key} is not in the tree that it signs.", proof.Note.ToString());
+        }
+    }
+
+    private async ValueTask<(CheckpointProof Proof, Checkpoint Checkpoint)> ProveAsync(
+        IBlockSource source, ulong oldSize, ulong? height, CancellationToken stop)
+    {
+        var file = await source.ProveAsync(Key, oldSize, height, stop);
+        var proof = Parse(() => CheckpointProof.Parse(file.Span));
+        return (proof, Parse(() => Checkpoint.Parse(proof.Note.Text)));
+    }
+
+    private VerifierKey[] VerifiersOf(string origin, SignerHistory signers) =>
+        [.. _trust.KeysOf(Key, signers, _ledger.Members).Select(key => _trust.VerifierOf(Key, origin, key)).Distinct()];
+
+    /// <param name="source">The accused.</param>
+    /// <param name="fault">What does not fit.</param>
+    /// <param name="theirs">The checkpoint that it has shown.</param>
+    /// <param name="height">The block of the copy whose checkpoint contradicts that; null for the newest.</param>
+    private async ValueTask<DiscrepancyException> AccuseAsync(IBlockSource source, string fault, string theirs, ulong? height = null)
+    {
+        var newest = Shard.Read(state => state.Height);
+        var row = await Chain.Index.BlockAsync(Key, height ?? newest, CancellationToken.None) is { Checkpoint.Length: > 0 } signed
+            ? signed
+            : await Chain.Index.BlockAsync(Key, newest, CancellationToken.None);
+
+        // Only a note is shown to operators, since it has no control characters.
+        return new DiscrepancyException(
+            new Discrepancy(source.Name, Key.ToString(), fault, row?.Checkpoint ?? "", SignedNote.TryParse(theirs, out _) ? theirs : ""));
+    }
+
+    /// <summary>Reads a block's checkpoint, with only the key's signature. Returns its fault, or null.</summary>
+    private static string? ReadCheckpoint(string text, BlockHeader header, VerifierKey key, out SignedNote? note)
+    {
+        note = null;
+        if (text.Length == 0)
+        {
+            return null;
+        }
+
+        if (!SignedNote.TryParse(text, out var read)
+            || read.Text != new Checkpoint(key.Name, header.TreeSize, header.TreeRoot, header.Height, header.Hash()).ToText())
+        {
+            return "It is not that of the block.";
+        }
+
+        if (FindFault(read, [key]) is { } fault)
+        {
+            return fault;
+        }
+
+        note = new SignedNote(read.Text, [read.Signatures.First(one => (one.Name, one.KeyId) == (key.Name, key.KeyId))]);
+        return null;
+    }
+
+    private static string? FindFault(SignedNote checkpoint, VerifierKey[] keys)
+    {
+        try
+        {
+            new CheckpointProof(0, [], checkpoint).Verify(keys);
+            return null;
+        }
+        catch (ProofException e)
+        {
+            return e.Message;
+        }
+    }
+
+    private static bool Continues(CheckpointProof proof, BlockHeader header)
+    {
+        var later = Checkpoint.Parse(proof.Note.Text);
+        return ConsistencyProof.Verify(header.TreeSize, later.TreeSize, header.TreeRoot, later.Root, proof.Path);
+    }
+
+    /// <summary>A block that is not executed yet, with its verified checkpoint if it has one.</summary>
+    private readonly record struct VerifiedBlock(SignedBlock Block, BlockHeader Header, SignedNote? Note);
+}
+
+/// <summary>A source has lied, or has another history than the copy.</summary>
+internal sealed class DiscrepancyException(Discrepancy evidence) : Exception(evidence.Fault)
+{
+    public Discrepancy Evidence => evidence;
+}

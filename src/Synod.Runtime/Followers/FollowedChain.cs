@@ -1,0 +1,221 @@
+using Microsoft.Extensions.Logging;
+using Synod.Consensus;
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <summary>Copies the chain of one shard. A block is written only after it was executed, and a trusted key has vouched for it.</summary>
+internal sealed partial class FollowedChain
+{
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(20);
+
+    // Requests are at least this far apart, unless blocks are waiting. A request for each block would cost the source much more.
+    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(50);
+
+    private readonly LedgerInfo _ledger;
+    private readonly FollowerPorts _ports;
+    private readonly FollowerTrust _trust;
+
+    // The verified checkpoints of the newest blocks, by height. The index takes its signatures from here, in the background.
+    private volatile Dictionary<ulong, SignedNote> _signed = [];
+    private bool _isLoaded;
+    private int _format = StoreFormats.First;
+
+    public FollowedChain(LedgerInfo ledger, int number, FollowerPorts ports, FollowerTrust trust, ShardOptions options, ILogger log)
+    {
+        (_ledger, _ports, _trust) = (ledger, ports, trust);
+        var key = new ShardKey(ledger.Name, number);
+        Shard = new Shard(
+            key, new ShardIdentity(ledger.Shards, Origin: "") { Together = ledger.Together },
+            new ShardPorts([new StoredAcceptor(key, ports.Votes)], ports.Index, ports.Signer, ports.Entropy, ports.Time)
+            {
+                CopiedSignature = height => _signed.GetValueOrDefault(height)?.Signatures[0].Signature.ToArray(),
+            },
+            options, log);
+    }
+
+    /// <summary>Answers reads from the copy.</summary>
+    public Shard Shard { get; }
+
+    private ShardKey Key => Shard.Key;
+
+    private ShardChain Chain => Shard.Chain;
+
+    /// <summary>Applies the written blocks that the state lacks: at a start, and after a write with an unknown outcome.</summary>
+    public async ValueTask LoadAsync()
+    {
+        if (!_isLoaded)
+        {
+            _signed = (await _ports.Notes.ReadCheckpointsAsync(Key)).Select(SignedNote.Parse)
+                .ToDictionary(note => Checkpoint.Parse(note.Text).Height);
+            await Chain.LoadAsync(CancellationToken.None);
+            _isLoaded = true;
+        }
+
+        await Chain.CatchUpAsync(CancellationToken.None);
+        Chain.CheckIndexIsNotAhead();
+    }
+
+    /// <summary>Copies a source's blocks until it is stopped, which happens only between two blocks, or until it throws.</summary>
+    /// <param name="source">The source.</param>
+    /// <param name="shards">All shards of the ledger.</param>
+    /// <param name="answered">Called after each page.</param>
+    /// <param name="stop">Ends it with an <see cref="OperationCanceledException"/>.</param>
+    /// <exception cref="SourceException">The source cannot be used now.</exception>
+    /// <exception cref="DiscrepancyException">The source lies.</exception>
+    public async Task FollowAsync(IBlockSource source, IReadOnlyList<Shard> shards, Action answered, CancellationToken stop)
+    {
+        for (var wait = TimeSpan.Zero; ; wait = LongestWait)
+        {
+            stop.ThrowIfCancellationRequested();
+            var start = _ports.Time.GetTimestamp();
+            var bytes = await source.ReadBlocksAsync(Key, Chain.State.Height + 1, wait, stop);
+            var page = Parse(() => BlockPage.Decode(bytes));
+            for (var taken = 0; taken < page.Count;)
+            {
+                taken += await TakeAsync(source, [.. page.Skip(taken)], shards, stop);
+            }
+
+            answered();
+            if (!BlockPage.IsFull(page) && Pace - _ports.Time.GetElapsedTime(start) is { Ticks: > 0 } pause)
+            {
+                await Task.Delay(pause, _ports.Time, stop);
+            }
+        }
+    }
+
+    /// <summary>Finishes running work, and saves a snapshot for the next start.</summary>
+    public async Task EndAsync()
+    {
+        if (Shard.Unavailable is null)
+        {
+            await Chain.SnapshotAsync(CancellationToken.None);
+        }
+
+        await Chain.EndAsync();
+    }
+
+    /// <summary>Takes the leading blocks that one key signs, and returns how many they are.</summary>
+    private async ValueTask<int> TakeAsync(IBlockSource source, SignedBlock[] blocks, IReadOnlyList<Shard> shards, CancellationToken stop)
+    {
+        var first = await ExecuteAsync(source, blocks[0], stop);
+        var run = await VerifyAsync(source, first, blocks, stop);
+        await KeepCheckpointsAsync(run);
+        foreach (var (block, _, note) in run)
+        {
+            var draft = block == blocks[0] ? first : await ExecuteAsync(source, block, stop);
+            if (note is not null && !draft.SignerKey.Span.SequenceEqual(first.SignerKey.Span))
+            {
+                throw await AccuseAsync(source, $"Block {draft.Height} of {Key} is signed with a replaced key.", block.Checkpoint);
+            }
+
+            await AwaitNamedAsync(draft.Block, shards, stop);
+            stop.ThrowIfCancellationRequested();
+            await WriteAsync(draft, block.Bytes);
+        }
+
+        return run.Count;
+    }
+
+    private async ValueTask<BlockDraft> ExecuteAsync(IBlockSource source, SignedBlock block, CancellationToken stop)
+    {
+        var decoded = Parse(() => BlockCodec.Decode(block.Bytes));
+        try
+        {
+            var draft = Chain.State.Replay(decoded);
+            return draft.Height > 1 || ((ShardOpened)decoded.Entries[0]).Layout == _ledger.Layout
+                ? draft
+                : throw await AccuseAsync(source, $"Block 1 of {Key} does not fit the list of ledgers.", block.Checkpoint);
+        }
+        catch (BlockRefusedException e)
+        {
+            // If the cause is a fork, two checkpoints of one height are the better evidence.
+            await CompareAsync(source, stop);
+            throw await AccuseAsync(source, e.Message, block.Checkpoint);
+        }
+    }
+
+    // The index is not flushed, and a follower cannot sign again. So the checkpoints are durable before their blocks are.
+    private async ValueTask KeepCheckpointsAsync(List<VerifiedBlock> run)
+    {
+        await Chain.Index.DrainAsync();
+        var signed = run.Where(one => one.Note is not null).ToDictionary(one => one.Header.Height, one => one.Note!);
+        if (_signed.TryGetValue(Chain.State.Height, out var newest))
+        {
+            signed.Add(Chain.State.Height, newest);
+        }
+
+        await _ports.Notes.KeepCheckpointsAsync(Key, [.. signed.Values.Select(note => note.ToString())]);
+        _signed = signed;
+    }
+
+    /// <summary>Waits until the other shards have all that a block depends on. So the copy is a consistent cut at every moment.</summary>
+    private async ValueTask AwaitNamedAsync(Block block, IReadOnlyList<Shard> shards, CancellationToken stop)
+    {
+        foreach (var entry in shards.Count > 1 ? OtherThanPostings(block) : [])
+        {
+            foreach (var (shard, position) in NamedEntries.Of(entry, ended => Chain.State.TryGetHold(ended.Id, out var h) ? h.Home : null))
+            {
+                await UntilAsync(shards[shard], state => state.TreeSize > position, stop);
+            }
+
+            if (entry is BooksClosed { IsSettled: true } closed)
+            {
+                foreach (var other in shards.Where(other => other != Shard))
+                {
+                    await UntilAsync(other, state => state.Closing.Before >= closed.Before, stop);
+                }
+            }
+        }
+    }
+
+    private async ValueTask UntilAsync(Shard other, Func<ShardState, bool> isThere, CancellationToken stop)
+    {
+        while (other.Read(state => isThere(state) ? default(ulong?) : state.TreeSize) is { } size)
+        {
+            await other.Chain.GrowthAsync(size, Timeout.InfiniteTimeSpan, _ports.Time, stop);
+        }
+    }
+
+    private async ValueTask WriteAsync(BlockDraft draft, ReadOnlyMemory<byte> bytes)
+    {
+        // Before the block that records an erasure is written: after a crash, only blocks that are not written come again.
+        foreach (var erased in OtherThanPostings(draft.Block).Select(MetadataErased.In).OfType<MetadataErased>())
+        {
+            await Shard.EraseCopyAsync(erased);
+        }
+
+        if (draft.StoreFormat > _format)
+        {
+            await (_ports.Format?.RaiseAsync(draft.StoreFormat, CancellationToken.None) ?? default);
+            _format = draft.StoreFormat;
+        }
+
+        var ballot = new Ballot(0, new ProposerId(draft.Block.Header.Proposer));
+        var write = await _ports.Votes.WriteAsync(
+            Key, new Slot(draft.Height), new SlotState(ballot, new Vote(ballot, bytes)), SlotVersion.None, CancellationToken.None);
+        if (!write.Written)
+        {
+            throw new StoreException($"Block {draft.Height} of {Key} was written before, by a write whose outcome was unknown.");
+        }
+
+        await Chain.CommitAsync(draft, null, CancellationToken.None);
+        Shard.OpenCopy();
+    }
+
+    private static IEnumerable<Entry> OtherThanPostings(Block block) =>
+        Enumerable.Range(0, block.Entries.Count).Where(i => !block.IsPosting(i)).Select(i => block.Entries[i]);
+
+    // An unreadable answer proves nothing against the source: a proxy may have sent it, or a newer version.
+    private T Parse<T>(Func<T> parse)
+    {
+        try
+        {
+            return parse();
+        }
+        catch (Exception e) when (e is FormatException or ProofException)
+        {
+            throw new SourceException($"Its answer about {Key} is unreadable for this version of Synod. {e.Message}", e);
+        }
+    }
+}

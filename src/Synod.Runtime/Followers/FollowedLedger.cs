@@ -1,0 +1,174 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+
+namespace Synod.Runtime;
+
+/// <summary>
+/// Copies one ledger. All its shards follow the same source, and only after all of them were compared with it: so a fork in one shard keeps
+/// the source's blocks out of the others too.
+/// </summary>
+internal sealed class FollowedLedger
+{
+    // How often all sources are compared, and how long a source is followed before the preferred one is tried again.
+    private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
+
+    private readonly FollowerPorts _ports;
+    private readonly FollowerSources _sources;
+    private readonly ILogger _log;
+    private readonly FollowedChain[] _chains;
+
+    // The latest failure with each source, until it answers again.
+    private readonly ConcurrentDictionary<IBlockSource, string> _problems = new();
+    private volatile IBlockSource? _followed;
+
+    public FollowedLedger(
+        LedgerInfo info, FollowerPorts ports, FollowerSources sources, FollowerTrust trust, ShardOptions options, ILogger log)
+    {
+        (_ports, _sources, _log) = (ports, sources, log);
+        _chains = [.. Enumerable.Range(0, info.Shards).Select(number => new FollowedChain(info, number, ports, trust, options, log))];
+        Shards = [.. _chains.Select(chain => chain.Shard)];
+        Router = new LedgerShards(info, Shards, options, ports.Time);
+    }
+
+    public IReadOnlyList<Shard> Shards { get; }
+
+    public LedgerShards Router { get; }
+
+    /// <summary>Why sources cannot be used now, a sentence for each.</summary>
+    public IEnumerable<string> Problems => _sources.Usable.Select(source => _problems.GetValueOrDefault(source)).OfType<string>();
+
+    /// <summary>Reads the copy. Its shards answer only when all are read, since a part of them is no consistent cut.</summary>
+    public async ValueTask LoadAsync()
+    {
+        foreach (var chain in _chains)
+        {
+            await chain.LoadAsync();
+        }
+
+        Array.ForEach(_chains, chain => chain.Shard.OpenCopy());
+    }
+
+    /// <summary>Follows and compares until it is stopped, or the copy has a fault that needs an operator. It never throws.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        try
+        {
+            await UntilOneEndsAsync([FollowAlwaysAsync(end.Token), CompareAlwaysAsync(end.Token)], end);
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // Between two blocks.
+        }
+        catch (Exception e)
+        {
+            Array.ForEach(_chains, chain => chain.Shard.StopCopy(e));
+        }
+    }
+
+    /// <summary>Finishes running work, and saves snapshots for the next start.</summary>
+    public Task EndAsync() => Task.WhenAll(_chains.Select(chain => chain.EndAsync()));
+
+    private async Task FollowAlwaysAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            var hasFollowed = false;
+            foreach (var source in _sources.Usable.TakeWhile(_ => !hasFollowed))
+            {
+                hasFollowed = await TryAsync(source, () => FollowAsync(source, stop));
+            }
+
+            if (!hasFollowed)
+            {
+                await Task.Delay(RetryPause, _ports.Time, stop);
+            }
+        }
+    }
+
+    private async Task CompareAlwaysAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            foreach (var source in _sources.Usable.Where(source => source != _followed))
+            {
+                await TryAsync(source, () => CompareAsync(source, stop));
+            }
+
+            await Task.Delay(Period, _ports.Time, stop);
+        }
+    }
+
+    /// <summary>Follows a source for one period.</summary>
+    private async Task FollowAsync(IBlockSource source, CancellationToken stop)
+    {
+        _followed = source;
+        try
+        {
+            await LoadAsync();
+            await CompareAsync(source, stop);
+            using var period = new CancellationTokenSource(Period, _ports.Time);
+            using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, period.Token, _sources.Dropped(source));
+            await UntilOneEndsAsync(
+                [.. _chains.Select(chain => chain.FollowAsync(source, Shards, () => _problems.TryRemove(source, out _), end.Token))], end);
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            // The period is over, or another ledger has found that the source lies.
+        }
+        finally
+        {
+            _followed = null;
+        }
+    }
+
+    private async Task CompareAsync(IBlockSource source, CancellationToken stop)
+    {
+        foreach (var chain in _chains)
+        {
+            await chain.CompareAsync(source, stop);
+        }
+    }
+
+    /// <summary>Works with a source; false if that failed for a reason that may pass, or that another source may not have.</summary>
+    private async Task<bool> TryAsync(IBlockSource source, Func<Task> work)
+    {
+        try
+        {
+            await work();
+            _problems.TryRemove(source, out _);
+            _sources.NoteSuccess(source);
+            return true;
+        }
+        catch (DiscrepancyException e)
+        {
+            await _sources.DropAsync(source, e.Evidence);
+        }
+        catch (Exception e) when (e is SourceException or NoQuorumException or (StoreException and not CorruptRecordException))
+        {
+            _problems[source] = (e is SourceException ? $"{source.Name} cannot be followed now. " : "The copy cannot be written now. ")
+                + e.Message;
+            if (_sources.NoteFailure(source))
+            {
+                _log.LogWarning("{Problem}", _problems.GetValueOrDefault(source));
+            }
+        }
+
+        return false;
+    }
+
+    // Waits for all tasks. A failure is thrown in preference to the cancellations that it causes.
+    private static async Task UntilOneEndsAsync(Task[] tasks, CancellationTokenSource end) =>
+        await Task.WhenAll(tasks.Select(async task =>
+        {
+            try
+            {
+                await task;
+            }
+            finally
+            {
+                end.Cancel();
+            }
+        }));
+}

@@ -1,0 +1,136 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <summary>
+/// A verified copy of all ledgers of another service (docs/followers.md). It answers reads, and refuses writes. Its votes are those of a
+/// restored store, so a server can go on from them.
+/// </summary>
+public sealed class Follower : LedgerService
+{
+    private readonly FollowerPorts _ports;
+    private readonly Func<LedgerInfo, FollowedLedger> _make;
+    private readonly FollowedLedger _directory;
+    private readonly ConcurrentDictionary<LedgerName, FollowedLedger> _ledgers = new();
+
+    /// <summary>A follower that has read nothing yet.</summary>
+    /// <param name="ports">Its ports.</param>
+    /// <param name="trusted">The keys that it trusts.</param>
+    /// <param name="options">The time-outs.</param>
+    /// <param name="log">Gets failures of sources, and evidence.</param>
+    public Follower(FollowerPorts ports, IReadOnlyList<VerifierKey> trusted, ShardOptions options, ILogger log)
+    {
+        ArgumentNullException.ThrowIfNull(ports);
+        var (sources, trust) = (new FollowerSources(ports, log), new FollowerTrust(trusted, () => List.Read(state => state.Signers)));
+        _ports = ports;
+        _make = info => new FollowedLedger(info, ports, sources, trust, options, log);
+        _directory = _make(new LedgerInfo(LedgerName.Directory, 1, default));
+    }
+
+    /// <inheritdoc/>
+    public override UnavailableException? Unavailable => List.Unavailable;
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<string> Warnings =>
+    [
+        .. _ports.Notes.Evidence.Select(evidence => evidence.ToString()), .. Ledgers.SelectMany(ledger => ledger.Problems).Distinct(),
+        .. _ports.Warnings, .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()),
+    ];
+
+    /// <summary>The newest block of each shard, and the keys that its chain names; the directory's first.</summary>
+    public IReadOnlyList<CopiedHead> Heads =>
+        [.. Shards.Select(shard => shard.Read(state => new CopiedHead(shard.Key, state.Height, state.HeadTimestamp, state.Signers)))];
+
+    /// <inheritdoc/>
+    protected override ICheckpointSigner Signer => _ports.Signer;
+
+    /// <inheritdoc/>
+    protected override IShard Directory => List;
+
+    /// <inheritdoc/>
+    protected override LedgerShards DirectoryShards => _directory.Router;
+
+    private Shard List => _directory.Shards[0];
+
+    private IEnumerable<FollowedLedger> Ledgers =>
+        _ledgers.Values.OrderBy(ledger => ledger.Router.Info.Name.Value, StringComparer.Ordinal).Prepend(_directory);
+
+    private IEnumerable<Shard> Shards => Ledgers.SelectMany(ledger => ledger.Shards);
+
+    /// <inheritdoc/>
+    public override ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) => new(new ServiceStatus([
+        new ProcessStatus("follower", Unavailable)
+        {
+            Acceptors = [null],
+            Warnings = Warnings,
+            Disk = _ports.Index.Disk,
+            Led = [.. Shards.Select(shard => shard.Status)],
+        }]));
+
+    /// <inheritdoc/>
+    public override ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
+        LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken) => throw Shard.OnlyFollows;
+
+    /// <inheritdoc/>
+    public override ValueTask<MetadataErasure?> EraseMetadataAsync(
+        LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken) => throw Shard.OnlyFollows;
+
+    /// <summary>Reads the copy, and asks no source. Call it before <see cref="RunAsync"/>.</summary>
+    /// <exception cref="UnavailableException">The copy cannot be read.</exception>
+    public async Task LoadAsync() => await ServiceAnswer.OfAsync(async () =>
+    {
+        await _directory.LoadAsync();
+        foreach (var info in List.Read(LedgerInfo.ListedIn))
+        {
+            await Open(info).LoadAsync();
+        }
+
+        return true;
+    });
+
+    /// <summary>Follows all ledgers, including new ones, until it is stopped. It never throws.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        var loops = new Dictionary<LedgerName, Task> { [LedgerName.Directory] = _directory.RunAsync(stop) };
+        try
+        {
+            while (true)
+            {
+                var (size, listed) = List.Read(state => (state.TreeSize, LedgerInfo.ListedIn(state)));
+                foreach (var info in listed.Where(info => !loops.ContainsKey(info.Name)))
+                {
+                    loops.Add(info.Name, Open(info).RunAsync(stop));
+                }
+
+                await List.Chain.GrowthAsync(size, Timeout.InfiniteTimeSpan, _ports.Time, stop);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            await Task.WhenAll(loops.Values);
+        }
+    }
+
+    /// <summary>Finishes running work, and saves snapshots for the next start. Call it before the stores are closed.</summary>
+    public Task EndAsync() => Task.WhenAll(Ledgers.Select(ledger => ledger.EndAsync()));
+
+    /// <inheritdoc/>
+    protected override LedgerShards? FindOpen(LedgerName name) => _ledgers.GetValueOrDefault(name)?.Router;
+
+    /// <inheritdoc/>
+    protected override Task<LedgerShards> OpenAsync(LedgerInfo info) => Task.FromResult(Open(info).Router);
+
+    /// <inheritdoc/>
+    protected override bool Leads(ShardKey shard) => false;
+
+    private FollowedLedger Open(LedgerInfo info) => _ledgers.GetOrAdd(info.Name, _ => _make(info));
+}
+
+/// <summary>The end of a follower's copy of a shard.</summary>
+/// <param name="Shard">The shard.</param>
+/// <param name="Height">Its newest block; 0 for none.</param>
+/// <param name="Timestamp">That block's time.</param>
+/// <param name="Signers">The keys that its chain names.</param>
+public sealed record CopiedHead(ShardKey Shard, ulong Height, Timestamp Timestamp, SignerHistory Signers);

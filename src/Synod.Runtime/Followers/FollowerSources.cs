@@ -1,0 +1,42 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+
+namespace Synod.Runtime;
+
+/// <summary>The sources of a follower. One that has lied about any ledger is dropped for all, as long as the evidence is kept.</summary>
+internal sealed class FollowerSources(FollowerPorts ports, ILogger log)
+{
+    private readonly Dictionary<IBlockSource, CancellationTokenSource> _dropped =
+        ports.Sources.ToDictionary(source => source, _ => new CancellationTokenSource());
+
+    private readonly ConcurrentDictionary<IBlockSource, bool> _failing = new();
+
+    /// <summary>The sources against which there is no evidence, the preferred one first.</summary>
+    public IEnumerable<IBlockSource> Usable =>
+        ports.Sources.Where(source => !ports.Notes.Evidence.Any(evidence => evidence.Source == source.Name));
+
+    /// <summary>Cancelled when a source is dropped.</summary>
+    public CancellationToken Dropped(IBlockSource source) => _dropped[source].Token;
+
+    /// <summary>Notes a failure; true if it is the first since a success, and so worth a line in the log.</summary>
+    public bool NoteFailure(IBlockSource source) => _failing.TryAdd(source, true);
+
+    /// <summary>Notes that a source was followed or compared without a failure.</summary>
+    public void NoteSuccess(IBlockSource source) => _failing.TryRemove(source, out _);
+
+    /// <summary>Reports and keeps evidence against a source, and ends all following of it.</summary>
+    public async Task DropAsync(IBlockSource source, Discrepancy evidence)
+    {
+        log.LogError("{Evidence}", evidence);
+        var keeping = ports.Notes.KeepEvidenceAsync(evidence);
+        _dropped[source].Cancel();
+        try
+        {
+            await keeping;
+        }
+        catch (StoreException e)
+        {
+            log.LogError("The evidence against {Source} lasts only as long as this process: {Reason}", source.Name, e.Message);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <summary>
+/// The keys whose checkpoints a follower believes. One key signs all ledgers of a store, so a key that is trusted for one shard is trusted
+/// for all, including those of ledgers that are created later.
+/// </summary>
+/// <param name="file">The file of trusted keys.</param>
+/// <param name="directory">Returns the keys that the copy of the list of ledgers has named.</param>
+internal sealed class FollowerTrust(IReadOnlyList<VerifierKey> file, Func<SignerHistory> directory)
+{
+    /// <summary>The public keys that are trusted for a shard: those of the file, and the successors that they have signed.</summary>
+    /// <param name="shard">The shard.</param>
+    /// <param name="signers">The keys that its chain names.</param>
+    /// <param name="members">The hash of its member list, as the list of ledgers has it; null without a consortium.</param>
+    public IReadOnlyList<ReadOnlyMemory<byte>> KeysOf(ShardKey shard, SignerHistory signers, Hash256? members)
+    {
+        if (members is not null)
+        {
+            return signers.Members is { } list && list.Hash == members ? [signers[0].Key] : [];
+        }
+
+        var keys = file.Where(key => key.Members is null).Select(key => key.PublicKey).ToList();
+        AddSuccessors(ShardKey.Directory, directory(), keys);
+        AddSuccessors(shard, signers, keys);
+        return keys;
+    }
+
+    /// <summary>The verifier of a key for a shard. If the file says that the key was replaced, it refuses larger trees.</summary>
+    public VerifierKey VerifierOf(ShardKey shard, string origin, ReadOnlyMemory<byte> key) =>
+        FindReplaced(shard, key) ?? VerifierKey.For(origin, key);
+
+    /// <summary>True if a key is among others.</summary>
+    public static bool Has(IEnumerable<ReadOnlyMemory<byte>> keys, ReadOnlyMemory<byte> key) =>
+        keys.Any(one => one.Span.SequenceEqual(key.Span));
+
+    // If the file names a key's successor, any other successor is forged.
+    private void AddSuccessors(ShardKey shard, SignerHistory signers, List<ReadOnlyMemory<byte>> keys)
+    {
+        foreach (var (before, next) in signers.Zip(signers.Skip(1)))
+        {
+            if (!next.Signature.IsEmpty && Has(keys, before.Key) && FindReplaced(shard, before.Key) is null)
+            {
+                keys.Add(next.Key);
+            }
+        }
+    }
+
+    // Under any prefix, so that a replaced key does not escape its limit under another origin.
+    private VerifierKey? FindReplaced(ShardKey shard, ReadOnlyMemory<byte> key) => file.FirstOrDefault(known =>
+        known.Replacement is not null && known.PublicKey.Span.SequenceEqual(key.Span)
+        && ShardOrigin.TryParse(known.Name, out var origin) && origin.Shard == shard);
+}

@@ -1,0 +1,79 @@
+namespace Synod.Runtime;
+
+/// <summary>The ports of a follower (docs/followers.md): all that it asks of its host.</summary>
+/// <param name="Sources">The services that it copies and compares, the preferred one first.</param>
+/// <param name="Votes">The store of its only acceptor. No other process may write it.</param>
+/// <param name="Index">Its look-ups on disk.</param>
+/// <param name="Notes">Its checkpoints and its evidence.</param>
+/// <param name="Signer">The store's own key, which no chain names before a promotion.</param>
+/// <param name="Entropy">Randomness.</param>
+/// <param name="Time">The clock.</param>
+public sealed record FollowerPorts(
+    IReadOnlyList<IBlockSource> Sources, ISlotStore Votes, IShardIndex Index, IFollowerNotes Notes, ICheckpointSigner Signer,
+    IEntropy Entropy, TimeProvider Time)
+{
+    /// <summary>The store's declared format; null for a store that declares none.</summary>
+    public IStoreFormat? Format { get; init; }
+
+    /// <summary>Warnings about the store, for operators.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+}
+
+/// <summary>A service that a follower reads: the original, or another follower. None of its answers is trusted.</summary>
+public interface IBlockSource
+{
+    /// <summary>Its address, for operators and in evidence.</summary>
+    string Name { get; }
+
+    /// <summary>Reads a page of blocks with their checkpoints (docs/formats.md, "Page of blocks").</summary>
+    /// <param name="shard">The shard.</param>
+    /// <param name="from">The height of the first block.</param>
+    /// <param name="wait">How long the source may wait for that block. The page is empty if it does not come.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <exception cref="SourceException">It does not answer, or refuses.</exception>
+    ValueTask<ReadOnlyMemory<byte>> ReadBlocksAsync(ShardKey shard, ulong from, TimeSpan wait, CancellationToken cancellationToken);
+
+    /// <summary>Reads a checkpoint with the proof that its tree continues an earlier one, as a file.</summary>
+    /// <param name="shard">The shard.</param>
+    /// <param name="oldSize">How many entries the earlier tree has.</param>
+    /// <param name="height">The block whose checkpoint is wanted; null for the newest.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <exception cref="SourceException">It does not answer, or refuses.</exception>
+    ValueTask<ReadOnlyMemory<byte>> ProveAsync(ShardKey shard, ulong oldSize, ulong? height, CancellationToken cancellationToken);
+}
+
+/// <summary>A source cannot be used now. That is no proof of a lie. The message is a sentence for an operator.</summary>
+public sealed class SourceException(string message, Exception? inner = null) : Exception(message, inner);
+
+/// <summary>The durable notes of a follower, beside its votes.</summary>
+public interface IFollowerNotes
+{
+    /// <summary>The evidence that was kept, by this process or an earlier one.</summary>
+    IReadOnlyList<Discrepancy> Evidence { get; }
+
+    /// <summary>Adds to the <see cref="Evidence"/>, even if it throws.</summary>
+    /// <exception cref="StoreException">The evidence may not be durable.</exception>
+    ValueTask KeepEvidenceAsync(Discrepancy discrepancy);
+
+    /// <summary>The signed checkpoints that were last kept for a shard; empty if there are none.</summary>
+    /// <exception cref="StoreException">They cannot be read now.</exception>
+    ValueTask<IReadOnlyList<string>> ReadCheckpointsAsync(ShardKey shard);
+
+    /// <summary>Replaces a shard's checkpoints, atomically and durably.</summary>
+    /// <exception cref="StoreException">They may or may not have been replaced.</exception>
+    ValueTask KeepCheckpointsAsync(ShardKey shard, IReadOnlyList<string> checkpoints);
+}
+
+/// <summary>Evidence that a source has lied, or has another history than a follower's copy.</summary>
+/// <param name="Source">The source's address.</param>
+/// <param name="Shard">The shard, such as <c>bank/0</c>.</param>
+/// <param name="Fault">What does not fit, in sentences.</param>
+/// <param name="Ours">The signed checkpoint of the copy; empty if it has none.</param>
+/// <param name="Theirs">The checkpoint that the source has shown; empty if it has shown none.</param>
+public sealed record Discrepancy(string Source, string Shard, string Fault, string Ours, string Theirs)
+{
+    /// <summary>The fault and both checkpoints, for an operator.</summary>
+    public override string ToString() => $"{Source} is not followed any more. {Fault}"
+        + (Ours.Length > 0 ? $"\nThe checkpoint of this copy:\n{Ours.TrimEnd()}" : "")
+        + (Theirs.Length > 0 ? $"\nThe checkpoint of {Source}:\n{Theirs.TrimEnd()}" : "");
+}

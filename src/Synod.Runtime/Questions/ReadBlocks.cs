@@ -1,0 +1,61 @@
+namespace Synod.Runtime;
+
+/// <summary>The bytes of a <see cref="BlockPage"/>, empty if there is no such block yet; null if the ledger has no such shard.</summary>
+/// <param name="Shard">The shard's number.</param>
+/// <param name="From">The height of the first block, from 1.</param>
+/// <param name="Wait">How long to wait for that block.</param>
+public sealed record ReadBlocks(int Shard, ulong From, TimeSpan Wait = default)
+    : ShardQuestion<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
+{
+    // On tables each block is a round trip.
+    private const int BlocksAtOnce = 8;
+
+    /// <inheritdoc/>
+    public string Kind => "read-blocks";
+
+    async ValueTask<ReadOnlyMemory<byte>?> ILedgerQuestion<ReadOnlyMemory<byte>?>.AnswerAsync(
+        LedgerShards ledger, CancellationToken cancellationToken)
+    {
+        if (ledger.FindShard(Shard) is not { } shard)
+        {
+            return null;
+        }
+
+        var start = ledger.Time.GetTimestamp();
+        for (var left = Wait; ;)
+        {
+            var page = await shard.AskAsync(this with { Wait = AwaitGrowth.Shorten(left) }, cancellationToken);
+            left = Wait - ledger.Time.GetElapsedTime(start);
+
+            // Timers count whole milliseconds: a shorter wait would end at once, again and again.
+            if (page is not { IsEmpty: true } || left.TotalMilliseconds < 1)
+            {
+                return page;
+            }
+        }
+    }
+
+    internal override async ValueTask<ReadOnlyMemory<byte>?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    {
+        await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
+        var (height, size) = shard.Read(state => (state.Height, state.TreeSize));
+        if (height < From && await shard.GrowthAsync(size, Wait, cancellationToken))
+        {
+            height = shard.Read(state => state.Height);
+        }
+
+        var page = new List<SignedBlock>();
+        for (var next = From; next <= height && !BlockPage.IsFull(page); next += BlocksAtOnce)
+        {
+            var first = next;
+            var read = await Task.WhenAll(Enumerable.Range(0, (int)Math.Min(BlocksAtOnce, height - first + 1))
+                .Select(i => shard.Blocks.SignedAsync(first + (ulong)i, cancellationToken)));
+            foreach (var block in read.TakeWhile(_ => !BlockPage.IsFull(page)))
+            {
+                page.Add(block);
+            }
+        }
+
+        return BlockPage.Encode(page);
+    }
+}

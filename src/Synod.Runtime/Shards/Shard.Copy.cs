@@ -1,0 +1,85 @@
+namespace Synod.Runtime;
+
+/// <content>
+/// A follower's copy of a shard (docs/followers.md). Its loop never runs: the follower writes the votes and the chain, and the shard
+/// answers reads from them, however old they are.
+/// </content>
+public sealed partial class Shard
+{
+    /// <summary>The refusal of everything that a follower cannot do.</summary>
+    public static UnavailableException OnlyFollows => new(
+        UnavailableReason.Follower, "This is a follower. It answers reads from its copy, which may be behind: ask the service it follows.");
+
+    internal bool IsCopy => _ports.CopiedSignature is not null;
+
+    /// <summary>The chain of a copy, for the follower that writes it.</summary>
+    internal ShardChain Chain => _chain;
+
+    /// <summary>Lets a copy answer, as soon as it has its first block.</summary>
+    internal void OpenCopy()
+    {
+        if (_chain.State.Height > 0)
+        {
+            _unavailable = null;
+        }
+    }
+
+    /// <summary>Stops a copy for good, because of a fault that needs an operator.</summary>
+    internal void StopCopy(Exception why) => Stop(why);
+
+    /// <summary>Repeats an erasure that the source has recorded. Repeating it again is harmless.</summary>
+    /// <exception cref="StoreException">Some of the metadata may be left.</exception>
+    internal async ValueTask EraseCopyAsync(MetadataErased erased)
+    {
+        // In a consortium, a liar may name the entries of others.
+        var entries = new List<ulong>();
+        foreach (var entry in erased.Entries.Where(entry => entry < _chain.State.TreeSize))
+        {
+            if (MetadataOwner.Of((await _blocks.OfEntryAsync(entry, CancellationToken.None)).Entry(entry)) == erased.Owner)
+            {
+                entries.Add(entry);
+            }
+        }
+
+        var votes = new VoteErasure(_acceptors, DrawProposerId(_ports.Entropy));
+        await EraseEntriesAsync(entries, votes);
+        if (votes.Missing.Count > 0)
+        {
+            throw new StoreException($"The remains of the metadata of the {erased.Owner} cannot be destroyed now.");
+        }
+    }
+
+    /// <summary>Waits until a copy has the source's entries for these steps, which a reader needs and cannot write here.</summary>
+    /// <exception cref="UnavailableException">They do not arrive in time.</exception>
+    internal async ValueTask AwaitCopiedAsync(IReadOnlyList<Command> steps, CancellationToken cancellationToken)
+    {
+        var start = _ports.Time.GetTimestamp();
+        while (_chain.Read(state => steps.Any(step => IsOpen(step, state)) ? state.TreeSize : default(ulong?)) is { } size)
+        {
+            var left = _options.SubmitTimeout - _ports.Time.GetElapsedTime(start);
+            if (left <= TimeSpan.Zero || !await _reads.GrowthAsync(size, left, cancellationToken))
+            {
+                throw new UnavailableException(
+                    UnavailableReason.Follower, "This follower has a part of a transaction across shards, and the rest does not arrive.");
+            }
+        }
+
+        static bool IsOpen(Command step, ShardState state) => step switch
+        {
+            CommitHold commit => state.TryGetHold(commit.Id, out var hold) && hold.Position == commit.Position
+                && !(hold.LastCapture >= commit.Decision.Position),
+            ReleaseHold release => state.TryGetHold(release.Id, out var hold) && hold.Position == release.Position,
+            _ => false,
+        };
+    }
+
+    // Only a block shows that a time is past, and a copy cannot make one.
+    private void RequireCopied(Timestamp time)
+    {
+        if (_chain.Read(state => state.HeadTimestamp) is var newest && time > newest)
+        {
+            throw new UnavailableException(
+                UnavailableReason.Follower, $"This follower knows shard {Key.Number} only up to {newest}: ask the service it follows.");
+        }
+    }
+}

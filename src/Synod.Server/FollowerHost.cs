@@ -1,0 +1,104 @@
+using Synod.Proofs;
+
+namespace Synod.Server;
+
+/// <summary>A follower on a data directory, with its connections to the sources.</summary>
+internal sealed class FollowerHost : IAsyncDisposable
+{
+    private readonly CancellationTokenSource _stop = new();
+    private readonly FollowerDirectory _directory;
+
+    // A redirect would take the key to another host.
+    private readonly HttpClient _http = new(new SocketsHttpHandler
+    {
+        AllowAutoRedirect = false,
+        ConnectTimeout = TimeSpan.FromSeconds(5),
+        PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+    })
+    {
+        Timeout = Timeout.InfiniteTimeSpan,
+        MaxResponseContentBufferSize = HttpBlockSource.LongestAnswer,
+    };
+
+    private Task _running = Task.CompletedTask;
+
+    private FollowerHost(FollowerDirectory directory, ServerOptions options, IReadOnlyList<VerifierKey> trusted, string? own, ILogger log)
+    {
+        _directory = directory;
+        IBlockSource[] sources = [.. options.Follows.Select(source => new HttpBlockSource(_http, source, own))];
+        Follower = new Follower(directory.PortsFor(sources, TimeProvider.System), trusted, new ShardOptions(), log);
+    }
+
+    public Follower Follower { get; }
+
+    public SqliteStoreDirectory Store => _directory.Store;
+
+    public IBackupNote BackupNote => new BackupNoteFile(Store.Root);
+
+    /// <summary>Opens or creates the directory, and reads the copy.</summary>
+    /// <param name="options">The options.</param>
+    /// <param name="addresses">Where this process listens.</param>
+    /// <param name="log">The follower's log.</param>
+    /// <exception cref="ServerStartException">The options contradict each other, or the file of trusted keys cannot be used.</exception>
+    /// <exception cref="StoreDirectoryException">The directory cannot be used.</exception>
+    /// <exception cref="UnavailableException">The copy cannot be read.</exception>
+    public static async Task<FollowerHost> OpenAsync(ServerOptions options, IEnumerable<string> addresses, ILogger log)
+    {
+        var trusted = ReadTrust(options);
+        var own = addresses.FirstOrDefault(address => Uri.TryCreate(address, UriKind.Absolute, out var url) && url.Host != "unix");
+        var directory = await FollowerDirectory.OpenOrCreateAsync(options.Data ?? OpenStore.DefaultData, TimeProvider.System);
+        var host = new FollowerHost(directory, options, trusted, own, log);
+        try
+        {
+            await host.Follower.LoadAsync();
+            return host;
+        }
+        catch
+        {
+            await host.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Begins to follow.</summary>
+    public void Start() => _running = Task.Run(() => Follower.RunAsync(_stop.Token));
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await _running;
+        await Follower.EndAsync();
+        await _directory.DisposeAsync();
+        _http.Dispose();
+        _stop.Dispose();
+    }
+
+    private static IReadOnlyList<VerifierKey> ReadTrust(ServerOptions options)
+    {
+        var foreign = options switch
+        {
+            { Stores.Count: > 0 } => "--store",
+            { Key: not null } => "--key",
+            { ServiceId: not null } => "--service-id",
+            { Acceptors: not null } => "--acceptors",
+            { Origin: not null } => "--origin",
+            { MemberPort: not null } => "--member-port",
+            _ => null,
+        };
+        if (foreign is not null)
+        {
+            throw new ServerStartException($"{foreign} does not go with --follow: a follower copies into a directory, and signs nothing.");
+        }
+
+        var path = options.Trust ?? throw new ServerStartException(
+            "--follow needs --trust FILE, the keys of the service: synod signing-key history --ledger synod -o FILE.");
+        try
+        {
+            return TrustedKeys.Parse(InputFile.ReadAllText(path)) is { Count: > 0 } keys ? keys : throw new FormatException("It is empty.");
+        }
+        catch (Exception e) when (e is FormatException or IOException or UnauthorizedAccessException)
+        {
+            throw new ServerStartException($"'{path}' cannot be used as a file of trusted keys. {e.Message}", e);
+        }
+    }
+}

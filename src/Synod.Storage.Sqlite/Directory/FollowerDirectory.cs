@@ -1,0 +1,173 @@
+using System.Text;
+using System.Text.Json;
+using Synod.Hosting;
+using Synod.Ledger;
+using Synod.Proofs;
+
+namespace Synod.Storage.Sqlite;
+
+/// <summary>
+/// The data directory of a follower (docs/formats.md, "Followers"): a store of one acceptor, and the folder <c>follower</c>. As long as
+/// that folder is there, no server opens the store. One process at a time has the directory open.
+/// </summary>
+public sealed class FollowerDirectory : IFollowerNotes, IAsyncDisposable
+{
+    private const string FolderName = "follower";
+    private const char Separator = '\f';
+
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    {
+        WriteIndented = true,
+        Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        RespectRequiredConstructorParameters = true,
+        RespectNullableAnnotations = true,
+    };
+
+    private readonly FileStream _held;
+    private readonly Lock _lock = new();
+
+    // Replaced under _lock.
+    private volatile Discrepancy[] _evidence;
+
+    private FollowerDirectory(SqliteStoreDirectory store)
+    {
+        Store = store;
+        _evidence = Directory.Exists(EvidenceFolder) ? [.. Directory.GetFiles(EvidenceFolder, "*.json").Order().Select(ReadEvidence)] : [];
+        DurableFile.CreateDirectory(Folder);
+        var path = Path.Combine(store.Root, "follower.lock");
+        StoreDirectoryException.ThrowIf(DirectoryLock.IsHeld(path) ? $"A follower runs on '{store.Root}'. Stop it first." : null);
+        _held = DirectoryLock.Take(path);
+    }
+
+    /// <summary>The store.</summary>
+    public SqliteStoreDirectory Store { get; }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<Discrepancy> Evidence => _evidence;
+
+    private string Folder => Path.Combine(Store.Root, FolderName);
+
+    private string EvidenceFolder => Path.Combine(Store.Root, "evidence");
+
+    /// <summary>True if a directory is a follower's.</summary>
+    public static bool IsAt(string path) => Directory.Exists(Path.Combine(path, FolderName));
+
+    /// <summary>Opens a follower's directory, or makes one that is missing or empty.</summary>
+    /// <exception cref="StoreDirectoryException">It cannot be used, is a server's, or is open in another process.</exception>
+    public static async Task<FollowerDirectory> OpenOrCreateAsync(string path, TimeProvider clock)
+    {
+        var store = SqliteStoreDirectory.OpenAnyOrCreate(path, acceptors: null, origin: null, clock);
+        try
+        {
+            // A store without votes may be a follower's whose creation was interrupted.
+            StoreDirectoryException.ThrowIf(
+                IsAt(path) || (store.Acceptors is [{ Store: { } votes }] && !votes.HasSlots())
+                    ? null
+                    : $"'{store.Root}' has a server's ledgers. A follower needs a directory of its own: name a new one.");
+            return new FollowerDirectory(store);
+        }
+        catch (Exception error)
+        {
+            await store.DisposeAsync();
+            if (error is IOException or UnauthorizedAccessException or StoreException)
+            {
+                throw new StoreDirectoryException(error.Message, error);
+            }
+
+            throw;
+        }
+    }
+
+    /// <summary>The ports of a follower on this directory.</summary>
+    public FollowerPorts PortsFor(IReadOnlyList<IBlockSource> sources, TimeProvider time) =>
+        new(sources, Store.Acceptors[0].Store!, Store.Index, this, Store.Signer, new CryptographicEntropy(), time)
+        {
+            Format = Store.Format,
+            Warnings = Store.Warnings,
+        };
+
+    /// <summary>Makes this a server's directory, whose checkpoints go on under the original's name.</summary>
+    /// <param name="origin">The original's prefix of origins.</param>
+    /// <exception cref="IOException">The directory cannot be written. It is still a follower's.</exception>
+    public void Promote(string origin)
+    {
+        var files = StoreFiles.In(Store.Root);
+        using var held = DirectoryLock.Take(files.Lock);
+        (StoreManifest.Read(files.Manifest)! with { Origin = origin }).Write(files.Manifest);
+        Directory.Delete(Folder, recursive: true);
+        DurableFile.SyncDirectory(Store.Root);
+    }
+
+    /// <inheritdoc/>
+    public ValueTask KeepEvidenceAsync(Discrepancy discrepancy)
+    {
+        ArgumentNullException.ThrowIfNull(discrepancy);
+        lock (_lock)
+        {
+            _evidence = [.. _evidence.Union([discrepancy])];
+        }
+
+        var text = JsonSerializer.Serialize(discrepancy, Json) + "\n";
+        var name = $"{discrepancy.Shard.Replace('/', '-')}-{Hash256.Of(Encoding.UTF8.GetBytes(text)).ToString()[..8]}.json";
+        return WriteAsync(Path.Combine(EvidenceFolder, name), text);
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<IReadOnlyList<string>> ReadCheckpointsAsync(ShardKey shard)
+    {
+        var path = PathOf(shard);
+        try
+        {
+            var notes = File.Exists(path) ? InputFile.ReadAllText(path).Split(Separator, StringSplitOptions.RemoveEmptyEntries) : [];
+            return notes.All(text => SignedNote.TryParse(text, out var note) && Checkpoint.TryParse(note.Text, out _))
+                ? new(notes)
+                : throw new CorruptRecordException($"'{path}' is damaged. Delete it: the next block brings a new checkpoint.");
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new StoreException($"'{path}' cannot be read: {error.Message}", error);
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask KeepCheckpointsAsync(ShardKey shard, IReadOnlyList<string> checkpoints) =>
+        WriteAsync(PathOf(shard), string.Join(Separator, checkpoints));
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        await Store.DisposeAsync();
+        await _held.DisposeAsync();
+    }
+
+    private static Discrepancy ReadEvidence(string path)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<Discrepancy>(InputFile.ReadAllText(path), Json) ?? throw new JsonException("It is null.");
+        }
+        catch (JsonException error)
+        {
+            throw new StoreDirectoryException($"'{path}' is no evidence of a follower: {error.Message} Move it away.", error);
+        }
+    }
+
+    // On the pool, since the caller may be the thread that polls the sockets.
+    private static async ValueTask WriteAsync(string path, string text)
+    {
+        try
+        {
+            await Task.Run(() =>
+            {
+                DurableFile.CreateDirectory(Path.GetDirectoryName(path)!);
+                DurableFile.WriteAllText(path, text);
+            });
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new StoreException($"'{path}' cannot be written: {error.Message}", error);
+        }
+    }
+
+    private string PathOf(ShardKey shard) => Path.Combine(Folder, $"{shard.Ledger}-{shard.Number}.checkpoints");
+}

@@ -1,0 +1,303 @@
+using System.Net;
+using System.Text;
+using System.Text.Json;
+using Synod.Proofs;
+using Synod.Server;
+using static Synod.Cli.Tests.Following;
+
+namespace Synod.Cli.Tests;
+
+/// <summary><c>synod serve --follow</c> and <c>synod promote</c> (docs/followers.md).</summary>
+public sealed class FollowerTests : IDisposable
+{
+    private readonly Scratch _scratch = new();
+
+    private string Copy => _scratch["copy"];
+
+    private string Trust => _scratch["service.keys"];
+
+    public void Dispose() => _scratch.Dispose();
+
+    [Fact]
+    public async Task A_follower_ends_equal_to_the_byte_after_kills_of_either_side_an_absence_and_a_forked_source()
+    {
+        var (url, fork) = ("http://127.0.0.1:" + Ports.Free(), _scratch["fork"]);
+        string[] follow = ["--follow", url, "--trust", Trust];
+        await using (var source = await ServerProcess.StartAsync(_scratch.Data, "--urls", url))
+        {
+            await OpenBankAsync(url, shards: 3, Trust);
+            await ForkAsync(_scratch.Data, fork);
+            await using (var follower = await ServerProcess.StartAsync(Copy, follow))
+            {
+                await KillDuringPaymentsAsync(follower, follower.Url, url, "first");
+            }
+
+            await using (var follower = await ServerProcess.StartAsync(Copy, follow))
+            {
+                await KillDuringPaymentsAsync(source, follower.Url, url, "second");
+                await using var again = await ServerProcess.StartAsync(_scratch.Data, "--urls", url);
+                await PayAsync(url, "third", 10);
+                await CaughtUpAsync(follower.Url, url);
+                await follower.KillAsync();
+
+                // More than a page of blocks, more than a page of bytes, and what a follower has to repeat.
+                await PayAsync(url, "away", 300);
+                await PayAsync(url, "bulk", 16_000, batch: 8_000);
+                await RunAsync(url, "erase account a3");
+                await RunAsync(url, "ledger close bank --before 2020-01-01");
+            }
+        }
+
+        await using var forked = await RunningServer.StartCopyAsync(fork);
+        await PayAsync(forked.Url, "forged", 10);
+        await using var original = await RunningServer.StartCopyAsync(_scratch.Data);
+        await using var last = await FollowAsync(forked.Url, original.Url);
+
+        await CaughtUpAsync(last.Url, original.Url);
+
+        await AssertSameBlocksAsync(_scratch.Data, Copy);
+        await StatusWithAsync(last.Url, $"{forked.Url} is not followed any more. It has another history of bank/");
+    }
+
+    [Fact]
+    public async Task An_auditor_shows_both_checkpoints_when_the_service_shows_a_second_person_another_history()
+    {
+        await using var service = await RunningServer.StartAsync(_scratch.Data);
+        await OpenBankAsync(service.Url, shards: 1, Trust);
+        await ForkAsync(_scratch.Data, _scratch["fork"]);
+        await using var otherFace = await RunningServer.StartCopyAsync(_scratch["fork"]);
+        await PayAsync(service.Url, "true", 3);
+        await PayAsync(otherFace.Url, "false", 5);
+        var reader = await CreateKeyAsync(service.Url, _scratch.Data);
+        await using var person = await RunningServer.StartFollowerAsync(_scratch["person"], Trust, new FollowedService(new(otherFace.Url)));
+        await CaughtUpAsync(person.Url, otherFace.Url);
+        FollowedService[] sources = [new(new(service.Url), Key: reader), new(new(person.Url))];
+        await using (var auditor = await RunningServer.StartFollowerAsync(Copy, Trust, sources[0]))
+        {
+            await CaughtUpAsync(auditor.Url, service.Url, reader);
+        }
+
+        await using (var auditor = await RunningServer.StartFollowerAsync(Copy, Trust, sources))
+        {
+            await StatusWithAsync(auditor.Url, "The service's key has signed both.");
+        }
+
+        // The evidence outlasts the process, and verifies without it.
+        await using var restarted = await RunningServer.StartFollowerAsync(Copy, Trust, sources);
+        var status = (await RunAsync(restarted.Url, "status")).Out;
+        using var file = JsonDocument.Parse(await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles(Path.Combine(Copy, "evidence")))));
+        var keys = TrustedKeys.Parse((await RunAsync(service.Url, "signing-key history", reader)).Out);
+        var (ours, theirs) = (Verified("ours"), Verified("theirs"));
+        Assert.Equal(person.Url, file.RootElement.GetProperty("source").GetString());
+        Assert.Equal(ours.Height, theirs.Height);
+        Assert.NotEqual(ours.Root, theirs.Root);
+
+        Checkpoint Verified(string name)
+        {
+            var note = file.RootElement.GetProperty(name).GetString()!;
+            Assert.All(note.Split(' ', '\n'), word => Assert.Contains(word, status, StringComparison.Ordinal));
+            return new CheckpointProof(0, [], SignedNote.Parse(note)).Verify(keys);
+        }
+    }
+
+    [Fact]
+    public async Task A_follower_answers_reads_with_the_receipts_of_the_source_and_refuses_the_rest()
+    {
+        await using var source = await RunningServer.StartAsync(_scratch.Data);
+        await OpenBankAsync(source.Url, shards: 2, Trust);
+        await using var follower = await FollowAsync(source.Url);
+        await PayAsync(source.Url, "t", 8);
+        await RunAsync(source.Url, "balances");
+        await CaughtUpAsync(follower.Url, source.Url);
+
+        foreach (var read in (string[])["account show a1 --json", "balances --json", "transaction show t-3 --json", "receipt get t-3"])
+        {
+            Assert.Equal((await RunAsync(source.Url, read)).Out, (await RunAsync(follower.Url, read)).Out);
+        }
+
+        await CliRun.AssertAuditAsync(follower.Url);
+        foreach (var write in (string[])[
+            "transfer --debit a1 --credit a2 --amount 1 --id x", "account open x --asset USD/2", "ledger create other", "erase account a1",
+            "ledger close bank --before 2020-01-01"])
+        {
+            var run = await TryAsync(follower.Url, write);
+            Assert.Contains("This is a follower.", run.Error, StringComparison.Ordinal);
+            Assert.Equal(ExitCode.Unavailable, run.Code);
+        }
+
+        using var strong = await GetAsync(follower.Url + "/v1/ledgers/bank/accounts/a1?consistency=strong");
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, strong.StatusCode);
+    }
+
+    [Fact]
+    public async Task An_erasure_names_the_follower_and_leaves_no_byte_in_its_copy()
+    {
+        await using var source = await RunningServer.StartAsync(_scratch.Data);
+        await OpenBankAsync(source.Url, shards: 1, Trust);
+        await using var follower = await FollowAsync(source.Url);
+        await CaughtUpAsync(follower.Url, source.Url);
+        Assert.True(CopyHas("Lovelace-3"));
+
+        var erasure = await RunAsync(source.Url, "erase account a3");
+        await CaughtUpAsync(follower.Url, source.Url);
+
+        Assert.Contains($"the follower {follower.Url}", erasure.Out, StringComparison.Ordinal);
+        Assert.Equal((false, true), (CopyHas("Lovelace-3"), CopyHas("Lovelace-4")));
+        Assert.DoesNotContain("Lovelace", (await RunAsync(follower.Url, "account show a3")).Out, StringComparison.Ordinal);
+
+        bool CopyHas(string word) => ErasureTests.FilesIn(Copy).Any(file => file.AsSpan().IndexOf(Encoding.UTF8.GetBytes(word)) >= 0);
+    }
+
+    [Fact]
+    public async Task A_follower_goes_through_changes_of_the_key_and_blocks_whose_key_is_gone()
+    {
+        await using (var first = await RunningServer.StartAsync(_scratch.Data))
+        {
+            await OpenBankAsync(first.Url, shards: 1, Trust);
+            await first.StopAsync();
+        }
+
+        var old = TrustedKeys.Parse(await File.ReadAllTextAsync(Trust))[0].KeyId;
+        await RunAsync("", "signing-key change --data " + _scratch.Data);
+        await using (var second = await RunningServer.StartAsync(_scratch.Data))
+        {
+            await RunAsync(second.Url, "ledger create later");
+            await using var early = await RunningServer.StartFollowerAsync(_scratch["early"], Trust, new FollowedService(new(second.Url)));
+            await CaughtUpAsync(early.Url, second.Url);
+            await RunAsync(second.Url, $"signing-key forget {old:x8} --data {_scratch.Data}");
+            await RunAsync(second.Url, "signing-key history --ledger later -o " + Trust);
+            await second.StopAsync();
+        }
+
+        // A new index has no checkpoints of the old key, and the file of trusted keys has only the new one.
+        await ForkAsync(_scratch.Data, _scratch["restored"]);
+        await using var source = await RunningServer.StartCopyAsync(_scratch["restored"]);
+        await using var follower = await FollowAsync(source.Url);
+
+        await CaughtUpAsync(follower.Url, source.Url);
+
+        await AssertSameBlocksAsync(_scratch["restored"], Copy);
+    }
+
+    [Fact]
+    public async Task A_follower_copies_nothing_that_no_trusted_key_signs_and_says_why()
+    {
+        await using var source = await RunningServer.StartAsync(_scratch.Data);
+        await using var stranger = await RunningServer.StartAsync(_scratch["stranger"]);
+        await RunAsync(stranger.Url, "signing-key history --ledger synod -o " + Trust);
+        await CreateKeyAsync(stranger.Url, stranger.Data);
+
+        await using var follower = await FollowAsync(source.Url, stranger.Url);
+
+        await StatusWithAsync(follower.Url, "which the file of trusted keys does not allow");
+        await StatusWithAsync(follower.Url, "Put a key that may read all ledgers into SYNOD_API_KEY.");
+        Assert.Equal(0, (await TryAsync(follower.Url, "status --json")).Json.GetProperty("shards")[0].GetProperty("height").GetInt32());
+    }
+
+    [Fact]
+    public async Task After_a_promotion_receipts_of_the_old_machine_are_refused_and_it_does_not_start()
+    {
+        var (url, key) = ("http://127.0.0.1:" + Ports.Free(), Path.Combine(_scratch.Data, "signing.key"));
+        await using (var source = await RunningServer.StartAsync(_scratch.Data))
+        {
+            await OpenBankAsync(source.Url, shards: 1, Trust);
+            await PayAsync(source.Url, "kept", 2);
+            await using (var follower = await ServerProcess.StartAsync(Copy, "--follow", source.Url, "--trust", Trust, "--urls", url))
+            {
+                await CaughtUpAsync(url, source.Url);
+                await AssertRefusedAsync($"promote --data {Copy} --key {key}", "A follower runs on");
+            }
+
+            await PayAsync(source.Url, "lost", 1);
+            await RunAsync(source.Url, "receipt get kept-1 -o " + _scratch["kept"]);
+            await RunAsync(source.Url, "receipt get lost-0 -o " + _scratch["lost"]);
+            await source.StopAsync();
+        }
+
+        await AssertRefusedAsync($"serve --data {Copy} --urls http://127.0.0.1:0", "is a follower's directory");
+        await AssertRefusedAsync($"promote --data {Copy} --key {Path.Combine(Copy, "signing.key")}", "does not have the key");
+        Assert.Matches(@"bank/0 +5 +20", (await RunAsync("", $"promote --data {Copy} --key {key}")).Out);
+        await using (var promoted = await ServerProcess.StartAsync(Copy, "--urls", url))
+        {
+            await PayAsync(url, "new", 1);
+            await RunAsync(url, "receipt get new-0 -o " + _scratch["new"]);
+            await RunAsync(url, "signing-key history -o " + _scratch["bank.keys"]);
+            await CreateKeyAsync(url, Copy);
+
+            await AssertRefusedAsync($"serve --data {_scratch.Data} --urls http://127.0.0.1:0", $"The follower {url} was promoted");
+        }
+
+        Assert.Equal(
+            [ExitCode.Ok, ExitCode.Ok, ExitCode.VerificationFailed],
+            await Task.WhenAll(((string[])["kept", "new", "lost"])
+                .Select(async name => (await TryAsync("", $"receipt verify {_scratch[name]} --key {_scratch["bank.keys"]}")).Code)));
+        await CliRun.AssertAuditAsync(Copy);
+
+        // The old machine reaches no follower now, so it serves.
+        await using var old = await RunningServer.StartCopyAsync(_scratch.Data);
+        await AssertRefusedAsync($"serve --follow {old.Url} --trust {Trust} --data {Copy} --urls http://127.0.0.1:0", "a server's");
+    }
+
+    [Theory]
+    [InlineData("serve --follow ledger.example.com --trust TRUST", "--follow takes a URL")]
+    [InlineData("serve --follow SOURCE", "--follow needs --trust FILE")]
+    [InlineData("serve --follow SOURCE --trust TRUST", "cannot be used as a file of trusted keys")]
+    [InlineData("serve --follow SOURCE --trust TRUST --acceptors 3", "--acceptors does not go with --follow")]
+    [InlineData("serve --trust TRUST", "--trust is for --follow")]
+    [InlineData("promote", "Give the original's signing key")]
+    [InlineData("promote --lost", "is no follower's directory")]
+    public async Task A_command_line_that_cannot_be_meant_is_refused(string line, string message)
+    {
+        using var source = new ClosedPort();
+        _scratch.Write("service.keys", "no key\n");
+        line = line.Replace("TRUST", Trust, StringComparison.Ordinal).Replace("SOURCE", source.Url, StringComparison.Ordinal);
+
+        await AssertRefusedAsync($"{line} --data {Copy}{(line[0] == 's' ? " --urls http://127.0.0.1:0" : "")}", message);
+
+        Assert.False(File.Exists(Path.Combine(Copy, "synod.json")));
+    }
+
+    private Task<RunningServer> FollowAsync(params string[] sources) =>
+        RunningServer.StartFollowerAsync(Copy, Trust, [.. sources.Select(url => new FollowedService(new Uri(url)))]);
+
+    // The kill comes when the follower has copied some of the payments, while more are made.
+    private static async Task KillDuringPaymentsAsync(ServerProcess victim, string follower, string source, string prefix)
+    {
+        var paying = PayUntilAsync();
+        await UntilAsync(async () => (await TryAsync(follower, $"transaction show {prefix}3-0")).Code == ExitCode.Ok || paying.IsCompleted);
+        Assert.False(paying.IsCompleted);
+        await victim.KillAsync();
+        await paying;
+
+        async Task PayUntilAsync()
+        {
+            try
+            {
+                for (var round = 0; !victim.HasEnded; round++)
+                {
+                    await PayAsync(source, prefix + round, 8);
+                }
+            }
+            catch (HttpRequestException e) when (e.StatusCode is null && victim.Url == source)
+            {
+                // The source was killed.
+            }
+        }
+    }
+
+    /// <summary>Locks a running server, and returns a key that may only read.</summary>
+    private static async Task<string> CreateKeyAsync(string url, string data)
+    {
+        await RunAsync("", $"key create ops --may administer --data {data}");
+        var key = (await RunAsync("", $"key create auditor --may read --data {data} --json")).Json.GetProperty("secret").GetString()!;
+        await UntilAsync(async () => (await TryAsync(url, "whoami", key)).Out.Contains("auditor", StringComparison.Ordinal));
+        return key;
+    }
+
+    private static async Task AssertRefusedAsync(string line, string message)
+    {
+        var run = await CliRun.Of(line.Split(' '), until: "Listening on");
+        Assert.Contains(message, run.Error, StringComparison.Ordinal);
+        Assert.Equal(ExitCode.Usage, run.Code);
+    }
+}

@@ -1,0 +1,54 @@
+using Synod.Azurite;
+using Synod.Cli;
+
+namespace Synod.Silo.Tests;
+
+/// <summary>Silos as the source of a follower (docs/followers.md).</summary>
+[Collection(nameof(SiloProcessTests))]
+public sealed class FollowedSiloTests
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+
+    [Fact]
+    public async Task A_silo_on_tables_is_followed_and_ends_at_its_next_start_if_the_follower_was_promoted()
+    {
+        using var scratch = new Scratch();
+        await using var azurite = await AzuriteServer.StartAsync();
+        var (key, url) = (scratch["signing.key"], "http://127.0.0.1:" + Ports.Free());
+        await using var silo = await SiloProcess.StartAsync(azurite.ConnectionString, key);
+        await CopyAsync(scratch, silo.Url, url);
+        Assert.Equal(0, await silo.StopAsync());
+
+        await RunAsync($"promote --data {scratch["copy"]} --key {key}");
+        await using var promoted = await ServerProcess.StartAsync(scratch["copy"], "--urls", url);
+        await using var again = await silo.StartAgainAsync();
+
+        Assert.Equal(1, await again.EndAsync().WaitAsync(Patience));
+        Assert.Contains($"The follower {url} was promoted", again.Output, StringComparison.Ordinal);
+    }
+
+    /// <summary>Starts a follower, makes a ledger in the source, and waits until the follower has it and the source has noted it.</summary>
+    internal static async Task CopyAsync(Scratch scratch, string source, string url)
+    {
+        await RunAsync($"signing-key history --ledger synod -o {scratch["service.keys"]} --server {source}");
+        await using var follower = await ServerProcess.StartAsync(
+            scratch["copy"], "--follow", source, "--trust", scratch["service.keys"], "--urls", url);
+        await RunAsync($"ledger create followed --shards 2 --server {source}");
+        await RunAsync($"account open ada --asset EUR/2 --ledger followed --server {source}");
+        using var patience = new CancellationTokenSource(Patience);
+        using var looks = new PeriodicTimer(TimeSpan.FromMilliseconds(200));
+        while (!(await CliRun.Of($"balances --ledger followed --server {url}")).Out.Contains("EUR", StringComparison.Ordinal))
+        {
+            await looks.WaitForNextTickAsync(patience.Token);
+        }
+
+        Assert.Contains(url, (await RunAsync($"erase account ada --ledger followed --server {source}")).Out, StringComparison.Ordinal);
+    }
+
+    private static async Task<CliRun> RunAsync(string line)
+    {
+        var run = await CliRun.Of(line);
+        Assert.True(run.Code == ExitCode.Ok, run.Out + run.Error);
+        return run;
+    }
+}
