@@ -19,6 +19,7 @@ public static class BugCatalog
         .. StepBugs.All,
         .. RegisterBugs.All,
         .. BookkeepingBugs.All,
+        .. CopyBugs.All,
     ];
 
     /// <summary>Those that the simulator catches.</summary>

@@ -34,6 +34,9 @@ public sealed record SeededBug
     /// <summary>True if it is sought in the runs of three machines, not in those of a ledger.</summary>
     public bool IsOfMachines { get; init; }
 
+    /// <summary>True if it is sought in the runs of a follower with two sources.</summary>
+    public bool IsOfFollowers { get; init; }
+
     /// <summary>What goes wrong, a sentence.</summary>
     public required string Harm { get; init; }
 

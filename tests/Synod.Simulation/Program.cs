@@ -14,6 +14,7 @@ without.AcceptOnlyFromAmong([.. FaultMix.Without.Keys]);
 var clients = new Option<int?>("--clients") { Description = "At most so many clients." };
 var operations = new Option<int?>("--operations") { Description = "At most so many operations a client." };
 var machines = new Option<bool>("--machines") { Description = "Three machines without a ledger: first starts, texts, lost disks." };
+var followers = new Option<bool>("--followers") { Description = "A follower of two sources, of which one is a fork of the other." };
 var transcript = new Option<bool>("--transcript") { Description = "Prints what happened." };
 var quiet = new Option<bool>("--quiet") { Description = "Prints failures and the sum only." };
 var bug = new Option<string?>("--bug")
@@ -23,7 +24,7 @@ var bug = new Option<string?>("--bug")
 
 var command = new RootCommand("Simulates whole deployments under faults, one seed a run.")
 {
-    seed, runs, minutes, threads, without, clients, operations, machines, transcript, quiet, bug,
+    seed, runs, minutes, threads, without, clients, operations, machines, followers, transcript, quiet, bug,
 };
 command.SetAction(parsed =>
 {
@@ -38,6 +39,7 @@ command.SetAction(parsed =>
         First = new RunOptions(first)
         {
             IsOfMachines = parsed.GetValue(machines),
+            IsOfFollowers = parsed.GetValue(followers),
             Without = parsed.GetValue(without) ?? [],
             MaxClients = parsed.GetValue(clients),
             MaxOperations = parsed.GetValue(operations),

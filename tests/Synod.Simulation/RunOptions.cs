@@ -7,6 +7,9 @@ public sealed record RunOptions(ulong Seed)
     /// <summary>True for three machines without a ledger: their first start, a decided text, and lost disks.</summary>
     public bool IsOfMachines { get; init; }
 
+    /// <summary>True for a follower of two sources, of which one is a fork of the other.</summary>
+    public bool IsOfFollowers { get; init; }
+
     /// <summary>Classes of faults that are left out (<see cref="FaultMix.Without"/>).</summary>
     public IReadOnlyList<string> Without { get; init; } = [];
 
@@ -21,6 +24,7 @@ public sealed record RunOptions(ulong Seed)
         "dotnet run -c Release --project tests/Synod.Simulation -- --seed ",
         Seed.ToString(System.Globalization.CultureInfo.InvariantCulture),
         IsOfMachines ? " --machines" : "",
+        IsOfFollowers ? " --followers" : "",
         string.Concat(Without.Select(name => $" --without {name}")),
         MaxClients is { } clients ? $" --clients {clients}" : "",
         MaxOperations is { } operations ? $" --operations {operations}" : "",

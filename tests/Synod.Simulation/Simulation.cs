@@ -62,6 +62,11 @@ public sealed class Simulation : IDisposable
             return MachinesSimulation.Run(options);
         }
 
+        if (options.IsOfFollowers)
+        {
+            return FollowersSimulation.Run(options);
+        }
+
         using var simulation = new Simulation(options);
         try
         {

@@ -17,7 +17,9 @@ internal sealed class SimLogs(World world, SimProcess process) : ILoggerFactory,
     public void Log<TState>(
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        var line = $"{process} says: {formatter(state, exception)}";
+        // Without the signatures of checkpoints, which are other ones in every run.
+        var lines = formatter(state, exception).Split('\n').Where(text => !text.StartsWith('—'));
+        var line = $"{process} says: {string.Join('\n', lines)}";
         world.Log(line);
         if (logLevel == LogLevel.Critical)
         {

@@ -1,0 +1,28 @@
+using static Synod.SeededBugs.Checkers;
+
+namespace Synod.SeededBugs;
+
+/// <summary>Synod.Runtime: a follower's copy of another service.</summary>
+internal static class CopyBugs
+{
+    private const string Chain = "src/Synod.Runtime/Followers/FollowedChain.cs";
+
+    public static IReadOnlyList<SeededBug> All { get; } =
+    [
+        OfFollowers(
+            "follower-takes-a-block-early", ChainAudits, "A follower takes a block before what it names in other shards.",
+            new(Chain, "state => state.TreeSize > position", "state => state.TreeSize >= position")),
+        OfFollowers(
+            "follower-settles-books-early", BooksBalance, "A follower takes the last step of a closing before all shards have the first.",
+            new(Chain, "state.Closing.Before >= closed.Before", "state.Height > 0")),
+        OfFollowers(
+            "follower-misses-an-erasure", VotesNeverGoBack, "A follower keeps metadata that the source has erased.",
+            new(Chain, "await Shard.EraseCopyAsync(erased);", "await Task.CompletedTask;")),
+        OfFollowers(
+            "follower-forgets-its-checkpoints", ReceiptsVerify, "After a crash a follower has no checkpoint to show as evidence.",
+            new(Chain, "await _ports.Notes.KeepCheckpointsAsync(Key, [.. signed.Values.Select(note => note.ToString())]);", "")),
+    ];
+
+    private static SeededBug OfFollowers(string name, string checker, string harm, SourceEdit edit) =>
+        new() { Name = name, Checker = checker, MaxSeeds = 300, IsOfFollowers = true, Harm = harm, Edits = [edit] };
+}

@@ -1,0 +1,28 @@
+using Synod.Ledger;
+using Synod.Runtime;
+
+namespace Synod.Simulation;
+
+/// <summary>A follower's durable notes.</summary>
+/// <param name="pass">Lets the time of a write pass, in which the follower may crash.</param>
+internal sealed class SimFollowerNotes(Func<Task> pass) : IFollowerNotes
+{
+    private readonly Dictionary<ShardKey, IReadOnlyList<string>> _checkpoints = [];
+
+    public IReadOnlyList<Discrepancy> Evidence { get; private set; } = [];
+
+    public async ValueTask KeepEvidenceAsync(Discrepancy discrepancy)
+    {
+        Evidence = [.. Evidence, discrepancy];
+        await pass();
+    }
+
+    public ValueTask<IReadOnlyList<string>> ReadCheckpointsAsync(ShardKey shard) => new(_checkpoints.GetValueOrDefault(shard, []));
+
+    public async ValueTask KeepCheckpointsAsync(ShardKey shard, IReadOnlyList<string> checkpoints)
+    {
+        await pass();
+        _checkpoints[shard] = checkpoints;
+        await pass();
+    }
+}

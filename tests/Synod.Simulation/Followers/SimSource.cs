@@ -1,0 +1,172 @@
+using System.Text;
+using Synod.Consensus;
+using Synod.Ledger;
+using Synod.Runtime;
+using Synod.Storage.Memory;
+
+namespace Synod.Simulation;
+
+/// <summary>A server that a follower reads, with a client of its own that pays, reserves, erases and closes books.</summary>
+internal sealed class SimSource(World world, string name, int shards, ICheckpointSigner signer)
+{
+    public const string Origin = "sim";
+
+    private const int Accounts = 6;
+
+    private static readonly ShardOptions Options = new() { HoldTimeout = TimeSpan.FromSeconds(1) };
+
+    private readonly SimRandom _random = world.Random.Fork();
+    private readonly SlotDisk _disk = new(0);
+    private readonly HashSet<TransactionId> _erased = [];
+    private EmbeddedLedgers? _ledgers;
+    private int _starts;
+    private int _operations;
+
+    public string Name => name;
+
+    /// <summary>Its present incarnation; null before the first.</summary>
+    public SimProcess? Process { get; private set; }
+
+    /// <summary>True once its ledger has its accounts.</summary>
+    public bool HasLedger { get; private set; }
+
+    /// <summary>Ends the client's work. It then completes its erasures.</summary>
+    public bool IsEnding { get; set; }
+
+    /// <summary>True once the client has ended.</summary>
+    public bool IsDone { get; private set; }
+
+    /// <summary>The metadata of a transaction.</summary>
+    public static string SecretOf(TransactionId id) => $"the secret of {id}.";
+
+    /// <summary>The blocks that a store has of a shard.</summary>
+    public static IEnumerable<ReadOnlyMemory<byte>> BlocksIn(SlotDisk disk, ShardKey shard)
+    {
+        for (var slot = new Slot(1); disk.Rows.Find(shard, slot)?.State.Vote is { } vote; slot = slot.Next)
+        {
+            yield return vote.Value;
+        }
+    }
+
+    public IEnumerable<ReadOnlyMemory<byte>> BlocksOf(ShardKey shard) => BlocksIn(_disk, shard);
+
+    /// <summary>Takes over the votes that another server has at this moment. From then on the two make two histories.</summary>
+    public void CopyFrom(SimSource other, IEnumerable<ShardKey> keys)
+    {
+        foreach (var key in keys)
+        {
+            for (var slot = new Slot(1); other._disk.Rows.Find(key, slot) is { } row; slot = slot.Next)
+            {
+                _disk.Rows.Write(key, slot, SlotRecord.Encode(row.State), SlotVersion.None);
+            }
+        }
+
+        _erased.UnionWith(other._erased);
+    }
+
+    /// <summary>Crashes it if it runs, and starts it after some time, without its index.</summary>
+    public void RestartAfter(TimeSpan time)
+    {
+        Process?.Crash();
+        var process = Process = new SimProcess(world, name, ++_starts) { PausedUntil = world.Now + time };
+        var votes = new SimSlotStore(world, _disk, process, () => FaultMix.None, (_, _, _, _) => { });
+        var ledgers = _ledgers = new EmbeddedLedgers(
+            new EmbeddedPorts(
+                [StoredAcceptor.Over(votes)], new MemoryShardIndex(), signer, new SimEntropy(_random.Fork()), process.Time, Origin),
+            Options, new SimLogs(world, process));
+        process.Run(async () =>
+        {
+            await ledgers.StartAsync(CancellationToken.None);
+            await WorkAsync(process, ledgers);
+        });
+    }
+
+    /// <summary>The way of a follower's process to this server.</summary>
+    public IBlockSource From(SimProcess follower, Network network) => new Way(this, follower, network);
+
+    private static AccountId AccountOf(int number) => AccountId.Parse($"a{number}");
+
+    private async Task WorkAsync(SimProcess process, EmbeddedLedgers ledgers)
+    {
+        await ledgers.CreateLedgerAsync(Topology.Ledger, shards, CancellationToken.None);
+        await SubmitAsync(ledgers, [.. Enumerable.Range(0, Accounts)
+            .Select(n => new OpenAccount(AccountOf(n), Asset.Parse("USD/2")) { Overdraft = Overdraft.Unlimited })]);
+        HasLedger = true;
+        while (!IsEnding)
+        {
+            // Most of the work comes in bursts, so that a long absence does not make a long run.
+            await process.PassAsync(TimeSpan.FromMilliseconds(_random.Below(_operations < 25 ? _random.Pick([5, 5, 60, 900]) : 60_000)));
+            await OperateAsync(process, ledgers, TransactionId.Parse($"{name}-{++_operations}"));
+        }
+
+        foreach (var id in _erased.OrderBy(id => id.Value, StringComparer.Ordinal))
+        {
+            await ledgers.EraseMetadataAsync(Topology.Ledger, new MetadataOwner(id), CancellationToken.None);
+        }
+
+        IsDone = true;
+    }
+
+    private async Task OperateAsync(SimProcess process, EmbeddedLedgers ledgers, TransactionId id)
+    {
+        var (debit, earlier) = (_random.Below(Accounts), TransactionId.Parse($"{name}-{_random.Between(1, _operations)}"));
+        var transfer = new Transfer(AccountOf(debit), AccountOf((debit + _random.Between(1, Accounts - 1)) % Accounts), new Amount(5));
+        var secret = Metadata.TryCreate([new("note", SecretOf(id))], out var made, out var why) ? made : throw new FormatException(why);
+        switch (_random.Below(10))
+        {
+            case 0:
+                var yesterday = Timestamp.From(process.Time.GetUtcNow().AddDays(-1));
+                await ledgers.CloseBooksAsync(Topology.Ledger, yesterday, CancellationToken.None);
+                break;
+            case 1 or 2:
+                _erased.Add(earlier);
+                await ledgers.EraseMetadataAsync(Topology.Ledger, new MetadataOwner(earlier), CancellationToken.None);
+                break;
+            case 3:
+                await SubmitAsync(ledgers, new SubmitTransaction(id, [transfer], default(PendingTerms), secret, default));
+                await SubmitAsync(ledgers, _random.Chance(0.5) ? new PostPending(id, null) : new VoidPending(id));
+                break;
+            default:
+                await SubmitAsync(ledgers, new SubmitTransaction(id, [transfer], null, secret, default));
+                break;
+        }
+    }
+
+    private static async Task SubmitAsync(EmbeddedLedgers ledgers, params Command[] commands) =>
+        await ledgers.SubmitAsync(Topology.Ledger, commands, CancellationToken.None);
+
+    // Answers travel as text, which the transcript leaves out: a signature is another one every time.
+    private sealed class Way(SimSource source, SimProcess follower, Network network) : IBlockSource
+    {
+        private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+
+        public string Name => source.Name;
+
+        public async ValueTask<ReadOnlyMemory<byte>> ReadBlocksAsync(
+            ShardKey shard, ulong from, TimeSpan wait, CancellationToken cancellationToken) => Convert.FromBase64String(await AskAsync(
+                $"{shard} from {from}", wait,
+                async ledgers => Convert.ToBase64String(
+                    (await ledgers.AskAsync(shard.Ledger, new ReadBlocks(shard.Number, from, wait), CancellationToken.None))!.Value.Span),
+                cancellationToken));
+
+        public async ValueTask<ReadOnlyMemory<byte>> ProveAsync(
+            ShardKey shard, ulong oldSize, ulong? height, CancellationToken cancellationToken) => Encoding.UTF8.GetBytes(await AskAsync(
+                $"prove {shard} since {oldSize}", TimeSpan.Zero,
+                async ledgers => (await ledgers.AskAsync(shard.Ledger, new ProveCheckpoint(shard.Number, oldSize, height), default))!,
+                cancellationToken));
+
+        private async Task<string> AskAsync(
+            string what, TimeSpan wait, Func<EmbeddedLedgers, Task<string>> ask, CancellationToken cancellationToken)
+        {
+            try
+            {
+                return await network.CallAsync(follower, Name, () => source.Process, what, _ => ask(source._ledgers!), mayRepeat: false)
+                    .WaitAsync(wait + Patience, follower.Time, cancellationToken);
+            }
+            catch (Exception e) when (e is TimeoutException or UnavailableException or LedgerNotFoundException or NotYetException)
+            {
+                throw new SourceException(e.GetType().Name);
+            }
+        }
+    }
+}
