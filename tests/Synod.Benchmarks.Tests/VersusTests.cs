@@ -22,6 +22,7 @@ public class VersusTests
     [InlineData("--loads matches none of: one by one, 64 connections;", null, "--loads", "128")]
     [InlineData("--duration is over 0 seconds.", null, "--duration", "0")]
     [InlineData("--warm-up is at least 0.", null, "--warm-up", "-1")]
+    [InlineData("--follower is for servers without --keys.", null, "--follower", "--keys")]
     public async Task A_plan_that_cannot_be_meant_is_refused(string message, string? program, params string[] options)
     {
         using var errors = new StringWriter();

@@ -23,24 +23,28 @@ internal sealed class VersusBench : IAsyncDisposable
             builds.Add(await (VersusPlan.IsSilo(program)
                 ? bench.StartSiloAsync(program, plan, cancellationToken)
                 : bench.StartServerAsync(program, plan, cancellationToken)));
+            if (plan.HasFollowers)
+            {
+                builds.Add(await bench.StartFollowedAsync(program, plan, cancellationToken));
+            }
         }
 
-        var sessions = new List<LoadSession>();
+        var sessions = new List<(LoadSession Session, Build Build)>();
         foreach (var (load, build) in plan.Loads.SelectMany(load => builds.Select(build => (load, build))))
         {
-            sessions.Add(await bench.ConnectAsync(load, build, cancellationToken));
+            sessions.Add((await bench.ConnectAsync(load, build, cancellationToken), build));
         }
 
         var all = await Rounds.RunAsync(
-            plan.WarmUp + plan.Rounds, sessions, session => session.SendAsync(long.MaxValue, plan.Duration, cancellationToken));
-        foreach (var session in sessions)
+            plan.WarmUp + plan.Rounds, sessions, one => MeasureAsync(one.Session, one.Build, plan.Duration, cancellationToken));
+        foreach (var (session, _) in sessions)
         {
             await session.CheckAsync(cancellationToken);
         }
 
         var byLoad = all.Select(rounds => rounds.Skip(plan.WarmUp).ToArray()).Chunk(builds.Count);
         return new VersusReport(
-            MachineReport.Of(plan.Directory), plan.Programs, plan.Rounds,
+            MachineReport.Of(plan.Directory), [.. builds.Select(build => build.Name)], plan.Rounds,
             [.. plan.Loads.Zip(byLoad).SelectMany(load => VersusRow.Of(load.First.Name, load.Second))]);
     }
 
@@ -50,6 +54,21 @@ internal sealed class VersusBench : IAsyncDisposable
         {
             await cleanUp();
         }
+    }
+
+    // The server's processor time counts until its follower has all blocks: one that lags would cost it too little.
+    private static async Task<LoadMeasurement> MeasureAsync(
+        LoadSession session, Build build, TimeSpan duration, CancellationToken cancellationToken)
+    {
+        var round = await session.SendAsync(long.MaxValue, duration, cancellationToken);
+        if (build.Follower is not { } follower)
+        {
+            return round;
+        }
+
+        var before = build.Usage().Cpu;
+        await follower.CatchUpAsync(cancellationToken);
+        return round with { Cpu = round.Cpu + (build.Usage().Cpu - before) };
     }
 
     private static async Task<string> CreateKeyAsync(string data, CancellationToken cancellationToken)
@@ -65,14 +84,23 @@ internal sealed class VersusBench : IAsyncDisposable
         var key = plan.HasKeys ? await CreateKeyAsync(data, cancellationToken) : null;
         var server = await ChildProgram.StartServerAsync(program, ["--data", data, "--urls", "http://127.0.0.1:0"], cancellationToken);
         _cleanUp.Push(server.DisposeAsync);
-        return new Build(server.Address with { ApiKey = key }, server.Usage);
+        return new Build(program, server.Address with { ApiKey = key }, server.Usage);
+    }
+
+    private async Task<Build> StartFollowedAsync(string program, VersusPlan plan, CancellationToken cancellationToken)
+    {
+        var server = await StartServerAsync(program, plan, cancellationToken);
+        var directory = Keep(BenchDirectory.Create(plan.Directory)).Root;
+        var follower = await BenchFollower.StartAsync(program, server.Address.Url, directory, cancellationToken);
+        _cleanUp.Push(follower.DisposeAsync);
+        return server with { Name = program + ", with a follower", Follower = follower };
     }
 
     private async Task<Build> StartSiloAsync(string program, VersusPlan plan, CancellationToken cancellationToken)
     {
         var cluster = await BenchCluster.StartAsync(new ClusterPlan(plan.Directory, Acceptors: 1, program), silos: 1, cancellationToken);
         _cleanUp.Push(cluster.DisposeAsync);
-        return new Build(cluster.Silos[0].Program.Address, cluster.Usage);
+        return new Build(program, cluster.Silos[0].Program.Address, cluster.Usage);
     }
 
     private async Task<LoadSession> ConnectAsync(VersusLoad load, Build build, CancellationToken cancellationToken)
@@ -94,5 +122,5 @@ internal sealed class VersusBench : IAsyncDisposable
         return thing;
     }
 
-    private sealed record Build(ServerAddress Address, Func<ResourceUsage> Usage);
+    private sealed record Build(string Name, ServerAddress Address, Func<ResourceUsage> Usage, BenchFollower? Follower = null);
 }

@@ -18,11 +18,12 @@ internal static class VersusCommand
         var warmUp = LoadOptions.Of("--warm-up", "Rounds before those that are measured.", 3);
         var keys = LoadOptions.Of("--keys", "Servers ask for an access key.", false);
         var tracing = LoadOptions.Of("--tracing", "Traces are sent to a collector in this process, which drops them.", false);
+        var follower = LoadOptions.Of("--follower", "Each server is measured twice: alone, and with a follower.", false);
         var directory = LoadOptions.Of<string?>("--directory", "Where stores are made, on a disk. They are deleted afterwards.", null);
         var json = LoadOptions.Of<string?>("--json", "A file for the result.", null);
         var command = new Command("versus", "Loads on several builds, which stay up and get short rounds in turn.")
         {
-            programs, only, rounds, seconds, warmUp, keys, tracing, directory, json,
+            programs, only, rounds, seconds, warmUp, keys, tracing, follower, directory, json,
         };
         command.SetAction(async (parsed, stop) =>
         {
@@ -31,7 +32,10 @@ internal static class VersusCommand
                 parsed.GetRequiredValue(programs),
                 [.. VersusLoad.All.Where(load => texts.Any(text => load.Name.Contains(text, StringComparison.Ordinal)))],
                 Rounds.Checked(parsed.GetValue(rounds)), parsed.GetValue(warmUp), TimeSpan.FromSeconds(parsed.GetValue(seconds)),
-                parsed.GetValue(keys), parsed.GetValue(directory));
+                parsed.GetValue(keys), parsed.GetValue(directory))
+            {
+                HasFollowers = parsed.GetValue(follower),
+            };
             if (plan.Problem() is { } problem)
             {
                 throw new BenchmarkException(problem, ExitCode.Usage);

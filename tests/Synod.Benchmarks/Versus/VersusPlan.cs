@@ -12,6 +12,9 @@ internal sealed record VersusPlan(
     IReadOnlyList<string> Programs, IReadOnlyList<VersusLoad> Loads, int Rounds, int WarmUp, TimeSpan Duration, bool HasKeys,
     string? Directory)
 {
+    /// <summary>True if each server is measured twice: alone, and with a follower.</summary>
+    public bool HasFollowers { get; init; }
+
     /// <summary>True if a program is a silo.</summary>
     public static bool IsSilo(string program) => Path.GetFileName(program) == "Synod.Silo.dll";
 
@@ -22,6 +25,7 @@ internal sealed record VersusPlan(
         : WarmUp < 0 ? "--warm-up is at least 0."
         : Duration <= TimeSpan.Zero ? "--duration is over 0 seconds."
         : HasKeys && Programs.Any(IsSilo) ? "--keys is for servers."
+        : HasFollowers && (HasKeys || Programs.Any(IsSilo)) ? "--follower is for servers without --keys."
         : null;
 }
 
