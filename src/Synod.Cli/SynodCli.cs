@@ -79,6 +79,7 @@ public static class SynodCli
             AuditCommand.Build(options),
             BackupCommands.BuildBackup(options),
             BackupCommands.BuildRestore(options),
+            MendCommand.Build(options),
             PromoteCommand.Build(options),
             EraseCommand.Build(options),
             DeleteOldIndexCommand.Build(options),

@@ -99,6 +99,7 @@ internal sealed class LedgerHost : ILedgerHost, IAsyncDisposable, IDisposable
                 new CryptographicEntropy(), _time, directory.Origin)
             {
                 Format = directory.Format,
+                Mending = directory.Mending(),
                 Warnings = directory.Warnings,
             },
             new ShardOptions { WhenDeposed = WhenDeposed.StandBy },

@@ -31,6 +31,9 @@ public sealed record ClusterPorts(
     /// <summary>The store's declared format; null for a store that declares none.</summary>
     public IStoreFormat? Format { get; init; }
 
+    /// <summary>The ports for mending the votes; null for a store that is not mended.</summary>
+    public MendingPorts? Mending { get; init; }
+
     /// <summary>Warnings about the store, for operators.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 

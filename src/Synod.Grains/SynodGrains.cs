@@ -35,6 +35,8 @@ public static class SynodGrains
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SlotStorage>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SiloAdmission>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloShards>());
+        silo.Services.AddSingleton<SiloMending>();
+        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloMending>());
         silo.Services.AddSingleton<SiloReport>();
         silo.Services.AddSingleton<ClusterReport>();
         silo.Services.AddSingleton<ClusterWrites>();

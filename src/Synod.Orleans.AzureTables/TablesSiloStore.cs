@@ -65,6 +65,9 @@ public sealed class TablesSiloStore : SiloStore
     public override ICheckpointLog Checkpoints => Tables.Checkpoints;
 
     /// <inheritdoc/>
+    public override MendingPorts Mending => Tables.Mending(new CheckNotesFile(_index));
+
+    /// <inheritdoc/>
     public override IReadOnlyList<string> Warnings { get; }
 
     /// <summary>Opens a store, or creates one where there is none.</summary>

@@ -21,6 +21,8 @@ internal sealed class DiskSiloStore(SqliteStoreDirectory directory, SiloSeat sea
 
     public override IStoreFormat Format => directory.Format;
 
+    public override MendingPorts Mending => directory.Mending(ownIndex);
+
     public override IReadOnlyList<string> Warnings => directory.Warnings;
 
     /// <exception cref="StoreDirectoryException">The directory cannot be used.</exception>

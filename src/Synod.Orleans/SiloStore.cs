@@ -30,6 +30,9 @@ public abstract class SiloStore : IAsyncDisposable
     /// <summary>Keeps the newest checkpoints beside the votes; null for a store that keeps none.</summary>
     public virtual ICheckpointLog? Checkpoints => null;
 
+    /// <summary>The ports for mending the votes; null for a store that is not mended.</summary>
+    public virtual MendingPorts? Mending => null;
+
     /// <summary>Warnings about the store, for operators.</summary>
     public virtual IReadOnlyList<string> Warnings => [];
 

@@ -58,6 +58,7 @@ public static class SynodSiloBuilderExtensions
         SlotStorages = store.CreateSlotStorages(services),
         Checkpoints = store.Checkpoints,
         Format = store.Format,
+        Mending = store.Mending,
         Access = access,
         Warnings = store.Warnings,
         PassingWarnings = () => store.PassingWarnings,

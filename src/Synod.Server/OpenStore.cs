@@ -32,6 +32,9 @@ internal sealed record OpenStore(
     /// <summary>The note of its last backup.</summary>
     public required IBackupNote? BackupNote { get; init; }
 
+    /// <summary>The ports for mending its votes.</summary>
+    public required MendingPorts Mending { get; init; }
+
     /// <summary>Opens or creates the store that the command line names.</summary>
     /// <exception cref="StoreDirectoryException">The data directory cannot be used.</exception>
     /// <exception cref="ServerStartException">
@@ -57,6 +60,7 @@ internal sealed record OpenStore(
             Checkpoints = Checkpoints,
             Format = Format,
             Memberships = memberships,
+            Mending = Mending,
             Warnings = Warnings,
         },
         new ShardOptions { WhenDeposed = WhenDeposed.StandBy },
@@ -83,6 +87,7 @@ internal sealed record OpenStore(
             directory.DisposeAsync)
         {
             BackupNote = new BackupNoteFile(directory.Root),
+            Mending = directory.Mending(),
         };
     }
 
@@ -119,6 +124,7 @@ internal sealed record OpenStore(
                 })
             {
                 BackupNote = store.BackupNote,
+                Mending = store.Mending(new CheckNotesFile(index)),
             };
         }
         catch (Exception error) when (error is AzureTablesStoreException or KeyFileException or StoreDirectoryException)

@@ -22,6 +22,8 @@ internal sealed class MachinesSiloStore(MachinesStore machines, Storage.Sqlite.S
 
     public override IStoreFormat Format => machines;
 
+    public override MendingPorts Mending => machines.Mending(index);
+
     public override IReadOnlyList<string> Warnings { get; } = machines.Warnings;
 
     public override IReadOnlyList<string> PassingWarnings => machines.Missing;

@@ -105,6 +105,9 @@ internal sealed class MachineRoutes(MachineNode node, SignsOfLife signs)
                 return await WriteAsync(http, VotesOf(store), ShardOf(ledger, shard), new Slot(Number<ulong>(slot)));
             case ("GET", ["", var store, var ledger, var shard, var slot]):
                 return await ReadAsync(http, VotesOf(store), ShardOf(ledger, shard), new Slot(Number<ulong>(slot)));
+            case ("GET", ["", var store, var ledger, var shard, var slot, "digests"]):
+                return await VotesOf(store).DigestsAsync(
+                    ShardOf(ledger, shard), new Slot(Number<ulong>(slot)), Number<int>(http.Request.Query["span"]), http.RequestAborted);
             case ("POST", ["", var store, var ledger, var shard, "parts"]):
                 return await ReadPartsAsync(http, VotesOf(store), ShardOf(ledger, shard));
             case ("POST", ["", var store, "destroy"]):

@@ -45,4 +45,9 @@ internal sealed class MachineSlotStore(MachineLink link, string store, int accep
 
     public async ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) =>
         await link.SendAsync(link.Request(HttpMethod.Post, $"{store}/destroy", acceptor), answer => answer, cancellationToken);
+
+    public ValueTask<byte[]> DigestsAsync(ShardKey shard, Slot first, int span, CancellationToken cancellationToken) => link.SendAsync(
+        link.Request(HttpMethod.Get, $"{store}/{shard}/{first}/digests?span={span}", acceptor),
+        answer => answer.Body.Length == VoteDigests.LengthOf(span) ? answer.Body : throw new FormatException("It has no digests."),
+        cancellationToken);
 }

@@ -116,6 +116,11 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
     /// <exception cref="StoreException">The index cannot be used.</exception>
     public SqliteShardIndex OpenIndex() => _directory.OpenIndex(Id);
 
+    /// <summary>The ports for mending this machine's votes.</summary>
+    /// <param name="index">This machine's index.</param>
+    public MendingPorts Mending(SqliteShardIndex index) =>
+        MendingPorts.Of(_node, new CheckNotesFile(index), new CryptographicEntropy(), TimeProvider.System);
+
     /// <summary>One of the store's decided texts.</summary>
     public DecidedText TextOf(ShardKey chain) => new(chain, Votes, new CryptographicEntropy(), TimeProvider.System);
 

@@ -12,6 +12,8 @@ namespace Synod.Storage.Memory;
 /// </summary>
 public sealed class MemorySlotStore : ISlotStore
 {
+    private readonly DamagedRecords _damaged = new();
+
     internal ConcurrentDictionary<(ShardKey Shard, ulong Slot), Row> Rows { get; } = new();
 
     /// <inheritdoc/>
@@ -51,6 +53,9 @@ public sealed class MemorySlotStore : ISlotStore
         return new(Write(shard, slot, SlotRecord.Encode(state), expected));
     }
 
+    /// <inheritdoc/>
+    public IReadOnlyList<DamagedRecord> TakeDamaged() => _damaged.Take();
+
     /// <summary>Writes an encoded record on condition of its version.</summary>
     public SlotWrite Write(ShardKey shard, Slot slot, byte[] record, SlotVersion expected)
     {
@@ -78,7 +83,8 @@ public sealed class MemorySlotStore : ISlotStore
         }
         catch (FormatException e)
         {
-            throw new CorruptRecordException($"The record of slot {slot} of {shard} is damaged: {e.Message}", e);
+            throw _damaged.Note(
+                new DamagedRecord(shard, slot, VersionOf(row.Version)), $"The record of slot {slot} of {shard} is damaged", e);
         }
     }
 

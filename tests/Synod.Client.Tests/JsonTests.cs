@@ -135,7 +135,7 @@ public class JsonTests
         [typeof(ErasureDetails)] = """{"entries":2,"missingAcceptors":[3]}""",
         [typeof(ServiceDetails)] = $$"""
             {"status":"no-quorum","reason":"x","warnings":["y"],"processes":[{{Process}}],"shards":[{{Shard}}],
-            "lastBackup":"{{Time}}"}
+            "lastBackup":"{{Time}}","mending":["z"]}
             """,
         [typeof(ProcessDetails)] = Process,
         [typeof(AcceptorDetails)] = Acceptor,

@@ -48,6 +48,32 @@ public sealed class MachinesProcessTests
     }
 
     [Fact]
+    public async Task Ten_flipped_bytes_in_old_blocks_are_mended_and_told_without_a_restart()
+    {
+        using var scratch = new Scratch();
+        await using var machines = new ThreeMachines(scratch);
+        await machines.StartAsync(1, "Waiting for all machines");
+        await machines.RecoverAsync();
+        await RunAsync(machines, "ledger create bank");
+        foreach (var i in Enumerable.Range(0, 20))
+        {
+            await RunAsync(machines, $"account open a{i} --asset EUR/2 --ledger bank");
+        }
+
+        foreach (var slot in Enumerable.Range(2, 10))
+        {
+            var number = slot < 9 ? 2 : 3;
+            await Rot.RowAsync(machines.DataOf(number), number, slot);
+        }
+
+        await CliRun.AssertAuditAsync(machines.UrlOf(1));
+        await Rot.UntilStatusSaysAsync(
+            machines.Server, @"acceptor 2: .*7 (votes )?damaged, mended", @"acceptor 3: .*3 (votes )?damaged, mended");
+
+        await CliRun.AssertAuditAsync(machines.DataOf(1));
+    }
+
+    [Fact]
     public async Task A_single_server_becomes_three_machines_whose_directories_each_stand_for_the_whole_store()
     {
         using var scratch = new Scratch();

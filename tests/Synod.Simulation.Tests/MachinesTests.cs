@@ -25,5 +25,6 @@ public class MachinesTests
     [Theory]
     [InlineData("equal-texts-both-win")]
     [InlineData("store-name-lacks-an-id")]
+    [InlineData("mended-from-one-other")]
     public void A_seeded_bug_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);
 }

@@ -257,6 +257,34 @@ public abstract class SlotStoreContract : StoreContract<ISlotStore>
     }
 
     [Fact]
+    public async Task Records_are_counted_up_to_the_first_gap()
+    {
+        var store = await OpenAsync();
+        foreach (var slot in new ulong[] { 1, 2, 4 })
+        {
+            await Written(store, new Slot(slot), Sample.Voted(1), SlotVersion.None);
+        }
+
+        Assert.InRange(await store.CountAsync(Shard, One, 10, default), 1, 2);
+        Assert.Equal(1, await store.CountAsync(Shard, One, 1, default));
+        Assert.Equal(0, await store.CountAsync(Shard, new Slot(3), 10, default));
+    }
+
+    [Fact]
+    public async Task Digests_are_over_the_values_of_each_sixteenth_and_pass_over_gaps()
+    {
+        var store = await OpenAsync();
+        var ballot = Sample.Voted(1).Promised;
+        await Written(store, One, new SlotState(ballot, new Vote(ballot, "ab"u8.ToArray())), SlotVersion.None);
+        await Written(store, new Slot(17), new SlotState(ballot, new Vote(ballot, "c"u8.ToArray())), SlotVersion.None);
+
+        var digests = (await store.DigestsAsync(Shard, One, 17, default)).Chunk(32).ToArray();
+
+        string[] parts = ["000000026162ffffffff", .. Enumerable.Repeat("ffffffffffffffff", 7), "0000000163"];
+        Assert.Equal(parts.Select(part => System.Security.Cryptography.SHA256.HashData(Convert.FromHexString(part))), digests);
+    }
+
+    [Fact]
     public async Task A_cancelled_call_does_nothing_and_harms_nothing()
     {
         var store = await OpenAsync();

@@ -45,6 +45,7 @@ public sealed class MachineSlotStoreContract : SlotStoreContract
     [InlineData("GET", "bank/0/x?limit=1", "A number is needed")]
     [InlineData("GET", "bank/999/1?limit=1", "is no shard")]
     [InlineData("GET", "bank/0/1?limit=0", "limit")]
+    [InlineData("GET", "bank/0/1/digests?span=1025", "span")]
     [InlineData("PUT", "bank/0/1", "If-Match")]
     [InlineData("POST", "format/99", "Use a later version")]
     [InlineData("DELETE", "bank/0/1", "NotFound")]

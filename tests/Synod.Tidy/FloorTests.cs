@@ -16,7 +16,8 @@ public class FloorTests
             "Bulk", "Export",
             "Audit",
         ],
-        ["Synod.Runtime"] = ["Ports", "Answers", "Acceptors", "Chain", "Shards", "Machines", "Ledgers", "Questions", "Access", "Followers"],
+        ["Synod.Runtime"] =
+            ["Ports", "Answers", "Acceptors", "Chain", "Shards", "Machines", "Mending", "Ledgers", "Questions", "Access", "Followers"],
         ["Synod.Import"] = [".", "Words", "Reading", "Mapping", "Running", "Suggesting", "Previewing"],
         ["Synod.Gateway"] =
         [

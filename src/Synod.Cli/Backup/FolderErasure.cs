@@ -37,18 +37,19 @@ internal static class FolderErasure
         return last;
     }
 
-    private static bool HasAny(string path, IReadOnlySet<(ulong, MetadataOwner?)> erased)
-    {
-        using var file = BlockFile.Open(path, FileAccess.Read);
-        return file.Read().Any(block => Without(block, erased).Length < block.Length);
-    }
-
-    private static ReadOnlyMemory<byte> Without(ReadOnlyMemory<byte> block, IReadOnlySet<(ulong, MetadataOwner?)> erased)
+    /// <summary>A block without the metadata of those of its entries that are erased.</summary>
+    public static ReadOnlyMemory<byte> Without(ReadOnlyMemory<byte> block, IReadOnlySet<(ulong, MetadataOwner?)> erased)
     {
         var stored = StoredBlock.Read(block);
         var first = BlockCodec.FindHeader(block.Span)!.TreeSize - (ulong)stored.EntryBytes.Count;
         var positions = Enumerable.Range(0, stored.EntryBytes.Count)
             .Where(i => !stored.IsPosting(i) && erased.Contains((first + (ulong)i, MetadataOwner.Of(stored.EntryAt(i)))));
         return BlockErasure.Without(block, positions.ToHashSet());
+    }
+
+    private static bool HasAny(string path, IReadOnlySet<(ulong, MetadataOwner?)> erased)
+    {
+        using var file = BlockFile.Open(path, FileAccess.Read);
+        return file.Read().Any(block => Without(block, erased).Length < block.Length);
     }
 }

@@ -22,6 +22,7 @@ internal static class StatusCommand
         console.WriteFields([
             ("service", status.Status),
             ("backup", status.LastBackup?.ToString() ?? "none is noted"),
+            .. (status.Mending ?? []).Select(line => ("mending", (string?)line)),
             .. ProblemsOf(status).Select(problem => ("problem", (string?)problem)),
             .. status.Warnings.Select(warning => ("warning", (string?)warning))]);
         console.WriteTable(

@@ -12,6 +12,9 @@ public sealed record ServiceDetails(
 {
     /// <summary>When the last complete <c>synod backup</c> began; null if none is noted.</summary>
     public Timestamp? LastBackup { get; init; }
+
+    /// <summary>A line for each acceptor in which faulty votes were found, and if they are mended; null from older services.</summary>
+    public IReadOnlyList<string>? Mending { get; init; }
 }
 
 /// <summary>A process of the service.</summary>

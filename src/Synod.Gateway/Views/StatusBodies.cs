@@ -24,6 +24,9 @@ internal sealed record StatusBody(
     [Description("When the last complete backup began: " + Patterns.Time + "; null if none is noted.")]
     public string? LastBackup { get; init; }
 
+    [Description("A line for each acceptor in which a process has found faulty votes since its start, and whether they are mended.")]
+    public IReadOnlyList<string> Mending { get; init; } = [];
+
     /// <param name="status">The status reported by the service's processes.</param>
     /// <param name="here">Why the process that was asked does not answer requests; null if it does.</param>
     /// <param name="warnings">The warnings.</param>
@@ -37,7 +40,10 @@ internal sealed record StatusBody(
 
         return new StatusBody(
             StatusWords.Of(unavailable), reason, warnings,
-            [.. status.Processes.Select(ProcessBody.From)], [.. status.Shards.Select(ShardStatusBody.From)]);
+            [.. status.Processes.Select(ProcessBody.From)], [.. status.Shards.Select(ShardStatusBody.From)])
+        {
+            Mending = status.Mending,
+        };
     }
 }
 

@@ -104,7 +104,7 @@ internal sealed class SiloGrain(SiloReport report, SiloShards shards) : Grain, I
 
 /// <summary>The report of this silo for load balancers and operators.</summary>
 internal sealed class SiloReport(
-    SiloShards shards, SiloReadiness readiness, ShardLocations places, ClusterPorts ports, ShardOptions options)
+    SiloShards shards, SiloReadiness readiness, SiloMending mending, ShardLocations places, ClusterPorts ports, ShardOptions options)
 {
     private readonly QuorumCheck _quorum = new(
         [.. ports.Votes.Select(votes => votes is null ? null : new VoteReader(ShardKey.Directory, votes))],
@@ -112,7 +112,10 @@ internal sealed class SiloReport(
 
     /// <summary>Warnings about the silo's storage, for operators.</summary>
     public IReadOnlyList<string> Warnings =>
-        [.. ports.Warnings, .. ports.PassingWarnings(), .. shards.LedHere.SelectMany(shard => shard.Damage).Select(damage => $"{damage}")];
+    [
+        .. ports.Warnings, .. ports.PassingWarnings(), .. shards.LedHere.SelectMany(shard => shard.Damage).Select(damage => $"{damage}"),
+        .. mending.Mending?.Warnings ?? [],
+    ];
 
     /// <summary>Why the silo does not answer requests; null if it does.</summary>
     public async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
@@ -125,6 +128,7 @@ internal sealed class SiloReport(
         {
             Acceptors = await _quorum.FindProblemsAsync(cancellationToken),
             Warnings = Warnings,
+            Mending = mending.Mending?.Summaries ?? [],
             Disk = ports.Index.Disk,
             Led = shards.LedStatus,
             Followed = [.. shards.FollowedHere.Select(follower => (follower.Key, follower.Height))],

@@ -5,7 +5,7 @@ namespace Synod.Grains.Surrogates;
 [GenerateSerializer, Immutable, Alias("synod.ProcessStatus")]
 internal record struct ProcessStatusSurrogate(
     string Name, Trouble? Trouble, string? Version, string?[] Acceptors, string? DiskPath, long FreeBytes, LedShard[] Led,
-    FollowedSurrogate[] Followed, string[]? Warnings);
+    FollowedSurrogate[] Followed, string[]? Warnings, string[]? Mending);
 
 /// <summary>An <see cref="UnavailableException"/> that may be null, which a converted exception must not be.</summary>
 [GenerateSerializer, Immutable, Alias("synod.Trouble")]
@@ -31,6 +31,7 @@ internal sealed class ProcessStatusConverter : IConverter<ProcessStatus, Process
         Version = surrogate.Version,
         Acceptors = surrogate.Acceptors,
         Warnings = surrogate.Warnings ?? [],
+        Mending = surrogate.Mending ?? [],
         Disk = surrogate.DiskPath is { } path ? new DiskSpace(path, surrogate.FreeBytes) : null,
         Led = surrogate.Led,
         Followed = [.. surrogate.Followed.Select(followed => (new ShardKey(followed.Ledger, followed.Shard), followed.Height))],
@@ -40,7 +41,7 @@ internal sealed class ProcessStatusConverter : IConverter<ProcessStatus, Process
         value.Name, Trouble.Of(value.Unavailable), value.Version, [.. value.Acceptors], value.Disk?.Path, value.Disk?.FreeBytes ?? 0,
         [.. value.Led],
         [.. value.Followed.Select(followed => new FollowedSurrogate(followed.Key.Ledger, followed.Key.Number, followed.Height))],
-        [.. value.Warnings]);
+        [.. value.Warnings], [.. value.Mending]);
 }
 
 [RegisterConverter]

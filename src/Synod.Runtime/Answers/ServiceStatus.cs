@@ -13,15 +13,19 @@ public sealed record ServiceStatus(IReadOnlyList<ProcessStatus> Processes)
     }
 
     /// <summary>Warnings about its storage, for operators. With several processes, each warning names its process.</summary>
-    public IReadOnlyList<string> Warnings { get; } = Processes is [var only]
-        ? only.Warnings
-        : [.. Processes.SelectMany(process => process.Warnings.Select(warning => $"{process.Name}: {warning}"))];
+    public IReadOnlyList<string> Warnings { get; } = LinesOf(Processes, process => process.Warnings);
+
+    /// <summary>The faulty votes that its processes have found, named like the warnings.</summary>
+    public IReadOnlyList<string> Mending { get; } = LinesOf(Processes, process => process.Mending);
 
     /// <summary>All shards that a process leads or follows, by ledger and number.</summary>
     public IReadOnlyList<ShardStatus> Shards { get; } = [.. Processes.SelectMany(process => process.Led.Select(led => led.Key))
         .Union(Processes.SelectMany(process => process.Followed.Select(followed => followed.Key)))
         .OrderBy(key => key.Ledger.Value, StringComparer.Ordinal).ThenBy(key => key.Number)
         .Select(key => StatusOf(key, Processes))];
+
+    private static IReadOnlyList<string> LinesOf(IReadOnlyList<ProcessStatus> processes, Func<ProcessStatus, IReadOnlyList<string>> read) =>
+        processes is [var only] ? read(only) : [.. processes.SelectMany(read, (process, line) => $"{process.Name}: {line}")];
 
     // While a shard moves, two processes may lead it for a moment. The one with the higher block counts.
     private static ShardStatus StatusOf(ShardKey key, IReadOnlyList<ProcessStatus> processes)
@@ -57,6 +61,9 @@ public sealed record ProcessStatus(string Name, UnavailableException? Unavailabl
 
     /// <summary>Warnings about its storage, for operators.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>A line for each of its acceptors in which it has found faulty votes since its start (docs/mending.md).</summary>
+    public IReadOnlyList<string> Mending { get; init; } = [];
 
     /// <summary>The disk of its index; null if unknown.</summary>
     public DiskSpace? Disk { get; init; }

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Synod.Runtime;
 
-/// <summary>The damage that reads of a shard have found. It is not repaired while the process runs.</summary>
+/// <summary>The damage that reads of a shard have found.</summary>
 internal sealed class FoundDamage(ShardKey shard)
 {
     /// <summary>This many damaged blocks have a common cause, such as a bad disk. Listing more would not help.</summary>
@@ -23,6 +23,9 @@ internal sealed class FoundDamage(ShardKey shard)
             _blocks[height] = new ShardDamage(shard, height, why.Message);
         }
     }
+
+    /// <summary>Forgets a block of which an acceptor has an intact copy again.</summary>
+    public void ForgetBlock(ulong height) => _blocks.TryRemove(height, out _);
 
     /// <summary>Records damage of the index.</summary>
     public void NoteIndex(CorruptRecordException why) => _index = new ShardDamage(shard, null, why.Message);

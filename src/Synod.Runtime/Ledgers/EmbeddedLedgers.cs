@@ -24,9 +24,11 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     private readonly SemaphoreSlim _opening = new(1);
     private readonly Shard _directory;
     private readonly QuorumCheck _quorum;
+    private readonly Mending? _mending;
     private readonly SharedQuestion<UnavailableException?> _leadership;
     private readonly UnavailableException _starting = new(UnavailableReason.Starting, "The server is starting.");
     private volatile UnavailableException? _unavailable;
+    private Task _mends = Task.CompletedTask;
 
     /// <summary>Ledgers that answer after <see cref="StartAsync"/>.</summary>
     public EmbeddedLedgers(EmbeddedPorts ports, ShardOptions options, ILoggerFactory logs)
@@ -40,6 +42,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         _directory = NewShard(ShardKey.Directory, new ShardLayout(1));
         _quorum = new QuorumCheck(AcceptorsOf(ShardKey.Directory), options.AcceptorTimeout, ports.Time);
         _leadership = new SharedQuestion<UnavailableException?>(ConfirmLeadershipAsync, ports.Time);
+        _mending = ports.Mending is { } mending ? new Mending(mending, () => Shards, logs.CreateLogger<Mending>()) : null;
     }
 
     /// <inheritdoc/>
@@ -53,7 +56,10 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
 
     /// <inheritdoc/>
     public override IReadOnlyList<string> Warnings =>
-        [.. _ports.Warnings, .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()), .. Lies];
+    [
+        .. _ports.Warnings, .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()), .. Lies,
+        .. _mending?.Warnings ?? [],
+    ];
 
     /// <inheritdoc/>
     public override async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
@@ -67,6 +73,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         {
             Acceptors = await _quorum.FindProblemsAsync(cancellationToken),
             Warnings = Warnings,
+            Mending = _mending?.Summaries ?? [],
             Disk = _ports.Index.Disk,
             Led = [.. Shards.Select(shard => shard.Status)],
         }]);
@@ -92,6 +99,8 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     /// <exception cref="UnavailableException">A shard has a fault that needs an operator.</exception>
     public async Task<IReadOnlyList<KeyValuePair<ShardKey, ShardRecovery>>> StartAsync(CancellationToken cancellationToken)
     {
+        // Before the shards: a recovery may need the records that are mended.
+        _mends = _mending?.RunAsync(_drained.Token) ?? Task.CompletedTask;
         Run(_directory);
         await _directory.Recovered.WaitAsync(cancellationToken);
         foreach (var info in await _directory.LedgersAsync(cancellationToken))
@@ -134,6 +143,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
 
         await Task.WhenAll(_loops);
         _drained.Cancel();
+        await _mends;
     }
 
     /// <summary>Ends without draining. Unanswered commands have an unknown outcome, as after a crash.</summary>
@@ -147,7 +157,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         // Cancels synchronously, since CancelAsync would use the thread pool.
         _crash.Cancel();
         _drained.Cancel();
-        await Task.WhenAll(_loops).ContinueWith(
+        await Task.WhenAll(_loops.Append(_mends)).ContinueWith(
             static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Current);
     }
 
@@ -273,6 +283,9 @@ public sealed record EmbeddedPorts(
 
     /// <summary>The store's declared format; null for a store that declares none.</summary>
     public IStoreFormat? Format { get; init; }
+
+    /// <summary>The ports for mending the votes; null for a store that is not mended.</summary>
+    public MendingPorts? Mending { get; init; }
 
     /// <summary>The consortia that the store is a member of; null for a host that cannot be a member.</summary>
     public IMemberships? Memberships { get; init; }

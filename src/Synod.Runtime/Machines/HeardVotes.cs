@@ -87,4 +87,9 @@ internal sealed class WatchedVotes(ISlotStore votes, Action<ShardKey, Slot, Slot
     }
 
     public ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) => votes.DestroyReplacedAsync(cancellationToken);
+
+    public ValueTask<byte[]> DigestsAsync(ShardKey shard, Slot first, int span, CancellationToken cancellationToken) =>
+        votes.DigestsAsync(shard, first, span, cancellationToken);
+
+    public IReadOnlyList<DamagedRecord> TakeDamaged() => votes.TakeDamaged();
 }

@@ -12,9 +12,17 @@ public sealed partial class MachineNode
     private volatile string[] _silent = [];
     private volatile string? _mendingFailure;
     private volatile string? _notesFailure;
+    private volatile VoteMender? _mender;
 
     /// <summary>What the last round found missing, for operators: other machines, and votes of this one.</summary>
     public IReadOnlyList<string> Missing => [.. _silent, .. new[] { MissingVotes, _notesFailure }.OfType<string>()];
+
+    /// <summary>How many missing votes this machine has fetched since its start.</summary>
+    internal long Fetched => _mender?.Fetched ?? 0;
+
+    /// <summary>For each chain, a slot up to which all are decided, and this machine's acceptor has voted.</summary>
+    internal IReadOnlyDictionary<ShardKey, ulong> Decided =>
+        _gaps!.Whole.Where(chain => chain.Value > 0).ToDictionary(chain => chain.Key, chain => chain.Value - 1);
 
     private string? MissingVotes => _own is not null && _gaps!.Count is > 0 and var count
         ? string.Create(
@@ -62,7 +70,7 @@ public sealed partial class MachineNode
 
     private async Task KeepMendingAsync(CancellationToken stop)
     {
-        var mender = new VoteMender(Votes, _description.Place - 1, _gaps!, entropy, time);
+        var mender = _mender = new VoteMender(Votes, _description.Place - 1, _gaps!, entropy, time);
         while (true)
         {
             // The marks are used one round later: by then the votes that were on their way here have arrived.

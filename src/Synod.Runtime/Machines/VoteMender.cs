@@ -17,6 +17,11 @@ internal sealed class VoteMender(IReadOnlyList<ISlotStore?> votes, int own, Vote
     // Their votes share one flush. A store ends a range of large blocks early.
     private const int SlotsAtOnce = 256;
 
+    private long _fetched;
+
+    /// <summary>How many votes it has given the acceptor. Any thread may read it.</summary>
+    public long Fetched => Interlocked.Read(ref _fetched);
+
     /// <summary>Mends the gaps of a shard, until none is left, or a slot is open, or another proposer is in the way.</summary>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     /// <exception cref="StoreException">This machine's acceptor cannot be read or written.</exception>
@@ -59,7 +64,7 @@ internal sealed class VoteMender(IReadOnlyList<ISlotStore?> votes, int own, Vote
         if (state.Promised <= highest.Ballot)
         {
             var request = new AcceptRequest(slot, highest.Ballot, highest.Value);
-            return await new StoredAcceptor(shard, votes[own]!).AskAsync(request, cancellationToken) is Accepted;
+            return Count(await new StoredAcceptor(shard, votes[own]!).AskAsync(request, cancellationToken));
         }
 
         // An attempt in an open slot would depose the shard's leader.
@@ -71,6 +76,12 @@ internal sealed class VoteMender(IReadOnlyList<ISlotStore?> votes, int own, Vote
         // The acceptor has promised a higher ballot, as that of a leader does while it is cut off.
         var proposer = new SlotProposer(slot, Shard.DrawProposerId(entropy), acceptors.Count);
         proposer.Observe(state.Promised);
-        return (await acceptors.ProposeAgainAsync(proposer, value => value, cancellationToken))?[own] is Accepted;
+        return Count((await acceptors.ProposeAgainAsync(proposer, value => value, cancellationToken))?[own]);
+    }
+
+    private bool Count(SlotAnswer? answer)
+    {
+        Interlocked.Add(ref _fetched, answer is Accepted ? 1 : 0);
+        return answer is Accepted;
     }
 }

@@ -53,6 +53,22 @@ public interface ISlotStore
     /// </summary>
     /// <exception cref="StoreException">Some may be left.</exception>
     ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) => default;
+
+    /// <summary>
+    /// Counts the records from <paramref name="first"/> on, up to the first slot that was never written, without reading them if the store
+    /// can. It may end early, but not before its first record unless that is damaged.
+    /// </summary>
+    /// <exception cref="StoreException">The store cannot be read now.</exception>
+    async ValueTask<int> CountAsync(ShardKey shard, Slot first, int limit, CancellationToken cancellationToken) =>
+        (await VoteDigests.ReadSoundAsync(this, shard, first, limit, cancellationToken)).Count;
+
+    /// <summary>The <see cref="VoteDigests"/> of a span of slots. A store on another machine has them computed there.</summary>
+    /// <exception cref="StoreException">The store cannot be read now.</exception>
+    ValueTask<byte[]> DigestsAsync(ShardKey shard, Slot first, int span, CancellationToken cancellationToken) =>
+        VoteDigests.ReadAsync(this, shard, first, span, cancellationToken);
+
+    /// <summary>The damaged records that reads have met since the last call, whoever read them.</summary>
+    IReadOnlyList<DamagedRecord> TakeDamaged() => [];
 }
 
 /// <summary>A slot's record as a store holds it.</summary>
@@ -90,5 +106,9 @@ public class StoreException : Exception
     }
 }
 
-/// <summary>A stored record is there and its bytes are wrong. Nothing repairs it silently: a person decides.</summary>
-public sealed class CorruptRecordException(string message, Exception? inner = null) : StoreException(message, inner);
+/// <summary>A stored record is there and its bytes are wrong. Nothing repairs it silently (docs/mending.md).</summary>
+public sealed class CorruptRecordException(string message, Exception? inner = null) : StoreException(message, inner)
+{
+    /// <summary>The damaged record of a slot; null if the damage is elsewhere, such as in the structure of a file.</summary>
+    public DamagedRecord? Record { get; init; }
+}

@@ -65,6 +65,12 @@ public sealed partial class Shard
         TransactionId id, ReadConsistency consistency, CancellationToken cancellationToken) =>
         _reads.FindTransactionAsync(id, consistency, cancellationToken);
 
+    /// <summary>True once the shard has read its whole chain.</summary>
+    internal bool IsRecovered => _recovered.Task.IsCompletedSuccessfully;
+
+    /// <inheritdoc cref="FoundDamage.ForgetBlock"/>
+    internal void ForgetDamage(ulong height) => _chain.Index.Damage.ForgetBlock(height);
+
     /// <summary>The checkpoint of the newest block.</summary>
     internal ValueTask<string> CheckpointAsync(CancellationToken cancellationToken) => _reads.CheckpointAsync(cancellationToken);
 

@@ -25,22 +25,13 @@ internal sealed class AzureTablesSlotStore(StoreTable table, string serviceId, i
     public const string RowKey = "vote";
 
     private const int MaxPage = 1_000;
-    private const string RestoreIt = "Nothing repairs it by itself: restore it from a backup or have it examined.";
 
     // The prefix of the Orleans provider's keys: the service id and the type of the grain.
     private readonly string _keyPrefix = serviceId + "_slot";
+    private readonly DamagedRecords _damaged = new();
 
-    public async ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await table.GetAsync(PartitionKey(shard, slot), RowKey, cancellationToken) is { } row ? Stored(row) : null;
-        }
-        catch (FormatException error)
-        {
-            throw Damaged(shard, slot, error);
-        }
-    }
+    public async ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>
+        await table.GetAsync(PartitionKey(shard, slot), RowKey, cancellationToken) is { } row ? Stored(shard, slot, row) : null;
 
     public async ValueTask<IReadOnlyList<StoredSlot>> ReadRangeAsync(
         ShardKey shard, Slot first, int limit, CancellationToken cancellationToken)
@@ -51,32 +42,14 @@ internal sealed class AzureTablesSlotStore(StoreTable table, string serviceId, i
             return await ReadAsync(shard, first, cancellationToken) is { } only ? [only] : [];
         }
 
-        var count = (ulong)Math.Min(limit, MaxPage);
-        var last = new Slot(ulong.MaxValue - first.Number < count ? ulong.MaxValue : first.Number + count - 1);
-        var filter = TableClient.CreateQueryFilter(
-            $"PartitionKey ge {PartitionKey(shard, first)} and PartitionKey le {PartitionKey(shard, last)} and RowKey eq {RowKey}");
-        var slots = new List<StoredSlot>();
-        var slot = first;
-        try
-        {
-            foreach (var row in await table.QueryAsync(filter, (int)count, cancellationToken))
-            {
-                if (row.PartitionKey != PartitionKey(shard, slot))
-                {
-                    break;
-                }
-
-                slots.Add(Stored(row));
-                slot = slot.Next;
-            }
-
-            return slots;
-        }
-        catch (FormatException error)
-        {
-            throw Damaged(shard, slot, error);
-        }
+        var rows = await RowsAsync(shard, first, limit, null, cancellationToken);
+        return [.. rows.Select((row, i) => Stored(shard, new Slot(first.Number + (ulong)i), row))];
     }
+
+    public async ValueTask<int> CountAsync(ShardKey shard, Slot first, int limit, CancellationToken cancellationToken) =>
+        (await RowsAsync(shard, first, limit, [nameof(TableEntity.PartitionKey)], cancellationToken)).Length;
+
+    public IReadOnlyList<DamagedRecord> TakeDamaged() => _damaged.Take();
 
     public async ValueTask<SlotWrite> WriteAsync(
         ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken)
@@ -104,9 +77,30 @@ internal sealed class AzureTablesSlotStore(StoreTable table, string serviceId, i
     internal string PartitionKey(ShardKey shard, Slot slot) => string.Create(
         CultureInfo.InvariantCulture, $"{_keyPrefix}_{shard.Ledger}_{shard.Number}_{acceptor}_{slot.Number:D20}");
 
-    private static StoredSlot Stored(TableEntity row) =>
-        new(SlotRecord.Decode(BinaryParts.Read(row)), new SlotVersion(row.ETag.ToString()));
+    /// <summary>The rows of consecutive slots, with the given properties, or with all.</summary>
+    private async Task<TableEntity[]> RowsAsync(
+        ShardKey shard, Slot first, int limit, string[]? properties, CancellationToken cancellationToken)
+    {
+        var count = (ulong)Math.Min(limit, MaxPage);
+        var last = new Slot(ulong.MaxValue - first.Number < count ? ulong.MaxValue : first.Number + count - 1);
+        var filter = TableClient.CreateQueryFilter(
+            $"PartitionKey ge {PartitionKey(shard, first)} and PartitionKey le {PartitionKey(shard, last)} and RowKey eq {RowKey}");
+        var rows = await table.QueryAsync(filter, (int)count, cancellationToken, properties);
+        return [.. rows.TakeWhile((row, i) => row.PartitionKey == PartitionKey(shard, new Slot(first.Number + (ulong)i)))];
+    }
 
-    private CorruptRecordException Damaged(ShardKey shard, Slot slot, FormatException error) => new(
-        $"The store {table.Where} is damaged at slot {slot} of shard {shard}, acceptor {acceptor}: {error.Message} {RestoreIt}", error);
+    private StoredSlot Stored(ShardKey shard, Slot slot, TableEntity row)
+    {
+        var version = new SlotVersion(row.ETag.ToString());
+        try
+        {
+            return new StoredSlot(SlotRecord.Decode(BinaryParts.Read(row)), version);
+        }
+        catch (FormatException error)
+        {
+            throw _damaged.Note(
+                new DamagedRecord(shard, slot, version),
+                $"The store {table.Where} is damaged at slot {slot} of shard {shard}, acceptor {acceptor}", error);
+        }
+    }
 }

@@ -43,6 +43,15 @@ public sealed record AzureTablesStore(
     /// <summary>Dangers that an operator must know of although the store works: lost acceptors.</summary>
     public IEnumerable<string> Warnings => Acceptors.Select(acceptor => acceptor.Lost).OfType<string>();
 
+    /// <summary>The ports for mending its votes. Only gaps are looked for, since reading all records costs money.</summary>
+    /// <param name="notes">Keeps the progress of the search.</param>
+    public MendingPorts Mending(ICheckNotes notes) =>
+        new(() => [.. Acceptors.Select(one => new MendedAcceptor(one.Number, one.Store))], notes,
+            new CryptographicEntropy(), TimeProvider.System)
+        {
+            ChecksRecords = false,
+        };
+
     /// <summary>Opens a store, or creates one where there is none.</summary>
     /// <param name="connections">One connection for all acceptors, or one for each (<see cref="TableServices"/>).</param>
     /// <param name="acceptors">1, 3, 5 or 7; null to keep the store's number. A new store then gets one for each connection.</param>

@@ -107,12 +107,13 @@ internal sealed class StoreTable(TableServiceClient service, string name)
     /// Reads the first non-empty page of rows that match a filter. It has at most the limit, and may be shorter even if more rows match.
     /// The filter must be a range of keys, to avoid a table scan.
     /// </summary>
-    public async ValueTask<IReadOnlyList<TableEntity>> QueryAsync(string filter, int limit, CancellationToken cancellationToken) =>
+    public async ValueTask<IReadOnlyList<TableEntity>> QueryAsync(
+        string filter, int limit, CancellationToken cancellationToken, string[]? properties = null) =>
         await AskAsync<IReadOnlyList<TableEntity>>(
             async () =>
             {
                 // A page may be empty although rows follow it.
-                await foreach (var page in _table.QueryAsync<TableEntity>(filter, limit, cancellationToken: cancellationToken).AsPages())
+                await foreach (var page in _table.QueryAsync<TableEntity>(filter, limit, properties, cancellationToken).AsPages())
                 {
                     if (page.Values.Count > 0)
                     {

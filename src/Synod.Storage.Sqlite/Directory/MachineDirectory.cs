@@ -180,7 +180,9 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
         }
     }
 
-    private static async ValueTask WriteAsync(string path, string text)
+    /// <summary>Durably replaces a small file.</summary>
+    /// <exception cref="StoreException">The disk fails.</exception>
+    internal static async ValueTask WriteAsync(string path, string text)
     {
         try
         {

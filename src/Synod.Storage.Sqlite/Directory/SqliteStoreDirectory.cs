@@ -70,6 +70,12 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
     /// </summary>
     public IReadOnlyList<string> Warnings { get; }
 
+    /// <summary>The ports for mending its votes.</summary>
+    /// <param name="index">The index of the process, if that is not the directory's.</param>
+    public MendingPorts Mending(SqliteShardIndex? index = null) => new(
+        () => [.. Acceptors.Select(one => new MendedAcceptor(one.Number, one.Store))], new CheckNotesFile(index ?? Index),
+        new CryptographicEntropy(), TimeProvider.System);
+
     /// <summary>Opens a store, or creates one in a directory that is missing or empty.</summary>
     /// <param name="path">The directory.</param>
     /// <param name="acceptors">1, 3, 5 or 7; null to keep the store's number, or for 1 in a new store.</param>

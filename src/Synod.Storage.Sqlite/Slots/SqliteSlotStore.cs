@@ -37,6 +37,10 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
     private const string SelectRange =
         "SELECT number, version, record FROM slot WHERE ledger = ?1 AND shard = ?2 AND number >= ?3 ORDER BY number LIMIT ?4";
 
+    // Reads the index of the keys only.
+    private const string SelectNumbers =
+        "SELECT number FROM slot WHERE ledger = ?1 AND shard = ?2 AND number >= ?3 ORDER BY number LIMIT ?4";
+
     // One descent of the B-tree, like any insert: no query precedes it.
     private const string Insert = """
         INSERT INTO slot (ledger, shard, number, version, record) VALUES (?1, ?2, ?3, 1, ?4)
@@ -64,6 +68,7 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
     private readonly SqliteFile _file;
     private readonly ValueLog _values;
     private readonly GroupCommit _votes;
+    private readonly DamagedRecords _damaged = new();
     private readonly int _minOutsideBytes;
 
     private SqliteSlotStore(SqliteFile file, AcceptorIdentity acceptor, ValueOptions options)
@@ -142,7 +147,15 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
             {
                 var places = session.InSnapshot(() => parts
                     .Select(part => Find(session, shard, part.Slot, Number(part.Slot))?.Record.Location).OfType<ValueLocation>().ToArray());
-                return places.Length < parts.Count ? [] : Describe(shard, parts[0].Slot, () => _values.Read(places, parts));
+                try
+                {
+                    return places.Length < parts.Count ? [] : _values.Read(places, parts);
+                }
+                catch (FormatException error)
+                {
+                    // It is unknown which of the values is damaged. The caller reads them whole next.
+                    throw new CorruptRecordException($"{Where(shard, parts[0].Slot)}: {error.Message}", error);
+                }
             },
             cancellationToken);
 
@@ -176,6 +189,24 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
             await Task.Run(() => _values.DestroyOthers(named, ends), cancellationToken);
         }
     }
+
+    /// <inheritdoc/>
+    public ValueTask<int> CountAsync(ShardKey shard, Slot first, int limit, CancellationToken cancellationToken) => _file.ReadAsync(
+        session =>
+        {
+            var count = 0;
+            using var row = session.Query(SelectNumbers, shard.Ledger.Value, shard.Number, Number(first), limit);
+            while (row.Read() && row.Integer(0) == Number(first) + count)
+            {
+                count++;
+            }
+
+            return count;
+        },
+        cancellationToken);
+
+    /// <inheritdoc/>
+    public IReadOnlyList<DamagedRecord> TakeDamaged() => _damaged.Take();
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -270,11 +301,17 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
 
     private Row Parse(ShardKey shard, Slot slot, long version, ReadOnlySpan<byte> record)
     {
-        var bytes = record.ToArray();
-        return Describe(shard, slot, () => new Row(slot, version, RowRecord.Decode(bytes)));
+        try
+        {
+            return new Row(slot, version, RowRecord.Decode(record.ToArray()));
+        }
+        catch (FormatException error)
+        {
+            throw Damaged(shard, slot, version, error);
+        }
     }
 
-    private StoredSlot Stored(SqliteSession session, ShardKey shard, Row row) => Describe(shard, row.Slot, () =>
+    private StoredSlot Stored(SqliteSession session, ShardKey shard, Row row)
     {
         while (true)
         {
@@ -282,18 +319,18 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
             {
                 return new StoredSlot(row.Record.Resolve(_values), Version(row.Version));
             }
-            catch (FormatException)
+            catch (FormatException error)
             {
                 // Its value may have been replaced and destroyed after the row was read.
                 var before = row.Version;
                 row = Find(session, shard, row.Slot, Number(row.Slot)) ?? row;
                 if (row.Version == before)
                 {
-                    throw;
+                    throw Damaged(shard, row.Slot, before, error);
                 }
             }
         }
-    });
+    }
 
     // In batches: an open reader keeps the log from being emptied.
     private async ValueTask<IReadOnlyList<ValueLocation>> NamedLocationsAsync(CancellationToken cancellationToken)
@@ -333,22 +370,14 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
         }
         catch (FormatException error)
         {
-            throw new CorruptRecordException($"The store file '{Path}' is damaged: {error.Message} {RestoreIt}", error);
+            throw new CorruptRecordException($"The store file '{Path}' has a damaged record: {error.Message}", error);
         }
     }
 
-    private T Describe<T>(ShardKey shard, Slot slot, Func<T> read)
-    {
-        try
-        {
-            return read();
-        }
-        catch (FormatException error)
-        {
-            throw new CorruptRecordException(
-                $"The store file '{Path}' is damaged at slot {slot} of shard {shard}: {error.Message} {RestoreIt}", error);
-        }
-    }
+    private CorruptRecordException Damaged(ShardKey shard, Slot slot, long version, FormatException error) =>
+        _damaged.Note(new DamagedRecord(shard, slot, Version(version)), Where(shard, slot), error);
+
+    private string Where(ShardKey shard, Slot slot) => $"The store file '{Path}' is damaged at slot {slot} of shard {shard}";
 
     private void Upgrade()
     {

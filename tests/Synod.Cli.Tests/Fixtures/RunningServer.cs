@@ -20,8 +20,9 @@ internal sealed class RunningServer : IAsyncDisposable
     public static Task<RunningServer> StartCopyAsync(string data) => StartAsync(new ServerOptions(data, "http://127.0.0.1:0", null, null));
 
     /// <summary>A server on tables, whose key is in a directory.</summary>
-    public static Task<RunningServer> StartOnTablesAsync(string connection, string key, int acceptors, string? serviceId = null) =>
-        StartAsync(new ServerOptions(null, "http://127.0.0.1:0", acceptors, "synod/test")
+    public static Task<RunningServer> StartOnTablesAsync(
+        string connection, string key, int acceptors, string? serviceId = null, string? data = null) =>
+        StartAsync(new ServerOptions(data, "http://127.0.0.1:0", acceptors, "synod/test")
         {
             Stores = [connection],
             Key = key,

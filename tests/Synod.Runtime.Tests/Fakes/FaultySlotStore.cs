@@ -67,6 +67,8 @@ internal sealed class FaultySlotStore : ISlotStore
         return write;
     }
 
+    public IReadOnlyList<DamagedRecord> TakeDamaged() => _rows.TakeDamaged();
+
     public void Forget(ShardKey shard, Slot from) => _rows.Forget(shard, from);
 
     public void FlipBit(ShardKey shard, Slot slot, int at) => _rows.FlipBit(shard, slot, at);

@@ -75,6 +75,28 @@ internal static class AnswerBugs
         },
         new()
         {
+            Name = "proposed-before-the-block-below",
+            Checker = SlotsFollowEachOther,
+            MaxSeeds = 200,
+            Harm = "A block that was executed on top of another is proposed at once, before the one below is chosen and applied.",
+            Edits =
+            [
+                new(
+                    Blocks,
+                    "ahead.Prepared = prepared;",
+                    """
+                    ahead.Prepared = prepared;
+                    var ballot = new Consensus.Ballot(0, _proposer.Self);
+                    var request = new Consensus.AcceptRequest(new(_chain.State.Height + 2), ballot, await prepared.SealAsync());
+                    _ = _acceptors.AskEachAsync(request, cancellationToken);
+                    """),
+                new(
+                    "src/Synod.Ledger/Execution/BlockDraft.cs",
+                    "if (_before is not null)\n        {\n            throw", "if (false)\n        {\n            throw"),
+            ],
+        },
+        new()
+        {
             Name = "prepared-on-a-block-that-failed",
             Checker = NoCrash,
             MaxSeeds = 100,

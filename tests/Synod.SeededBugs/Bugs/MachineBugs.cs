@@ -7,6 +7,7 @@ internal static class MachineBugs
 {
     private const string Text = "src/Synod.Runtime/Machines/DecidedText.cs";
     private const string Node = "src/Synod.Runtime/Machines/MachineNode.cs";
+    private const string Start = "src/Synod.Runtime/Machines/FirstStart.cs";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -22,10 +23,24 @@ internal static class MachineBugs
             new(Text, "var newest = Known;", "var newest = Known; if (newest.Number > 0) { return newest; }")),
         OfMachines(
             "store-name-lacks-an-id", VotesNeverGoBack, "The store's name leaves out an id, so that machine's empty disk votes again.",
-            new("src/Synod.Runtime/Machines/FirstStart.cs", "string.Concat(all.Select(", "string.Concat(all.Skip(1).Select(")),
+            new(Start, "string.Concat(all.Select(", "string.Concat(all.Skip(1).Select(")),
         OfMachines(
             "older-copy-votes", VotesNeverGoBack, "A machine does not ask what the others heard of it, and votes with an older disk.",
             new(Node, "_heard[own.Place - 1].Add(await peer.HeardAsync(own.Store!, own.Place, cancellationToken));", "")),
+        OfMachines(
+            "empty-file-made-again", VotesNeverGoBack, "A machine without its file makes an empty one while the others are complete.",
+            new(Start, "Backup = inUse.Backup, Place = place }", "Backup = inUse.Backup, Place = place, HasAcceptor = place > 0 }")),
+        OfMachines(
+            "mended-from-one-other", VotesNeverGoBack, "A damaged record is mended from one other acceptor instead of a majority.",
+            new(
+                "src/Synod.Runtime/Mending/SlotMender.cs", "var states = await ReadAsync(others, slot, cancellationToken);",
+                """
+                var states = await ReadAsync(others, slot, cancellationToken);
+                if (damaged is not null && states.Select(other => other?.Vote).OfType<Vote>().FirstOrDefault() is { } first)
+                {
+                    return await RewriteAsync(damaged, first, cancellationToken);
+                }
+                """)),
         OfMachines(
             "missed-votes-stay-missing", Progress, "A machine that comes back notices gaps only below its own votes.",
             new("src/Synod.Runtime/Machines/MachineNode.Rounds.cs", "_gaps!.Heard(shard, mark);", "")),

@@ -26,8 +26,9 @@ namespace Synod.Simulation;
 // Paxos does not survive), and no more stores of a shard are lost than a minority. The index may be lost whole whenever its
 // process restarts: it is derived.
 //
-// Not in the model: bytes that rot in a record (the tests of each store flip them), a store that breaks its own contract,
-// and nodes that lie.
+// In the world of three machines, records of one disk may rot: reading one fails until it is written anew.
+//
+// Not in the model: a store that breaks its own contract, and nodes that lie.
 
 /// <summary>The faults of one run, and how often they happen: probabilities, unless a unit is named.</summary>
 public sealed record FaultMix
@@ -86,6 +87,9 @@ public sealed record FaultMix
     /// <summary>A minority's stores are lost at some time; at most this many.</summary>
     public int LostStores { get; init; }
 
+    /// <summary>A record of one machine rots beside another fault.</summary>
+    public double Rot { get; init; }
+
     /// <summary>A restart finds no index.</summary>
     public double LostIndex { get; init; }
 
@@ -116,6 +120,7 @@ public sealed record FaultMix
             ["late-write"] = m => m with { LateWrite = 0 },
             ["slow-store"] = m => m with { SlowStore = 0 },
             ["lost-stores"] = m => m with { LostStores = 0 },
+            ["rot"] = m => m with { Rot = 0 },
             ["lost-index"] = m => m with { LostIndex = 0 },
             ["index-failure"] = m => m with { IndexFailure = 0 },
         };

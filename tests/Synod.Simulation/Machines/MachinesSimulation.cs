@@ -4,7 +4,7 @@ namespace Synod.Simulation;
 
 /// <summary>
 /// One run of three machines without a ledger: their first start, a decided text, and the mending of votes. At any step a machine may
-/// crash, lose its disk, or get an older copy of it back.
+/// crash, lose its disk, get an older copy of it back, or have a record rot.
 /// </summary>
 internal sealed class MachinesSimulation
 {
@@ -55,16 +55,22 @@ internal sealed class MachinesSimulation
             run._world.Failure);
     }
 
-    private static FaultMix Draw(SimRandom random) => FaultMix.None with
+    private static FaultMix Draw(SimRandom random)
     {
-        Loss = random.Chance(0.5) ? 0.05 * random.Fraction() : 0,
-        Duplication = random.Chance(0.5) ? 0.1 : 0,
-        LongDelay = random.Chance(0.5) ? 0.1 * random.Fraction() : 0,
-        Partitions = random.Chance(0.6) ? 1 : 0,
-        Crashes = random.Chance(0.8) ? 1 : 0,
-        Pauses = random.Chance(0.4) ? 1 : 0,
-        LostStores = random.Pick([0, 1, 1, 1, 2]),
-    };
+        var mix = FaultMix.None with
+        {
+            Loss = random.Chance(0.5) ? 0.05 * random.Fraction() : 0,
+            Duplication = random.Chance(0.5) ? 0.1 : 0,
+            LongDelay = random.Chance(0.5) ? 0.1 * random.Fraction() : 0,
+            Partitions = random.Chance(0.6) ? 1 : 0,
+            Crashes = random.Chance(0.8) ? 1 : 0,
+            Pauses = random.Chance(0.4) ? 1 : 0,
+            LostStores = random.Pick([0, 0, 1, 1, 1, 2]),
+        };
+
+        // A rotten record beside a lost disk would leave its slot without a majority.
+        return mix with { Rot = mix.LostStores == 0 && random.Chance(0.7) ? random.Fraction() : 0 };
+    }
 
     private void RunPhases()
     {
@@ -75,6 +81,10 @@ internal sealed class MachinesSimulation
             var next = _world.Steps + _random.Below(_random.Pick([30, 150, 600]));
             _world.RunUntil(() => _world.Steps >= next, _world.Now + LivenessLimit);
             Strike(_random.Pick(_machines));
+            if (_random.Chance(_faults.Rot))
+            {
+                _machines[0].Disk.RotOne(_random);
+            }
         }
 
         _world.Log("all is healed");
@@ -87,6 +97,11 @@ internal sealed class MachinesSimulation
         }
 
         Require(() => _machines.All(machine => machine.IsDone), "A machine does not start, or cannot replace the text.");
+        if (_faults.Rot > 0)
+        {
+            RotBesideALostVote(_machines[0], loser: _machines[1], writer: _machines[2]);
+        }
+
         Require(() => _machines.Count(machine => machine.IsLost) <= _losses, "An acceptor counts as lost although its disk is whole.");
         if (_losses == 0)
         {
@@ -96,16 +111,64 @@ internal sealed class MachinesSimulation
         Require(() => _machines.All(machine => machine.IsLost || machine.Disk.HasAllDecided()), "A missing vote is not mended.");
     }
 
+    // Chance hardly ever rots a record while another acceptor has a vote for a text that lost in the same slot.
+    private void RotBesideALostVote(SimMachine machine, SimMachine loser, SimMachine writer)
+    {
+        RotAndMend(machine, () => { });
+        if (machine.IsLost)
+        {
+            return;
+        }
+
+        // The loser still gets the promise, and its requests for votes reach only its own acceptor.
+        loser.Crash();
+        Require(() => writer.Disk.HasOpenPromise || loser.IsDone, "A machine does not start, or cannot replace the text.");
+        Array.ForEach([machine, writer], other => _network.Cut(loser.Name, other.Name));
+        _world.RunUntil(() => false, _world.Now + TimeSpan.FromMilliseconds(100));
+        Array.ForEach([machine, writer], other => _network.Cut(other.Name, loser.Name));
+
+        // Twice, since a start reads the newest two versions, and would correct the vote there.
+        ReplaceWithoutTheThird(writer);
+        ReplaceWithoutTheThird(writer);
+        RotAndMend(machine, () =>
+        {
+            // The writer's requests to the loser time out. Then the loser reaches only the rotten record, and cannot correct its vote.
+            _world.RunUntil(() => false, _world.Now + TimeSpan.FromSeconds(6));
+            _network.MendAll();
+            _network.Cut(loser.Name, writer.Name);
+            _network.Cut(writer.Name, loser.Name);
+            Require(() => machine.IsLost || !machine.Disk.IsRotten, "A rotten record is not mended beside a vote that lost.");
+            _network.MendAll();
+        });
+        Require(() => loser.IsDone, "A machine that was cut off cannot replace the text.");
+    }
+
+    // A process without notes begins the weekly check at once. It finds its acceptor lost if the newest record is rotten.
+    private void RotAndMend(SimMachine machine, Action meanwhile)
+    {
+        machine.Disk.RotOld();
+        machine.Crash();
+        meanwhile();
+        Require(() => machine.IsDone, "A machine with rotten records does not start, or cannot replace the text.");
+        _losses = machine.IsLost && machine.Disk.IsRotten ? 1 : 0;
+        Require(() => machine.IsLost || !machine.Disk.IsRotten, "A rotten record is not mended.");
+    }
+
     // No later vote shows the machine this gap.
     private void MissTheLastVote(SimMachine machine, SimMachine writer)
     {
         Array.ForEach(_machines, other => _network.Cut(other.Name, machine.Name));
-        writer.Crash();
-        Require(() => writer.IsDone, "Two machines of three cannot replace the text.");
+        ReplaceWithoutTheThird(writer);
 
         // The writer's requests to the machine wait behind each other, and must all have timed out.
         _world.RunUntil(() => false, _world.Now + TimeSpan.FromSeconds(6));
         _network.MendAll();
+    }
+
+    private void ReplaceWithoutTheThird(SimMachine writer)
+    {
+        writer.Crash();
+        Require(() => writer.IsDone, "Two machines of three cannot replace the text.");
     }
 
     private void Strike(SimMachine machine)

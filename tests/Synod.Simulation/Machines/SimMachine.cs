@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Runtime;
@@ -103,8 +104,18 @@ internal sealed class SimMachine(
             await use(process, node.Description.Store!, new DecidedText(DecidedText.Silos, node.Votes, entropy, process.Time));
             IsDone = _stop is not null;
         });
+        var mending = new Mending(MendingPorts.Of(node, new NoNotes(), entropy, process.Time), () => [], NullLogger.Instance);
+        process.Run(() => mending.RunAsync(stop.Token));
         await node.RunAsync(stop.Token);
         Crash();
+    }
+
+    /// <summary>Keeps nothing, so that each start begins the weekly check.</summary>
+    private sealed class NoNotes : ICheckNotes
+    {
+        public ValueTask<IReadOnlyDictionary<ShardKey, CheckNote>> ReadAsync() => new(new Dictionary<ShardKey, CheckNote>());
+
+        public ValueTask WriteAsync(IReadOnlyDictionary<ShardKey, CheckNote> notes) => default;
     }
 
     /// <summary>A machine behind the network. One without a process refuses at once.</summary>
@@ -144,7 +155,23 @@ internal sealed class SimMachine(
             $"write {slot} {state.Promised}", votes => votes.WriteAsync(shard, slot, state, expected, CancellationToken.None),
             cancellationToken);
 
+        public ValueTask<byte[]> DigestsAsync(ShardKey shard, Slot first, int span, CancellationToken cancellationToken) => CallAsync(
+            $"digests of {span} from {first}", votes => votes.DigestsAsync(shard, first, span, CancellationToken.None), cancellationToken);
+
         private ValueTask<T> CallAsync<T>(string what, Func<ISlotStore, ValueTask<T>> serve, CancellationToken cancellationToken) =>
-            peer.CallAsync(what, node => serve(node.VotesFor(store, acceptor)), cancellationToken);
+            peer.CallAsync(what, node => ServeAsync(serve, node.VotesFor(store, acceptor)), cancellationToken);
+
+        // A rotten record is an answer, of which only the words travel. Any other damage is a defect.
+        private static async ValueTask<T> ServeAsync<T>(Func<ISlotStore, ValueTask<T>> serve, ISlotStore votes)
+        {
+            try
+            {
+                return await serve(votes);
+            }
+            catch (CorruptRecordException e) when (e.Record is not null)
+            {
+                throw new StoreException(e.Message);
+            }
+        }
     }
 }

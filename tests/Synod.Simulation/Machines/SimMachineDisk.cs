@@ -9,6 +9,7 @@ namespace Synod.Simulation;
 /// <param name="checker">Sees every write of a vote.</param>
 internal sealed class SimMachineDisk(TextChecker checker)
 {
+    private readonly SortedSet<ulong> _rotten = [];
     private Dictionary<ulong, StoredSlot> _rows = [];
     private MachineNotes? _notes;
 
@@ -17,6 +18,11 @@ internal sealed class SimMachineDisk(TextChecker checker)
     private int _writes;
 
     public MachineDescription? Description { get; private set; }
+
+    public bool IsRotten => _rotten.Count > 0;
+
+    /// <summary>True if its newest record is a promise without a vote.</summary>
+    public bool HasOpenPromise => _rows.Count > 0 && _rows[_rows.Keys.Max()].State.Vote is null;
 
     public SimMachineDisk Clone() =>
         new(checker) { Description = Description, _rows = new(_rows), _notes = _notes, _file = _file, _writes = _writes };
@@ -31,11 +37,28 @@ internal sealed class SimMachineDisk(TextChecker checker)
     public bool RemembersMoreThan(SimMachineDisk copy, int acceptor) =>
         _notes?.Heard[acceptor - 1].Values.Any(mark => !copy._rows.ContainsKey(mark.Slot)) == true;
 
+    /// <summary>Makes a record unreadable, most often one of the newest.</summary>
+    public void RotOne(SimRandom random)
+    {
+        if (_rows.Count > 0)
+        {
+            _rotten.Add(random.Pick([.. _rows.Keys.OrderDescending().Take(random.Pick([2, _rows.Count]))]));
+        }
+    }
+
+    /// <summary>Makes all records unreadable but the newest.</summary>
+    public void RotOld() => _rotten.UnionWith(_rows.Keys.Order().SkipLast(1));
+
     private SlotWrite Write(Slot slot, SlotState state, SlotVersion expected)
     {
         if ((_rows.GetValueOrDefault(slot.Number)?.Version ?? SlotVersion.None) != expected)
         {
             return SlotWrite.Conflict;
+        }
+
+        if (_rotten.Remove(slot.Number))
+        {
+            checker.Rewritten(_file!, Description!.Place, slot, _rows[slot.Number].State, state);
         }
 
         checker.Written(_file!, Description!.Place, ++_writes, slot, state);
@@ -46,6 +69,8 @@ internal sealed class SimMachineDisk(TextChecker checker)
 
     private sealed class Opened(SimMachineDisk disk, SimProcess process, SimRandom random) : IMachineDisk, ISlotStore
     {
+        private readonly DamagedRecords _damaged = new();
+
         public async ValueTask DescribeAsync(MachineDescription description) => await ChangeAsync(() => disk.Description = description);
 
         public async ValueTask CreateVotesAsync(MachineDescription description, CancellationToken cancellationToken) =>
@@ -59,15 +84,22 @@ internal sealed class SimMachineDisk(TextChecker checker)
         public async ValueTask WriteNotesAsync(MachineNotes notes) => await ChangeAsync(() => disk._notes = notes);
 
         public ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>
-            new(shard == DecidedText.Silos ? disk._rows.GetValueOrDefault(slot.Number) : null);
+            new(shard == DecidedText.Silos ? Read(slot.Number) : null);
 
         public ValueTask<IReadOnlyList<StoredSlot>> ReadRangeAsync(
             ShardKey shard, Slot first, int limit, CancellationToken cancellationToken) => new(Enumerable.Range(0, limit)
-            .Select(i => first.Number + (ulong)i).TakeWhile(disk._rows.ContainsKey).Select(slot => disk._rows[slot]).ToArray());
+            .Select(i => first.Number + (ulong)i).TakeWhile(disk._rows.ContainsKey).Select(slot => Read(slot)!).ToArray());
 
         public ValueTask<SlotWrite> WriteAsync(
             ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken) =>
             ChangeAsync(() => disk.Write(slot, state, expected));
+
+        public IReadOnlyList<DamagedRecord> TakeDamaged() => _damaged.Take();
+
+        private StoredSlot? Read(ulong slot) => disk._rotten.Contains(slot)
+            ? throw _damaged.Note(
+                new DamagedRecord(DecidedText.Silos, new Slot(slot), disk._rows[slot].Version), $"Slot {slot}", new FormatException("Rot."))
+            : disk._rows.GetValueOrDefault(slot);
 
         private async ValueTask<T> ChangeAsync<T>(Func<T> change)
         {

@@ -48,6 +48,21 @@ internal sealed class TextChecker(int acceptors)
         }
     }
 
+    /// <summary>An acceptor writes over a rotten record. It may go back only behind a majority of the others, which outvotes it.</summary>
+    /// <param name="store">Its store.</param>
+    /// <param name="acceptor">Its number.</param>
+    /// <param name="slot">The slot.</param>
+    /// <param name="lost">The state that the record had.</param>
+    /// <param name="state">The new state.</param>
+    public void Rewritten(string store, int acceptor, Slot slot, SlotState lost, SlotState state)
+    {
+        var goesBack = state.Promised < lost.Promised || (lost.Vote is { } old && !(state.Vote?.Ballot >= old.Ballot));
+        var others = state.Vote is { } vote ? _voters.GetValueOrDefault((store, slot.Number, vote.Ballot))?.Count(n => n != acceptor) : 0;
+        Require(
+            !goesBack || 2 * others > acceptors, Checkers.VotesNeverGoBack,
+            $"Acceptor {acceptor} goes back from {lost.Promised} to {state.Promised} in slot {slot}, without a majority of the others.");
+    }
+
     /// <summary>A read has returned.</summary>
     /// <param name="store">Its store.</param>
     /// <param name="decidedBefore">The newest version when it began.</param>

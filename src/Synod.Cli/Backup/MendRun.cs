@@ -1,0 +1,164 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using Synod.Consensus;
+using Synod.Proofs;
+using Synod.Runtime;
+
+namespace Synod.Cli;
+
+/// <summary>The result of <c>synod mend</c>.</summary>
+/// <param name="Blocks">How many blocks were read.</param>
+/// <param name="Mended">How many records were written anew.</param>
+internal sealed record MendReport(long Blocks, long Mended);
+
+/// <summary>
+/// Writes damaged records anew where no majority of other acceptors can (docs/mending.md). The index, or the next block, names the hash of
+/// each chosen block, so a copy can come from anywhere.
+/// </summary>
+/// <remarks>
+/// Each shard's whole chain is executed. That checks a copy's entries against its header, and finds the erasures that the copy has missed.
+/// </remarks>
+/// <param name="acceptors">The votes of each acceptor; null for one that is lost.</param>
+/// <param name="index">The index; null if it cannot be read.</param>
+/// <param name="copyOf">Returns the copy of a block; null if there is none. A shard's heights are asked for in rising order.</param>
+/// <param name="cancellationToken">Cancels at any point.</param>
+internal sealed class MendRun(
+    IReadOnlyList<ISlotStore?> acceptors, IShardIndex? index, Func<ShardKey, ulong, Task<ReadOnlyMemory<byte>?>> copyOf,
+    CancellationToken cancellationToken)
+{
+    // A damaged record has lost its promise. This round is above any that it can have had, so late requests stay rejected.
+    private const uint Round = 1 << 30;
+
+    private readonly List<string> _faults = [];
+
+    /// <summary>Why shards were not mended.</summary>
+    public IReadOnlyList<string> Faults => _faults;
+
+    public MendReport Report { get; private set; } = new(0, 0);
+
+    /// <summary>Mends all shards.</summary>
+    public async Task RunAsync()
+    {
+        var directory = await MendAsync(ShardKey.Directory);
+        foreach (var ledger in directory.Ledgers.Values)
+        {
+            for (var number = 0; number < ledger.Shards; number++)
+            {
+                await MendAsync(new ShardKey(ledger.Name, number));
+            }
+        }
+    }
+
+    private static bool HasHash(ReadOnlyMemory<byte> block, Hash256 hash) => BlockCodec.TryReadHash(block, out var found) && found == hash;
+
+    private async Task<ShardState> MendAsync(ShardKey shard)
+    {
+        var state = new ShardState(shard);
+        var erased = new HashSet<(ulong, MetadataOwner?)>();
+        var mends = new List<(Slot Slot, ReadOnlyMemory<byte> Block, Record[] Records)>();
+        var records = await ReadAsync(shard, new Slot(1));
+        try
+        {
+            for (var slot = new Slot(1); ; slot = slot.Next)
+            {
+                var above = await ReadAsync(shard, slot.Next);
+                if (await HashOfAsync(shard, slot, records, above) is not { } hash)
+                {
+                    break;
+                }
+
+                var kept = records.Select(record => record.State?.Vote).Where(vote => vote is not null && HasHash(vote.Value, hash))
+                    .MaxBy(vote => vote!.Ballot);
+                var bytes = kept?.Value ?? await CopyAsync(shard, slot, hash);
+                Execute(state, bytes, erased);
+                if (Array.FindAll(records, record => record.IsDamaged || kept is null) is { Length: > 0 } faulty)
+                {
+                    mends.Add((slot, bytes, faulty));
+                }
+
+                (records, Report) = (above, Report with { Blocks = Report.Blocks + 1 });
+            }
+        }
+        catch (Exception e) when (e is FormatException or BlockRefusedException)
+        {
+            // Nothing of this shard is written: the blocks above may record erasures.
+            _faults.Add($"{shard}, block {state.Height + 1}: {e.Message}");
+            return state;
+        }
+
+        foreach (var (slot, block, faulty) in mends)
+        {
+            await WriteAsync(shard, slot, FolderErasure.Without(block, erased), faulty);
+        }
+
+        return state;
+    }
+
+    private static void Execute(ShardState state, ReadOnlyMemory<byte> bytes, HashSet<(ulong, MetadataOwner?)> erased)
+    {
+        var block = BlockCodec.Decode(bytes);
+        state.Commit(state.Replay(block));
+        foreach (var i in Enumerable.Range(0, block.Entries.Count).Where(i => !block.IsPosting(i)))
+        {
+            if (MetadataErased.In(block.Entries[i]) is var (owner, positions))
+            {
+                erased.UnionWith(positions.Select(position => (position, (MetadataOwner?)owner)));
+            }
+        }
+    }
+
+    /// <summary>The hash of the block that is chosen in a slot; null at the end of the chain.</summary>
+    private async Task<Hash256?> HashOfAsync(ShardKey shard, Slot slot, Record[] records, Record[] above)
+    {
+        if (index is not null && await index.BlockAsync(shard, slot.Number, cancellationToken) is { } row)
+        {
+            return row.Hash;
+        }
+
+        // The index of a running server lacks its newest blocks.
+        if (above.Select(record => record.State?.Vote).OfType<Vote>().FirstOrDefault() is { } next)
+        {
+            return BlockCodec.FindHeader(next.Value.Span)?.Previous;
+        }
+
+        var states = records.Select(record => record.State).Concat(acceptors.Where(votes => votes is null).Select(_ => default(SlotState)));
+        return Quorum.FindChosen([.. states]) is { } chosen ? BlockCodec.FindHeader(chosen.Value.Span)?.Hash()
+            : Array.Exists(records, record => record.IsDamaged) ? throw new FormatException(
+                "Its record is damaged, and neither the index nor the next block names its hash. If a server runs, stop it and try again.")
+            : null;
+    }
+
+    private async Task<ReadOnlyMemory<byte>> CopyAsync(ShardKey shard, Slot slot, Hash256 hash) =>
+        await copyOf(shard, slot.Number) is not { } copy ? throw new FormatException("No acceptor has it, and neither has the copy.")
+        : HasHash(copy, hash) ? copy
+        : throw new FormatException($"No acceptor has it, and the copy has another block than that with the hash {hash}.");
+
+    private Task<Record[]> ReadAsync(ShardKey shard, Slot slot) => Task.WhenAll(acceptors.OfType<ISlotStore>().Select(async votes =>
+    {
+        try
+        {
+            var stored = await votes.ReadAsync(shard, slot, cancellationToken);
+            return new Record(votes, stored?.State, stored?.Version ?? SlotVersion.None, IsDamaged: false);
+        }
+        catch (CorruptRecordException e) when (e.Record is { } damaged)
+        {
+            return new Record(votes, null, damaged.Version, IsDamaged: true);
+        }
+    }));
+
+    private async Task WriteAsync(ShardKey shard, Slot slot, ReadOnlyMemory<byte> block, Record[] records)
+    {
+        var ballot = new Ballot(Round, new ProposerId(BinaryPrimitives.ReadUInt128BigEndian(RandomNumberGenerator.GetBytes(16)) | 1));
+        foreach (var record in records)
+        {
+            // A conflict says that a server has written the record since.
+            var state = new SlotState(ballot, new Vote(ballot, block));
+            if ((await record.Votes.WriteAsync(shard, slot, state, record.Version, cancellationToken)).Written)
+            {
+                Report = Report with { Mended = Report.Mended + 1 };
+            }
+        }
+    }
+
+    private sealed record Record(ISlotStore Votes, SlotState? State, SlotVersion Version, bool IsDamaged);
+}

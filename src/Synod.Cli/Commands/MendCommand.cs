@@ -1,0 +1,81 @@
+using System.CommandLine;
+using Synod.Client;
+using Synod.Runtime;
+using Synod.Storage.Sqlite;
+
+namespace Synod.Cli;
+
+/// <summary><c>synod mend</c>: damaged blocks of a data directory, from a backup or a follower.</summary>
+internal static class MendCommand
+{
+    public static Command Build(CommonOptions options)
+    {
+        var data = Parsed.Required("--data", "DIR", "A data directory, on which a server may run.", text => text);
+        var from = Parsed.Required("--from", "FOLDER|URL", "A backup, or the address of a follower.", text => text);
+        var command = new Command("mend", "Write the damaged blocks of a data directory anew, from a backup or a follower.")
+        {
+            data, from, options.ApiKey, options.Timeout,
+        };
+        return command.Does(options, async session =>
+        {
+            using var backup = Uri.TryCreate(session.Get(from), UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
+                ? null
+                : new BackupBlocks(new BackupFolder(session.Get(from)));
+            var follower = backup is null ? session.ClientOf([url!]) : null;
+            if (MachineDirectory.Describe(session.Get(data)) is not null)
+            {
+                throw CliException.Usage("Machines mend their votes from each other. If a majority lacks a block, restore a backup.");
+            }
+
+            // The reader refuses a directory without a store. Its index is used, since that of a writer would fence a running server's.
+            await using var reader = SqliteStoreReader.Open(session.Get(data));
+            await using var store = SqliteStoreDirectory.OpenOrCreate(session.Get(data), null, null, session.Host.Clock);
+            var run = new MendRun(
+                [.. store.Acceptors.Select(acceptor => acceptor.Store)], reader.Index,
+                backup is null ? AskAsync : (shard, height) => Task.FromResult(backup.Find(shard, height)), session.Cancel);
+            await run.RunAsync();
+            if (run.Faults.Count > 0)
+            {
+                throw new CliException(ExitCode.VerificationFailed, string.Join('\n', run.Faults));
+            }
+
+            session.Output.Result(run.Report, CliJson.Default.MendReport, console => console.WriteFields(
+                ("blocks", Texts.Number(run.Report.Blocks)), ("votes mended", Texts.Number(run.Report.Mended))));
+
+            async Task<ReadOnlyMemory<byte>?> AskAsync(ShardKey shard, ulong height) =>
+                await follower!.FindBlockAsync(shard.Ledger, shard.Number, height, session.Cancel) is { } block
+                    ? block
+                    : default(ReadOnlyMemory<byte>?);
+        });
+    }
+
+    /// <summary>Reads each shard of a backup once, from its first block on.</summary>
+    private sealed class BackupBlocks : IDisposable
+    {
+        private readonly BackupFolder _folder;
+        private (ShardKey Shard, IEnumerator<FoundBlock> Blocks)? _open;
+        private ulong _height;
+
+        public BackupBlocks(BackupFolder folder) =>
+            _folder = folder.Shards.Count > 0 ? folder : throw CliException.Usage($"'{folder.Root}' has no backup.");
+
+        public ReadOnlyMemory<byte>? Find(ShardKey shard, ulong height)
+        {
+            if (_open?.Shard != shard)
+            {
+                Dispose();
+                (_open, _height) = ((shard, (_folder.Shards.Contains(shard) ? _folder.Read(shard) : []).GetEnumerator()), 0);
+            }
+
+            var blocks = _open!.Value.Blocks;
+            while (_height < height && blocks.MoveNext())
+            {
+                _height++;
+            }
+
+            return _height == height ? blocks.Current.Bytes : default(ReadOnlyMemory<byte>?);
+        }
+
+        public void Dispose() => _open?.Blocks.Dispose();
+    }
+}

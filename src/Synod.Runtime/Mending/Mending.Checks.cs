@@ -1,0 +1,196 @@
+using Microsoft.Extensions.Logging;
+using Synod.Consensus;
+
+namespace Synod.Runtime;
+
+/// <content>The searches: for gaps every minute, and through all records once a week.</content>
+public sealed partial class Mending
+{
+    // The work for a small record or a key, as the bytes of a large block that take as long. So small blocks do not fill the processor.
+    private const int RecordCost = 4096;
+    private const int KeyCost = 512;
+
+    // The newest block and the tip may follow the last slot that is known to be decided.
+    private const int SlotsAbove = 2;
+
+    private static readonly TimeSpan CheckPeriod = TimeSpan.FromDays(7);
+    private static readonly TimeSpan GapPeriod = TimeSpan.FromMinutes(1);
+
+    // Used by the loop only: when each search for gaps ended, the shards that are due early, and the progress of the checks.
+    private readonly Dictionary<(int Acceptor, ShardKey Shard), long> _searched = [];
+    private readonly HashSet<ShardKey> _urgent = [];
+    private Dictionary<ShardKey, CheckNote> _notes = [];
+    private bool _areNotesWritten = true;
+
+    private bool IsUnderWay(CheckNote note) => ports.ChecksRecords && note.Checked < note.Last + SlotsAbove;
+
+    /// <param name="isUrgent">True if a read has met damage. It seldom comes alone (Bairavasundaram et al. 2008).</param>
+    private void BeginChecks(bool isUrgent)
+    {
+        var now = ports.Time.GetUtcNow();
+        _urgent.UnionWith(isUrgent && ports.ChecksRecords ? _decided.Keys : []);
+        foreach (var (shard, last) in _decided)
+        {
+            // A note from the future is due too: the clock was set back.
+            if (!_notes.TryGetValue(shard, out var note)
+                || (!IsUnderWay(note) && (_urgent.Remove(shard) || (now - note.Began).Duration() >= CheckPeriod)))
+            {
+                Note(shard, new CheckNote(now, last, 0, new Dictionary<int, ulong>()));
+            }
+        }
+    }
+
+    /// <summary>Counts the next records of one acceptor in one shard, and fills the gap after them.</summary>
+    /// <returns>The cost; 0 if no search is due.</returns>
+    private async Task<long> SearchGapsAsync(CancellationToken stop)
+    {
+        var due = Own.SelectMany(_ => _decided.Keys, (own, shard) => (Own: own, Shard: shard)).Where(search =>
+            _notes[search.Shard].Whole.GetValueOrDefault(search.Own.Number) < _decided[search.Shard]
+            && (!_searched.TryGetValue((search.Own.Number, search.Shard), out var end) || ports.Time.GetElapsedTime(end) >= GapPeriod));
+        if (ports.Machine is not null || _acceptors.Count == 1 || due.FirstOrDefault() is not ({ } own, var shard))
+        {
+            return 0;
+        }
+
+        var (note, last) = (_notes[shard], _decided[shard]);
+        var whole = note.Whole.GetValueOrDefault(own.Number);
+        var limit = (int)Math.Min(last - whole, VoteDigests.MaxSpan);
+        var (count, cost) = await TryAsync(own, token => CountOrFillAsync(own, shard, new Slot(whole + 1), limit, token), stop);
+        Note(shard, note with { Whole = new Dictionary<int, ulong>(note.Whole) { [own.Number] = whole + (ulong)count } });
+        if (count == 0 || whole + (ulong)count == last)
+        {
+            _searched[(own.Number, shard)] = ports.Time.GetTimestamp();
+        }
+
+        return Math.Max(cost, KeyCost);
+    }
+
+    private async ValueTask<(int Count, long Cost)> CountOrFillAsync(
+        MendedAcceptor own, ShardKey shard, Slot first, int limit, CancellationToken stop)
+    {
+        if (await own.Votes!.CountAsync(shard, first, limit, stop) is > 0 and var count)
+        {
+            return (count, count * KeyCost);
+        }
+
+        count = Math.Min(limit, SlotsAtOnce);
+        return (await MendAsync(own, PlacesOf(shard, first, count), stop) ? count : 0, (long)count * RecordCost * _acceptors.Count);
+    }
+
+    /// <summary>Reads the next records of one shard against their checksums, and compares them with those of the others.</summary>
+    /// <returns>The cost; 0 if no check is under way, or no acceptor can be read.</returns>
+    private async Task<long> CheckAsync(CancellationToken stop)
+    {
+        if (_notes.FirstOrDefault(one => IsUnderWay(one.Value) && _decided.ContainsKey(one.Key)) is not (var shard, { } note))
+        {
+            return 0;
+        }
+
+        var first = new Slot(note.Checked + 1);
+        var limit = note.Checked < note.Last ? (int)Math.Min(note.Last - note.Checked, VoteDigests.MaxSpan) : 1;
+        foreach (var reader in Own)
+        {
+            // One acceptor's range sets the span, since a store ends a range of large blocks early.
+            if (await TryAsync(reader, token => VoteDigests.ReadSoundAsync(reader.Votes!, shard, first, limit, token), stop) is { } records)
+            {
+                var span = Math.Max(records.Count, 1);
+                await CompareAsync(shard, first, span, (reader, records), mends: note.Checked < note.Last, stop);
+                Note(shard, note with { Checked = note.Checked + (ulong)span });
+                return _acceptors.Count * ((span * RecordCost) + records.Sum(record => (long?)record.State.Vote?.Value.Length ?? 0));
+            }
+        }
+
+        return 0;
+    }
+
+    private async Task CompareAsync(
+        ShardKey shard, Slot first, int span, (MendedAcceptor Reader, IReadOnlyList<StoredSlot> Records) read, bool mends,
+        CancellationToken stop)
+    {
+        if (_acceptors.Count == 1)
+        {
+            // The only copy of a decided slot: if it is missing, that is damage.
+            if (mends && read.Records.Count == 0)
+            {
+                FindingsOf(read.Reader).AddDamaged(shard, first);
+            }
+
+            return;
+        }
+
+        var known = read.Records.Count == span ? VoteDigests.Of(read.Records) : null;
+        var digests = await DigestsAsync(shard, first, span, known is null ? null : read.Reader, stop);
+        if (mends)
+        {
+            await MendDifferencesAsync(shard, first, span, known is null ? digests : [known, .. digests], stop);
+        }
+    }
+
+    private async Task MendDifferencesAsync(ShardKey shard, Slot first, int span, byte[][] digests, CancellationToken stop)
+    {
+        var parts = VoteDigests.Differences(first, span, digests).ToArray();
+        foreach (var part in parts.Where(part => part.Span > 1))
+        {
+            await MendDifferencesAsync(shard, part.First, part.Span, await DigestsAsync(shard, part.First, part.Span, null, stop), stop);
+        }
+
+        foreach (var own in Own)
+        {
+            await MendAsync(own, parts.Where(part => part.Span == 1).Select(part => (shard, part.First)), stop);
+        }
+    }
+
+    /// <summary>The digests of all acceptors that answer, but one.</summary>
+    private async Task<byte[][]> DigestsAsync(ShardKey shard, Slot first, int span, MendedAcceptor? but, CancellationToken stop)
+    {
+        var digests = new List<byte[]?>();
+        foreach (var acceptor in _acceptors.Where(acceptor => acceptor != but && acceptor.Votes is not null))
+        {
+            digests.Add(await TryAsync(acceptor, token => acceptor.Votes!.DigestsAsync(shard, first, span, token), stop));
+        }
+
+        return [.. digests.OfType<byte[]>()];
+    }
+
+    /// <summary>Asks an acceptor; the default value if it does not answer. The status names such an acceptor by itself.</summary>
+    private async Task<T?> TryAsync<T>(MendedAcceptor acceptor, Func<CancellationToken, ValueTask<T>> ask, CancellationToken stop)
+    {
+        using var limit = new CancellationTokenSource(acceptor.IsOwn ? Timeout.InfiniteTimeSpan : MachineCalls.Timeout, ports.Time);
+        using var stopping = stop.Register(limit.Cancel);
+        try
+        {
+            return await ask(limit.Token);
+        }
+        catch (CorruptRecordException e) when (acceptor.IsOwn)
+        {
+            FindingsOf(acceptor).Loss ??= e.Message;
+            return default;
+        }
+        catch (Exception e) when (e is StoreException || (e is OperationCanceledException && !stop.IsCancellationRequested))
+        {
+            return default;
+        }
+    }
+
+    private static IEnumerable<(ShardKey, Slot)> PlacesOf(ShardKey shard, Slot first, int count) =>
+        Enumerable.Range(0, count).Select(i => (shard, new Slot(first.Number + (ulong)i)));
+
+    private void Note(ShardKey shard, CheckNote note) => (_notes[shard], _areNotesWritten) = (note, false);
+
+    // A full disk must not stop the mending of other acceptors.
+    private async Task TryWriteNotesAsync()
+    {
+        try
+        {
+            if (!_areNotesWritten)
+            {
+                _areNotesWritten = true;
+                await ports.Notes.WriteAsync(_notes);
+            }
+        }
+        catch (StoreException e)
+        {
+            log.LogWarning("After a restart, the check of the records is repeated: {Reason}", e.Message);
+        }
+    }
+}

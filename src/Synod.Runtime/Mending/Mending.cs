@@ -1,0 +1,203 @@
+using Microsoft.Extensions.Logging;
+using Synod.Consensus;
+
+namespace Synod.Runtime;
+
+/// <summary>
+/// Finds the damaged, missing and outdated votes of a process's own acceptors, and writes them anew from the others (docs/mending.md).
+/// </summary>
+/// <remarks>
+/// One loop works in short rounds. Each mends the damage that reads have met, and takes one step of the search for gaps or of the weekly
+/// check. The pause after a round keeps the reading below <see cref="BytesPerSecond"/>.
+/// </remarks>
+/// <param name="ports">The ports.</param>
+/// <param name="led">Returns the shards that the process leads.</param>
+/// <param name="log">Logs the findings.</param>
+public sealed partial class Mending(MendingPorts ports, Func<IEnumerable<Shard>> led, ILogger log)
+{
+    /// <summary>The most bytes that are read in a second, of all acceptors together.</summary>
+    public const int BytesPerSecond = 20_000_000;
+
+    // Their writes share one flush, and their blocks are in memory together.
+    private const int SlotsAtOnce = 16;
+
+    private static readonly TimeSpan IdlePause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan NotesPause = TimeSpan.FromMinutes(1);
+
+    // Used by the loop only. The acceptors and the heights are those of the current round.
+    private readonly SortedDictionary<int, AcceptorFindings> _findings = [];
+    private IReadOnlyList<MendedAcceptor> _acceptors = [];
+    private IReadOnlyDictionary<ShardKey, ulong> _decided = new Dictionary<ShardKey, ulong>();
+    private string[] _logged = [];
+    private long _retried;
+
+    // Written by the loop, read by any thread.
+    private volatile string[] _summaries = [];
+    private volatile string[] _warnings = [];
+
+    /// <summary>A line for each acceptor with findings: <c>acceptor 2: 6,469 votes missing, 10 damaged, mended</c>.</summary>
+    public IReadOnlyList<string> Summaries => _summaries;
+
+    /// <summary>The damage that needs an operator, with advice.</summary>
+    public IReadOnlyList<string> Warnings => _warnings;
+
+    private IEnumerable<MendedAcceptor> Own => _acceptors.Where(acceptor => acceptor is { IsOwn: true, Votes: not null });
+
+    /// <summary>Makes rounds until it is stopped, and then writes the notes. The stores must stay open until it has ended.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        _notes = new(await ports.Notes.ReadAsync());
+        try
+        {
+            for (var (pause, written) = (IdlePause, ports.Time.GetTimestamp()); ;)
+            {
+                // Read before the pause: after it, the votes that were on their way to the slowest acceptor have arrived.
+                _decided = ports.Machine?.Decided ?? led().Where(shard => shard.IsRecovered).ToDictionary(s => s.Key, s => s.Status.Height);
+                await Task.Delay(pause, ports.Time, stop);
+                var cost = await RoundAsync(stop);
+
+                // Rounded up, since a delay drops the parts of a millisecond.
+                pause = cost == 0 ? IdlePause : TimeSpan.FromMilliseconds(1 + (cost * 1000 / BytesPerSecond));
+                if (ports.Time.GetElapsedTime(written) >= NotesPause)
+                {
+                    written = ports.Time.GetTimestamp();
+                    await TryWriteNotesAsync();
+                }
+            }
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            await TryWriteNotesAsync();
+        }
+        catch (Exception e)
+        {
+            // A defect. The host awaits this task only at its end.
+            _warnings = [.. _warnings, $"Votes are not mended any more, until a restart: {e.Message}"];
+            log.LogError(e, "Votes are not mended any more, until a restart.");
+            throw;
+        }
+    }
+
+    /// <returns>The cost of the round, in bytes; 0 if there was nothing to do.</returns>
+    private async Task<long> RoundAsync(CancellationToken stop)
+    {
+        _acceptors = ports.Acceptors();
+        if (!Own.Any())
+        {
+            return 0;
+        }
+
+        BeginChecks(isUrgent: await MendMetDamageAsync(stop));
+        await RetryAsync(stop);
+        var cost = await SearchGapsAsync(stop) is > 0 and var searched ? searched : await CheckAsync(stop);
+
+        // Taken here, the damage that the check has met does not count as a reason for another check.
+        await MendMetDamageAsync(stop);
+        if (cost == 0)
+        {
+            await DestroyRemainsAsync(stop);
+        }
+
+        Report(isIdle: cost == 0);
+        return cost;
+    }
+
+    /// <returns>True if a read has met damage that was not known.</returns>
+    private async Task<bool> MendMetDamageAsync(CancellationToken stop)
+    {
+        var isAnyNew = false;
+        foreach (var own in Own)
+        {
+            var found = FindingsOf(own).AddDamaged(own.Votes!.TakeDamaged());
+            isAnyNew |= found.Length > 0;
+            await MendAsync(own, found, stop);
+        }
+
+        return isAnyNew;
+    }
+
+    private async Task RetryAsync(CancellationToken stop)
+    {
+        if (ports.Time.GetElapsedTime(_retried) >= IdlePause)
+        {
+            _retried = ports.Time.GetTimestamp();
+            foreach (var own in Own)
+            {
+                await MendAsync(own, FindingsOf(own).NextRetries(SlotsAtOnce), stop);
+            }
+        }
+    }
+
+    /// <returns>True if all these slots are sound now.</returns>
+    private async Task<bool> MendAsync(MendedAcceptor own, IEnumerable<(ShardKey Shard, Slot Slot)> places, CancellationToken stop)
+    {
+        var (mender, findings, areSound) = (new SlotMender(_acceptors, own, ports.Entropy, ports.Time), FindingsOf(own), true);
+        foreach (var some in places.Chunk(SlotsAtOnce))
+        {
+            var tries = await Task.WhenAll(some.Select(place => TryMendAsync(mender, place.Shard, place.Slot, stop)));
+
+            // These reads have met damage too. Noted before their outcomes, a record that is mended by now is not found a second time.
+            findings.AddDamaged(own.Votes!.TakeDamaged());
+            foreach (var ((shard, slot), (outcome, loss)) in some.Zip(tries))
+            {
+                findings.Loss ??= loss;
+                areSound &= outcome is not (MendOutcome.Open or MendOutcome.Postponed);
+                if (findings.Add(shard, slot, outcome))
+                {
+                    led().FirstOrDefault(one => one.Key == shard)?.ForgetDamage(slot.Number);
+                }
+            }
+        }
+
+        return areSound;
+    }
+
+    private async Task<(MendOutcome Outcome, string? Loss)> TryMendAsync(
+        SlotMender mender, ShardKey shard, Slot slot, CancellationToken stop)
+    {
+        try
+        {
+            return (await mender.MendAsync(shard, slot, slot.Number <= _decided.GetValueOrDefault(shard), stop), null);
+        }
+        catch (StoreException e)
+        {
+            return (MendOutcome.Postponed, e is CorruptRecordException { Record: not null } ? e.Message : null);
+        }
+    }
+
+    // A replaced value may have metadata that was erased while its record was damaged, or its acceptor away.
+    private async Task DestroyRemainsAsync(CancellationToken stop)
+    {
+        foreach (var own in Own.Where(own => FindingsOf(own).HasRemains))
+        {
+            FindingsOf(own).HasRemains = false;
+            try
+            {
+                await own.Votes!.DestroyReplacedAsync(stop);
+            }
+            catch (StoreException e)
+            {
+                log.LogWarning("Acceptor {Acceptor} keeps replaced values until the next erasure: {Reason}", own.Number, e.Message);
+            }
+        }
+    }
+
+    private AcceptorFindings FindingsOf(MendedAcceptor own) =>
+        _findings.TryGetValue(own.Number, out var findings) ? findings : _findings[own.Number] = new AcceptorFindings(own.Number);
+
+    private void Report(bool isIdle)
+    {
+        _summaries = [.. Own.Select(own => FindingsOf(own).Summary(ports.Machine?.Fetched ?? 0)).OfType<string>()];
+        _warnings = [.. Own.Select(own => FindingsOf(own).Warning(isAlone: _acceptors.Count == 1)).OfType<string>()];
+        if (isIdle)
+        {
+            string[] lines = [.. _summaries, .. _warnings];
+            foreach (var line in lines.Except(_logged))
+            {
+                log.LogWarning("{Finding}", line);
+            }
+
+            _logged = lines;
+        }
+    }
+}

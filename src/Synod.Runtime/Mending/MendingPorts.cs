@@ -1,0 +1,32 @@
+namespace Synod.Runtime;
+
+/// <summary>An acceptor of a store, for mending.</summary>
+/// <param name="Number">Its number.</param>
+/// <param name="Votes">Its votes; null if it is lost.</param>
+/// <param name="IsOwn">False if it is on another machine, which checks and mends it.</param>
+public sealed record MendedAcceptor(int Number, ISlotStore? Votes, bool IsOwn = true);
+
+/// <summary>The ports that <see cref="Mending"/> needs from its host.</summary>
+/// <param name="Acceptors">
+/// Returns the acceptors that the store has now. It must return none while a majority of them may lack a chosen block, as during a change
+/// of the set. Mending pauses then.
+/// </param>
+/// <param name="Notes">Keeps the progress of the weekly check.</param>
+/// <param name="Entropy">Randomness.</param>
+/// <param name="Time">The machine's clock.</param>
+public sealed record MendingPorts(Func<IReadOnlyList<MendedAcceptor>> Acceptors, ICheckNotes Notes, IEntropy Entropy, TimeProvider Time)
+{
+    /// <summary>False for a store in which reading costs money. Its weekly check looks for gaps only.</summary>
+    public bool ChecksRecords { get; init; } = true;
+
+    /// <summary>The machine whose acceptor is mended; null for other stores. It knows all chains, and fills its own gaps.</summary>
+    internal MachineNode? Machine { get; private init; }
+
+    /// <summary>The ports for the acceptor of a machine that has started.</summary>
+    public static MendingPorts Of(MachineNode machine, ICheckNotes notes, IEntropy entropy, TimeProvider time) =>
+        new(() => [.. machine.Votes.Select((votes, i) => new MendedAcceptor(i + 1, votes, i + 1 == machine.Description.Place))],
+            notes, entropy, time)
+        {
+            Machine = machine,
+        };
+}

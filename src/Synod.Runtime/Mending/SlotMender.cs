@@ -1,0 +1,129 @@
+using Synod.Consensus;
+
+namespace Synod.Runtime;
+
+/// <summary>The outcome of mending one slot of one acceptor.</summary>
+internal enum MendOutcome
+{
+    /// <summary>The record needs no mending.</summary>
+    Sound,
+
+    /// <summary>The acceptor had no vote, and has the block now.</summary>
+    Filled,
+
+    /// <summary>The acceptor had another value: a block that lost, or metadata that was erased.</summary>
+    Replaced,
+
+    /// <summary>The record was damaged, and has the block now.</summary>
+    Rewritten,
+
+    /// <summary>The slot may still be open. Only its leader may make an attempt there.</summary>
+    Open,
+
+    /// <summary>No majority of the others shows a block now, or another writer came first.</summary>
+    Postponed,
+}
+
+/// <summary>Gives an acceptor the vote that a majority of the <em>other</em> acceptors has in a slot (docs/mending.md).</summary>
+/// <remarks>
+/// A damaged record has lost its promise and its vote, which Paxos does not allow. It is harmless once a majority without this acceptor has
+/// voted on one ballot: that majority rejects all lower ballots, and shows its block to all higher ones. One other acceptor is not enough.
+/// Its vote may be for a block that lost, which a second copy would make look chosen.
+/// </remarks>
+/// <param name="acceptors">All acceptors of the store.</param>
+/// <param name="own">The one that is mended. It is not lost.</param>
+/// <param name="entropy">Randomness.</param>
+/// <param name="time">The clock for time-outs.</param>
+internal sealed class SlotMender(IReadOnlyList<MendedAcceptor> acceptors, MendedAcceptor own, IEntropy entropy, TimeProvider time)
+{
+    private readonly ISlotStore _votes = own.Votes!;
+
+    /// <summary>Mends a slot, if it needs that.</summary>
+    /// <param name="shard">The shard.</param>
+    /// <param name="slot">The slot.</param>
+    /// <param name="isDecided">True if the caller knows that a block is chosen there.</param>
+    /// <param name="cancellationToken">Cancels at any point.</param>
+    /// <exception cref="StoreException">The acceptor cannot be read or written.</exception>
+    public async Task<MendOutcome> MendAsync(ShardKey shard, Slot slot, bool isDecided, CancellationToken cancellationToken)
+    {
+        // Read before the others: if an erasure writes the record after they were read, the version differs and the write fails.
+        var (state, damaged) = await ReadOwnAsync(shard, slot, cancellationToken);
+        if (acceptors.Count == 1)
+        {
+            return state.Vote is null ? MendOutcome.Postponed : MendOutcome.Sound;
+        }
+
+        var others = MachineCalls.AcceptorsOf(shard, [.. acceptors.Select(one => one == own ? null : one.Votes)], time);
+        try
+        {
+            var states = await ReadAsync(others, slot, cancellationToken);
+            if (state.Vote is { } kept && !IsOutvoted(kept, states))
+            {
+                return MendOutcome.Sound;
+            }
+
+            if (Quorum.FindChosen(states) is not { } chosen || chosen.Ballot < state.Promised)
+            {
+                // A record in the next slot shows that this one is decided.
+                if (!isDecided && Array.TrueForAll(await ReadAsync(others, slot.Next, cancellationToken), next => next is null))
+                {
+                    return MendOutcome.Open;
+                }
+
+                var proposer = new SlotProposer(slot, Shard.DrawProposerId(entropy), others.Count);
+                proposer.Observe(states.Append(state).Max(one => one?.Promised ?? Ballot.None));
+                await others.ProposeAgainAsync(proposer, value => value, cancellationToken);
+                states = await ReadAsync(others, slot, cancellationToken);
+            }
+
+            return Quorum.FindChosen(states) is not { } vote ? MendOutcome.Postponed
+                : damaged is not null ? await RewriteAsync(damaged, vote, cancellationToken)
+                : await DeliverAsync(shard, slot, state, vote, cancellationToken);
+        }
+        catch (NoQuorumException)
+        {
+            return MendOutcome.Postponed;
+        }
+    }
+
+    // In a decided slot, the vote on the highest ballot of a majority is for the chosen block, without the metadata that was erased.
+    private static bool IsOutvoted(Vote vote, SlotState?[] others) =>
+        others.Select(other => other?.Vote).OfType<Vote>().Append(vote).MaxBy(one => one.Ballot) is { } highest
+        && !highest.Value.Span.SequenceEqual(vote.Value.Span);
+
+    private static async Task<SlotState?[]> ReadAsync(AcceptorSet others, Slot slot, CancellationToken cancellationToken) =>
+        [.. (await others.ReadAsync(slot, 1, cancellationToken)).Select(states => states is [var first, ..] ? first : null)];
+
+    private async Task<(SlotState State, DamagedRecord? Damaged)> ReadOwnAsync(
+        ShardKey shard, Slot slot, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return ((await _votes.ReadAsync(shard, slot, cancellationToken))?.State ?? SlotState.Empty, null);
+        }
+        catch (CorruptRecordException e) when (e.Record is not null)
+        {
+            return (SlotState.Empty, e.Record);
+        }
+    }
+
+    private async Task<MendOutcome> RewriteAsync(DamagedRecord damaged, Vote vote, CancellationToken cancellationToken)
+    {
+        var (shard, slot, version) = damaged;
+        if (!(await _votes.WriteAsync(shard, slot, new SlotState(vote.Ballot, vote), version, cancellationToken)).Written)
+        {
+            return MendOutcome.Postponed;
+        }
+
+        // Throws if the disk damages the new record too.
+        await _votes.ReadAsync(shard, slot, cancellationToken);
+        return MendOutcome.Rewritten;
+    }
+
+    // A late copy of the request that the others accepted, which Paxos allows at any time.
+    private async Task<MendOutcome> DeliverAsync(
+        ShardKey shard, Slot slot, SlotState before, Vote vote, CancellationToken cancellationToken) =>
+        await new StoredAcceptor(shard, _votes).AskAsync(new AcceptRequest(slot, vote.Ballot, vote.Value), cancellationToken) is Accepted
+            ? before.Vote is null ? MendOutcome.Filled : MendOutcome.Replaced
+            : MendOutcome.Postponed;
+}

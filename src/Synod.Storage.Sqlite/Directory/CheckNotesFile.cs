@@ -1,0 +1,31 @@
+using System.Text.Json;
+using Synod.Hosting;
+using Synod.Ledger;
+
+namespace Synod.Storage.Sqlite;
+
+/// <summary><c>checked.json</c> beside an index: the progress of the weekly check (docs/formats.md, "Notes of the check").</summary>
+/// <param name="index">The index.</param>
+public sealed class CheckNotesFile(SqliteShardIndex index) : ICheckNotes
+{
+    private readonly string _path = Path.Combine(Path.GetDirectoryName(index.Path)!, "checked.json");
+
+    /// <inheritdoc/>
+    public async ValueTask<IReadOnlyDictionary<ShardKey, CheckNote>> ReadAsync()
+    {
+        try
+        {
+            var text = await File.ReadAllTextAsync(_path);
+            var notes = JsonSerializer.Deserialize<Dictionary<ShardKey, CheckNote?>>(text, MachineJson.Options);
+            return (notes ?? []).Where(note => note.Value is not null).ToDictionary(note => note.Key, note => note.Value!);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
+        {
+            return new Dictionary<ShardKey, CheckNote>();
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask WriteAsync(IReadOnlyDictionary<ShardKey, CheckNote> notes) =>
+        MachineDirectory.WriteAsync(_path, JsonSerializer.Serialize(notes, MachineJson.Options) + "\n");
+}

@@ -1,0 +1,17 @@
+using Synod.Ledger;
+
+namespace Synod.Runtime.Tests;
+
+/// <summary>The progress of the weekly check, in memory.</summary>
+internal sealed class MemoryCheckNotes : ICheckNotes
+{
+    private IReadOnlyDictionary<ShardKey, CheckNote> _notes = new Dictionary<ShardKey, CheckNote>();
+
+    public ValueTask<IReadOnlyDictionary<ShardKey, CheckNote>> ReadAsync() => new(_notes);
+
+    public ValueTask WriteAsync(IReadOnlyDictionary<ShardKey, CheckNote> notes)
+    {
+        _notes = notes.ToDictionary();
+        return default;
+    }
+}
