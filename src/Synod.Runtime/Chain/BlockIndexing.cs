@@ -19,8 +19,9 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
     /// <param name="draft">The block.</param>
     /// <param name="lookUp">The index's answer about the block's transactions; null if it was not asked.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <returns>The block's checkpoint.</returns>
     /// <exception cref="StoreException">Whether it is appended is unknown.</exception>
-    public async Task AppendAsync(
+    public async Task<string> AppendAsync(
         BlockDraft draft, IReadOnlyDictionary<TransactionId, TransactionPlace>? lookUp, CancellationToken cancellationToken)
     {
         var header = draft.Block.Header;
@@ -28,6 +29,7 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
             header.Height, header.Hash(), draft.FirstIndex, draft.EntryCount, header.Timestamp,
             await SignAsync(draft, cancellationToken));
         await index.AppendAsync(shard, IndexEntries.Of(row, draft, lookUp), cancellationToken);
+        return row.Checkpoint;
     }
 
     /// <summary>Receipts are verified with the keys that the chain names, so no other one may sign.</summary>

@@ -38,6 +38,17 @@ internal sealed class ChosenBlocks(ShardKey shard, AcceptorSet acceptors, Traili
     /// <exception cref="CorruptRecordException">The index has no such block, or no acceptor has it.</exception>
     public async Task<SignedBlock> SignedAsync(ulong height, CancellationToken cancellationToken)
     {
+        if (index.Recent.Find(height) is { } recent)
+        {
+            return recent;
+        }
+
+        await index.DrainAsync();
+        if (index.Recent.Find(height) is { } newest)
+        {
+            return newest;
+        }
+
         var row = await index.BlockAsync(shard, height, cancellationToken)
             ?? throw new CorruptRecordException($"The index of {shard} lacks block {height}.");
         return new SignedBlock((await FindAsync(row, cancellationToken)).Value, row.Checkpoint);
@@ -82,6 +93,7 @@ internal sealed class ChosenBlocks(ShardKey shard, AcceptorSet acceptors, Traili
     /// <summary>Clears the cache, and keeps running reads from filling it. Called after metadata was erased from the votes.</summary>
     public void Forget()
     {
+        index.Recent.Forget();
         lock (_lock)
         {
             _erasures++;

@@ -196,7 +196,9 @@ internal sealed class ShardChain(
         if (header.Height > _indexHeight)
         {
             _indexing.CheckSigner(draft.SignerKey);
-            await Index.AppendBehindAsync(draft, () => _indexing.AppendAsync(draft, lookUp, cancellationToken));
+            var erasures = Index.Recent.Erasures;
+            await Index.AppendBehindAsync(
+                draft, async () => Index.Recent.Add(draft.Block, await _indexing.AppendAsync(draft, lookUp, cancellationToken), erasures));
             _indexHeight = header.Height;
         }
         else if (header.Height == _indexHeight)

@@ -23,6 +23,9 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     /// <summary>The damage that reads of the shard have found.</summary>
     public FoundDamage Damage { get; } = new(shard);
 
+    /// <summary>The newest blocks that were appended, for followers.</summary>
+    public RecentBlocks Recent { get; } = new();
+
     /// <summary>Appends a block in the background, after the earlier ones.</summary>
     /// <param name="draft">The block.</param>
     /// <param name="append">Appends it to the index; it is called again after it failed.</param>
