@@ -21,13 +21,14 @@ internal sealed class BenchDirectory : IDisposable
 
     /// <summary>Creates a directory.</summary>
     /// <param name="parent">The parent directory; null for the system's temporary directory.</param>
+    /// <param name="mayBeInMemory">True for a store whose speed is not measured.</param>
     /// <exception cref="BenchmarkException">The parent directory is in memory, where nothing is durable.</exception>
-    public static BenchDirectory Create(string? parent)
+    public static BenchDirectory Create(string? parent, bool mayBeInMemory = false)
     {
         var place = Path.GetFullPath(parent ?? Path.GetTempPath());
         Directory.CreateDirectory(place);
         var format = FileSystemOf(place);
-        return format is "tmpfs" or "ramfs"
+        return format is "tmpfs" or "ramfs" && !mayBeInMemory
             ? throw new BenchmarkException($"{place} is in memory ({format}): give a directory on a disk with --directory.")
             : new BenchDirectory(Directory.CreateDirectory(Path.Combine(place, "synod-bench-" + Guid.NewGuid().ToString("N"))).FullName);
     }

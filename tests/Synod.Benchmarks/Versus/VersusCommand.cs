@@ -19,11 +19,13 @@ internal static class VersusCommand
         var keys = LoadOptions.Of("--keys", "Servers ask for an access key.", false);
         var tracing = LoadOptions.Of("--tracing", "Traces are sent to a collector in this process, which drops them.", false);
         var follower = LoadOptions.Of("--follower", "Each server is measured twice: alone, and with a follower.", false);
+        var copies = LoadOptions.Of<string?>(
+            "--follower-directory", "Where followers keep their copies: another disk, or memory, to spare the server's disk.", null);
         var directory = LoadOptions.Of<string?>("--directory", "Where stores are made, on a disk. They are deleted afterwards.", null);
         var json = LoadOptions.Of<string?>("--json", "A file for the result.", null);
         var command = new Command("versus", "Loads on several builds, which stay up and get short rounds in turn.")
         {
-            programs, only, rounds, seconds, warmUp, keys, tracing, follower, directory, json,
+            programs, only, rounds, seconds, warmUp, keys, tracing, follower, copies, directory, json,
         };
         command.SetAction(async (parsed, stop) =>
         {
@@ -35,6 +37,7 @@ internal static class VersusCommand
                 parsed.GetValue(keys), parsed.GetValue(directory))
             {
                 HasFollowers = parsed.GetValue(follower),
+                FollowerDirectory = parsed.GetValue(copies),
             };
             if (plan.Problem() is { } problem)
             {

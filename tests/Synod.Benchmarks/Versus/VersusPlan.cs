@@ -15,6 +15,9 @@ internal sealed record VersusPlan(
     /// <summary>True if each server is measured twice: alone, and with a follower.</summary>
     public bool HasFollowers { get; init; }
 
+    /// <summary>The parent of the followers' directories; null for that of the servers'.</summary>
+    public string? FollowerDirectory { get; init; }
+
     /// <summary>True if a program is a silo.</summary>
     public static bool IsSilo(string program) => Path.GetFileName(program) == "Synod.Silo.dll";
 
