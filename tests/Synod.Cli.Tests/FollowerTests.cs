@@ -238,6 +238,53 @@ public sealed class FollowerTests : IDisposable
         await AssertRefusedAsync($"serve --follow {old.Url} --trust {Trust} --data {Copy} --urls http://127.0.0.1:0", "a server's");
     }
 
+    [Fact]
+    public async Task A_promoted_follower_sends_the_events_that_the_old_machine_owed()
+    {
+        await using var receiver = await WebhookReceiver.StartAsync();
+        await receiver.StopAsync();
+        string secret;
+        await using (var source = await ServerProcess.StartAsync(_scratch.Data, "--private-webhooks"))
+        {
+            await OpenBankAsync(source.Url, shards: 2, Trust);
+            var created = await RunAsync(source.Url, $"webhook create shop --url {receiver.Url} --json");
+            secret = created.Json.GetProperty("secret").GetString()!;
+            await PayAsync(source.Url, "owed", 1);
+            await using var follower = await FollowAsync(source.Url);
+            await CaughtUpAsync(follower.Url, source.Url);
+        }
+
+        await receiver.ListenAgainAsync();
+        await RunAsync("", $"promote --data {Copy} --key {Path.Combine(_scratch.Data, "signing.key")}");
+        await using var promoted = await ServerProcess.StartAsync(Copy, "--private-webhooks");
+
+        var delivery = await receiver.NextAsync();
+        Assert.Contains("owed-0", delivery.Body, StringComparison.Ordinal);
+        Assert.Contains(delivery.Signature.Split(' '), signature => (delivery with { Signature = signature }).IsSignedWith(secret));
+    }
+
+    [Fact]
+    public async Task Without_the_old_key_a_follower_is_promoted_to_one_that_verifiers_have_to_be_given()
+    {
+        await using (var source = await RunningServer.StartAsync(_scratch.Data))
+        {
+            await OpenBankAsync(source.Url, shards: 2, Trust);
+            await RunAsync(source.Url, "signing-key history -o " + _scratch["old.keys"]);
+            await using var follower = await FollowAsync(source.Url);
+            await CaughtUpAsync(follower.Url, source.Url);
+        }
+
+        await RunAsync("", $"promote --data {Copy} --lost");
+        await using var promoted = await RunningServer.StartCopyAsync(Copy);
+        await PayAsync(promoted.Url, "new", 1);
+        await RunAsync(promoted.Url, "signing-key history -o " + _scratch["new.keys"]);
+        await RunAsync(promoted.Url, "receipt get new-0 -o " + _scratch["receipt"]);
+
+        await RunAsync("", $"receipt verify {_scratch["receipt"]} --key {_scratch["new.keys"]}");
+        Assert.Equal(
+            ExitCode.VerificationFailed, (await TryAsync("", $"receipt verify {_scratch["receipt"]} --key {_scratch["old.keys"]}")).Code);
+    }
+
     [Theory]
     [InlineData("serve --follow ledger.example.com --trust TRUST", "--follow takes a URL")]
     [InlineData("serve --follow SOURCE", "--follow needs --trust FILE")]

@@ -50,6 +50,7 @@ public sealed class ServerTests : IAsyncLifetime, IDisposable
         await AskAsync(3, $"receipt get acme:1 --ledger trade --key {key}");
 
         await RunAsync($"audit {_servers[3]!.Url} --ledger trade --key {key}");
+        await CheckFollowerAsync(key);
         await CheckBackupAsync();
     }
 
@@ -109,6 +110,16 @@ public sealed class ServerTests : IAsyncLifetime, IDisposable
         var run = await CliRun.Of(line);
         Assert.True(!isChecked || run.Code == ExitCode.Ok, $"{line}: {run.Out}{run.Error}");
         return run.Out;
+    }
+
+    // The file of trusted keys has only the server's key. Its list of ledgers vouches for the members.
+    private async Task CheckFollowerAsync(string? key)
+    {
+        await AskAsync(0, $"signing-key history --ledger synod -o {_scratch["acme.keys"]}");
+        await using var follower = await ServerProcess.StartAsync(
+            _scratch["follower"], "--follow", _servers[0]!.Url, "--trust", _scratch["acme.keys"]);
+        await Trade.UntilAsync(
+            async () => (await CliRun.Of($"receipt get acme:3 --ledger trade --key {key} --server {follower.Url}")).Code == ExitCode.Ok);
     }
 
     // An erasure reaches the backup, and the restored copy reads the ledger.

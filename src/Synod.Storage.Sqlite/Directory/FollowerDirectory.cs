@@ -7,12 +7,12 @@ using Synod.Proofs;
 namespace Synod.Storage.Sqlite;
 
 /// <summary>
-/// The data directory of a follower (docs/formats.md, "Followers"): a store of one acceptor, and the folder <c>follower</c>. As long as
-/// that folder is there, no server opens the store. One process at a time has the directory open.
+/// The data directory of a follower (docs/formats.md, "Followers"): a store of one acceptor, and the folder <c>synod.follower</c>. As
+/// long as that folder is there, no server opens the store. One process at a time has the directory open.
 /// </summary>
 public sealed class FollowerDirectory : IFollowerNotes, IAsyncDisposable
 {
-    private const string FolderName = "follower";
+    private const string FolderName = "synod.follower";
     private const char Separator = '\f';
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
