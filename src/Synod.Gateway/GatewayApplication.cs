@@ -50,6 +50,7 @@ public static class GatewayApplication
         EventEndpoints.Map(api);
         WebhookEndpoints.Map(api);
         BlockEndpoints.Map(api);
+        TileEndpoints.Map(api);
         FollowerEndpoints.MapBlocks(api);
         if (!isGuest)
         {

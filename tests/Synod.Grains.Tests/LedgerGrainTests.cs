@@ -131,6 +131,8 @@ public class LedgerGrainTests
             await AnswersAsync(new FindCheckpoint(1));
             await AnswersAsync(new ProveCheckpoint(1, 1));
             await AnswersAsync(new FindBlock(1, 1));
+            await AnswersAsync(new FindTile(1, 0, 0, 1));
+            await AnswersAsync(new FindEntryBundle(1, 0, 1));
             await AnswersAsync(new ReadBlocks(1, 1));
 
             async Task AnswersAsync<T>(ILedgerQuestion<T> question) =>

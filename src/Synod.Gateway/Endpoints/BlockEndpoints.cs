@@ -39,6 +39,12 @@ internal static class BlockEndpoints
             });
     }
 
+    /// <summary>The answer where a shard lacks something. If the ledger or the shard is missing itself, it says that.</summary>
+    public static async Task<IResult> NotFoundAsync(GatewayCall call, LedgerName name, int shard, Problem otherwise) =>
+        new ProblemAnswer(await call.SendAsync(new FindLedger(name)) is not { } ledger ? Missing.Ledger(name)
+            : shard >= ledger.Info.Shards ? Missing.Shard(name, shard)
+            : otherwise);
+
     private static async Task<IResult> CheckpointAsync(string ledger, string shard, GatewayCall call)
     {
         var (name, number, old) = (call.Path.Ledger(ledger), call.Path.Shard(shard), call.Query.Whole("old"));
@@ -66,25 +72,12 @@ internal static class BlockEndpoints
         var (name, question) = (call.Path.Ledger(ledger), new FindBlock(call.Path.Shard(shard), call.Path.Height(height)));
         if (await call.AskAsync(name, question) is not { } block)
         {
-            return await NoSuchBlockAsync(call, name, question);
+            return await NotFoundAsync(call, name, question.Shard, Missing.Block(name, question.Shard, question.Height));
         }
 
         call.Http.Response.Headers.Vary = "Accept";
         return HeaderInput.Prefers(call.Http.Request, Binary)
             ? new WholeAnswer(block, Binary)
             : Answers.Json(BlockBody.From(BlockCodec.Decode(block)), GatewayJson.Written.BlockBody);
-    }
-
-    private static async Task<IResult> NoSuchBlockAsync(GatewayCall call, LedgerName name, FindBlock question)
-    {
-        var ledger = await call.SendAsync(new FindLedger(name));
-        if (ledger is null)
-        {
-            return new ProblemAnswer(Missing.Ledger(name));
-        }
-
-        return new ProblemAnswer(question.Shard >= ledger.Info.Shards
-            ? Missing.Shard(name, question.Shard)
-            : Missing.Block(name, question.Shard, question.Height));
     }
 }

@@ -52,6 +52,8 @@ internal sealed class PathInput(HttpContext httpContext, InputErrors errors)
         ? height
         : Wrong<ulong>("height", "A height is a whole number from 1");
 
+    public TilePath Tile(string? text) => TilePath.Parse(text) ?? Wrong<TilePath>("tile", TilePath.Rule);
+
     /// <summary>Reads digits without leading zeros: every number has one name.</summary>
     public static bool TryParseWhole(string? text, out ulong number) =>
         ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number)

@@ -60,6 +60,7 @@ internal static class OperationTransformer
                 "event" => ("The event's id.", @"^[0-9]+\.[0-9]+$"),
                 "name" => ("The key's name.", "^[a-z0-9-]{1,63}$"),
                 "shard" => ("The shard's number, from 0.", "^(0|[1-9][0-9]{0,2})$"),
+                "tile" => (TilePath.Rule + ". Its slashes are not escaped.", TilePath.Pattern),
                 "height" => ("The block's height, from 1.", "^[1-9][0-9]{0,19}$"),
                 _ => throw new InvalidOperationException($"There is no description of the parameter {parameter.Name}."),
             };

@@ -10,6 +10,15 @@ public readonly record struct TileId(int Level, ulong Number)
 
     /// <summary>How many heights of the tree a tile spans: 2^8 = 256.</summary>
     internal const int Height = 8;
+
+    /// <summary>How many hashes the tile has in a tree of this many entries: 0 to 256.</summary>
+    public int WidthIn(ulong treeSize)
+    {
+        // A shift by 64 bits or more would wrap around.
+        var hashes = Level is >= 0 and < 64 / Height ? treeSize >> (Level * Height) : 0;
+        var (full, rest) = Math.DivRem(hashes, Width);
+        return Number < full ? Width : Number == full ? (int)rest : 0;
+    }
 }
 
 /// <summary>Consecutive hashes of one tile.</summary>

@@ -1,0 +1,89 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <summary>The bytes of a tile's first hashes (C2SP tlog-tiles); null if the tree lacks one, or there is no such shard.</summary>
+/// <param name="Shard">The shard's number.</param>
+/// <param name="Level">The tile's level.</param>
+/// <param name="Number">Its number within the level.</param>
+/// <param name="Width">How many hashes, 1 to 256.</param>
+public sealed record FindTile(int Shard, int Level, ulong Number, int Width)
+    : ShardQuestion<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
+{
+    /// <inheritdoc/>
+    public string Kind => "find-tile";
+
+    async ValueTask<ReadOnlyMemory<byte>?> ILedgerQuestion<ReadOnlyMemory<byte>?>.AnswerAsync(
+        LedgerShards ledger, CancellationToken cancellationToken) =>
+        ledger.FindShard(Shard) is { } shard ? await shard.AskAsync(this, cancellationToken) : null;
+
+    internal override async ValueTask<ReadOnlyMemory<byte>?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    {
+        await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
+        var tile = new TileId(Level, Number);
+        if (Width < 1 || Width > tile.WidthIn(shard.Read(state => state.TreeSize)))
+        {
+            return null;
+        }
+
+        var hashes = (await shard.TilesAsync([tile], cancellationToken))(tile);
+        if (hashes is null || hashes.Count < Width)
+        {
+            throw new CorruptRecordException($"The index of {shard.Key} lacks hashes of tile {Number} at level {Level}.");
+        }
+
+        var bytes = new byte[Width * Hash256.Size];
+        for (var i = 0; i < Width; i++)
+        {
+            hashes[i].CopyTo(bytes.AsSpan(i * Hash256.Size));
+        }
+
+        return bytes;
+    }
+}
+
+/// <summary>
+/// The entries of the first hashes of a tile at level 0, each after its length as a <c>u16</c> (C2SP tlog-tiles). Null if the tree lacks
+/// one, or there is no such shard. Empty if one is too long for such a length.
+/// </summary>
+/// <param name="Shard">The shard's number.</param>
+/// <param name="Number">The tile's number.</param>
+/// <param name="Width">How many entries, 1 to 256.</param>
+public sealed record FindEntryBundle(int Shard, ulong Number, int Width)
+    : ShardQuestion<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
+{
+    /// <inheritdoc/>
+    public string Kind => "find-entry-bundle";
+
+    async ValueTask<ReadOnlyMemory<byte>?> ILedgerQuestion<ReadOnlyMemory<byte>?>.AnswerAsync(
+        LedgerShards ledger, CancellationToken cancellationToken) =>
+        ledger.FindShard(Shard) is { } shard ? await shard.AskAsync(this, cancellationToken) : null;
+
+    internal override async ValueTask<ReadOnlyMemory<byte>?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    {
+        await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
+        if (Width < 1 || Width > new TileId(0, Number).WidthIn(shard.Read(state => state.TreeSize)))
+        {
+            return null;
+        }
+
+        var bundle = new ArrayBufferWriter<byte>();
+        ulong[] positions = [.. Enumerable.Range(0, Width).Select(i => (Number * TileId.Width) + (ulong)i)];
+        await foreach (var position in shard.Blocks.ReadAheadAsync(positions, position => position, cancellationToken))
+        {
+            var entry = (await shard.Blocks.OfEntryAsync(position, cancellationToken)).BytesOf(position);
+            if (entry.Length > ushort.MaxValue)
+            {
+                return ReadOnlyMemory<byte>.Empty;
+            }
+
+            BinaryPrimitives.WriteUInt16BigEndian(bundle.GetSpan(sizeof(ushort)), (ushort)entry.Length);
+            bundle.Advance(sizeof(ushort));
+            bundle.Write(entry.Span);
+        }
+
+        return bundle.WrittenMemory;
+    }
+}
