@@ -6,8 +6,10 @@ namespace Synod.Runtime;
 /// <content>The searches: for gaps every minute, and through all records once a week.</content>
 public sealed partial class Mending
 {
-    // The work for a small record or a key, as the bytes of a large block that take as long. So small blocks do not fill the processor.
-    private const int RecordCost = 4096;
+    /// <summary>Each record counts as this many bytes beside its own, so that small blocks do not fill the processor.</summary>
+    public const int RecordCost = 4096;
+
+    // The same for a key that is counted.
     private const int KeyCost = 512;
 
     // The newest block and the tip may follow the last slot that is known to be decided.

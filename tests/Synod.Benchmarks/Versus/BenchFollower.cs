@@ -30,9 +30,9 @@ internal sealed class BenchFollower : IAsyncDisposable
     /// <exception cref="BenchmarkException">It does not get them.</exception>
     public async Task CatchUpAsync(CancellationToken cancellationToken)
     {
-        var (start, wanted) = (TimeProvider.System.GetTimestamp(), await CountBlocksAsync(_source, cancellationToken));
+        var (start, wanted) = (TimeProvider.System.GetTimestamp(), await CountBlocksAsync(_http, _source, cancellationToken));
         using var looks = new PeriodicTimer(LookPeriod);
-        while (await CountBlocksAsync(_program.Address.Url, cancellationToken) < wanted)
+        while (await CountBlocksAsync(_http, _program.Address.Url, cancellationToken) < wanted)
         {
             if (TimeProvider.System.GetElapsedTime(start) > Patience)
             {
@@ -49,8 +49,9 @@ internal sealed class BenchFollower : IAsyncDisposable
         return _program.DisposeAsync();
     }
 
-    private async Task<long> CountBlocksAsync(Uri server, CancellationToken cancellationToken) =>
-        (await _http.GetFromJsonAsync<Status>(new Uri(server, "/v1/status"), cancellationToken))!.Shards.Sum(shard => shard.Height);
+    /// <summary>How many blocks a service has, in all shards.</summary>
+    public static async Task<long> CountBlocksAsync(HttpClient http, Uri server, CancellationToken cancellationToken) =>
+        (await http.GetFromJsonAsync<Status>(new Uri(server, "/v1/status"), cancellationToken))!.Shards.Sum(shard => shard.Height);
 
     private sealed record Status(IReadOnlyList<Chain> Shards);
 
