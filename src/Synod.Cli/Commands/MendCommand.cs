@@ -1,6 +1,4 @@
-using System.CommandLine;
 using Synod.Client;
-using Synod.Runtime;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Cli;

@@ -52,7 +52,8 @@ public sealed partial class Mending(MendingPorts ports, Func<IEnumerable<Shard>>
             for (var (pause, written) = (IdlePause, ports.Time.GetTimestamp()); ;)
             {
                 // Read before the pause: after it, the votes that were on their way to the slowest acceptor have arrived.
-                _decided = ports.Machine?.Decided ?? led().Where(shard => shard.IsRecovered).ToDictionary(s => s.Key, s => s.Status.Height);
+                _decided = ports.Machine?.Decided
+                    ?? led().Where(shard => shard.IsRecovered).ToDictionary(shard => shard.Key, shard => shard.Read(state => state.Height));
                 await Task.Delay(pause, ports.Time, stop);
                 var cost = await RoundAsync(stop);
 
