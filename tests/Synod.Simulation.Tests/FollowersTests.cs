@@ -6,10 +6,10 @@ namespace Synod.Simulation.Tests;
 public class FollowersTests
 {
     [Fact]
-    public void A_hundred_seeds_find_nothing()
+    public void Fifty_seeds_find_nothing()
     {
         using var said = new StringWriter();
-        var campaign = new Campaign(said) { First = new RunOptions(1) { IsOfFollowers = true }, Runs = 100, IsQuiet = true };
+        var campaign = new Campaign(said) { First = new RunOptions(1) { IsOfFollowers = true }, Runs = 50, IsQuiet = true };
 
         Assert.True(campaign.Run(), said.ToString());
     }

@@ -18,7 +18,7 @@ internal sealed class SimSource(World world, string name, int shards, ICheckpoin
     private readonly SimRandom _random = world.Random.Fork();
     private readonly SlotDisk _disk = new(0);
     private readonly HashSet<TransactionId> _erased = [];
-    private EmbeddedLedgers? _ledgers;
+    private ILedgerService? _ledgers;
     private int _starts;
     private int _operations;
 
@@ -70,10 +70,11 @@ internal sealed class SimSource(World world, string name, int shards, ICheckpoin
         Process?.Crash();
         var process = Process = new SimProcess(world, name, ++_starts) { PausedUntil = world.Now + time };
         var votes = new SimSlotStore(world, _disk, process, () => FaultMix.None, (_, _, _, _) => { });
-        var ledgers = _ledgers = new EmbeddedLedgers(
+        var ledgers = new EmbeddedLedgers(
             new EmbeddedPorts(
                 [StoredAcceptor.Over(votes)], new MemoryShardIndex(), signer, new SimEntropy(_random.Fork()), process.Time, Origin),
             Options, new SimLogs(world, process));
+        _ledgers = ledgers;
         process.Run(async () =>
         {
             await ledgers.StartAsync(CancellationToken.None);
@@ -156,7 +157,7 @@ internal sealed class SimSource(World world, string name, int shards, ICheckpoin
                 cancellationToken));
 
         private async Task<string> AskAsync(
-            string what, TimeSpan wait, Func<EmbeddedLedgers, Task<string>> ask, CancellationToken cancellationToken)
+            string what, TimeSpan wait, Func<ILedgerService, Task<string>> ask, CancellationToken cancellationToken)
         {
             try
             {
