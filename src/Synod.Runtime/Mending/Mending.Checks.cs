@@ -9,7 +9,10 @@ public sealed partial class Mending
     /// <summary>Each record counts as this many bytes beside its own, so that small blocks do not fill the processor.</summary>
     public const int RecordCost = 4096;
 
-    // The same for a key that is counted.
+    /// <summary>A byte that is compared with other acceptors counts this many times, since it is hashed too.</summary>
+    public const int ComparedCost = 2;
+
+    // The cost of a key that is counted, in bytes.
     private const int KeyCost = 512;
 
     // The newest block and the tip may follow the last slot that is known to be decided.
@@ -98,7 +101,8 @@ public sealed partial class Mending
                 var span = Math.Max(records.Count, 1);
                 await CompareAsync(shard, first, span, (reader, records), mends: note.Checked < note.Last, stop);
                 Note(shard, note with { Checked = note.Checked + (ulong)span });
-                return _acceptors.Count * ((span * RecordCost) + records.Sum(record => (long?)record.State.Vote?.Value.Length ?? 0));
+                var bytes = records.Sum(record => (long?)record.State.Vote?.Value.Length ?? 0) * (_acceptors.Count > 1 ? ComparedCost : 1);
+                return _acceptors.Count * ((span * RecordCost) + bytes);
             }
         }
 

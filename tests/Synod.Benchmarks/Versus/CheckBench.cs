@@ -90,7 +90,7 @@ internal sealed class CheckBench(string? parent, int rounds, TimeSpan duration)
         {
             await session.SendAsync(long.MaxValue, TimeSpan.FromSeconds(0.5), stop);
             cost = (await BenchFollower.CountBlocksAsync(http, server.Address.Url, stop) * Mending.RecordCost)
-                + (values.Exists ? values.EnumerateFiles().Sum(file => file.Length) : 0);
+                + (values.Exists ? values.EnumerateFiles().Sum(file => file.Length) * Mending.ComparedCost : 0);
         }
 
         await server.StopAsync();
