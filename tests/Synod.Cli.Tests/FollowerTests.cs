@@ -239,6 +239,42 @@ public sealed class FollowerTests : IDisposable
     }
 
     [Fact]
+    public async Task The_lines_for_a_site_that_is_gone_work_as_they_are_written()
+    {
+        await using (var source = await RunningServer.StartAsync(_scratch.Data))
+        {
+            await OpenBankAsync(source.Url, shards: 2, Trust);
+            await RunAsync(source.Url, "transfer --debit a1 --credit a2 --amount 1 --id last");
+            await RunAsync(source.Url, "receipt get last -o " + _scratch["receipt"]);
+            await using var follower = await FollowAsync(source.Url);
+            await CaughtUpAsync(follower.Url, source.Url);
+        }
+
+        File.Move(Path.Combine(_scratch.Data, "signing.key"), _scratch["signing.key"]);
+        Directory.Delete(_scratch.Data, recursive: true);
+        var page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "data", "operations.md"));
+        var lines = new Queue<string>(page.Split("### A whole site is gone")[1].Split("```")[1].Split('\n')[1..^1]);
+
+        await RunAsync("", Next());
+        var key = (await RunAsync("", Next() + " --json")).Json.GetProperty("secret").GetString()!;
+        await using var server = await ServerProcess.StartProgramAsync(
+            "synod.dll", "Listening on ", [.. Next().Split(' '), "--urls", "http://127.0.0.1:0"]);
+        await RunAsync(server.Url, Next(), key);
+        await RunAsync(server.Url, Next(), key);
+
+        Assert.Empty(lines);
+        await RunAsync("", $"receipt verify {_scratch["receipt"]} --key {_scratch["bank.keys"]}");
+        await RunAsync(server.Url, "transfer --debit a1 --credit a2 --amount 1 --id last", key);
+        await RunAsync(server.Url, "transfer --debit a1 --credit a2 --amount 1 --id next", key);
+        Assert.Equal("200", (await RunAsync(server.Url, "account show a2 --json", key)).Json.GetProperty("balance").GetString());
+
+        // Only the paths are other ones here.
+        string Next() => lines.Dequeue().Split(" #")[0].Trim()["synod ".Length..].Replace("./copy", Copy, StringComparison.Ordinal)
+            .Replace("/safe", _scratch.Root, StringComparison.Ordinal)
+            .Replace("bank.keys", _scratch["bank.keys"], StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_promoted_follower_sends_the_events_that_the_old_machine_owed()
     {
         await using var receiver = await WebhookReceiver.StartAsync();
