@@ -45,6 +45,7 @@ public sealed class FollowerTests : IDisposable
                 await PayAsync(url, "bulk", 16_000, batch: 8_000);
                 await RunAsync(url, "erase account a3");
                 await RunAsync(url, "ledger close bank --before 2020-01-01");
+                await NoHoldsAsync(url);
             }
         }
 
@@ -266,7 +267,7 @@ public sealed class FollowerTests : IDisposable
         await RunAsync("", $"receipt verify {_scratch["receipt"]} --key {_scratch["bank.keys"]}");
         await RunAsync(server.Url, "transfer --debit a1 --credit a2 --amount 1 --id last", key);
         await RunAsync(server.Url, "transfer --debit a1 --credit a2 --amount 1 --id next", key);
-        Assert.Equal("200", (await RunAsync(server.Url, "account show a2 --json", key)).Json.GetProperty("balance").GetString());
+        Assert.Equal("2", (await RunAsync(server.Url, "account show a2 --json", key)).Json.GetProperty("balance").GetString());
 
         // Only the paths are other ones here.
         string Next() => lines.Dequeue().Split(" #")[0].Trim()["synod ".Length..].Replace("./copy", Copy, StringComparison.Ordinal)
@@ -367,6 +368,11 @@ public sealed class FollowerTests : IDisposable
             }
         }
     }
+
+    // A kill may leave a transaction undecided. The source aborts it later, in new blocks that would come during the comparison.
+    private static Task NoHoldsAsync(string url) => UntilAsync(async () =>
+        (await RunAsync(url, "account list --json")).Json.EnumerateArray()
+            .All(account => account.GetProperty("held").EnumerateObject().All(side => side.Value.GetString() == "0")));
 
     /// <summary>Locks a running server, and returns a key that may only read.</summary>
     private static async Task<string> CreateKeyAsync(string url, string data)

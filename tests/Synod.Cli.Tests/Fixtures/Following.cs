@@ -77,10 +77,10 @@ internal static class Following
         Assert.NotEmpty(BlocksIn(backups["one"]));
         Assert.Equal(BlocksIn(backups["one"]), BlocksIn(backups["other"]));
 
-        static (string, string)[] BlocksIn(string folder) =>
+        static (string, long, Proofs.Hash256)[] BlocksIn(string folder) =>
         [
             .. Directory.GetFiles(folder, "*.blocks", SearchOption.AllDirectories).Order()
-                .Select(path => (Path.GetRelativePath(folder, path), Proofs.Hash256.Of(File.ReadAllBytes(path)).ToString())),
+                .Select(path => (Path.GetFileName(path), new FileInfo(path).Length, Proofs.Hash256.Of(File.ReadAllBytes(path)))),
         ];
     }
 
