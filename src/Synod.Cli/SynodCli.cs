@@ -55,6 +55,7 @@ public static class SynodCli
             options.Json,
             ServeCommand.Build(options),
             StatusCommand.Build(options),
+            AcceptorCommands.Build(options),
             ConsoleCommand.Build(options),
             LedgerCommands.Build(options),
             ConsortiumCommands.Build(options),

@@ -94,13 +94,11 @@ internal sealed class LedgerHost : ILedgerHost, IAsyncDisposable, IDisposable
         }
 
         var ledgers = new EmbeddedLedgers(
-            new EmbeddedPorts(
-                [.. directory.Acceptors.Select(acceptor => StoredAcceptor.Over(acceptor.Store))], directory.Index, directory.Signer,
-                new CryptographicEntropy(), _time, directory.Origin)
+            new EmbeddedPorts(directory.Sets, directory.Index, directory.Signer, new CryptographicEntropy(), _time, directory.Origin)
             {
                 Format = directory.Format,
                 Mending = directory.Mending(),
-                Warnings = directory.Warnings,
+                PassingWarnings = () => directory.Warnings,
             },
             new ShardOptions { WhenDeposed = WhenDeposed.StandBy },
             _logs);

@@ -3,24 +3,23 @@ using Orleans.Storage;
 namespace Synod.Grains;
 
 /// <summary>The ports of the grains, which their silo provides.</summary>
-/// <param name="Votes">The votes of each acceptor, in the order of their numbers; null for one that is lost.</param>
+/// <param name="Acceptors">The acceptors.</param>
 /// <param name="Index">The look-ups on this silo's disk.</param>
 /// <param name="Signer">Signs the checkpoints.</param>
 /// <param name="Entropy">Randomness.</param>
 /// <param name="Time">The ledger's clock.</param>
 /// <param name="OriginPrefix">The prefix of the origins of all shards (docs/formats.md, "Checkpoint").</param>
 public sealed record ClusterPorts(
-    IReadOnlyList<ISlotStore?> Votes, IShardIndex Index, ICheckpointSigner Signer, IEntropy Entropy, TimeProvider Time,
-    string OriginPrefix)
+    StoreAcceptors Acceptors, IShardIndex Index, ICheckpointSigner Signer, IEntropy Entropy, TimeProvider Time, string OriginPrefix)
 {
     /// <summary>Names the store. Silos that share their votes have the same text, and refuse silos that have another.</summary>
     public required string Store { get; init; }
 
     /// <summary>
-    /// For each acceptor the grain storage through which slot grains write the rows of <see cref="Votes"/>. Null if slots are not grains:
-    /// then a shard writes the votes itself.
+    /// The grain storages through which slot grains write their rows, by the acceptors' numbers. Orleans makes storages only when a silo
+    /// starts, so a shard writes the votes of an acceptor that came later itself.
     /// </summary>
-    public IReadOnlyList<IGrainStorage?>? SlotStorages { get; init; }
+    public IReadOnlyDictionary<int, IGrainStorage> SlotStorages { get; init; } = new Dictionary<int, IGrainStorage>();
 
     /// <summary>Where the newest checkpoints are kept beside the votes; null for nowhere.</summary>
     public ICheckpointLog? Checkpoints { get; init; }
@@ -34,11 +33,8 @@ public sealed record ClusterPorts(
     /// <summary>The ports for mending the votes; null for a store that is not mended.</summary>
     public MendingPorts? Mending { get; init; }
 
-    /// <summary>Warnings about the store, for operators.</summary>
-    public IReadOnlyList<string> Warnings { get; init; } = [];
-
-    /// <summary>Reads the warnings that come and go while the silo runs.</summary>
-    public Func<IReadOnlyList<string>> PassingWarnings { get; init; } = () => [];
+    /// <summary>Reads the warnings about the store, for operators.</summary>
+    public Func<IReadOnlyList<string>> Warnings { get; init; } = () => [];
 
     /// <summary>Times the waits for other silos: they come and go in real time, also where a test has stopped the ledger's clock.</summary>
     internal static TimeProvider SiloTime => TimeProvider.System;

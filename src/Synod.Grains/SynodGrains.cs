@@ -40,7 +40,9 @@ public static class SynodGrains
         silo.Services.AddSingleton<SiloReport>();
         silo.Services.AddSingleton<ClusterReport>();
         silo.Services.AddSingleton<ClusterWrites>();
-        silo.Services.TryAddSingleton<ILedgerService, ClusterLedgers>();
+        silo.Services.AddSingleton<ClusterLedgers>();
+        silo.Services.TryAddSingleton<ILedgerService>(services => services.GetRequiredService<ClusterLedgers>());
+        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SiloAcceptors>();
         return silo;
     }
 

@@ -15,9 +15,12 @@ public static class FileOwner
     private const UnixFileMode ReadByOthers = UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     /// <summary>Gives a file or directory that root has just created to the owner of the directory that it is in.</summary>
-    public static void Inherit(string path)
+    public static void Inherit(string path) => Share(path, DirectoryOf(path));
+
+    /// <summary>Gives a file or directory that root has just created to the owner of another one.</summary>
+    public static void Share(string path, string like)
     {
-        if (Environment.IsPrivilegedProcess && FileNode.Of(DirectoryOf(path)) is { } directory)
+        if (Environment.IsPrivilegedProcess && FileNode.Of(like) is { } directory)
         {
             // If root lacks this right, as in some containers, the files stay root's.
             _ = Libc.ChangeOwner(path, directory.User, directory.Group);

@@ -1,3 +1,5 @@
+using Synod.Runtime;
+
 namespace Synod.Hosting;
 
 /// <summary>The choices at the creation of a store, the same for every kind of store.</summary>
@@ -44,11 +46,21 @@ public static class StoreOptions
     public static string? Difference(string store, (int Acceptors, string Origin) has, int? acceptors, string? origin) =>
         acceptors is { } count && count != has.Acceptors
             ? $"The store in '{store}' has {Count(has.Acceptors)}; {count} were asked for. "
-                + "An option cannot change the set of a store that is there."
+                + "An option cannot change the set of a store that is there; 'synod acceptors' does."
         : origin is not null && origin != has.Origin
             ? $"The store in '{store}' has the origin '{has.Origin}'; '{origin}' was asked for. "
                 + "An origin stands in every checkpoint and never changes."
         : null;
+
+    /// <summary>The number of acceptors that an option is compared with. A command line that made the store keeps starting it.</summary>
+    /// <param name="first">How many acceptors the store began with.</param>
+    /// <param name="plan">Its plan.</param>
+    /// <param name="asked">The option; null if it is not given.</param>
+    public static int CountToCompare(int first, AcceptorPlan plan, int? asked)
+    {
+        ArgumentNullException.ThrowIfNull(plan);
+        return asked == first ? first : plan.Acceptors.Count;
+    }
 
     /// <summary>"1 acceptor", "3 acceptors".</summary>
     public static string Count(int acceptors) => acceptors == 1 ? "1 acceptor" : $"{acceptors} acceptors";

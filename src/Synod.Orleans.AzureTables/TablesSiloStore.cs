@@ -21,16 +21,14 @@ public sealed record TablesLocation(IReadOnlyList<string> Connections, string Si
 /// <summary>Votes in Azure tables, which silos on any number of machines share, and an index on this silo's disk.</summary>
 public sealed class TablesSiloStore : SiloStore
 {
-    private readonly IReadOnlyList<string> _connections;
+    private readonly string[] _dangers;
     private readonly SqliteShardIndex _index;
     private readonly PemCheckpointSigner _signer;
 
     private TablesSiloStore(TablesLocation location, AzureTablesStore tables, PemCheckpointSigner signer, string index)
     {
-        (_connections, Tables, _signer) = (location.Connections, tables, signer);
-        Votes = [.. tables.Acceptors.Select(acceptor => acceptor.Store)];
-        Warnings =
-            [.. tables.Warnings, .. new[] { SigningKeyFile.Warning(location.SigningKey), NetworkShare.Warning(index) }.OfType<string>()];
+        (Tables, _signer) = (tables, signer);
+        _dangers = [.. new[] { SigningKeyFile.Warning(location.SigningKey), NetworkShare.Warning(index) }.OfType<string>()];
         _index = IndexDirectory.Open(index, tables.StoreId);
     }
 
@@ -47,7 +45,7 @@ public sealed class TablesSiloStore : SiloStore
     public override string Origin => Tables.Origin;
 
     /// <inheritdoc/>
-    public override IReadOnlyList<ISlotStore?> Votes { get; }
+    public override StoreAcceptors Acceptors => Tables.Sets;
 
     /// <inheritdoc/>
     public override IShardIndex Index => _index;
@@ -68,7 +66,7 @@ public sealed class TablesSiloStore : SiloStore
     public override MendingPorts Mending => Tables.Mending(new CheckNotesFile(_index));
 
     /// <inheritdoc/>
-    public override IReadOnlyList<string> Warnings { get; }
+    public override IReadOnlyList<string> Warnings => [.. Tables.Warnings, .. _dangers];
 
     /// <summary>Opens a store, or creates one where there is none.</summary>
     /// <param name="location">The tables and the key.</param>
@@ -100,8 +98,9 @@ public sealed class TablesSiloStore : SiloStore
     }
 
     /// <inheritdoc/>
-    public override IReadOnlyList<IGrainStorage?> CreateSlotStorages(IServiceProvider services) =>
-        [.. Tables.Acceptors.Select(acceptor => acceptor.Store is null ? null : CreateSlotStorage(acceptor.Number, services))];
+    public override IReadOnlyDictionary<int, IGrainStorage> CreateSlotStorages(IServiceProvider services) => Tables.Acceptors
+        .Where(acceptor => acceptor.Store is not null)
+        .ToDictionary(acceptor => acceptor.Number, IGrainStorage (acceptor) => CreateSlotStorage(acceptor.Number, services));
 
     /// <inheritdoc/>
     public override async ValueTask DisposeAsync()
@@ -114,7 +113,7 @@ public sealed class TablesSiloStore : SiloStore
     {
         var storage = new AzureTableStorageOptions
         {
-            TableServiceClient = TableServices.Connect(_connections[_connections.Count == 1 ? 0 : acceptor - 1]),
+            TableServiceClient = TableServices.Connect(Tables.ConnectionOf(acceptor)),
             TableName = AzureTablesStore.VotesTable,
             GrainStorageSerializer = new SlotVotesSerializer(),
         };

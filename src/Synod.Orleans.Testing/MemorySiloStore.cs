@@ -9,7 +9,7 @@ internal sealed class MemorySiloStore(MemoryStore shared) : SiloStore
 
     public override string Origin => shared.Origin;
 
-    public override IReadOnlyList<ISlotStore?> Votes => shared.Acceptors;
+    public override StoreAcceptors Acceptors { get; } = StoreAcceptors.Fixed(shared.Acceptors);
 
     public override IShardIndex Index { get; } = new MemoryShardIndex();
 

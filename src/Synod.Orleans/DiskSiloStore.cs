@@ -11,7 +11,7 @@ internal sealed class DiskSiloStore(SqliteStoreDirectory directory, SiloSeat sea
 
     public override string Origin => directory.Origin;
 
-    public override IReadOnlyList<ISlotStore?> Votes { get; } = [.. directory.Acceptors.Select(acceptor => acceptor.Store)];
+    public override StoreAcceptors Acceptors => directory.Sets;
 
     public override IShardIndex Index => ownIndex ?? directory.Index;
 

@@ -12,8 +12,8 @@ public abstract class SiloStore : IAsyncDisposable
     /// <summary>The prefix of the shards' origins (docs/formats.md, "Checkpoint").</summary>
     public abstract string Origin { get; }
 
-    /// <summary>The votes of each acceptor, in the order of their numbers; null for one that is lost.</summary>
-    public abstract IReadOnlyList<ISlotStore?> Votes { get; }
+    /// <summary>The acceptors: <see cref="StoreAcceptors.Fixed"/> for a store that cannot change them.</summary>
+    public abstract StoreAcceptors Acceptors { get; }
 
     /// <summary>The index of this silo, which no other silo writes.</summary>
     public abstract IShardIndex Index { get; }
@@ -33,18 +33,19 @@ public abstract class SiloStore : IAsyncDisposable
     /// <summary>The ports for mending the votes; null for a store that is not mended.</summary>
     public virtual MendingPorts? Mending => null;
 
-    /// <summary>Warnings about the store, for operators.</summary>
+    /// <summary>Warnings about the store, for operators. They are logged at the start, and read for each report of the status.</summary>
     public virtual IReadOnlyList<string> Warnings => [];
 
     /// <summary>Warnings that come and go while the silo runs. They are read for each report of its status.</summary>
     public virtual IReadOnlyList<string> PassingWarnings => [];
 
     /// <summary>
-    /// Creates a grain storage over each acceptor's <see cref="Votes"/>, null for one that is lost: then slots are grains. By default
-    /// there are none, and a shard writes its votes itself.
+    /// Creates a grain storage over the votes of each acceptor, by their numbers: then its slots are grains. A shard writes the votes of an
+    /// acceptor without one itself. By default there are none.
     /// </summary>
     /// <param name="services">The silo's services.</param>
-    public virtual IReadOnlyList<IGrainStorage?>? CreateSlotStorages(IServiceProvider services) => null;
+    public virtual IReadOnlyDictionary<int, IGrainStorage> CreateSlotStorages(IServiceProvider services) =>
+        new Dictionary<int, IGrainStorage>();
 
     /// <inheritdoc/>
     public abstract ValueTask DisposeAsync();

@@ -51,7 +51,7 @@ public static class SynodSiloBuilderExtensions
     }
 
     private static ClusterPorts PortsOf(SiloStore store, AccessControl? access, IServiceProvider services) => new(
-        store.Votes, store.Index, store.Signer, new CryptographicEntropy(), services.GetService<TimeProvider>() ?? TimeProvider.System,
+        store.Acceptors, store.Index, store.Signer, new CryptographicEntropy(), services.GetService<TimeProvider>() ?? TimeProvider.System,
         store.Origin)
     {
         Store = store.Id,
@@ -60,7 +60,6 @@ public static class SynodSiloBuilderExtensions
         Format = store.Format,
         Mending = store.Mending,
         Access = access,
-        Warnings = store.Warnings,
-        PassingWarnings = () => store.PassingWarnings,
+        Warnings = () => [.. store.Warnings, .. store.PassingWarnings],
     };
 }

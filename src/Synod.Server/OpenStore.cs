@@ -5,26 +5,26 @@ namespace Synod.Server;
 /// <summary>An open store of any kind.</summary>
 /// <param name="Place">Where it is, for an operator.</param>
 /// <param name="Origin">The prefix of the shards' origins.</param>
-/// <param name="Acceptors">The votes of each acceptor, in the order of their numbers; null for one that is lost.</param>
+/// <param name="Acceptors">The acceptors.</param>
 /// <param name="Index">The look-ups.</param>
 /// <param name="Signer">Signs checkpoints.</param>
 /// <param name="Checkpoints">Where the newest checkpoints are kept beside the votes; null if the index is there too.</param>
 /// <param name="Format">The store's declared format.</param>
 /// <param name="Processes">The processes that serve the store.</param>
 /// <param name="Access">Where the keys of the service are.</param>
-/// <param name="Warnings">Dangers that an operator must know of although the store works.</param>
+/// <param name="Warnings">Reads the dangers that an operator must know of although the store works.</param>
 /// <param name="CloseAsync">Waits for running operations, then closes the store.</param>
 internal sealed record OpenStore(
     string Place,
     string Origin,
-    IReadOnlyList<ISlotStore?> Acceptors,
+    StoreAcceptors Acceptors,
     IShardIndex Index,
     ICheckpointSigner Signer,
     ICheckpointLog? Checkpoints,
     IStoreFormat Format,
     IStoreProcesses Processes,
     IAccessStore Access,
-    IReadOnlyList<string> Warnings,
+    Func<IReadOnlyList<string>> Warnings,
     Func<ValueTask> CloseAsync)
 {
     public const string DefaultData = "./data";
@@ -54,14 +54,13 @@ internal sealed record OpenStore(
 
     /// <summary>The embedded runtime over this store, with the defaults of the product.</summary>
     public EmbeddedLedgers Ledgers(ILoggerFactory logs, IMemberships? memberships = null) => new(
-        new EmbeddedPorts(
-            [.. Acceptors.Select(StoredAcceptor.Over)], Index, Signer, new CryptographicEntropy(), TimeProvider.System, Origin)
+        new EmbeddedPorts(Acceptors, Index, Signer, new CryptographicEntropy(), TimeProvider.System, Origin)
         {
             Checkpoints = Checkpoints,
             Format = Format,
             Memberships = memberships,
             Mending = Mending,
-            Warnings = Warnings,
+            PassingWarnings = Warnings,
         },
         new ShardOptions { WhenDeposed = WhenDeposed.StandBy },
         logs);
@@ -76,14 +75,14 @@ internal sealed record OpenStore(
         return new OpenStore(
             directory.Root,
             directory.Origin,
-            [.. directory.Acceptors.Select(acceptor => acceptor.Store)],
+            directory.Sets,
             directory.Index,
             directory.Signer,
             null,
             directory.Format,
             directory.Processes,
             AccessIn(options),
-            directory.Warnings,
+            () => directory.Warnings,
             directory.DisposeAsync)
         {
             BackupNote = new BackupNoteFile(directory.Root),
@@ -106,17 +105,18 @@ internal sealed record OpenStore(
                 cancellationToken);
             var data = options.Data ?? IndexDirectory.Scratch(store.StoreId);
             var index = IndexDirectory.Open(data, store.StoreId);
+            var dangers = new[] { SigningKeyFile.Warning(key), NetworkShare.Warning(data) }.OfType<string>();
             return new OpenStore(
                 string.Join(", ", store.Acceptors.Select(acceptor => acceptor.Endpoint).Distinct()),
                 store.Origin,
-                [.. store.Acceptors.Select(acceptor => acceptor.Store)],
+                store.Sets,
                 index,
                 signer!,
                 store.Checkpoints,
                 store.Format,
                 store.Processes,
                 store.Access,
-                [.. store.Warnings, .. new[] { SigningKeyFile.Warning(key), NetworkShare.Warning(data) }.OfType<string>()],
+                () => [.. store.Warnings, .. dangers],
                 async () =>
                 {
                     await index.DisposeAsync();

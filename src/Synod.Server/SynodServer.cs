@@ -224,14 +224,14 @@ public sealed class SynodServer : IAsyncDisposable
     private async Task ReportAsync(
         OpenStore store, IReadOnlyList<KeyValuePair<ShardKey, ShardRecovery>> recovered, TimeSpan took)
     {
-        foreach (var warning in store.Warnings)
+        foreach (var warning in store.Warnings())
         {
             await _output.WriteLineAsync("Warning: " + warning);
         }
 
         await _output.WriteLineAsync(string.Create(
             CultureInfo.InvariantCulture,
-            $"Data in {store.Place}, {store.Acceptors.Count} acceptor(s), origin {store.Origin}"));
+            $"Data in {store.Place}, {store.Acceptors.Plan.Acceptors.Count} acceptor(s), origin {store.Origin}"));
         foreach (var (shard, recovery) in recovered)
         {
             await _output.WriteLineAsync(string.Create(

@@ -12,19 +12,19 @@ internal sealed class MachinesSiloStore(MachinesStore machines, Storage.Sqlite.S
 
     public override string Origin => machines.Origin;
 
-    public override IReadOnlyList<ISlotStore?> Votes => machines.Votes;
+    public override StoreAcceptors Acceptors => machines.Acceptors;
 
     public override IShardIndex Index => index;
 
     public override ICheckpointSigner Signer => machines.Signer;
 
-    public override IAccessStore Keys { get; } = new DecidedKeys(machines.TextOf(DecidedText.Keys));
+    public override IAccessStore Keys { get; } = new DecidedKeys(machines.Acceptors.TextOf(DecidedText.Keys));
 
     public override IStoreFormat Format => machines;
 
     public override MendingPorts Mending => machines.Mending(index);
 
-    public override IReadOnlyList<string> Warnings { get; } = machines.Warnings;
+    public override IReadOnlyList<string> Warnings => machines.Warnings;
 
     public override IReadOnlyList<string> PassingWarnings => machines.Missing;
 

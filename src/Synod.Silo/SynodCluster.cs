@@ -77,7 +77,7 @@ internal static class SynodCluster
         {
             silo.UseAzureStorageClustering(members =>
             {
-                members.TableServiceClient = TableServices.Connect(options.Cluster ?? options.Stores[0]);
+                members.TableServiceClient = TableServices.Connect(options.Cluster ?? ((TablesSiloStore)store).Tables.Home);
                 members.TableName = "SynodMembers";
             });
         }
@@ -100,7 +100,7 @@ internal static class SynodCluster
     private static void UseDecidedMembership(ISiloBuilder silo, MachinesStore machines)
     {
         silo.Services.AddSingleton<IMembershipTable>(services => new DecidedMembership(
-            machines.TextOf(DecidedText.Silos), machines.ExchangeSignsOfLifeAsync,
+            machines.Acceptors.TextOf(DecidedText.Silos), machines.ExchangeSignsOfLifeAsync,
             services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
         silo.Configure<ClusterMembershipOptions>(membership =>
         {

@@ -226,8 +226,9 @@ public sealed class SynodSilo : IAsyncDisposable
         + $"{store.Tables.Acceptors.Count} acceptor(s), origin {store.Origin}, index in {store.IndexPath}";
 
     private static string PlaceOf(MachinesStore store) =>
-        $"Data on {string.Join(", ", store.Description.Machines)}, origin {store.Origin}; this machine has "
-        + (store.Description.Place is > 0 and var place && store.Votes[place - 1] is not null ? $"acceptor {place}" : "no acceptor")
+        $"Data on {string.Join(", ", store.Acceptors.Plan.Acceptors.Select(place => place.At))}, origin {store.Origin}; this machine has "
+        + (store.Acceptors.Plan.Find(store.Description.Place) is { Number: var number }
+            && store.Acceptors.WhyLost(number) is null ? $"acceptor {number}" : "no acceptor")
         + $", in {store.Root}";
 
     // While it serves, since the ledgers that list the followers answer only when enough silos have joined.

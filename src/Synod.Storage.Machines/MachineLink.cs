@@ -46,6 +46,12 @@ internal sealed class MachineLink(string address, PeerCertificates certificates)
 
     public ISlotStore VotesOf(string store, int acceptor) => new MachineSlotStore(this, store, acceptor);
 
+    public ValueTask KeepPlanAsync(string store, AcceptorPlan plan, CancellationToken cancellationToken) =>
+        PostAsync($"{store}/plan", plan, cancellationToken);
+
+    public ValueTask CreateAcceptorAsync(string store, int acceptor, AcceptorPlan wish, CancellationToken cancellationToken) =>
+        PostAsync($"{store}/acceptor/{acceptor}", wish, cancellationToken);
+
     /// <summary>Reads how many milliseconds ago the machine heard of each silo, after telling it of one.</summary>
     /// <param name="store">The store.</param>
     /// <param name="silo">A silo that is alive; null to tell of none.</param>
@@ -115,6 +121,13 @@ internal sealed class MachineLink(string address, PeerCertificates certificates)
     }
 
     public void Dispose() => _http.Dispose();
+
+    private async ValueTask PostAsync(string path, AcceptorPlan plan, CancellationToken cancellationToken)
+    {
+        var request = Request(HttpMethod.Post, path);
+        request.Content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(plan, MachineJson.Options));
+        await SendAsync(request, answer => answer, cancellationToken);
+    }
 
     private ValueTask<T> AskAsync<T>(HttpRequestMessage request, CancellationToken cancellationToken) => SendAsync(
         request, answer => JsonSerializer.Deserialize<T>(answer.Body, MachineJson.Options) ?? throw new JsonException("It is null."),

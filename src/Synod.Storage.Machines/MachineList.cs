@@ -24,8 +24,8 @@ public sealed class MachineList
     {
         ArgumentNullException.ThrowIfNull(text);
         var list = new MachineList([.. text.Split(',', StringSplitOptions.TrimEntries).Select(ParseOne)]);
-        return list._machines.Length is var count && (count == 1 || !StoreOptions.IsSetSize(count))
-            ? throw new FormatException($"A store has 3, 5 or 7 machines, not {count}: a majority of them must survive.")
+        return list._machines.Length is var count && !StoreOptions.IsSetSize(count)
+            ? throw new FormatException($"A store has 1, 3, 5 or 7 machines, not {count}: a majority of them must survive.")
             : list.Addresses.Distinct().Count() < count ? throw new FormatException("The list names a machine twice.")
             : list;
     }

@@ -61,6 +61,11 @@ internal sealed class MachineRoutes(MachineNode node, SignsOfLife signs)
         return body;
     }
 
+    private static async Task<AcceptorPlan> PlanOfAsync(HttpContext http) =>
+        JsonSerializer.Deserialize<AcceptorPlan>(await BodyOfAsync(http), MachineJson.Options) is { IsPlausible: true } plan
+            ? plan
+            : throw new FormatException("The body is no plan of acceptors.");
+
     private static async Task<byte[]> WriteAsync(HttpContext http, ISlotStore votes, ShardKey shard, Slot slot)
     {
         var headers = http.Request.Headers;
@@ -124,6 +129,12 @@ internal sealed class MachineRoutes(MachineNode node, SignsOfLife signs)
             case ("POST", ["", var store, "format", var format]):
                 node.RequirePlace(store, AcceptorOf(http));
                 await node.RaiseFormatAsync(Number<int>(format));
+                return [];
+            case ("POST", ["", var store, "plan"]):
+                await node.KeepPlanAsync(store, await PlanOfAsync(http));
+                return [];
+            case ("POST", ["", var store, "acceptor", var acceptor]):
+                await node.CreateAcceptorAsync(store, Number<int>(acceptor), await PlanOfAsync(http), http.RequestAborted);
                 return [];
             case ("GET", ["", "machine"]):
                 return Json(node.Description);

@@ -17,19 +17,21 @@ public sealed class MachinesReader : IAsyncDisposable
     private readonly string _path;
     private readonly MachineDescription _description;
     private readonly PemCheckpointSigner _signer;
-    private readonly MachineLink[] _links;
+    private readonly MachineLinks _links;
     private readonly List<IAsyncDisposable> _files = [];
 
     private MachinesReader(string path, MachineDescription description, PemCheckpointSigner signer)
     {
         (_path, _description, _signer) = (path, description, signer);
-        _links = [.. description.Machines.Select(address => new MachineLink(address, new PeerCertificates(signer)))];
+        _links = new MachineLinks(signer);
+        Acceptors = new MachineAcceptors(description, _links, new CryptographicEntropy(), TimeProvider.System);
     }
 
+    /// <summary>The acceptors, with the newest plan that this directory knows. They can be changed while a majority of them runs.</summary>
+    public MachineAcceptors Acceptors { get; }
+
     /// <summary>The keys of callers. They can be used while a majority of the machines runs.</summary>
-    public IAccessStore Keys => new DecidedKeys(new DecidedText(
-        DecidedText.Keys, [.. _links.Select((link, i) => link.VotesOf(_description.Store!, i + 1))], new CryptographicEntropy(),
-        TimeProvider.System));
+    public IAccessStore Keys => new DecidedKeys(Acceptors.TextOf(DecidedText.Keys));
 
     /// <summary>Opens the store that a directory belongs to; null if it is not the directory of a machine.</summary>
     /// <param name="path">The directory.</param>
@@ -45,7 +47,7 @@ public sealed class MachinesReader : IAsyncDisposable
 
     /// <summary>Finds out which acceptors can be read. This directory's is read from its file if its machine is down.</summary>
     public async Task<IReadOnlyList<MachineAcceptor>> OpenAcceptorsAsync(CancellationToken cancellationToken) =>
-        await Task.WhenAll(Enumerable.Range(1, _links.Length).Select(number => OpenAcceptorAsync(number, cancellationToken)));
+        await Task.WhenAll(Acceptors.Plan.Acceptors.Select(place => OpenAcceptorAsync(place, cancellationToken)));
 
     /// <summary>Opens this machine's index, which has the shards that it leads or follows.</summary>
     /// <exception cref="StoreException">The index cannot be read.</exception>
@@ -59,13 +61,13 @@ public sealed class MachinesReader : IAsyncDisposable
             await file.DisposeAsync();
         }
 
-        Array.ForEach(_links, link => link.Dispose());
+        _links.Dispose();
         _signer.Dispose();
     }
 
-    private async Task<MachineAcceptor> OpenAcceptorAsync(int number, CancellationToken cancellationToken)
+    private async Task<MachineAcceptor> OpenAcceptorAsync(AcceptorPlace place, CancellationToken cancellationToken)
     {
-        var (link, address) = (_links[number - 1], _description.Machines[number - 1]);
+        var (link, address, number) = (_links[place.At], place.At, place.Number);
         try
         {
             if (number == _description.Place && _description.HasAcceptor && !await AnswersAsync(link, cancellationToken))
@@ -80,7 +82,8 @@ public sealed class MachinesReader : IAsyncDisposable
         }
         catch (StoreException e)
         {
-            return new MachineAcceptor(address, null, $"Acceptor {number} of {_links.Length} cannot be read. {e.Message}");
+            var count = Acceptors.Plan.Acceptors.Count;
+            return new MachineAcceptor(address, null, $"Acceptor {number} of {count} cannot be read. {e.Message}");
         }
     }
 

@@ -30,8 +30,9 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
 
     private readonly PemCheckpointSigner _signer;
     private readonly MachineDirectory _directory;
-    private readonly MachineLink[] _links;
+    private readonly MachineLinks _links;
     private readonly MachineNode _node;
+    private readonly string[] _dangers;
     private readonly SignsOfLife _signs = new(TimeProvider.System);
     private readonly CancellationTokenSource _stop = new();
     private BareServer? _port;
@@ -43,7 +44,8 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
     private MachinesStore(PemCheckpointSigner signer, MachineDirectory directory)
     {
         (_signer, _directory) = (signer, directory);
-        _links = [.. directory.Opened.Machines.Select(address => new MachineLink(address, new PeerCertificates(signer)))];
+        _links = new MachineLinks(signer);
+        _dangers = [.. new[] { SigningKeyFile.Warning(directory.Opened.Key), NetworkShare.Warning(Root) }.OfType<string>()];
         _node = new MachineNode(directory.Opened, directory, _links, new CryptographicEntropy(), TimeProvider.System);
     }
 
@@ -59,15 +61,14 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
     /// <summary>The full path of this machine's directory.</summary>
     public string Root => _directory.Root;
 
-    /// <summary>The votes of each acceptor, in the order of their numbers; null for this machine's if it is lost.</summary>
-    public IReadOnlyList<ISlotStore?> Votes => _node.Votes;
+    /// <summary>The acceptors.</summary>
+    public MachineAcceptors Acceptors => _node.Acceptors;
 
     /// <summary>The signing key.</summary>
     public ICheckpointSigner Signer => _signer;
 
     /// <summary>Dangers that an operator must know of although the store works.</summary>
-    public IReadOnlyList<string> Warnings =>
-        [.. new[] { _node.Lost, SigningKeyFile.Warning(Description.Key), NetworkShare.Warning(Root) }.OfType<string>()];
+    public IReadOnlyList<string> Warnings => [.. Acceptors.Warnings, .. _dangers];
 
     /// <inheritdoc cref="MachineNode.Missing"/>
     public IReadOnlyList<string> Missing => _node.Missing;
@@ -88,6 +89,7 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
         {
             await store._node.StartAsync(waiting, cancellationToken);
             await store._node.WaitForVotersAsync(waiting, cancellationToken);
+            await store.TakeOverKeysAsync(cancellationToken);
             store._rounds = Task.Run(() => store._node.RunAsync(store._stop.Token), CancellationToken.None);
             return store;
         }
@@ -121,9 +123,6 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
     public MendingPorts Mending(SqliteShardIndex index) =>
         MendingPorts.Of(_node, new CheckNotesFile(index), new CryptographicEntropy(), TimeProvider.System);
 
-    /// <summary>One of the store's decided texts.</summary>
-    public DecidedText TextOf(ShardKey chain) => new(chain, Votes, new CryptographicEntropy(), TimeProvider.System);
-
     /// <inheritdoc/>
     public async ValueTask RaiseAsync(int format, CancellationToken cancellationToken)
     {
@@ -138,7 +137,7 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
                 await link.RaiseFormatAsync(Id, place, format, cancellationToken);
                 return place;
             });
-        _format = raised.Count >= Quorum.Majority(_links.Length)
+        _format = raised.Count >= Quorum.Majority(Acceptors.Plan.Newest.Count)
             ? Math.Max(_format, format)
             : throw new StoreException($"No majority of the machines has format {format}. {string.Join(' ', failures)}");
     }
@@ -163,7 +162,7 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
         await (_port?.DisposeAsync() ?? default);
         await _stop.CancelAsync();
         await _rounds;
-        Array.ForEach(_links, link => link.Dispose());
+        _links.Dispose();
         await _directory.DisposeAsync();
         _signer.Dispose();
         _stop.Dispose();
@@ -204,11 +203,23 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
                 + "which makes it, and copy it from there.")
             : SigningKeyFile.Open(location.Key, isNew, location.Connect);
 
+    // The keys of the single server that this machine was become version 1 of their text, before any caller is answered.
+    private async Task TakeOverKeysAsync(CancellationToken cancellationToken)
+    {
+        var file = new AccessFile(Root);
+        if (Description.FirstCount is not null && await file.ReadAsync(cancellationToken) is { } text)
+        {
+            await new DecidedKeys(Acceptors.TextOf(DecidedText.Keys)).ReplaceAsync(null, text, cancellationToken);
+            File.Delete(file.Path);
+        }
+    }
+
     // Asks all machines, and returns when a majority has answered, or all have answered or failed.
     private async Task<(List<T> Answers, List<string> Failures)> AskMajorityAsync<T>(Func<MachineLink, int, Task<T>> ask)
     {
         var (answers, failures) = (new List<T>(), new List<string>());
-        await foreach (var call in Task.WhenEach(_links.Select((link, i) => ask(link, i + 1))))
+        var places = Acceptors.Plan.Newest;
+        await foreach (var call in Task.WhenEach(places.Select(place => ask(_links[place.At], place.Number))))
         {
             try
             {
@@ -219,7 +230,7 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
                 failures.Add(e.Message);
             }
 
-            if (answers.Count == Quorum.Majority(_links.Length))
+            if (answers.Count == Quorum.Majority(places.Count))
             {
                 break;
             }

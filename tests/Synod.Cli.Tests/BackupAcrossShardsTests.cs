@@ -65,7 +65,7 @@ public sealed class BackupAcrossShardsTests : IDisposable
 
     private async Task<BackupRun> RunAsync(ISlotStore votes)
     {
-        var store = new AuditedStore("memory", [new AuditedAcceptor("memory", votes, null)], null, null);
+        var store = new AuditedStore("memory", [new AuditedAcceptor("memory", votes, null)], null, null) { Set = default };
         var run = new BackupRun(store, new BackupFolder(_directory["backup"]), default);
         await run.RunAsync();
         return run;

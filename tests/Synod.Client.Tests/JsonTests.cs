@@ -132,11 +132,12 @@ public class JsonTests
         [typeof(ConsortiumDetails)] = $$"""{"list":"x","as":"acme","spare":1,"members":[{{Liar}}]}""",
         [typeof(MemberDetails)] = Liar,
         [typeof(LieDetails)] = Lie,
-        [typeof(ErasureDetails)] = """{"entries":2,"missingAcceptors":[3]}""",
+        [typeof(ErasureDetails)] = """{"entries":2,"missingAcceptors":[3],"followers":["f"]}""",
         [typeof(ServiceDetails)] = $$"""
             {"status":"no-quorum","reason":"x","warnings":["y"],"processes":[{{Process}}],"shards":[{{Shard}}],
-            "lastBackup":"{{Time}}","mending":["z"]}
+            "lastBackup":"{{Time}}","copies":{"surviveALoss":true,"verdict":"v"},"mending":["z"]}
             """,
+        [typeof(CopiesDetails)] = """{"surviveALoss":true,"verdict":"v"}""",
         [typeof(ProcessDetails)] = Process,
         [typeof(AcceptorDetails)] = Acceptor,
         [typeof(DiskDetails)] = Disk,

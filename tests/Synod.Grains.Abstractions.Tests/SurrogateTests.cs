@@ -126,6 +126,7 @@ public class SurrogateTests
     private static object[] OfWebhooks =>
     [
         new AuthorsNamed(Noon, new ValueList<AuthorRun>([new AuthorRun(1, new AuthorId(5))])),
+        new AcceptorsChanged(Noon, new AcceptorSetId(7, 1), new ValueList<int>([1, 3, 4])),
         new SignerChanged(Noon, "o/l/1", Spki, new byte[] { 7 }), new MetadataOwner(Account.Id), new MetadataOwner(Id),
         new SettingChanged(Noon, "a/b", "c"), new ChangeSetting("a", "", 7), new Setting("a", "b", 8), Hook.Webhook, Hook,
         Hook.Failed[0],

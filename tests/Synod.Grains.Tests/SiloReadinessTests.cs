@@ -16,7 +16,8 @@ public class SiloReadinessTests
     {
         var (clock, members) = (new Clock(), new Members());
         using var signer = new TestSigner();
-        var ports = new ClusterPorts([], new MemoryShardIndex(), signer, new SeededEntropy(1), clock, "test") { Store = "test" };
+        var none = Runtime.StoreAcceptors.Fixed([]);
+        var ports = new ClusterPorts(none, new MemoryShardIndex(), signer, new SeededEntropy(1), clock, "test") { Store = "test" };
         using var readiness = new SiloReadiness(new Host(), members, ports, NullLogger<SiloReadiness>.Instance);
         readiness.Join();
         Assert.Null(readiness.Unavailable);

@@ -32,6 +32,10 @@ public sealed class ServerTests : IAsyncLifetime, IDisposable
         await Trade.UntilAsync(
             async () => !Regex.IsMatch(await AskAsync(3, "consortium status trade --json", isChecked: false), @"takesPart"":\s*false"));
 
+        // A member's own acceptors change without an entry in the shared chain. Its later starts read only the new one.
+        await RunAsync($"acceptors replace 1 --at {_scratch["disk"]} --data {_scratch["cargo"]}");
+        File.Delete(_scratch["cargo/acceptor-1.db"]);
+
         _servers[3]!.Suspend();
         await PayAsync(2);
         await AskAsync(2, $"receipt get acme:2 --ledger trade -o {_scratch["receipt"]}");

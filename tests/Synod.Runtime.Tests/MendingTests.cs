@@ -124,6 +124,7 @@ public sealed class MendingTests
         await rig.RoundsAsync(20);
         Assert.StartsWith($"Acceptor 1 is lost. Its record of slot {tip} ", Assert.Single(rig.Mending.Warnings), StringComparison.Ordinal);
         Assert.Null(rig.Stores[1].Peek(BankShard, tip.Number));
+        Assert.Equal([1], rig.Mending.Lost.Keys);
 
         await rig.PayAsync(1);
         await rig.RoundsAsync(2);

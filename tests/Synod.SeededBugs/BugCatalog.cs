@@ -13,6 +13,7 @@ public static class BugCatalog
         .. ChainBugs.All,
         .. FollowerBugs.All,
         .. MachineBugs.All,
+        .. SetBugs.All,
         .. AnswerBugs.All,
         .. LedgerBugs.All,
         .. CrossShardBugs.All,

@@ -37,6 +37,9 @@ public sealed record SeededBug
     /// <summary>True if it is sought in the runs of a follower with two sources.</summary>
     public bool IsOfFollowers { get; init; }
 
+    /// <summary>True if it is sought in the runs of a ledger whose acceptors change.</summary>
+    public bool IsOfSets { get; init; }
+
     /// <summary>What goes wrong, a sentence.</summary>
     public required string Harm { get; init; }
 

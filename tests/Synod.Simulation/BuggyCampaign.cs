@@ -17,6 +17,7 @@ public static class BuggyCampaign
             // Whether a run can be repeated is not seen in one run.
             var check = bug.IsOfMachines ? nameof(CheckerOfMachines)
                 : bug.IsOfFollowers ? nameof(CheckerOfFollowers)
+                : bug.IsOfSets ? nameof(CheckerOfSets)
                 : bug.Checker == Checkers.Deterministic ? nameof(CheckerOfTwo)
                 : nameof(CheckerOf);
             if (world.Call(typeof(BuggyCampaign).Assembly.GetName().Name!, typeof(BuggyCampaign).FullName!, check, seed)
@@ -46,6 +47,10 @@ public static class BuggyCampaign
     /// <summary>What a seed finds in a follower, called in the world of the bug.</summary>
     /// <returns>The checker; null for nothing.</returns>
     public static string? CheckerOfFollowers(ulong seed) => Simulation.Run(new RunOptions(seed) { IsOfFollowers = true }).Failure?.Checker;
+
+    /// <summary>What a seed finds while the acceptors change, called in the world of the bug.</summary>
+    /// <returns>The checker; null for nothing.</returns>
+    public static string? CheckerOfSets(ulong seed) => Simulation.Run(new RunOptions(seed) { ChangesSets = true }).Failure?.Checker;
 
     /// <summary>What a seed finds that is run twice, called in the world of the bug.</summary>
     /// <returns>The checker; null for nothing.</returns>

@@ -15,6 +15,7 @@ var clients = new Option<int?>("--clients") { Description = "At most so many cli
 var operations = new Option<int?>("--operations") { Description = "At most so many operations a client." };
 var machines = new Option<bool>("--machines") { Description = "Three machines without a ledger: first starts, texts, lost disks." };
 var followers = new Option<bool>("--followers") { Description = "A follower of two sources, of which one is a fork of the other." };
+var sets = new Option<bool>("--sets") { Description = "The acceptors change: those of a ledger, or of the three machines." };
 var transcript = new Option<bool>("--transcript") { Description = "Prints what happened." };
 var quiet = new Option<bool>("--quiet") { Description = "Prints failures and the sum only." };
 var bug = new Option<string?>("--bug")
@@ -24,7 +25,7 @@ var bug = new Option<string?>("--bug")
 
 var command = new RootCommand("Simulates whole deployments under faults, one seed a run.")
 {
-    seed, runs, minutes, threads, without, clients, operations, machines, followers, transcript, quiet, bug,
+    seed, runs, minutes, threads, without, clients, operations, machines, followers, sets, transcript, quiet, bug,
 };
 command.SetAction(parsed =>
 {
@@ -40,6 +41,7 @@ command.SetAction(parsed =>
         {
             IsOfMachines = parsed.GetValue(machines),
             IsOfFollowers = parsed.GetValue(followers),
+            ChangesSets = parsed.GetValue(sets),
             Without = parsed.GetValue(without) ?? [],
             MaxClients = parsed.GetValue(clients),
             MaxOperations = parsed.GetValue(operations),

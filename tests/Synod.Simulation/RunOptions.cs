@@ -10,6 +10,9 @@ public sealed record RunOptions(ulong Seed)
     /// <summary>True for a follower of two sources, of which one is a fork of the other.</summary>
     public bool IsOfFollowers { get; init; }
 
+    /// <summary>True if the acceptors change while the run goes on.</summary>
+    public bool ChangesSets { get; init; }
+
     /// <summary>Classes of faults that are left out (<see cref="FaultMix.Without"/>).</summary>
     public IReadOnlyList<string> Without { get; init; } = [];
 
@@ -25,6 +28,7 @@ public sealed record RunOptions(ulong Seed)
         Seed.ToString(System.Globalization.CultureInfo.InvariantCulture),
         IsOfMachines ? " --machines" : "",
         IsOfFollowers ? " --followers" : "",
+        ChangesSets ? " --sets" : "",
         string.Concat(Without.Select(name => $" --without {name}")),
         MaxClients is { } clients ? $" --clients {clients}" : "",
         MaxOperations is { } operations ? $" --operations {operations}" : "",

@@ -39,7 +39,7 @@ public sealed class Simulation : IDisposable
     {
         _options = options;
         _world = new World(options.Seed, options.KeepTranscript);
-        _topology = Topology.Draw(_world.Random.Fork());
+        _topology = Topology.Draw(_world.Random.Fork()) with { ChangesSets = options.ChangesSets };
         _faults = options.Without.Aggregate(
             FaultMix.Draw(_world.Random.Fork(), _topology.Acceptors), (mix, name) => FaultMix.Without[name](mix));
         _world.Log($"{_topology}; {_faults}");
@@ -67,6 +67,11 @@ public sealed class Simulation : IDisposable
             return FollowersSimulation.Run(options);
         }
 
+        if (options.ChangesSets && OneSlotSimulation.Takes(options.Seed))
+        {
+            return OneSlotSimulation.Run(options);
+        }
+
         using var simulation = new Simulation(options);
         try
         {
@@ -90,8 +95,10 @@ public sealed class Simulation : IDisposable
         Work();
         RaceForIds();
         _nemesis.End();
+        _deployment.Sets?.End();
         _deployment.Heal();
         Progress();
+        Require(() => _deployment.Sets?.IsDone != false, "A change of the acceptors does not end although all is well.");
         StrayOnOneSilo(client => client.RunRaces(ids: 24, _deployment.ServerNames[0]));
         ReadAll();
         HoldUnderWrongClocks();

@@ -115,7 +115,10 @@ public sealed class AzureTablesStoreTests : IAsyncLifetime, IDisposable
         Assert.Equal(3, store.Acceptors.Select(acceptor => acceptor.Endpoint).Distinct().Count());
 
         await RefusedAsync("There are 3 connections and 5 acceptors", connections, acceptors: 5);
-        await RefusedAsync("holds acceptor 2 of store", [connections[1], connections[0], connections[2]]);
+        await RefusedAsync("holds acceptor 2 of store", [connections[1], connections[2]]);
+        var reordered = await OpenAsync([connections[1], connections[0], connections[2]]);
+        Assert.Equal(store.Acceptors.Select(acceptor => acceptor.Endpoint), reordered.Acceptors.Select(acceptor => acceptor.Endpoint));
+        Assert.Equal((store.Place, 0), (reordered.Place, reordered.Warnings.Count()));
         var swapped = await OpenAsync([connections[0], connections[1], connections[1]]);
         Assert.Contains("Acceptor 3 of 3 is lost until the next start.", Assert.Single(swapped.Warnings), StringComparison.Ordinal);
 

@@ -21,8 +21,10 @@ public sealed class MachineSlotStoreContract : SlotStoreContract
     {
         _signer = PemCheckpointSigner.Create(_scratch["signing.key"]);
         var description = new MachineDescription { Format = 3, Machines = [$"{_own}"], Id = new string('a', 32), Key = "signing.key" };
+        description = description with { Store = new string('c', 32), Place = 1, HasAcceptor = true };
         _directory = MachineDirectory.OpenOrCreate(_scratch.Data, description, null);
-        _node = new MachineNode(description, _directory, [NewLink()], new CryptographicEntropy(), TimeProvider.System);
+        await _directory.CreateVotesAsync(description, default);
+        _node = new MachineNode(description, _directory, new MachineLinks(_signer), new CryptographicEntropy(), TimeProvider.System);
         var routes = new MachineRoutes(_node, new SignsOfLife(TimeProvider.System));
         _port = await MachinePort.ListenAsync(_own, new PeerCertificates(_signer), routes);
         await _node.StartAsync(_ => { }, default).WaitAsync(Trio.Patience);
@@ -79,7 +81,7 @@ public sealed class MachineSlotStoreContract : SlotStoreContract
 
     protected override async ValueTask FlipBitAsync(ShardKey shard, Slot slot, int at)
     {
-        var record = SlotRecord.Encode((await _node.Votes[0]!.ReadAsync(shard, slot, default))!.State);
+        var record = SlotRecord.Encode((await _node.Acceptors.VotesOf(1)!.ReadAsync(shard, slot, default))!.State);
         record[at < 0 ? record.Length + at : at] ^= 0x10;
         using var file = new SqliteConnection($"Data Source={Path.Combine(_scratch.Data, "acceptor-1.db")};Pooling=False");
         file.Open();

@@ -40,9 +40,10 @@ public sealed class MachinesStoreTests
         {
             await trio.StartAsync(2);
             Assert.Matches($"^Acceptor 2 of 3 is lost.*{why}", Assert.Single(trio[2].Warnings));
-            Assert.Equal((null, "kept"), (trio[2].Votes[1], await trio.ReadAsync(2)));
+            Assert.Equal((null, "kept"), (trio[2].Acceptors.VotesOf(2), await trio.ReadAsync(2)));
             var refusal = await Assert.ThrowsAsync<StoreException>(
-                () => trio[1].Votes[1]!.WriteAsync(Sample.Shard, new Slot(1), Sample.Voted(1), SlotVersion.None, default).AsTask());
+                () => trio[1].Acceptors.VotesOf(2)!
+                    .WriteAsync(Sample.Shard, new Slot(1), Sample.Voted(1), SlotVersion.None, default).AsTask());
             Assert.Contains("is lost", refusal.Message, StringComparison.Ordinal);
             await trio.StopAsync(2);
         }
@@ -80,7 +81,7 @@ public sealed class MachinesStoreTests
     {
         await using var trio = new Trio();
         await trio.StartAsync(1, 2, 3);
-        await trio[3].Votes[2]!.WriteAsync(DecidedText.Silos, new Slot(1), Sample.Promise(50), SlotVersion.None, default);
+        await trio[3].Acceptors.VotesOf(3)!.WriteAsync(DecidedText.Silos, new Slot(1), Sample.Promise(50), SlotVersion.None, default);
         await trio.StopAsync(3);
         for (var i = 1; i <= 20; i++)
         {
@@ -90,7 +91,7 @@ public sealed class MachinesStoreTests
         await trio.StartAsync(3);
 
         string[] texts = [.. Enumerable.Range(1, 20).Select(i => $"version {i}")];
-        await Trio.UntilAsync(async () => (await TextsOfAsync(trio[3].Votes[2]!, DecidedText.Silos)).SequenceEqual(texts));
+        await Trio.UntilAsync(async () => (await TextsOfAsync(trio[3].Acceptors.VotesOf(3)!, DecidedText.Silos)).SequenceEqual(texts));
         await Trio.UntilAsync(() => Task.FromResult(trio[3].Missing.Count == 0));
     }
 
@@ -148,7 +149,7 @@ public sealed class MachinesStoreTests
         await new AccessFile(trio.PathOf("locked")).ReplaceAsync(null, "keys", default);
 
         Assert.Contains("Another process", await RefusalAsync("1"), StringComparison.Ordinal);
-        Assert.Contains("synod restore FOLDER --replace --machines", await RefusalAsync("single"), StringComparison.Ordinal);
+        Assert.Contains("--machines and only its own address", await RefusalAsync("single"), StringComparison.Ordinal);
         Assert.Contains("--first-key", await RefusalAsync("locked"), StringComparison.Ordinal);
         var served = Assert.Throws<StoreDirectoryException>(
             () => SqliteStoreDirectory.OpenOrCreate(trio.PathOf("1"), null, null, TimeProvider.System));
@@ -185,7 +186,7 @@ public sealed class MachinesStoreTests
         await trio.StartAsync(3);
 
         Assert.Contains("was interrupted", refusal.Message, StringComparison.Ordinal);
-        Assert.Equal(Sample.Voted(1), (await trio[3].Votes[2]!.ReadAsync(Sample.Shard, new Slot(1), default))!.State);
+        Assert.Equal(Sample.Voted(1), (await trio[3].Acceptors.VotesOf(3)!.ReadAsync(Sample.Shard, new Slot(1), default))!.State);
     }
 
     [Fact]
@@ -202,12 +203,13 @@ public sealed class MachinesStoreTests
 
         Assert.True(await access.ForgetAsync("ada-lovelace", default));
 
-        foreach (var votes in trio[1].Votes)
+        foreach (var votes in Enumerable.Range(1, 3).Select(trio[1].Acceptors.VotesOf))
         {
             Assert.Equal(["", "", ""], (await TextsOfAsync(votes!, DecidedText.Keys)).Take(3));
         }
 
-        Assert.Contains("stays", await new DecidedKeys(trio[3].TextOf(DecidedText.Keys)).ReadAsync(default), StringComparison.Ordinal);
+        Assert.Contains(
+            "stays", await new DecidedKeys(trio[3].Acceptors.TextOf(DecidedText.Keys)).ReadAsync(default), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -217,7 +219,7 @@ public sealed class MachinesStoreTests
         Assert.Equal(addresses.Split(','), MachineList.Parse(text).Addresses);
 
     [Theory]
-    [InlineData("a", "not 1")]
+    [InlineData("a,b,c,d", "not 4")]
     [InlineData("a,b", "not 2")]
     [InlineData("a,b,A:5081", "twice")]
     [InlineData("a,,c", "HOST or HOST:PORT")]

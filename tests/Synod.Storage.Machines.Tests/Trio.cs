@@ -59,11 +59,11 @@ internal sealed class Trio : IAsyncDisposable
     /// <summary>Decides the next version of the list of silos, through one machine.</summary>
     public async Task WriteAsync(int number, string text)
     {
-        var silos = this[number].TextOf(DecidedText.Silos);
+        var silos = this[number].Acceptors.TextOf(DecidedText.Silos);
         Assert.True(await silos.TryReplaceAsync(await silos.ReadAsync(default), text, default));
     }
 
-    public async Task<string?> ReadAsync(int number) => (await this[number].TextOf(DecidedText.Silos).ReadAsync(default)).Text;
+    public async Task<string?> ReadAsync(int number) => (await this[number].Acceptors.TextOf(DecidedText.Silos).ReadAsync(default)).Text;
 
     public static async Task UntilAsync(Func<Task<bool>> condition)
     {

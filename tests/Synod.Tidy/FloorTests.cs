@@ -17,7 +17,10 @@ public class FloorTests
             "Audit",
         ],
         ["Synod.Runtime"] =
-            ["Ports", "Answers", "Acceptors", "Chain", "Shards", "Machines", "Mending", "Ledgers", "Questions", "Access", "Followers"],
+        [
+            "Ports", "Answers", "Acceptors", "Chain", "Shards", "Machines", "Mending", "Changes", "Ledgers", "Questions", "Access",
+            "Followers",
+        ],
         ["Synod.Import"] = [".", "Words", "Reading", "Mapping", "Running", "Suggesting", "Previewing"],
         ["Synod.Gateway"] =
         [

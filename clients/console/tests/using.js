@@ -158,5 +158,6 @@ promise('an operator sees leader, acceptors, lag and warnings, also while the le
     return JSON.stringify(status);
   };
   has(await read(await visit(front), '/status'),
-    'Problem Acceptor 2 is lost.', 'Warning It is a copy.', 'demo/0 no-quorum server 1 of 2 12 blocks', 'Last backup none');
+    'Problem Acceptor 2 is lost.', 'Warning It is a copy.', 'demo/0 no-quorum server 1 of 2 12 blocks', 'Last backup none',
+    'The ledger has one copy, and would not survive its loss');
 });

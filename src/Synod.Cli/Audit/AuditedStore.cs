@@ -13,19 +13,28 @@ namespace Synod.Cli;
 internal sealed record AuditedStore(
     string Location, IReadOnlyList<AuditedAcceptor> Acceptors, IWitness? Witness, string? WitnessLost)
 {
+    /// <summary>The set that the acceptors are.</summary>
+    public required AcceptorSetId Set { get; init; }
+
     /// <summary>A data directory.</summary>
     public static AuditedStore Of(SqliteStoreReader store) => new(
         store.Root,
         [.. store.Acceptors.Select(a => new AuditedAcceptor(a.Path, a.Store, a.Lost))],
         store.Index is { } index ? new IndexWitness(index) : null,
-        store.IndexLost);
+        store.IndexLost)
+    {
+        Set = store.Set,
+    };
 
     /// <summary>Azure tables, in which several acceptors may have one address.</summary>
     public static AuditedStore Of(AzureTablesStore store) => new(
         store.Place,
         [.. store.Acceptors.Select(a => new AuditedAcceptor($"{a.Endpoint}, acceptor {a.Number}", a.Store, a.Lost))],
         new TablesWitness(store.Checkpoints),
-        null);
+        null)
+    {
+        Set = new AcceptorSetId(store.Sets.Store, store.Sets.Plan.Set),
+    };
 }
 
 /// <summary>One acceptor of a store.</summary>

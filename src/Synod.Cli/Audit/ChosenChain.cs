@@ -48,7 +48,7 @@ internal sealed class ChosenChain(
             foreach (var block in Choose(open))
             {
                 height++;
-                yield return new FoundBlock(block, IsInDoubt: false);
+                yield return OfThisSet(new FoundBlock(block, IsInDoubt: false));
             }
 
             if (Fault is not null)
@@ -62,7 +62,7 @@ internal sealed class ChosenChain(
             if (await DecideLastAsync(left, signed) is { } last)
             {
                 height++;
-                yield return last;
+                yield return OfThisSet(last);
             }
         }
 
@@ -72,6 +72,15 @@ internal sealed class ChosenChain(
                 height + 1, null, $"Block {signed} was signed, and the acceptors decide only {height}: blocks are missing.");
         }
     }
+
+    // The votes of these acceptors say nothing of the slots after a block that names the next set.
+    private FoundBlock OfThisSet(FoundBlock block) =>
+        BlockCodec.FindChangeOfAcceptors(block.Bytes) is { Set: var named }
+        && named.Store == store.Set.Store && named.Number > store.Set.Number
+            ? throw new CliException(
+                ExitCode.Unavailable,
+                "The acceptors of the store are changing. Repeat the command when 'synod acceptors' shows that it is done.")
+            : block;
 
     /// <summary>Returns the blocks that the newest open slot proves chosen: each vote names the block before it.</summary>
     private List<ReadOnlyMemory<byte>> Choose(List<SlotVotes> open)

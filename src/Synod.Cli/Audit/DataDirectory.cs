@@ -26,7 +26,10 @@ internal sealed class DataDirectory(AuditedStore store, IAsyncDisposable reader)
 
         var acceptors = await machines.OpenAcceptorsAsync(cancellationToken);
         var all = new AuditedStore(
-            Path.GetFullPath(path), [.. acceptors.Select(one => new AuditedAcceptor(one.Location, one.Votes, one.Lost))], null, null);
+            Path.GetFullPath(path), [.. acceptors.Select(one => new AuditedAcceptor(one.Location, one.Votes, one.Lost))], null, null)
+        {
+            Set = new AcceptorSetId(machines.Acceptors.Store, machines.Acceptors.Plan.Set),
+        };
         try
         {
             return new DataDirectory(all with { Witness = new IndexWitness(machines.OpenIndex()) }, machines);

@@ -21,6 +21,7 @@ namespace Synod.Cli;
 [JsonSerializable(typeof(AuditSummary))]
 [JsonSerializable(typeof(OldIndexReport))]
 [JsonSerializable(typeof(BackupReport))]
+[JsonSerializable(typeof(AcceptorsReport))]
 [JsonSerializable(typeof(MendReport))]
 [JsonSerializable(typeof(ClockReport))]
 [JsonSerializable(typeof(MemberLineReport))]

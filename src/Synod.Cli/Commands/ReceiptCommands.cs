@@ -196,6 +196,7 @@ internal static class ReceiptWords
             + $"overdraft {opened.Overdraft}",
         LedgerCreated created => $"ledger {created.Name} was created with {created.Layout}",
         SignerChanged changed => $"the checkpoints of {changed.Origin} are signed with another key from here on",
+        AcceptorsChanged changed => $"the acceptors {string.Join(", ", changed.Acceptors)} decide the blocks after this one",
         AuthorsNamed named => $"the authors of the {named.Entries} entries before it",
         OrderTaken taken => $"order {taken.Number} of member {taken.Member} begins here",
         ShardOpened opened => $"the chain of {opened.Shard} begins here",

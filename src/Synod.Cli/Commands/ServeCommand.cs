@@ -82,9 +82,12 @@ internal static class ServeCommand
         }
     }
 
+    private static string KeyIn(string data) => Path.Combine(data, SigningKeyFile.Name) is var key && File.Exists(key)
+        ? key
+        : throw CliException.Usage("--machines needs --key FILE, the signing key; the first machine makes it.");
+
     private static SiloOptions SiloOptionsOf(ServerOptions server) => new(
-        server.Stores, server.Key ?? throw CliException.Usage("--machines needs --key FILE, the signing key; the first machine makes it."),
-        server.Urls)
+        server.Stores, server.Key ?? KeyIn(server.Data ?? "./data"), server.Urls)
     {
         Data = server.Data,
         Acceptors = server.Acceptors,

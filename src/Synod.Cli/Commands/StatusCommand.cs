@@ -21,9 +21,11 @@ internal static class StatusCommand
     {
         console.WriteFields([
             ("service", status.Status),
+            ("copies", status.Copies?.Verdict),
             ("backup", status.LastBackup?.ToString() ?? "none is noted"),
             .. (status.Mending ?? []).Select(line => ("mending", (string?)line)),
-            .. ProblemsOf(status).Select(problem => ("problem", (string?)problem)),
+            .. ProblemsOf(status).Where(problem => !status.Warnings.Any(warning => warning.EndsWith(problem, StringComparison.Ordinal)))
+                .Select(problem => ("problem", (string?)problem)),
             .. status.Warnings.Select(warning => ("warning", (string?)warning))]);
         console.WriteTable(
             ["process", "status", "version", ">leads", ">acceptors", ">free", "disk"],

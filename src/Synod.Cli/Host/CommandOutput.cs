@@ -122,7 +122,8 @@ internal static class Tables
         var width = shown.Max(f => f.Name.Length) + 2;
         foreach (var (name, value) in shown)
         {
-            console.WriteLine(name.PadRight(width) + value);
+            // Not wrapped, since a value may have a command to be copied.
+            console.Profile.Out.Writer.WriteLine(name.PadRight(width) + value);
         }
     }
 }

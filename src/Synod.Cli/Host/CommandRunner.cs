@@ -57,9 +57,13 @@ internal static class CommandRunner
         {
             return output.Fail(ExitCode.OutcomeUnknown, exception.Message + " Repeat the command with the same id.");
         }
-        catch (Exception exception) when (exception is SynodException or StoreException)
+        catch (Exception exception) when (exception is SynodException or StoreException or NoQuorumException)
         {
             return output.Fail(ExitCode.Unavailable, exception.Message);
+        }
+        catch (AcceptorChangeException exception)
+        {
+            return output.Fail(ExitCode.Refused, exception.Message);
         }
         catch (ProofException exception)
         {

@@ -13,9 +13,17 @@ public sealed record ServiceDetails(
     /// <summary>When the last complete <c>synod backup</c> began; null if none is noted.</summary>
     public Timestamp? LastBackup { get; init; }
 
+    /// <summary>Whether the ledgers would survive the loss of one more copy; null if the service does not say.</summary>
+    public CopiesDetails? Copies { get; init; }
+
     /// <summary>A line for each acceptor in which faulty votes were found, and if they are mended; null from older services.</summary>
     public IReadOnlyList<string>? Mending { get; init; }
 }
+
+/// <summary>The copies of a service's ledgers.</summary>
+/// <param name="SurviveALoss">True if a majority of the acceptors would be left without one more.</param>
+/// <param name="Verdict">The same in one sentence, with the command that helps.</param>
+public sealed record CopiesDetails(bool SurviveALoss, string Verdict);
 
 /// <summary>A process of the service.</summary>
 /// <param name="Name">The address at which other silos reach it, or <c>server</c>.</param>

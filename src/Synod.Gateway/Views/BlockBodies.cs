@@ -70,6 +70,7 @@ internal sealed record BlockBody(
 [JsonDerivedType(typeof(AuthorsNamedBody), "authors-named")]
 [JsonDerivedType(typeof(MetadataChangedBody), "metadata-changed")]
 [JsonDerivedType(typeof(OrderTakenBody), "order-taken")]
+[JsonDerivedType(typeof(AcceptorsChangedBody), "acceptors-changed")]
 [Description("An entry: one leaf of the shard's Merkle tree. Its timestamp is its block's.")]
 internal abstract record EntryBody
 {
@@ -141,6 +142,7 @@ internal abstract record EntryBody
             SignerChanged e => new SignerChangedBody(
                 e.Origin, Convert.ToBase64String(e.SignerKey.Span),
                 e.Signature.IsEmpty ? null : Convert.ToBase64String(e.Signature.Span)),
+            AcceptorsChanged e => new AcceptorsChangedBody($"{e.Set.Store:x32}", e.Set.Number, [.. e.Acceptors]),
             AuthorsNamed e => new AuthorsNamedBody([.. e.Runs.Select(AuthorRunBody.From)]),
             OrderTaken e => new OrderTakenBody(e.Member, e.Number, e.Order.ToString(), Convert.ToBase64String(e.Signature.Span)),
             _ => throw new InvalidOperationException($"There is no body for an entry {entry.GetType().Name}."),
@@ -280,6 +282,12 @@ internal sealed record SignerChangedBody(
     [property: Description("The new public key: SPKI, DER, base64.")] string SignerKey,
     [property: Description("The signature of the key before, DER, base64; null if that is lost or belongs to another store.")]
     string? Signature) : EntryBody;
+
+[Description("Another set of acceptors decides the blocks after this one.")]
+internal sealed record AcceptorsChangedBody(
+    [property: Description("The id of their store: 32 hex digits.")] string Store,
+    [property: Description("The number of the set.")] int Set,
+    [property: Description("The numbers of its acceptors.")] IReadOnlyList<int> Acceptors) : EntryBody;
 
 [Description("The last entry of a block, with the authors of the others.")]
 internal sealed record AuthorsNamedBody(IReadOnlyList<AuthorRunBody> Runs) : EntryBody;

@@ -27,6 +27,9 @@ internal sealed record StatusBody(
     [Description("A line for each acceptor in which a process has found faulty votes since its start, and whether they are mended.")]
     public IReadOnlyList<string> Mending { get; init; } = [];
 
+    [Description("Whether the ledgers would survive the loss of one more copy; null if no process says.")]
+    public CopiesBody? Copies { get; init; }
+
     /// <param name="status">The status reported by the service's processes.</param>
     /// <param name="here">Why the process that was asked does not answer requests; null if it does.</param>
     /// <param name="warnings">The warnings.</param>
@@ -43,6 +46,7 @@ internal sealed record StatusBody(
             [.. status.Processes.Select(ProcessBody.From)], [.. status.Shards.Select(ShardStatusBody.From)])
         {
             Mending = status.Mending,
+            Copies = status.Copies is { } copies ? new CopiesBody(copies.SurviveALoss, copies.Verdict) : null,
         };
     }
 }
@@ -57,9 +61,13 @@ internal sealed record ProcessBody(
 {
     public static ProcessBody From(ProcessStatus process) => new(
         process.Name, StatusWords.Of(process.Unavailable), process.Unavailable?.Message, process.Version,
-        [.. process.Acceptors.Select((reason, i) => new AcceptorBody(i + 1, reason is null, reason))],
+        [.. process.Acceptors.Select((why, i) => new AcceptorBody(process.Copies?.Acceptors[i].Number ?? i + 1, why is null, why))],
         process.Disk is { } disk ? new DiskBody(disk.Path, disk.FreeBytes) : null);
 }
+
+internal sealed record CopiesBody(
+    [property: Description("True if a majority of the acceptors would be left without one more.")] bool SurviveALoss,
+    [property: Description("The same in one sentence, with the command that helps.")] string Verdict);
 
 internal sealed record AcceptorBody(
     int Number, bool Answers, [property: Description("Why it does not answer; null if it does.")] string? Reason);

@@ -72,6 +72,9 @@ internal sealed class OrderTakenConverter : EntryConverter<OrderTaken>;
 internal sealed class SignerChangedConverter : EntryConverter<SignerChanged>;
 
 [RegisterConverter]
+internal sealed class AcceptorsChangedConverter : EntryConverter<AcceptorsChanged>;
+
+[RegisterConverter]
 internal sealed class SettingChangedConverter : EntryConverter<SettingChanged>;
 
 [RegisterConverter]

@@ -6,7 +6,8 @@ namespace Synod.Grains.Surrogates;
 internal record struct SeenSurrogate(int Shard, ulong Height, Hash256 Hash);
 
 [GenerateSerializer, Immutable, Alias("synod.LedgerInfo")]
-internal record struct LedgerInfoSurrogate(LedgerName Name, int Shards, Timestamp CreatedAt, string? TimeZone, int? Together);
+internal record struct LedgerInfoSurrogate(
+    LedgerName Name, int Shards, Timestamp CreatedAt, string? TimeZone, int? Together, UInt128 Store, int FirstSet);
 
 [GenerateSerializer, Immutable, Alias("synod.LedgerView")]
 internal record struct LedgerViewSurrogate(LedgerInfo Info, ShardHead[] Heads);
@@ -89,10 +90,11 @@ internal sealed class LedgerInfoConverter : IConverter<LedgerInfo, LedgerInfoSur
         {
             TimeZone = surrogate.TimeZone ?? LedgerCalendar.Utc,
             Together = surrogate.Together,
+            FirstSet = new AcceptorSetId(surrogate.Store, surrogate.FirstSet),
         };
 
     public LedgerInfoSurrogate ConvertToSurrogate(in LedgerInfo value) =>
-        new(value.Name, value.Shards, value.CreatedAt, value.TimeZone, value.Together);
+        new(value.Name, value.Shards, value.CreatedAt, value.TimeZone, value.Together, value.FirstSet.Store, value.FirstSet.Number);
 }
 
 [RegisterConverter]

@@ -106,14 +106,13 @@ internal sealed class SiloGrain(SiloReport report, SiloShards shards) : Grain, I
 internal sealed class SiloReport(
     SiloShards shards, SiloReadiness readiness, SiloMending mending, ShardLocations places, ClusterPorts ports, ShardOptions options)
 {
-    private readonly QuorumCheck _quorum = new(
-        [.. ports.Votes.Select(votes => votes is null ? null : new VoteReader(ShardKey.Directory, votes))],
-        options.AcceptorTimeout, ports.Time);
+    private readonly AcceptorCheck _quorum = new(
+        ports.Acceptors, options.AcceptorTimeout, ports.Time, number => mending.Mending?.Lost.GetValueOrDefault(number));
 
     /// <summary>Warnings about the silo's storage, for operators.</summary>
     public IReadOnlyList<string> Warnings =>
     [
-        .. ports.Warnings, .. ports.PassingWarnings(), .. shards.LedHere.SelectMany(shard => shard.Damage).Select(damage => $"{damage}"),
+        .. ports.Warnings(), .. shards.LedHere.SelectMany(shard => shard.Damage).Select(damage => $"{damage}"),
         .. mending.Mending?.Warnings ?? [],
     ];
 
@@ -126,7 +125,7 @@ internal sealed class SiloReport(
     public async ValueTask<ProcessStatus> ReadAsync(CancellationToken cancellationToken) =>
         new(places.Here.Endpoint.ToString(), await CheckAsync(cancellationToken))
         {
-            Acceptors = await _quorum.FindProblemsAsync(cancellationToken),
+            Copies = await _quorum.ReadAsync(cancellationToken),
             Warnings = Warnings,
             Mending = mending.Mending?.Summaries ?? [],
             Disk = ports.Index.Disk,

@@ -5,7 +5,10 @@ namespace Synod.Grains.Surrogates;
 [GenerateSerializer, Immutable, Alias("synod.ProcessStatus")]
 internal record struct ProcessStatusSurrogate(
     string Name, Trouble? Trouble, string? Version, string?[] Acceptors, string? DiskPath, long FreeBytes, LedShard[] Led,
-    FollowedSurrogate[] Followed, string[]? Warnings, string[]? Mending);
+    FollowedSurrogate[] Followed, string[]? Warnings, string[]? Mending, CopiesSurrogate? Copies);
+
+[GenerateSerializer, Immutable, Alias("synod.Copies")]
+internal record struct CopiesSurrogate(int[] Numbers, bool SurviveALoss, string Verdict);
 
 /// <summary>An <see cref="UnavailableException"/> that may be null, which a converted exception must not be.</summary>
 [GenerateSerializer, Immutable, Alias("synod.Trouble")]
@@ -30,6 +33,9 @@ internal sealed class ProcessStatusConverter : IConverter<ProcessStatus, Process
     {
         Version = surrogate.Version,
         Acceptors = surrogate.Acceptors,
+        Copies = surrogate.Copies is var (numbers, survive, verdict)
+            ? new Copies([.. numbers.Zip(surrogate.Acceptors)], survive, verdict)
+            : null,
         Warnings = surrogate.Warnings ?? [],
         Mending = surrogate.Mending ?? [],
         Disk = surrogate.DiskPath is { } path ? new DiskSpace(path, surrogate.FreeBytes) : null,
@@ -41,7 +47,8 @@ internal sealed class ProcessStatusConverter : IConverter<ProcessStatus, Process
         value.Name, Trouble.Of(value.Unavailable), value.Version, [.. value.Acceptors], value.Disk?.Path, value.Disk?.FreeBytes ?? 0,
         [.. value.Led],
         [.. value.Followed.Select(followed => new FollowedSurrogate(followed.Key.Ledger, followed.Key.Number, followed.Height))],
-        [.. value.Warnings], [.. value.Mending]);
+        [.. value.Warnings], [.. value.Mending],
+        value.Copies is var (acceptors, survive, verdict) ? new([.. acceptors.Select(one => one.Number)], survive, verdict) : null);
 }
 
 [RegisterConverter]

@@ -32,21 +32,11 @@ internal sealed class FollowerGrain(SiloShards silo) : Grain, IFollowerGrain
 /// Pushes each proposed block to the shard's follower while an acceptor votes on it. A slow or absent follower reads the missed blocks from
 /// the acceptors.
 /// </summary>
-internal sealed class TellingAcceptor(IAcceptor acceptor, IGrainFactory grains, ShardLocations places, ShardKey shard) : IAcceptor
+internal sealed class TellingAcceptor(IAcceptor acceptor, FollowerTeller teller) : IAcceptor
 {
-    // Further calls would only queue up, each holding its block in memory.
-    private const int MaxUnderWay = 4;
-
-    private readonly string _key = shard.ToString();
-    private int _underWay;
-
     public ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken)
     {
-        if (request is AcceptRequest accept && places.FollowerOf(_key) is not null)
-        {
-            _ = TellAsync(accept.Slot.Number, accept.Value);
-        }
-
+        teller.Tell(request);
         return acceptor.AskAsync(request, cancellationToken);
     }
 
@@ -57,6 +47,26 @@ internal sealed class TellingAcceptor(IAcceptor acceptor, IGrainFactory grains, 
         acceptor.ReadPartsAsync(parts, cancellationToken);
 
     public ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) => acceptor.DestroyReplacedAsync(cancellationToken);
+}
+
+/// <summary>Pushes each proposed block to the shard's follower once, however many acceptors are asked.</summary>
+internal sealed class FollowerTeller(IGrainFactory grains, ShardLocations places, ShardKey shard)
+{
+    // Further calls would only queue up, each holding its block in memory.
+    private const int MaxUnderWay = 4;
+
+    private readonly string _key = shard.ToString();
+    private (Slot, Ballot) _told;
+    private int _underWay;
+
+    public void Tell(SlotRequest request)
+    {
+        if (request is AcceptRequest accept && _told != (accept.Slot, accept.Ballot) && places.FollowerOf(_key) is not null)
+        {
+            _told = (accept.Slot, accept.Ballot);
+            _ = TellAsync(accept.Slot.Number, accept.Value);
+        }
+    }
 
     private async Task TellAsync(ulong height, ReadOnlyMemory<byte> block)
     {

@@ -49,13 +49,18 @@ internal sealed partial class ShardGrain(
         // The loop must not inherit the height of the call that happens to activate it.
         _ = ConfirmedHeight.Receive();
         var key = ParseKey(this.GetPrimaryKeyString());
-        var (shards, together) = key == ShardKey.Directory ? new ShardLayout(1)
-            : silo.LayoutOf(key.Ledger) ?? await AskLayoutAsync(key.Ledger, cancellationToken);
+        var info = key == ShardKey.Directory ? new LedgerInfo(key.Ledger, 1, default)
+            : silo.Find(key.Ledger) ?? await AskLedgerAsync(key.Ledger, cancellationToken);
+        var (shards, together) = info.Layout;
         var follower = await silo.TakeAsync(key, GrainContext);
         _shard = new Shard(
             key,
             new ShardIdentity(shards, new ShardOrigin(ports.OriginPrefix, key).ToString()) { Together = together },
-            new ShardPorts(Acceptors(key), ports.Index, ports.Signer, ports.Entropy, ports.Time) { Format = ports.Format },
+            new ShardPorts(Acceptors(key), ports.Index, ports.Signer, ports.Entropy, ports.Time)
+            {
+                Format = ports.Format,
+                FirstSet = info.FirstSet,
+            },
             options,
             logs.CreateLogger<Shard>(),
             follower);
@@ -111,28 +116,23 @@ internal sealed partial class ShardGrain(
             ? new ShardKey(LedgerName.Parse(ledger), int.Parse(number, NumberStyles.None, CultureInfo.InvariantCulture))
             : throw new FormatException($"'{text}' is not ledger/shard.");
 
-    private IAcceptor?[] Acceptors(ShardKey key)
+    private AcceptorView Acceptors(ShardKey key)
     {
-        IAcceptor?[] all =
-        [
-            .. ports.Votes.Select((votes, i) => votes is null ? null
-                : ports.SlotStorages is null ? (IAcceptor)new StoredAcceptor(key, votes)
-                : new GrainAcceptor(GrainFactory, key, i + 1, votes)),
-        ];
+        var teller = new FollowerTeller(GrainFactory, places, key);
+        return new AcceptorView(ports.Acceptors, (number, _) => Open(number) is { } one ? new TellingAcceptor(one, teller) : null);
 
-        // One acceptor also pushes the blocks to the follower.
-        var first = Array.FindIndex(all, acceptor => acceptor is not null);
-        all[first] = new TellingAcceptor(all[first]!, GrainFactory, places, key);
-        return all;
+        IAcceptor? Open(int number) => ports.Acceptors.VotesOf(number) is not { } votes ? null
+            : ports.SlotStorages.ContainsKey(number) ? new GrainAcceptor(GrainFactory, key, number, votes)
+            : new StoredAcceptor(key, votes);
     }
 
     // For a ledger that was made a moment ago. The directory's leader may be a deposed one, which has not seen it either.
-    private async Task<ShardLayout> AskLayoutAsync(LedgerName ledger, CancellationToken cancellationToken)
+    private async Task<LedgerInfo> AskLedgerAsync(LedgerName ledger, CancellationToken cancellationToken)
     {
         var directory = new GrainShard(GrainFactory, ShardKey.Directory, options, ClusterPorts.SiloTime);
         await directory.ConfirmAsync(cancellationToken);
         var ledgers = await directory.LedgersAsync(cancellationToken);
-        return ledgers.SingleOrDefault(l => l.Name == ledger)?.Layout ?? throw new LedgerNotFoundException(ledger.Value);
+        return ledgers.SingleOrDefault(l => l.Name == ledger) ?? throw new LedgerNotFoundException(ledger.Value);
     }
 
     /// <summary>All shards of the ledger: this one itself, and the others as grains.</summary>

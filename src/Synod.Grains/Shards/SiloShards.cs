@@ -39,7 +39,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     private readonly Dictionary<ShardKey, Task> _waking = [];
 
     private readonly ShardGauges _gauges;
-    private volatile Dictionary<LedgerName, ShardLayout> _ledgers = [];
+    private volatile Dictionary<LedgerName, LedgerInfo> _ledgers = [];
     private Task _watching = Task.CompletedTask;
     private int _failures;
 
@@ -65,10 +65,10 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     public TimeSpan AheadOfClock => LedHere.Select(shard => shard.AheadOfClock).DefaultIfEmpty().MaxBy(ahead => ahead.Duration());
 
     /// <summary>How many shards all ledgers have, as far as this silo has read the directory.</summary>
-    public int Known => _ledgers.Values.Sum(layout => layout.Shards);
+    public int Known => _ledgers.Values.Sum(ledger => ledger.Shards);
 
-    /// <summary>Where a ledger's accounts are; null if this silo has not read of it yet.</summary>
-    public ShardLayout? LayoutOf(LedgerName ledger) => _ledgers.TryGetValue(ledger, out var layout) ? layout : null;
+    /// <summary>A ledger; null if this silo has not read of it yet.</summary>
+    public LedgerInfo? Find(LedgerName ledger) => _ledgers.GetValueOrDefault(ledger);
 
     /// <summary>Passes a leader's block to the shard's follower, if it is followed here.</summary>
     public void Hear(string shard, ulong height, ReadOnlyMemory<byte> block)
@@ -296,7 +296,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
             var ledgers = follower?.Ledgers ?? (leader is null ? [] : await leader.LedgersAsync(CancellationToken.None));
             if (ledgers.Count > _ledgers.Count)
             {
-                _ledgers = ledgers.ToDictionary(ledger => ledger.Name, ledger => ledger.Layout);
+                _ledgers = ledgers.ToDictionary(ledger => ledger.Name);
             }
         }
         catch (UnavailableException)
@@ -311,9 +311,12 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         {
             if (!_stopping.IsCancellationRequested && !_led.ContainsKey(key) && !_followed.ContainsKey(key))
             {
-                var ports = new ShardPorts(
-                    [.. _ports.Votes.Select(votes => votes is null ? null : new VoteReader(key, votes))],
-                    _ports.Index, _ports.Signer, _ports.Entropy, _ports.Time);
+                var readers = new AcceptorView(
+                    _ports.Acceptors, (number, _) => _ports.Acceptors.VotesOf(number) is { } votes ? new VoteReader(key, votes) : null);
+                var ports = new ShardPorts(readers, _ports.Index, _ports.Signer, _ports.Entropy, _ports.Time)
+                {
+                    FirstSet = Find(key.Ledger)?.FirstSet ?? default,
+                };
                 _followed[key] = new FollowedShard(new ShardFollower(key, ports, _options, _logs.CreateLogger<ShardFollower>()), _replays);
             }
         }

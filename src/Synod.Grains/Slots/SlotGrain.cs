@@ -40,7 +40,8 @@ internal sealed class SlotGrain : Grain, ISlotGrain
     public SlotGrain(ClusterPorts ports)
     {
         var key = SlotGrainKey.Parse(this.GetPrimaryKeyString());
-        var storage = ports.SlotStorages?[key.Acceptor - 1] ?? throw new StoreException($"Acceptor {key.Acceptor} has no storage here.");
+        var storage = ports.SlotStorages.GetValueOrDefault(key.Acceptor)
+            ?? throw new StoreException($"Acceptor {key.Acceptor} has no storage here.");
         _slot = key.Slot;
         _acceptor = new StoredAcceptor(key.Shard, new GrainSlotStore(storage, key));
     }

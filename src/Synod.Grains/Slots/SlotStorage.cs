@@ -19,7 +19,7 @@ internal sealed class SlotStorage(ClusterPorts ports) : ILifecycleParticipant<IS
 
     public void Participate(ISiloLifecycle observer)
     {
-        foreach (var storage in (ports.SlotStorages ?? []).OfType<ILifecycleParticipant<ISiloLifecycle>>())
+        foreach (var storage in ports.SlotStorages.Values.OfType<ILifecycleParticipant<ISiloLifecycle>>())
         {
             storage.Participate(observer);
         }

@@ -109,6 +109,21 @@ public static class BlockCodec
         }
     }
 
+    /// <summary>The change of the acceptors that a block has; null if it has none, or if the bytes are not those of a block.</summary>
+    public static AcceptorsChanged? FindChangeOfAcceptors(ReadOnlyMemory<byte> block)
+    {
+        // The entry has a block of its own, so a long block is not read.
+        const int MostBytes = 512;
+        try
+        {
+            return block.Length <= MostBytes ? Decode(block).Entries[0] as AcceptorsChanged : null;
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
+    }
+
     private static ReadOnlySpan<byte> HeaderOf(ReadOnlySpan<byte> block)
     {
         if (block.Length < 3 || block[0] != BlockFrame.Version)

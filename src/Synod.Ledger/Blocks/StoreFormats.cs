@@ -12,6 +12,9 @@ public static class StoreFormats
     /// <summary>The newest format that this program reads.</summary>
     public const int Newest = 3;
 
+    /// <summary>The first format whose programs know that the acceptors of a store can change.</summary>
+    public const int WithAcceptorPlans = 3;
+
     private const int Second = 2;
 
     private const AdditionBits AdditionsOfSecond = AdditionBits.Date | AdditionBits.Formulas | AdditionBits.Refund | AdditionBits.Capture

@@ -78,13 +78,30 @@ public static partial class EntryCodec
                 writer.Time(closed.Before);
                 writer.Flag(closed.IsSettled);
                 break;
-            case SettingChanged changed:
-                Write(ref writer, changed);
-                break;
             case BalanceStated stated:
                 Write(ref writer, stated);
                 break;
+            case MetadataChanged changed:
+                Write(ref writer, changed);
+                break;
+            default:
+                WriteAboutChain(ref writer, entry);
+                break;
+        }
+    }
+
+    // The entries that concern no account and no transaction.
+    private static void WriteAboutChain(ref ByteWriter writer, Entry entry)
+    {
+        switch (entry)
+        {
+            case SettingChanged changed:
+                Write(ref writer, changed);
+                break;
             case SignerChanged changed:
+                Write(ref writer, changed);
+                break;
+            case AcceptorsChanged changed:
                 Write(ref writer, changed);
                 break;
             case AuthorsNamed named:
@@ -92,9 +109,6 @@ public static partial class EntryCodec
                 break;
             case OrderTaken taken:
                 Write(ref writer, taken);
-                break;
-            case MetadataChanged changed:
-                Write(ref writer, changed);
                 break;
         }
     }
@@ -135,6 +149,7 @@ public static partial class EntryCodec
             EntryKind.AuthorsNamed => ReadAuthorsNamed(ref reader, time),
             EntryKind.MetadataChanged => ReadMetadataChanged(ref reader, time),
             EntryKind.OrderTaken => ReadOrderTaken(ref reader, time),
+            EntryKind.AcceptorsChanged => ReadAcceptorsChanged(ref reader, time),
             _ => throw reader.Fault($"there is no kind {(int)kind}"),
         };
         if (version == VersionWithAdditions)
@@ -174,6 +189,7 @@ public static partial class EntryCodec
         AuthorsNamed => EntryKind.AuthorsNamed,
         MetadataChanged => EntryKind.MetadataChanged,
         OrderTaken => EntryKind.OrderTaken,
+        AcceptorsChanged => EntryKind.AcceptorsChanged,
         _ => throw new ArgumentException($"{entry.GetType().Name} is not a kind of entry.", nameof(entry)),
     };
 
@@ -339,4 +355,5 @@ internal enum EntryKind
     AuthorsNamed = 21,
     MetadataChanged = 22,
     OrderTaken = 23,
+    AcceptorsChanged = 24,
 }

@@ -138,6 +138,16 @@ public sealed partial class BlockDraft
         _ = TryAppend(entry, Metadata.None, default, out _);
     }
 
+    /// <summary>Makes an entry that names the acceptors of the slots after this block. It must be the block's only one.</summary>
+    /// <exception cref="ArgumentException">The numbers are not those of a set.</exception>
+    public void ChangeAcceptors(AcceptorSetId set, IEnumerable<int> acceptors)
+    {
+        RequireOpen();
+        RequireDecided();
+        RequireOpenShard();
+        _ = TryAppend(new AcceptorsChanged(Timestamp, set, new ValueList<int>([.. acceptors])), Metadata.None, default, out _);
+    }
+
     /// <summary>
     /// Makes an entry that only marks the passing of time, so that there is a block with this draft's time.
     /// </summary>

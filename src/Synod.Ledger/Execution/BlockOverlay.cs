@@ -27,6 +27,7 @@ internal sealed partial class BlockOverlay(
     private readonly Dictionary<AccountId, Metadata> _newMetadata = [];
     private readonly OrderedDictionary<LedgerName, (LedgerCreated Entry, ulong Index)> _ledgers = [];
     private ShardOpened? _genesis;
+    private (AcceptorsChanged, ulong)? _acceptors;
     private Closing? _closing;
     private bool _changesSettings;
 
@@ -73,7 +74,7 @@ internal sealed partial class BlockOverlay(
     /// <summary>True if the block only changes the totals of accounts, and adds accounts and transactions.</summary>
     public bool IsSimple => Signers.Newest?.Position < firstIndex && !IsDirectory && Pendings.Touched.Count == 0 && Holds.Touched.Count == 0
         && _reversed.Count == 0 && _changed.Count == 0 && _aborted.Count == 0 && _closing is null && !Accounts.HasChanges
-        && !_changesSettings;
+        && !_changesSettings && _acceptors is null;
 
     /// <summary>Call this when the block before has become part of the state.</summary>
     public void Rebase()
@@ -182,6 +183,9 @@ internal sealed partial class BlockOverlay(
                 break;
             case LedgerCreated created:
                 _ledgers.Add(created.Name, (created, index));
+                break;
+            case AcceptorsChanged changed:
+                _acceptors = (changed, index);
                 break;
             case SignerChanged changed:
                 Signers = Signers.Add(new ShardSigner(index, changed.Origin, changed.SignerKey, changed.Signature));
@@ -314,6 +318,7 @@ internal sealed partial class BlockOverlay(
         }
 
         target.Signers = Signers;
+        target.AcceptorChange = _acceptors ?? target.AcceptorChange;
         Accounts.MergeInto(target.AccountBook);
         Pendings.MergeInto(target.PendingBook);
         Holds.MergeInto(target.HoldBook);

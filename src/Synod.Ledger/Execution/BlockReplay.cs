@@ -130,7 +130,8 @@ internal sealed class BlockReplay
             return isGenesisPlace ? "The first entry of a shard must say whose it is." : "A shard is opened by its first entry only.";
         }
 
-        if (entry is not (ShardOpened or SignerChanged or AuthorsNamed) && Overlay.IsDirectory != entry is LedgerCreated)
+        if (entry is not (ShardOpened or SignerChanged or AcceptorsChanged or AuthorsNamed)
+            && Overlay.IsDirectory != entry is LedgerCreated)
         {
             return Overlay.IsDirectory ? "The directory holds ledgers only." : "Ledgers are created in the directory only.";
         }
@@ -154,6 +155,7 @@ internal sealed class BlockReplay
             BalanceStated stated when !Overlay.Accounts.TryGet(stated.Id, out var account) || !stated.IsOf(account) =>
                 $"The account '{stated.Id}' has another balance.",
             SignerChanged changed => Overlay.Signers.Misfit(changed, _state.TreeSize + (ulong)position),
+            AcceptorsChanged when _block.Entries.Count > 1 => "A change of the acceptors has a block of its own.",
             AuthorsNamed named when position != _block.Entries.Count - 1 || named.Entries != position =>
                 "It is not the last entry, or it does not name the authors of all others.",
             OrderTaken taken when Overlay.Members is not { } members || !taken.IsSignedIn(members.List) || !Overlay.IsNext(taken) =>

@@ -37,6 +37,9 @@ public sealed class ShardState
     /// <summary>All keys that the chain has named for its checkpoints.</summary>
     public SignerHistory Signers { get; internal set; } = SignerHistory.Empty;
 
+    /// <summary>The newest change of the acceptors, and the position of its entry; null if the chain has none.</summary>
+    public (AcceptorsChanged Entry, ulong Position)? AcceptorChange { get; internal set; }
+
     /// <summary>The newest block's header; null before block 1.</summary>
     public BlockHeader? Head { get; private set; }
 
@@ -63,6 +66,16 @@ public sealed class ShardState
 
     /// <summary>All accounts, in the order in which they were opened.</summary>
     public IReadOnlyCollection<Account> Accounts => AccountBook;
+
+    /// <summary>
+    /// The ledgers that the directory lists, each with the set of acceptors that decides its first slots: the one that the directory had
+    /// when it created the ledger. An older set than the one before the newest is settled, and that one stands for it.
+    /// </summary>
+    public IEnumerable<(LedgerCreated Entry, AcceptorSetId FirstSet)> LedgersWithSets => DirectoryBook.InOrder.Select(ledger => (
+        ledger.Entry,
+        AcceptorChange is not ({ Set: var set }, var position) ? default
+        : ledger.Position > position ? set
+        : set with { Number = set.Number - 1 }));
 
     /// <summary>How many accounts there are.</summary>
     public int AccountCount => AccountBook.Count;

@@ -107,4 +107,12 @@ public static partial class SnapshotCodec
             state.Signers = state.Signers.Add(new ShardSigner(position, origin, entry.SignerKey, entry.Signature));
         }
     }
+
+    private static void ReadAcceptorChange(ref ByteReader reader, ShardState state)
+    {
+        var position = reader.U64();
+        state.AcceptorChange = EntryCodec.Decode(reader.Bytes16().ToArray()) is AcceptorsChanged change && position < state.TreeSize
+            ? (change, position)
+            : throw reader.Fault("its change of the acceptors is another entry, or lies beyond its tree");
+    }
 }

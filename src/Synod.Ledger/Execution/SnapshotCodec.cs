@@ -9,14 +9,15 @@ namespace Synod.Ledger;
 public static partial class SnapshotCodec
 {
     // Version 1 has no list of holds, version 2 no closing, no changed accounts, no parts of reservations and no settings, version 3 no
-    // changes of the signer, version 4 no "together", and version 5 no consortium among its ledgers. The lowest version that can hold the
-    // state is written.
+    // changes of the signer, version 4 no "together", version 5 no consortium among its ledgers, and version 6 no change of the acceptors.
+    // The lowest version that can hold the state is written.
     private const byte WithoutHolds = 1;
     private const byte WithHolds = 2;
     private const byte WithChanges = 3;
     private const byte WithSigners = 4;
     private const byte WithTogether = 5;
     private const byte WithConsortia = 6;
+    private const byte WithAcceptors = 7;
 
     // A snapshot is written in pieces: for a million accounts it is larger than the accounts in memory.
     private const int PieceBytes = 1 << 16;
@@ -47,7 +48,8 @@ public static partial class SnapshotCodec
         var writer = new ByteWriter(new byte[PieceBytes], output);
         var isChanged = state.Closing != default || state.Accounts.Changed.Count > 0 || state.HasParts || state.HasTimeZones
             || state.Settings.Count > 0;
-        var version = state.Ledgers.Any(ledger => ledger.Entry.Additions?.Members is not null) ? WithConsortia
+        var version = state.AcceptorChange is not null ? WithAcceptors
+            : state.Ledgers.Any(ledger => ledger.Entry.Additions?.Members is not null) ? WithConsortia
             : state.HasTogether ? WithTogether
             : state.Signers.Count > 1 ? WithSigners : isChanged ? WithChanges : state.Holds.Count > 0 ? WithHolds : WithoutHolds;
         writer.U8(version);
@@ -79,6 +81,12 @@ public static partial class SnapshotCodec
             WriteSigners(ref writer, state.Signers);
         }
 
+        if (state.AcceptorChange is var (change, position))
+        {
+            writer.U64(position);
+            writer.Bytes16(EntryCodec.Encode(change));
+        }
+
         writer.Flush();
 
         // The checksum comes last.
@@ -97,7 +105,7 @@ public static partial class SnapshotCodec
         ArgumentNullException.ThrowIfNull(snapshot);
         using var input = new SnapshotInput(snapshot);
         var reader = new ByteReader(default, "a snapshot", input);
-        var version = reader.Version(WithoutHolds, WithConsortia);
+        var version = reader.Version(WithoutHolds, WithAcceptors);
 
         var head = BlockHeader.Decode(reader.Bytes16());
         var state = new ShardState(head.Shard);
@@ -121,6 +129,11 @@ public static partial class SnapshotCodec
         if (version >= WithSigners)
         {
             ReadSigners(ref reader, state);
+        }
+
+        if (version >= WithAcceptors)
+        {
+            ReadAcceptorChange(ref reader, state);
         }
 
         reader.End();

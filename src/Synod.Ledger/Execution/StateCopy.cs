@@ -14,7 +14,7 @@ public sealed class StateCopy
     internal StateCopy(ShardState state, StateCopy? used)
     {
         Head = state.Head ?? throw new ArgumentException($"Shard {state.Key} has no block yet, and so no snapshot.", nameof(state));
-        (Layout, Signers) = (state.Layout, state.Signers);
+        (Layout, Signers, AcceptorChange) = (state.Layout, state.Signers, state.AcceptorChange);
         Frontier = state.Frontier.Hashes;
         Accounts = state.AccountBook.Copy(used?.Accounts);
         _pendings = [.. state.PendingBook.Numbered];
@@ -32,6 +32,8 @@ public sealed class StateCopy
     internal ShardLayout Layout { get; }
 
     internal SignerHistory Signers { get; }
+
+    internal (AcceptorsChanged Entry, ulong Position)? AcceptorChange { get; }
 
     internal IReadOnlyList<Hash256> Frontier { get; }
 

@@ -13,6 +13,15 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
     /// <summary>How many acceptors there are, lost ones included.</summary>
     public int Count => acceptors.Count;
 
+    /// <summary>The number of the set in its store.</summary>
+    internal int Number { get; init; }
+
+    /// <summary>The number of each acceptor.</summary>
+    internal IReadOnlyList<int> Numbers { get; init; } = [.. Enumerable.Range(1, acceptors.Count)];
+
+    /// <summary>The acceptors to which a change copies this set's blocks; null without a change. They decide nothing here.</summary>
+    internal AcceptorSet? Incoming { get; init; }
+
     /// <summary>
     /// True if one rejection preempts an attempt, for proposers that try again in a higher round. Otherwise one rejection and one silent
     /// acceptor of three mean a time-out, and then no quorum.
@@ -62,6 +71,35 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
             : [.. answers.Select(answer => answer.Answer)];
     }
 
+    /// <summary>Sends a request to every acceptor, and returns the answers of those that gave one, however few.</summary>
+    internal async ValueTask<Dictionary<int, SlotAnswer>> OfferAsync(SlotRequest request, CancellationToken cancellationToken)
+    {
+        var answers = await Task.WhenAll(AskAll((acceptor, token) => acceptor.AskAsync(request, token), cancellationToken));
+        cancellationToken.ThrowIfCancellationRequested();
+        return answers.Where(one => one.Answer is not null).ToDictionary(one => Numbers[one.Number], one => one.Answer!);
+    }
+
+    /// <summary>Sends a copy of a decided value to every acceptor, the incoming ones too. The proposer notes higher ballots.</summary>
+    /// <returns>The answers by the acceptors' numbers. At least a majority of this set answered.</returns>
+    /// <exception cref="NoQuorumException">No majority answered: the outcome is unknown.</exception>
+    internal async ValueTask<Dictionary<int, SlotAnswer>> AcceptEverywhereAsync(
+        SlotProposer proposer, AcceptRequest request, CancellationToken cancellationToken)
+    {
+        var own = await AskEachAsync(request, cancellationToken);
+        var answers = Incoming is null ? [] : await Incoming.OfferAsync(request, cancellationToken);
+        foreach (var (number, answer) in Numbers.Zip(own).Where(one => one.Second is not null))
+        {
+            answers[number] = answer!;
+        }
+
+        foreach (var rejected in answers.Values.OfType<Rejected>())
+        {
+            proposer.Observe(rejected.Promised);
+        }
+
+        return answers;
+    }
+
     /// <summary>Makes each acceptor destroy its replaced values, without a time-out.</summary>
     /// <returns>The numbers, from 1, of the acceptors that failed.</returns>
     public async ValueTask<IReadOnlyList<int>> DestroyReplacedAsync(CancellationToken cancellationToken)
@@ -71,11 +109,11 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
         {
             try
             {
-                await (acceptors[i]?.DestroyReplacedAsync(cancellationToken) ?? throw new StoreException($"Acceptor {i + 1} is lost."));
+                await (acceptors[i] ?? throw Lost(i)).DestroyReplacedAsync(cancellationToken);
             }
             catch (StoreException)
             {
-                failed.Add(i + 1);
+                failed.Add(Numbers[i]);
             }
         }
 
@@ -134,6 +172,8 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
         IReadOnlyList<ValueParts> parts, Func<IReadOnlyList<byte[]>, bool> areWanted, CancellationToken cancellationToken) =>
         FindAsync((acceptor, token) => acceptor.ReadPartsAsync(parts, token), areWanted, [], cancellationToken);
 
+    private StoreException Lost(int position) => new($"Acceptor {Numbers[position]} is lost.");
+
     private async ValueTask<T?> FindAsync<T>(
         Func<IAcceptor, CancellationToken, ValueTask<T>> ask, Func<T, bool> isWanted, List<Exception> failures,
         CancellationToken cancellationToken)
@@ -164,11 +204,11 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
     {
         if (acceptors[number] is not { } acceptor)
         {
-            ShardMetrics.CountVote(number + 1, isAnswered: false, TimeSpan.Zero);
-            return (number, null, new StoreException($"Acceptor {number + 1} is lost."));
+            ShardMetrics.CountVote(Numbers[number], isAnswered: false, TimeSpan.Zero);
+            return (number, null, Lost(number));
         }
 
-        using var activity = ShardTracing.StartVote(number + 1);
+        using var activity = ShardTracing.StartVote(Numbers[number]);
         var (start, isAnswered) = (time.GetTimestamp(), false);
 
         // One source for both the time-out and the caller's token. A linked source would be one more allocation for each block and
@@ -184,7 +224,7 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
         }
         catch (OperationCanceledException e)
         {
-            return (number, null, new StoreException($"Acceptor {number + 1} did not answer in {timeout.TotalSeconds:0.#} s.", e));
+            return (number, null, new StoreException($"Acceptor {Numbers[number]} did not answer in {timeout.TotalSeconds:0.#} s.", e));
         }
         catch (StoreException e)
         {
@@ -192,7 +232,7 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
         }
         finally
         {
-            ShardMetrics.CountVote(number + 1, isAnswered, time.GetElapsedTime(start));
+            ShardMetrics.CountVote(Numbers[number], isAnswered, time.GetElapsedTime(start));
         }
     }
 

@@ -9,22 +9,42 @@ namespace Synod.Runtime;
 /// An acceptor has the votes of all shards, so reading one small vote checks it for all of them. Each acceptor is asked through a
 /// <see cref="SharedQuestion{T}"/>, so that a hanging disk does not block a thread for every check.
 /// </remarks>
-/// <param name="acceptors">The acceptors of one shard, in the order of their numbers; null for one whose store is lost.</param>
-/// <param name="timeout">How long one may take.</param>
-/// <param name="time">The clock for the time-out.</param>
-public sealed class QuorumCheck(IReadOnlyList<IAcceptor?> acceptors, TimeSpan timeout, TimeProvider time)
+public sealed class QuorumCheck
 {
     private static readonly Slot First = new(1);
 
-    private readonly SharedQuestion<StoreException?>[] _questions =
-        [.. acceptors.Select((acceptor, i) => new SharedQuestion<StoreException?>(() => ReadAsync(i + 1, acceptor, timeout, time), time))];
+    private readonly (int Number, SharedQuestion<StoreException?> Question)[] _acceptors;
+    private readonly TimeSpan _timeout;
+    private readonly TimeProvider _time;
+
+    /// <summary>A check of acceptors that are numbered from 1.</summary>
+    /// <param name="acceptors">The acceptors of one shard, in the order of their numbers; null for one whose store is lost.</param>
+    /// <param name="timeout">How long one may take.</param>
+    /// <param name="time">The clock for the time-out.</param>
+    public QuorumCheck(IReadOnlyList<IAcceptor?> acceptors, TimeSpan timeout, TimeProvider time)
+        : this(acceptors.Select((acceptor, i) => (i + 1, acceptor)), timeout, time)
+    {
+    }
+
+    /// <summary>A check of some acceptors of a store.</summary>
+    public QuorumCheck(IStoreAcceptors store, IReadOnlyList<AcceptorPlace> places, TimeSpan timeout, TimeProvider time)
+        : this(places.Select(place => (place.Number, store.Open(place.Number, ShardKey.Directory))), timeout, time)
+    {
+    }
+
+    private QuorumCheck(IEnumerable<(int Number, IAcceptor? Acceptor)> acceptors, TimeSpan timeout, TimeProvider time)
+    {
+        (_timeout, _time) = (timeout, time);
+        _acceptors = [.. acceptors.Select(
+            one => (one.Number, new SharedQuestion<StoreException?>(() => ReadAsync(one.Number, one.Acceptor, timeout, time), time)))];
+    }
 
     /// <summary>Null if a majority answers; otherwise why it does not.</summary>
     public async ValueTask<UnavailableException?> FindProblemAsync(CancellationToken cancellationToken)
     {
         var pending = AskAll(cancellationToken);
         var (answers, failures) = (0, new List<Exception>());
-        while (answers < Quorum.Majority(acceptors.Count))
+        while (answers < Quorum.Majority(_acceptors.Length))
         {
             if (pending.Count == 0)
             {
@@ -51,19 +71,19 @@ public sealed class QuorumCheck(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
         [.. (await Task.WhenAll(AskAll(cancellationToken))).Select(failure => failure?.Message)];
 
     private List<Task<StoreException?>> AskAll(CancellationToken cancellationToken) =>
-        [.. Enumerable.Range(0, acceptors.Count).Select(number => AskAsync(number, cancellationToken))];
+        [.. _acceptors.Select(one => AskAsync(one.Number, one.Question, cancellationToken))];
 
-    private async Task<StoreException?> AskAsync(int number, CancellationToken cancellationToken)
+    private async Task<StoreException?> AskAsync(int number, SharedQuestion<StoreException?> question, CancellationToken cancellationToken)
     {
-        var (answer, start) = _questions[number].Ask();
-        var left = timeout - time.GetElapsedTime(start);
+        var (answer, start) = question.Ask();
+        var left = _timeout - _time.GetElapsedTime(start);
         try
         {
-            return await answer.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, time, cancellationToken);
+            return await answer.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, _time, cancellationToken);
         }
         catch (TimeoutException)
         {
-            return new StoreException($"Acceptor {number + 1} did not answer in {timeout.TotalSeconds:0.#} s.");
+            return new StoreException($"Acceptor {number} did not answer in {_timeout.TotalSeconds:0.#} s.");
         }
     }
 

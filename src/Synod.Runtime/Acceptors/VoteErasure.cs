@@ -17,9 +17,8 @@ namespace Synod.Runtime;
 /// attempts are rejected.
 /// </para>
 /// </remarks>
-/// <param name="acceptors">The shard's acceptors.</param>
 /// <param name="self">An id never used before: the shard's own proposer may have been in the same slots.</param>
-internal sealed class VoteErasure(AcceptorSet acceptors, ProposerId self)
+internal sealed class VoteErasure(ProposerId self)
 {
     // Conflicts are rare: other proposers visit an old slot only during a walk or another erasure.
     private const int MaxAttempts = 10;
@@ -30,18 +29,20 @@ internal sealed class VoteErasure(AcceptorSet acceptors, ProposerId self)
     public IReadOnlyCollection<int> Missing => _missing;
 
     /// <summary>Erases the metadata of some entries of a block.</summary>
+    /// <param name="acceptors">The set of the block's slot.</param>
     /// <param name="height">The block's height.</param>
     /// <param name="hash">Its hash.</param>
     /// <param name="positions">The positions of the entries in the block, from 0.</param>
     /// <param name="cancellationToken">Cancels the erasure at any point.</param>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     /// <exception cref="CorruptRecordException">The acceptors have another block.</exception>
-    public async ValueTask EraseAsync(ulong height, Hash256 hash, IReadOnlySet<int> positions, CancellationToken cancellationToken)
+    public async ValueTask EraseAsync(
+        AcceptorSet acceptors, ulong height, Hash256 hash, IReadOnlySet<int> positions, CancellationToken cancellationToken)
     {
         var proposer = new SlotProposer(new Slot(height), self, acceptors.Count);
         for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
-            await AskAsync(proposer, proposer.Prepare(), cancellationToken);
+            await AskAsync(acceptors, proposer, proposer.Prepare(), cancellationToken);
             if (proposer.Phase != ProposerPhase.Prepared)
             {
                 continue;
@@ -53,10 +54,10 @@ internal sealed class VoteErasure(AcceptorSet acceptors, ProposerId self)
             }
 
             var request = new AcceptRequest(proposer.Slot, proposer.Ballot, BlockErasure.Without(block, positions));
-            var answers = await AskAsync(proposer, request, cancellationToken);
-            if (!answers.Any(answer => answer is Rejected))
+            var answers = await acceptors.AcceptEverywhereAsync(proposer, request, cancellationToken);
+            if (!answers.Values.Any(answer => answer is Rejected))
             {
-                _missing.UnionWith(Enumerable.Range(1, answers.Count).Where(number => answers[number - 1] is null));
+                _missing.UnionWith(acceptors.Numbers.Concat(acceptors.Incoming?.Numbers ?? []).Except(answers.Keys));
                 return;
             }
         }
@@ -65,11 +66,11 @@ internal sealed class VoteErasure(AcceptorSet acceptors, ProposerId self)
     }
 
     /// <summary>Makes the acceptors destroy the remains of their replaced values.</summary>
-    public async ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) =>
+    public async ValueTask DestroyReplacedAsync(AcceptorSet acceptors, CancellationToken cancellationToken) =>
         _missing.UnionWith(await acceptors.DestroyReplacedAsync(cancellationToken));
 
-    private async ValueTask<IReadOnlyList<SlotAnswer?>> AskAsync(
-        SlotProposer proposer, SlotRequest request, CancellationToken cancellationToken)
+    private static async ValueTask AskAsync(
+        AcceptorSet acceptors, SlotProposer proposer, SlotRequest request, CancellationToken cancellationToken)
     {
         var answers = await acceptors.AskEachAsync(request, cancellationToken);
         for (var i = 0; i < answers.Count; i++)
@@ -79,7 +80,5 @@ internal sealed class VoteErasure(AcceptorSet acceptors, ProposerId self)
                 proposer.Receive(i, answer);
             }
         }
-
-        return answers;
     }
 }

@@ -18,6 +18,11 @@ public sealed record ServiceStatus(IReadOnlyList<ProcessStatus> Processes)
     /// <summary>The faulty votes that its processes have found, named like the warnings.</summary>
     public IReadOnlyList<string> Mending { get; } = LinesOf(Processes, process => process.Mending);
 
+    /// <summary>The copies, as the ready process that misses most of them sees them; null if no process says.</summary>
+    public Copies? Copies { get; } = Processes.Where(process => process.Copies is not null)
+        .OrderBy(process => process.Unavailable is not null).ThenByDescending(process => process.Acceptors.Count(why => why is not null))
+        .FirstOrDefault()?.Copies;
+
     /// <summary>All shards that a process leads or follows, by ledger and number.</summary>
     public IReadOnlyList<ShardStatus> Shards { get; } = [.. Processes.SelectMany(process => process.Led.Select(led => led.Key))
         .Union(Processes.SelectMany(process => process.Followed.Select(followed => followed.Key)))
@@ -57,7 +62,14 @@ public sealed record ProcessStatus(string Name, UnavailableException? Unavailabl
     public string? Version { get; init; } = OwnVersion;
 
     /// <summary>Why each acceptor does not answer it, in the order of their numbers; null for one that does.</summary>
-    public IReadOnlyList<string?> Acceptors { get; init; } = [];
+    public IReadOnlyList<string?> Acceptors
+    {
+        get => field ?? [.. Copies?.Acceptors.Select(acceptor => acceptor.Problem) ?? []];
+        init;
+    }
+
+    /// <summary>The copies of the ledgers as it reaches them; null if it does not say.</summary>
+    public Copies? Copies { get; init; }
 
     /// <summary>Warnings about its storage, for operators.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
@@ -74,6 +86,12 @@ public sealed record ProcessStatus(string Name, UnavailableException? Unavailabl
     /// <summary>The shards that it follows, ready to take over.</summary>
     public IReadOnlyList<(ShardKey Key, ulong Height)> Followed { get; init; } = [];
 }
+
+/// <summary>The copies of a store's ledgers, as one process reaches them.</summary>
+/// <param name="Acceptors">The number of each acceptor, and why it does not answer; null if it does.</param>
+/// <param name="SurviveALoss">True if a majority would be left without one more acceptor.</param>
+/// <param name="Verdict">The same in one sentence, with the command that helps.</param>
+public sealed record Copies(IReadOnlyList<(int Number, string? Problem)> Acceptors, bool SurviveALoss, string Verdict);
 
 /// <summary>The status of a shard, as reported by its leader.</summary>
 /// <param name="Key">Which shard.</param>

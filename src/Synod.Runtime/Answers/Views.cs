@@ -24,16 +24,20 @@ public sealed record LedgerInfo(LedgerName Name, int Shards, Timestamp CreatedAt
     /// <summary>The hash of its member list, if a consortium decides its blocks; otherwise null.</summary>
     public Hash256? Members { get; init; }
 
+    /// <summary>The set of acceptors that decides the first slots of its shards, unless the store's base set is newer.</summary>
+    public AcceptorSetId FirstSet { get; init; }
+
     /// <summary>Where its accounts are.</summary>
     public ShardLayout Layout => new(Shards, Together);
 
     /// <summary>The ledgers that a shard lists, by name.</summary>
-    internal static IReadOnlyList<LedgerInfo> ListedIn(ShardState state) => state.Ledgers.Values
-        .Select(ledger => new LedgerInfo(ledger.Name, ledger.Shards, ledger.Timestamp)
+    internal static IReadOnlyList<LedgerInfo> ListedIn(ShardState state) => state.LedgersWithSets
+        .Select(ledger => new LedgerInfo(ledger.Entry.Name, ledger.Entry.Shards, ledger.Entry.Timestamp)
         {
-            TimeZone = ledger.TimeZone,
-            Together = ledger.Layout.Together,
-            Members = ledger.Additions?.Members,
+            TimeZone = ledger.Entry.TimeZone,
+            Together = ledger.Entry.Layout.Together,
+            Members = ledger.Entry.Additions?.Members,
+            FirstSet = ledger.FirstSet,
         })
         .OrderBy(ledger => ledger.Name.Value, StringComparer.Ordinal)
         .ToArray();

@@ -8,7 +8,7 @@ namespace Synod.Runtime;
 /// Reads chosen blocks back from the acceptors. The index knows the hash of each, so the block itself can come from any acceptor: a copy
 /// that is not the chosen one does not have the hash.
 /// </summary>
-internal sealed class ChosenBlocks(ShardKey shard, AcceptorSet acceptors, TrailingIndex index)
+internal sealed class ChosenBlocks(ShardKey shard, ShardAcceptors acceptors, TrailingIndex index)
 {
     /// <summary>
     /// How many entries are read ahead at once. Their blocks, or parts of them, stay in memory for a while: requests about a transaction,
@@ -108,7 +108,7 @@ internal sealed class ChosenBlocks(ShardKey shard, AcceptorSet acceptors, Traili
     {
         var (erasures, parts) = (Volatile.Read(ref _erasures), _outlines.PartsOf(entries));
         if (parts.Count > 0
-            && await acceptors.FindPartsAsync(
+            && await acceptors.Holders.FindPartsAsync(
                 [.. parts.Select(part => part.Place)], found => parts.Zip(found, (part, bytes) => part.Matches(bytes)).All(fits => fits)
                     && found.Count == parts.Count,
                 cancellationToken) is { } read)
@@ -138,7 +138,7 @@ internal sealed class ChosenBlocks(ShardKey shard, AcceptorSet acceptors, Traili
     {
         try
         {
-            return await acceptors.FindVoteAsync(
+            return await acceptors.Holders.FindVoteAsync(
                 new Slot(row.Height), v => BlockCodec.TryReadHash(v.Value, out var hash) && hash == row.Hash, cancellationToken)
                 ?? throw new CorruptRecordException($"No acceptor has block {row.Height} of {shard} with the hash {row.Hash}.");
         }

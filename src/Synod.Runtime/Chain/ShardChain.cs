@@ -8,7 +8,7 @@ namespace Synod.Runtime;
 /// writer; readers see the state between blocks.
 /// </summary>
 internal sealed class ShardChain(
-    ShardKey shard, AcceptorSet acceptors, IShardIndex index, ICheckpointSigner signer, ShardOptions options, ILogger log,
+    ShardKey shard, ShardAcceptors acceptors, IShardIndex index, ICheckpointSigner signer, ShardOptions options, ILogger log,
     Func<ulong, byte[]?>? decisionOf = null)
 {
     // A snapshot has all accounts, so its interval grows by one entry for this many accounts: see ShardOptions.SnapshotEveryEntries.
@@ -136,7 +136,21 @@ internal sealed class ShardChain(
     /// <param name="cancellationToken">Cancels at any point.</param>
     public async ValueTask<Ballot> CatchUpAsync(bool toTheEnd, CancellationToken stop, CancellationToken cancellationToken)
     {
-        var reading = new ChainReading(acceptors, new Slot(_state.Height + 1), options, stop);
+        while (true)
+        {
+            var set = await acceptors.FindAsync(_state, stop);
+            if (await CatchUpAsync(set, toTheEnd, stop, cancellationToken) is { } seen)
+            {
+                return seen;
+            }
+        }
+    }
+
+    // Returns null after a block that names another set: the votes that were read beyond it are of the wrong acceptors.
+    private async ValueTask<Ballot?> CatchUpAsync(
+        AcceptorSet set, bool toTheEnd, CancellationToken stop, CancellationToken cancellationToken)
+    {
+        var reading = new ChainReading(set, new Slot(_state.Height + 1), options, stop);
         var start = _state.Height;
 
         // The slot after the newest block, if its votes show no majority. A vote in the slot after it may name its block.
@@ -151,7 +165,11 @@ internal sealed class ShardChain(
                     return HighestOf(open);
                 }
 
-                open = await TryApplyAsync(Quorum.FindChosen(states)) ? null : states;
+                open = HasMoved() || await TryApplyAsync(Quorum.FindChosen(states)) ? null : states;
+                if (HasMoved())
+                {
+                    return null;
+                }
             }
 
             var mayBeNamed = open is not null && open.Any(s => s?.Vote is not null);
@@ -161,6 +179,8 @@ internal sealed class ShardChain(
                 return HighestOf(open ?? []);
             }
         }
+
+        bool HasMoved() => acceptors.NamedIn(_state) > set.Number;
 
         static Ballot HighestOf(SlotState?[] states) => states.Max(s => s?.Promised) ?? Ballot.None;
 
@@ -262,7 +282,7 @@ internal sealed class ShardChain(
     // swapped. So its newest block must be among the votes.
     private async ValueTask RequireHeadAsync(ShardState state, CancellationToken cancellationToken)
     {
-        if (await acceptors.FindVoteAsync(
+        if (await acceptors.Holders.FindVoteAsync(
             new Slot(state.Height), v => BlockCodec.TryReadHash(v.Value, out var hash) && hash == state.HeadHash,
             cancellationToken) is null)
         {

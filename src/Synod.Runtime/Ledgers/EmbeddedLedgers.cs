@@ -16,6 +16,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     private readonly ILoggerFactory _logs;
     private readonly CancellationTokenSource _crash = new();
     private readonly CancellationTokenSource _drained = new();
+    private readonly CancellationTokenSource _draining = new();
     private readonly ConcurrentDictionary<LedgerName, OpenLedger> _ledgers = new();
 
     // Not a ConcurrentBag: its items are rooted in thread-local storage, which would keep everything that they refer to alive.
@@ -23,7 +24,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     private readonly ConcurrentQueue<CheckpointKeeper> _keepers = [];
     private readonly SemaphoreSlim _opening = new(1);
     private readonly Shard _directory;
-    private readonly QuorumCheck _quorum;
+    private readonly AcceptorCheck _quorum;
     private readonly Mending? _mending;
     private readonly SharedQuestion<UnavailableException?> _leadership;
     private readonly UnavailableException _starting = new(UnavailableReason.Starting, "The server is starting.");
@@ -40,7 +41,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         _logs = logs;
         _unavailable = _starting;
         _directory = NewShard(ShardKey.Directory, new ShardLayout(1));
-        _quorum = new QuorumCheck(AcceptorsOf(ShardKey.Directory), options.AcceptorTimeout, ports.Time);
+        _quorum = new AcceptorCheck(ports.Store, options.AcceptorTimeout, ports.Time, number => _mending?.Lost.GetValueOrDefault(number));
         _leadership = new SharedQuestion<UnavailableException?>(ConfirmLeadershipAsync, ports.Time);
         _mending = ports.Mending is { } mending ? new Mending(mending, () => Shards, logs.CreateLogger<Mending>()) : null;
     }
@@ -57,7 +58,8 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     /// <inheritdoc/>
     public override IReadOnlyList<string> Warnings =>
     [
-        .. _ports.Warnings, .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()), .. Lies,
+        .. _ports.Warnings, .. _ports.PassingWarnings(),
+        .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()), .. Lies,
         .. _mending?.Warnings ?? [],
     ];
 
@@ -71,7 +73,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     public override async ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) => new([
         new ProcessStatus(ProcessStatus.Server, await CheckAsync(cancellationToken))
         {
-            Acceptors = await _quorum.FindProblemsAsync(cancellationToken),
+            Copies = await _quorum.ReadAsync(cancellationToken),
             Warnings = Warnings,
             Mending = _mending?.Summaries ?? [],
             Disk = _ports.Index.Disk,
@@ -99,8 +101,10 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     /// <exception cref="UnavailableException">A shard has a fault that needs an operator.</exception>
     public async Task<IReadOnlyList<KeyValuePair<ShardKey, ShardRecovery>>> StartAsync(CancellationToken cancellationToken)
     {
-        // Before the shards: a recovery may need the records that are mended.
+        // Before the shards: a recovery may need the records that are mended, and a plan that another process has written.
         _mends = _mending?.RunAsync(_drained.Token) ?? Task.CompletedTask;
+        _loops.Enqueue(
+            KeepAcceptorsAsync(_ports.Store, _options, _ports.Entropy, _ports.Time, _logs.CreateLogger<Shard>(), _draining.Token));
         Run(_directory);
         await _directory.Recovered.WaitAsync(cancellationToken);
         foreach (var info in await _directory.LedgersAsync(cancellationToken))
@@ -127,6 +131,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     public async Task DrainAsync(UnavailableException why)
     {
         _unavailable = why;
+        _draining.Cancel();
         await Task.WhenAll(_keepers.Select(keeper => keeper.KeepAsync()));
         await _opening.WaitAsync();
         try
@@ -156,6 +161,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
 
         // Cancels synchronously, since CancelAsync would use the thread pool.
         _crash.Cancel();
+        _draining.Cancel();
         _drained.Cancel();
         await Task.WhenAll(_loops.Append(_mends)).ContinueWith(
             static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Current);
@@ -216,7 +222,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     private OpenLedger Open(LedgerInfo info) => _ledgers.GetOrAdd(info.Name, name =>
     {
         var shards = Enumerable.Range(0, info.Shards)
-            .Select(n => NewShard(new ShardKey(info.Name, n), info.Layout, info.Members)).ToArray();
+            .Select(n => NewShard(new ShardKey(info.Name, n), info.Layout, info.Members, info.FirstSet)).ToArray();
         var ledger = new LedgerShards(info, shards, _options, _ports.Time);
         foreach (var shard in shards)
         {
@@ -230,17 +236,16 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         return new OpenLedger(ledger, shards);
     });
 
-    private IAcceptor?[] AcceptorsOf(ShardKey key) => [.. _ports.Acceptors.Select(acceptorOf => acceptorOf?.Invoke(key))];
-
-    private Shard NewShard(ShardKey key, ShardLayout layout, Proofs.Hash256? members = null) => new(
+    private Shard NewShard(ShardKey key, ShardLayout layout, Proofs.Hash256? members = null, AcceptorSetId firstSet = default) => new(
         key,
         new ShardIdentity(layout.Shards, new ShardOrigin(_ports.OriginPrefix, key).ToString())
         {
             Together = layout.Together,
             Members = members,
         },
-        new ShardPorts(AcceptorsOf(key), _ports.Index, _ports.Signer, _ports.Entropy, _ports.Time)
+        new ShardPorts(_ports.Store, _ports.Index, _ports.Signer, _ports.Entropy, _ports.Time)
         {
+            FirstSet = firstSet,
             Format = _ports.Format,
             Member = members is { } list ? _ports.Memberships?.Open(key.Ledger, list) : null,
         },
@@ -259,37 +264,4 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     }
 
     private sealed record OpenLedger(LedgerShards Router, IReadOnlyList<Shard> Shards);
-}
-
-/// <summary>The ports that the embedded runtime needs from its host.</summary>
-/// <param name="Acceptors">
-/// The acceptors, in the order of their numbers, each as a factory for a shard's acceptor; null for a lost one.
-/// </param>
-/// <param name="Index">The look-ups on disk.</param>
-/// <param name="Signer">The signer of checkpoints.</param>
-/// <param name="Entropy">Randomness.</param>
-/// <param name="Time">The clock.</param>
-/// <param name="OriginPrefix">The prefix of all shards' origins (docs/formats.md, "Checkpoint").</param>
-public sealed record EmbeddedPorts(
-    IReadOnlyList<Func<ShardKey, IAcceptor>?> Acceptors,
-    IShardIndex Index,
-    ICheckpointSigner Signer,
-    IEntropy Entropy,
-    TimeProvider Time,
-    string OriginPrefix)
-{
-    /// <summary>Where the newest checkpoints are kept beside the votes; null if the index is there too.</summary>
-    public ICheckpointLog? Checkpoints { get; init; }
-
-    /// <summary>The store's declared format; null for a store that declares none.</summary>
-    public IStoreFormat? Format { get; init; }
-
-    /// <summary>The ports for mending the votes; null for a store that is not mended.</summary>
-    public MendingPorts? Mending { get; init; }
-
-    /// <summary>The consortia that the store is a member of; null for a host that cannot be a member.</summary>
-    public IMemberships? Memberships { get; init; }
-
-    /// <summary>Warnings about the store, for operators.</summary>
-    public IReadOnlyList<string> Warnings { get; init; } = [];
 }

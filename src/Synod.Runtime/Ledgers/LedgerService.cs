@@ -1,3 +1,6 @@
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
+
 namespace Synod.Runtime;
 
 /// <summary>
@@ -125,6 +128,26 @@ public abstract class LedgerService : ILedgerService
     public ValueTask<T> AskAsync<T>(LedgerName ledger, ILedgerQuestion<T> question, CancellationToken cancellationToken) =>
         AnswerAsync(async () => await (await FindAsync(ledger, cancellationToken)).AskAsync(question, cancellationToken));
 
+    /// <summary>Keeps a store's plan up to date, and carries out its changes while this process leads the directory.</summary>
+    /// <param name="store">The acceptors. Nothing is done for those that never change.</param>
+    /// <param name="options">How long one acceptor may take.</param>
+    /// <param name="entropy">Randomness.</param>
+    /// <param name="time">The clock for time-outs and pauses.</param>
+    /// <param name="log">Gets a warning when a change does not go on.</param>
+    /// <param name="stop">Ends it, without an exception.</param>
+    public Task KeepAcceptorsAsync(
+        IStoreAcceptors store, ShardOptions options, IEntropy entropy, TimeProvider time, ILogger log, CancellationToken stop)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        return store is StoreAcceptors { Words: not null } changeable
+            ? new AcceptorChange(changeable, ListShardsAsync, options.AcceptorTimeout, entropy, time)
+                .RunAsync(IsInCharge, log, stop)
+            : Task.CompletedTask;
+
+        bool IsInCharge() =>
+            Unavailable?.Reason is not (UnavailableReason.Starting or UnavailableReason.Draining) && Leads(ShardKey.Directory);
+    }
+
     /// <summary>A ledger that is open here; null if it is not, whether or not there is one.</summary>
     protected abstract LedgerShards? FindOpen(LedgerName name);
 
@@ -145,6 +168,18 @@ public abstract class LedgerService : ILedgerService
         ThrowIfUnavailable();
         return answer();
     });
+
+    private async IAsyncEnumerable<IMovingChain> ListShardsAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        yield return new MovingShard(Directory);
+        foreach (var ledger in await ListLedgersAsync(cancellationToken))
+        {
+            foreach (var shard in (await FindAsync(ledger.Name, cancellationToken)).Shards)
+            {
+                yield return new MovingShard(shard);
+            }
+        }
+    }
 
     private async Task<LedgerCreation> CreateAndOpenAsync(CreateLedger ledger)
     {

@@ -1,12 +1,21 @@
+using System.Buffers.Binary;
 using System.Text;
 using Synod.Consensus;
+using Synod.Proofs;
 
 namespace Synod.Runtime;
 
 /// <summary>A version of a <see cref="DecidedText"/>.</summary>
 /// <param name="Number">Its number, from 1; 0 before the first one.</param>
-/// <param name="Text">Its text; null before the first one.</param>
-public sealed record TextVersion(ulong Number, string? Text);
+/// <param name="Text">Its text; null until a version has one.</param>
+public sealed record TextVersion(ulong Number, string? Text)
+{
+    /// <summary>The number of the set of acceptors that decides the next version, unless the store's base set is newer.</summary>
+    internal int Set { get; init; }
+
+    /// <summary>The first version that has named that set, if it is newer than the base set.</summary>
+    internal ulong Since { get; init; }
+}
 
 /// <summary>
 /// A text of which a majority of acceptors decides every version: version n is slot n of a chain of its own. Reads and replacements are
@@ -16,16 +25,17 @@ public sealed record TextVersion(ulong Number, string? Text);
 /// Each slot is ordinary Paxos. A version is replaced only after it was read, so a vote says that all lower slots are decided.
 /// </remarks>
 /// <param name="chain">The key of its chain.</param>
-/// <param name="votes">The votes of each acceptor, in the order of their numbers; null for one that is lost.</param>
+/// <param name="store">The acceptors.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for time-outs and pauses.</param>
-public sealed class DecidedText(ShardKey chain, IReadOnlyList<ISlotStore?> votes, IEntropy entropy, TimeProvider time)
+public sealed class DecidedText(ShardKey chain, IStoreAcceptors store, IEntropy entropy, TimeProvider time) : IMovingChain
 {
-    // A value is the number of the set of acceptors (u32, always 0), 16 random bytes, and the text.
+    // A value is the number of the set of acceptors (u32), 16 random bytes, and the text.
     private const int SetBytes = 4;
     private const int HeadBytes = SetBytes + 16;
 
-    private readonly AcceptorSet _acceptors = MachineCalls.AcceptorsOf(chain, votes, time);
+    private readonly ShardAcceptors _acceptors = new(chain, store, MachineCalls.Timeout, time) { YieldsAtOnce = true };
+    private readonly ValueSlots _slots = new(entropy, time);
     private readonly Lock _lock = new();
 
     // Guarded by _lock: the newest version that a read has returned.
@@ -36,6 +46,9 @@ public sealed class DecidedText(ShardKey chain, IReadOnlyList<ISlotStore?> votes
 
     /// <summary>The chain of the keys of callers.</summary>
     public static ShardKey Keys { get; } = new(LedgerName.Directory, 102);
+
+    /// <inheritdoc/>
+    public ShardKey Key => chain;
 
     /// <summary>The newest version that a read has returned. Later ones may be decided.</summary>
     public TextVersion Known
@@ -59,9 +72,14 @@ public sealed class DecidedText(ShardKey chain, IReadOnlyList<ISlotStore?> votes
             newest = new TextVersion(await SkipAsync(cancellationToken), null);
         }
 
-        while (await FindAsync(new Slot(newest.Number + 1), cancellationToken) is { } value)
+        while (await _slots.FindAsync(await SetAfterAsync(newest, cancellationToken), new Slot(newest.Number + 1), cancellationToken)
+            is { } value)
         {
-            newest = new TextVersion(newest.Number + 1, Encoding.UTF8.GetString(value.Span[HeadBytes..]));
+            newest = new TextVersion(newest.Number + 1, value.Length > HeadBytes ? Encoding.UTF8.GetString(value.Span[HeadBytes..]) : null)
+            {
+                Set = SetOf(value),
+                Since = SetOf(value) > newest.Set ? newest.Number + 1 : newest.Since,
+            };
         }
 
         lock (_lock)
@@ -75,42 +93,66 @@ public sealed class DecidedText(ShardKey chain, IReadOnlyList<ISlotStore?> votes
     /// <summary>Decides the version after one that was read. Of several callers that replace the same version, one succeeds.</summary>
     /// <returns>False if another text was decided there.</returns>
     /// <exception cref="NoQuorumException">Too few acceptors answer: the text may or may not be decided.</exception>
-    public async Task<bool> TryReplaceAsync(TextVersion read, string text, CancellationToken cancellationToken)
+    public Task<bool> TryReplaceAsync(TextVersion read, string text, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(read);
-        byte[] own = [.. new byte[HeadBytes], .. Encoding.UTF8.GetBytes(text)];
-
-        // The random bytes tell this call from another one with an equal text.
-        entropy.Fill(own.AsSpan(SetBytes..HeadBytes));
-        var decided = await DecideAsync(new Slot(read.Number + 1), own, cancellationToken);
-        return decided!.Value.Span[..HeadBytes].SequenceEqual(own.AsSpan(..HeadBytes));
+        return TryReplaceAsync(read, text, read.Set, cancellationToken);
     }
 
     /// <summary>Erases the texts of all versions but the newest, from the acceptors that answer. No read returns those any more.</summary>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     public async Task EraseEarlierAsync(CancellationToken cancellationToken)
     {
-        var newest = await ReadAsync(cancellationToken);
-        for (var number = 1UL; number < newest.Number; number++)
+        // Repeated if a change that this process did not know of may have copied the texts to a new acceptor.
+        for (var highest = 0; highest < store.Plan.Highest; await store.RefreshAsync(cancellationToken))
         {
-            var proposer = NewProposer(new Slot(number));
-            for (var attempt = 0; !await TryEraseAsync(proposer, cancellationToken); attempt++)
+            highest = store.Plan.Highest;
+            var newest = await ReadAsync(cancellationToken);
+            for (var number = 1UL; number < newest.Number; number++)
             {
-                await PauseAsync(attempt, cancellationToken);
+                var set = _acceptors.Of(number > newest.Since ? newest.Set : newest.Set - 1);
+                await _slots.CutAsync(set, new Slot(number), HeadBytes, cancellationToken);
             }
-        }
 
-        await _acceptors.DestroyReplacedAsync(cancellationToken);
+            await _acceptors.Holders.DestroyReplacedAsync(cancellationToken);
+        }
     }
 
-    private async Task<bool> TryEraseAsync(SlotProposer proposer, CancellationToken cancellationToken) =>
-        await _acceptors.ProposeAgainAsync(proposer, value => value[..HeadBytes], cancellationToken) is { } answers
-        && !answers.Any(answer => answer is Rejected);
+    /// <inheritdoc/>
+    public async ValueTask<(ulong Slot, Hash256? Hash)> MoveAsync(AcceptorPlan plan, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(plan);
+        var newest = await ReadAsync(cancellationToken);
+        while (plan.Stage == ChangeStage.Binding && newest.Set <= plan.Set && store.Plan.Set == plan.Set)
+        {
+            await TryReplaceAsync(newest, newest.Text ?? "", plan.Set + 1, cancellationToken);
+            newest = await ReadAsync(cancellationToken);
+        }
 
-    // Finds the end of the chain in steps that double. Returns a number below that of a decided version, or 0.
+        return (store.Plan.Set > plan.Set ? 0 : newest.Set > plan.Set ? newest.Since : newest.Number, null);
+    }
+
+    private static int SetOf(ReadOnlyMemory<byte> value) => BinaryPrimitives.ReadInt32BigEndian(value.Span);
+
+    private ValueTask<AcceptorSet> SetAfterAsync(TextVersion version, CancellationToken cancellationToken) =>
+        _acceptors.FindAsync(version.Set, cancellationToken);
+
+    private async Task<bool> TryReplaceAsync(TextVersion read, string text, int set, CancellationToken cancellationToken)
+    {
+        byte[] own = [.. new byte[HeadBytes], .. Encoding.UTF8.GetBytes(text)];
+        BinaryPrimitives.WriteInt32BigEndian(own, set);
+
+        // The random bytes tell this call from another one with an equal text.
+        entropy.Fill(own.AsSpan(SetBytes..HeadBytes));
+        var acceptors = await SetAfterAsync(read, cancellationToken);
+        var decided = await _slots.DecideAsync(acceptors, new Slot(read.Number + 1), own, cancellationToken);
+        return decided!.Value.Span[..HeadBytes].SequenceEqual(own.AsSpan(..HeadBytes));
+    }
+
+    // Finds the end of the base set's slots in steps that double. Returns a number below that of a decided version, or 0.
     private async Task<ulong> SkipAsync(CancellationToken cancellationToken)
     {
-        var (voted, step) = (0UL, 1UL);
+        var (acceptors, voted, step) = (_acceptors.Of(0), 0UL, 1UL);
         for (; await HasVoteAsync(voted + step); step *= 2)
         {
             voted += step;
@@ -123,56 +165,7 @@ public sealed class DecidedText(ShardKey chain, IReadOnlyList<ISlotStore?> votes
 
         return Math.Max(voted, 2) - 2;
 
-        async Task<bool> HasVoteAsync(ulong slot) => (await StatesAsync(new Slot(slot), cancellationToken)).Any(s => s?.Vote is not null);
-    }
-
-    // The value that is decided in a slot; null if none was when the call began.
-    private async Task<ReadOnlyMemory<byte>?> FindAsync(Slot slot, CancellationToken cancellationToken)
-    {
-        var states = await StatesAsync(slot, cancellationToken);
-        if (states.All(state => state?.Vote is null))
-        {
-            return null;
-        }
-
-        return Quorum.FindChosen(states)?.Value ?? await DecideAsync(slot, null, cancellationToken);
-    }
-
-    private async Task<SlotState?[]> StatesAsync(Slot slot, CancellationToken cancellationToken) =>
-        [.. (await _acceptors.ReadAsync(slot, 1, cancellationToken)).Select(states => states is [var first, ..] ? first : null)];
-
-    // Without a value of its own, it returns null if a majority has not voted.
-    private async Task<ReadOnlyMemory<byte>?> DecideAsync(Slot slot, byte[]? own, CancellationToken cancellationToken)
-    {
-        var proposer = NewProposer(slot);
-        for (var attempt = 0; ; attempt++)
-        {
-            if (await _acceptors.RunAsync(proposer, proposer.Prepare(), cancellationToken) == ProposerPhase.Prepared)
-            {
-                if (proposer.Adopted is null && own is null)
-                {
-                    return null;
-                }
-
-                var request = proposer.Adopted is null ? proposer.ProposeOwn(own) : proposer.ProposeAdopted();
-                if (await _acceptors.RunAsync(proposer, request, cancellationToken) == ProposerPhase.Chosen)
-                {
-                    return proposer.Chosen;
-                }
-            }
-
-            await PauseAsync(attempt, cancellationToken);
-        }
-    }
-
-    private SlotProposer NewProposer(Slot slot) => new(slot, Shard.DrawProposerId(entropy), _acceptors.Count);
-
-    // Random and growing, up to a second, so that two proposers stop preempting each other.
-    private Task PauseAsync(int attempt, CancellationToken cancellationToken)
-    {
-        Span<byte> random = stackalloc byte[1];
-        entropy.Fill(random);
-        var longestMs = 32 << Math.Min(attempt, 5);
-        return Task.Delay(TimeSpan.FromMilliseconds(1 + (longestMs * random[0] / 256)), time, cancellationToken);
+        async Task<bool> HasVoteAsync(ulong slot) => (await ValueSlots.StatesAsync(acceptors, new Slot(slot), cancellationToken))
+            .Any(state => state?.Vote is { } vote && SetOf(vote.Value) <= acceptors.Number);
     }
 }

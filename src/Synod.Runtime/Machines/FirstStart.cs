@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Synod.Consensus;
 
 namespace Synod.Runtime;
 
@@ -10,17 +11,22 @@ namespace Synod.Runtime;
 /// </remarks>
 internal static class FirstStart
 {
-    /// <summary>Asks all machines until all answer. A majority is not enough, since the name needs every id.</summary>
+    /// <summary>Asks the machines until they show a store in use, or until all answer: the name of a new store needs every id.</summary>
     /// <returns>The machine's complete description, which the caller writes down after it has made the acceptor's file.</returns>
     /// <exception cref="MachineRefusedException">The machines were not started alike.</exception>
     public static async Task<MachineDescription> RunAsync(
-        MachineDescription own, IReadOnlyList<IMachinePeer> peers, Action<MachineWait> waiting, TimeProvider time,
-        CancellationToken cancellationToken)
+        MachineDescription own, IMachinePeers peers, Action<MachineWait> waiting, TimeProvider time, CancellationToken cancellationToken)
     {
         while (true)
         {
             var answers = await MachineCalls.AskEachAsync(
-                Enumerable.Range(1, peers.Count), (number, token) => peers[number - 1].DescribeAsync(token), time, cancellationToken);
+                Enumerable.Range(1, own.Machines.Count), (number, token) => peers.At(own.Machines[number - 1]).DescribeAsync(token), time,
+                cancellationToken);
+            if (JoinInUse(own, [.. answers.Select(answer => answer.Value)]) is { } joined)
+            {
+                return joined;
+            }
+
             if (answers.Missing() is { Length: > 0 } missing)
             {
                 waiting(MachineWait.For("all machines, as every first start does", missing));
@@ -33,6 +39,33 @@ internal static class FirstStart
             await Task.Delay(MachineCalls.Pause, time, cancellationToken);
         }
     }
+
+    // A new machine must not wait for the dead one that it replaces. It joins without an acceptor, which is always safe.
+    private static MachineDescription? JoinInUse(MachineDescription own, MachineDescription?[] answers)
+    {
+        var known = answers.OfType<MachineDescription>().Where(machine => machine.Store is not null && own.Backup is null).ToArray();
+        if (known.Where(machine => machine.Plan is not null).MaxBy(machine => machine.Plan!.Revision) is { } changed)
+        {
+            return Joined(own, changed, place: 0) with { Machines = changed.Machines, Plan = changed.Plan };
+        }
+
+        var voters = known.Where(machine => machine is { HasAcceptor: true, Founders: { } founders } && !founders.Contains(own.Id)
+            && machine.Machines.Count == answers.Length);
+        return voters.GroupBy(machine => machine.Store).FirstOrDefault(store => store.Count() >= Quorum.Majority(answers.Length))
+            is { } inUse
+            ? Joined(own, inUse.First(), Array.FindIndex(answers, machine => machine?.Id == own.Id) + 1)
+            : null;
+    }
+
+    private static MachineDescription Joined(MachineDescription own, MachineDescription inUse, int place) => own with
+    {
+        Store = inUse.Store,
+        Origin = inUse.Origin,
+        Backup = inUse.Backup,
+        Founders = inUse.Founders,
+        FirstCount = inUse.FirstCount,
+        Place = place,
+    };
 
     // Null for a machine outside the list, while the listed ones have no store.
     private static MachineDescription? Decide(MachineDescription own, MachineDescription[] all)
@@ -49,7 +82,7 @@ internal static class FirstStart
         if (inUse is not null)
         {
             return own.Backup is null && inUse.Machines.Count == all.Length
-                ? own with { Store = inUse.Store, Origin = inUse.Origin, Backup = inUse.Backup, Place = place }
+                ? Joined(own, inUse, place)
                 : throw new MachineRefusedException(
                     $"The machines {ListOf(inUse)} have a store already. A restore, or another list, needs empty directories on all.");
         }
@@ -59,8 +92,16 @@ internal static class FirstStart
             return null;
         }
 
+        // This machine may have lost its disk, and its store live on others that joined later.
+        if (all.Length == 1)
+        {
+            throw new MachineRefusedException(
+                $"The list names only this machine, {ListOf(own)}, and its directory has no store. To join a store, name a machine that "
+                + "has it. A new store begins with a single server, or with 3, 5 or 7 machines.");
+        }
+
         RequireAlike(own, all);
-        return own with { Store = store, Place = place, HasAcceptor = true };
+        return own with { Store = store, Place = place, HasAcceptor = true, Founders = [.. all.Select(machine => machine.Id)] };
     }
 
     private static string NameOf(MachineDescription[] all, string? backup)

@@ -3,7 +3,7 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>The answer of one machine, or why there is none.</summary>
-/// <param name="Number">The machine's place in the list, from 1.</param>
+/// <param name="Number">The number of the machine's acceptor, or its place in the list.</param>
 /// <param name="Value">The answer; null for none.</param>
 /// <param name="Failure">Why there is none.</param>
 internal sealed record MachineAnswer<T>(int Number, T? Value, string? Failure)
@@ -68,10 +68,10 @@ internal static class MachineCalls
         where T : class => [.. answers.Where(answer => answer.Value is null).Select(answer => (answer.Number, answer.Failure!))];
 
     /// <summary>Makes one more attempt in a decided slot, which finds the value and offers a copy of it to every acceptor.</summary>
-    /// <returns>The acceptors' answers; null if another proposer has a higher ballot.</returns>
+    /// <returns>The acceptors' answers by their numbers; null if another proposer has a higher ballot.</returns>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     /// <exception cref="CorruptRecordException">A majority has no vote in the slot.</exception>
-    public static async ValueTask<IReadOnlyList<SlotAnswer?>?> ProposeAgainAsync(
+    public static async ValueTask<IReadOnlyDictionary<int, SlotAnswer>?> ProposeAgainAsync(
         this AcceptorSet acceptors, SlotProposer proposer, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> copy,
         CancellationToken cancellationToken)
     {
@@ -81,12 +81,7 @@ internal static class MachineCalls
         }
 
         var value = proposer.Adopted ?? throw new CorruptRecordException($"Slot {proposer.Slot} is decided, and a majority has no vote.");
-        var answers = await acceptors.AskEachAsync(new AcceptRequest(proposer.Slot, proposer.Ballot, copy(value)), cancellationToken);
-        foreach (var rejected in answers.OfType<Rejected>())
-        {
-            proposer.Observe(rejected.Promised);
-        }
-
-        return answers;
+        var request = new AcceptRequest(proposer.Slot, proposer.Ballot, copy(value));
+        return await acceptors.AcceptEverywhereAsync(proposer, request, cancellationToken);
     }
 }

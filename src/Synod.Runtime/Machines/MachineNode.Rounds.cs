@@ -12,19 +12,26 @@ public sealed partial class MachineNode
     private volatile string[] _silent = [];
     private volatile string? _mendingFailure;
     private volatile string? _notesFailure;
-    private volatile VoteMender? _mender;
+    private long _fetched;
 
     /// <summary>What the last round found missing, for operators: other machines, and votes of this one.</summary>
     public IReadOnlyList<string> Missing => [.. _silent, .. new[] { MissingVotes, _notesFailure }.OfType<string>()];
 
     /// <summary>How many missing votes this machine has fetched since its start.</summary>
-    internal long Fetched => _mender?.Fetched ?? 0;
+    internal long Fetched => Interlocked.Read(ref _fetched);
 
     /// <summary>For each chain, a slot up to which all are decided, and this machine's acceptor has voted.</summary>
     internal IReadOnlyDictionary<ShardKey, ulong> Decided =>
         _gaps!.Whole.Where(chain => chain.Value > 0).ToDictionary(chain => chain.Key, chain => chain.Value - 1);
 
-    private string? MissingVotes => _own is not null && _gaps!.Count is > 0 and var count
+    private bool IsInBase => _own is not null && Plan.Acceptors.Any(place => place.Number == _description.Place);
+
+    private MachineNotes Notes => new(
+        [.. Enumerable.Range(1, Plan.Highest).Select(
+            number => Plan.Find(number) is not null ? Heard(number).Marks : new Dictionary<ShardKey, VoteMark>())],
+        _gaps!.Whole);
+
+    private string? MissingVotes => IsInBase && _gaps!.Count is > 0 and var count
         ? string.Create(
             CultureInfo.InvariantCulture,
             $"Acceptor {_description.Place} lacks up to {count:N0} votes, and fetches them from the others. {_mendingFailure}").TrimEnd()
@@ -35,7 +42,7 @@ public sealed partial class MachineNode
     {
         try
         {
-            await Task.WhenAll(KeepAskingAsync(stop), _own is null ? Task.CompletedTask : KeepMendingAsync(stop));
+            await Task.WhenAll(KeepAskingAsync(stop), KeepMendingAsync(stop));
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -50,6 +57,13 @@ public sealed partial class MachineNode
         {
             var answers = await MachineCalls.AskEachAsync(Others, AskProgressAsync, time, stop);
             _silent = [.. answers.Missing().Select(machine => machine.Why)];
+
+            // A machine that does not answer may have been replaced.
+            if (_silent.Length > 0)
+            {
+                await TryRefreshAsync(stop);
+            }
+
             if (time.GetElapsedTime(written) >= NotesPause)
             {
                 written = time.GetTimestamp();
@@ -60,42 +74,53 @@ public sealed partial class MachineNode
 
     private async ValueTask<HeardVotes> AskProgressAsync(int number, CancellationToken cancellationToken)
     {
-        var (peer, store) = (peers[number - 1], _description.Store!);
-        _heard[number - 1].Add(await peer.HeardAsync(store, number, cancellationToken));
+        var (peer, store) = (PeerOf(number), _description.Store!);
+        Heard(number).Add(await peer.HeardAsync(store, number, cancellationToken));
 
         // Slot 0 never has a record. The read fails if the machine answers and its acceptor is lost.
         await peer.VotesOf(store, number).ReadAsync(ShardKey.Directory, default, cancellationToken);
-        return _heard[number - 1];
+        return Heard(number);
     }
 
     private async Task KeepMendingAsync(CancellationToken stop)
     {
-        var mender = _mender = new VoteMender(Votes, _description.Place - 1, _gaps!, entropy, time);
         while (true)
         {
             // The marks are used one round later: by then the votes that were on their way here have arrived.
-            var marks = Others.SelectMany(number => _heard[number - 1].Marks).ToArray();
+            var marks = Others.SelectMany(number => Heard(number).Marks).Where(mark => mark.Key != MachineAcceptors.Plans).ToArray();
             await Task.Delay(RoundPause, time, stop);
-            foreach (var (shard, mark) in marks)
+            if (Plan is { Stage: not ChangeStage.Binding } plan && IsInBase)
             {
-                _gaps!.Heard(shard, mark);
+                _mendingFailure = await MendAsync(plan, marks, stop);
             }
-
-            string? failure = null;
-            foreach (var shard in _gaps!.Shards)
-            {
-                try
-                {
-                    await mender.MendAsync(shard, stop);
-                }
-                catch (Exception e) when (e is NoQuorumException or StoreException)
-                {
-                    failure = e.Message;
-                }
-            }
-
-            _mendingFailure = failure;
         }
+    }
+
+    /// <returns>Why a shard was not mended; null if all were.</returns>
+    private async Task<string?> MendAsync(AcceptorPlan plan, KeyValuePair<ShardKey, VoteMark>[] marks, CancellationToken stop)
+    {
+        var gaps = _gaps!;
+        foreach (var (shard, mark) in marks)
+        {
+            gaps.Heard(shard, mark);
+        }
+
+        var mender = new VoteMender(Acceptors, plan, _description.Place, gaps, entropy, time);
+        string? failure = null;
+        foreach (var shard in gaps.Shards)
+        {
+            try
+            {
+                await mender.MendAsync(shard, stop);
+            }
+            catch (Exception e) when (e is NoQuorumException or StoreException)
+            {
+                failure = e.Message;
+            }
+        }
+
+        Interlocked.Add(ref _fetched, mender.Fetched);
+        return failure;
     }
 
     // A full disk must not stop a machine that can still serve.
@@ -103,7 +128,7 @@ public sealed partial class MachineNode
     {
         try
         {
-            await disk.WriteNotesAsync(new MachineNotes([.. _heard.Select(heard => heard.Marks)], _gaps!.Whole));
+            await disk.WriteNotesAsync(Notes);
             _notesFailure = null;
         }
         catch (StoreException e)

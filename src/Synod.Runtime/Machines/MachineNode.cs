@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Synod.Consensus;
 
@@ -10,35 +11,39 @@ namespace Synod.Runtime;
 /// </remarks>
 /// <param name="description">The description that is on the disk.</param>
 /// <param name="disk">The disk.</param>
-/// <param name="peers">The machines at the addresses of the list.</param>
+/// <param name="peers">The machines.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for time-outs and pauses.</param>
 [SuppressMessage(
     "Reliability", "CA1001", Justification = "A SemaphoreSlim holds nothing to dispose of unless its wait handle is used.")]
 public sealed partial class MachineNode(
-    MachineDescription description, IMachineDisk disk, IReadOnlyList<IMachinePeer> peers, IEntropy entropy, TimeProvider time)
+    MachineDescription description, IMachineDisk disk, IMachinePeers peers, IEntropy entropy, TimeProvider time)
 {
     private const string Majority = "a majority of the machines";
 
-    private readonly HeardVotes[] _heard = [.. peers.Select(_ => new HeardVotes())];
+    private readonly ConcurrentDictionary<int, HeardVotes> _heard = [];
     private readonly SemaphoreSlim _describing = new(1);
 
-    // Written by the start, read by any thread.
+    // Written by the start and when an acceptor is made, read by any thread.
     private volatile MachineDescription _description = description;
     private volatile VoteGaps? _gaps;
-    private volatile ISlotStore? _own;
+    private volatile OwnVotes? _own;
     private volatile string? _lost;
+    private volatile OwnAcceptors? _acceptors;
+    private volatile bool _hasStarted;
 
     /// <summary>The description that is on the disk.</summary>
     public MachineDescription Description => _description;
 
-    /// <summary>After the start, the votes of each acceptor in the order of their numbers; null for this machine's if it is lost.</summary>
-    public IReadOnlyList<ISlotStore?> Votes { get; private set; } = [];
+    /// <summary>After the start, the acceptors of the store.</summary>
+    public MachineAcceptors Acceptors => _acceptors ?? throw new StoreException("It is starting.");
 
-    /// <summary>Why this machine's acceptor is lost, for an operator; null if it is not.</summary>
-    public string? Lost => _lost;
+    /// <summary>Why this machine's acceptor is lost, for an operator; null if it is not, or if it was replaced.</summary>
+    public string? Lost => _acceptors?.WhyLost(_description.Place);
 
-    private IEnumerable<int> Others => Enumerable.Range(1, peers.Count).Where(number => number != _description.Place);
+    private AcceptorPlan Plan => _acceptors?.Plan ?? _description.Acceptors;
+
+    private IEnumerable<int> Others => Plan.All.Select(place => place.Number).Where(number => number != _description.Place);
 
     /// <summary>Completes the first start, unless that is done: finds the store, and makes the acceptor's file.</summary>
     /// <param name="waiting">Called each time that machines are missing.</param>
@@ -72,11 +77,12 @@ public sealed partial class MachineNode(
         ArgumentNullException.ThrowIfNull(waiting);
         await JoinAsync(waiting, cancellationToken);
         var notes = await disk.ReadNotesAsync();
-        foreach (var (heard, marks) in _heard.Zip(notes?.Heard ?? []))
+        foreach (var (i, marks) in (notes?.Heard ?? []).Index().Where(acceptor => acceptor.Item.Count > 0))
         {
-            heard.Add(marks);
+            Heard(i + 1).Add(marks);
         }
 
+        _acceptors = new OwnAcceptors(this, peers, entropy, time);
         _gaps = new VoteGaps(notes?.Whole ?? new Dictionary<ShardKey, ulong>());
         await AskOthersAsync(waiting, cancellationToken);
         if (_description.Place > 0)
@@ -84,8 +90,7 @@ public sealed partial class MachineNode(
             await OpenAcceptorAsync(cancellationToken);
         }
 
-        Votes = [.. peers.Select((peer, i) => i + 1 == _description.Place ? _own : new WatchedVotes(
-            peer.VotesOf(_description.Store!, i + 1), (shard, slot, state) => _heard[i].Add(shard, VoteMark.Of(slot, state))))];
+        _hasStarted = true;
     }
 
     /// <summary>Waits until a majority of the acceptors votes. Machines that start together end their checks at different times.</summary>
@@ -94,12 +99,12 @@ public sealed partial class MachineNode(
     public async Task WaitForVotersAsync(Action<MachineWait> waiting, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(waiting);
-        var check = new QuorumCheck(
-            [.. Votes.Select(votes => votes is null ? null : new VoteReader(ShardKey.Directory, votes))], MachineCalls.Timeout, time);
+        var check = new AcceptorCheck(Acceptors, MachineCalls.Timeout, time);
         while (await check.FindProblemAsync(cancellationToken) is not null)
         {
-            var problems = (await check.FindProblemsAsync(cancellationToken)).Index().Where(problem => problem.Item is not null);
-            waiting(MachineWait.For(Majority, [.. problems.Select(one => (one.Index + 1, Votes[one.Index] is null ? _lost! : one.Item!))]));
+            var silent = (await check.ReadAsync(cancellationToken)).Acceptors.Where(one => one.Problem is not null);
+            waiting(MachineWait.For(Majority, [.. silent.Select(one => (one.Number, one.Problem!))]));
+            await TryRefreshAsync(cancellationToken);
             await Task.Delay(MachineCalls.Pause, time, cancellationToken);
         }
     }
@@ -113,7 +118,7 @@ public sealed partial class MachineNode(
         while (true)
         {
             var answers = await MachineCalls.AskEachAsync(
-                Others, (number, token) => peers[number - 1].DescribeAsync(token), time, cancellationToken);
+                Others, (number, token) => PeerOf(number).DescribeAsync(token), time, cancellationToken);
             var late = answers.Where(answer => answer.Value is { Store: null }).ToArray();
             if (late.Length == 0)
             {
@@ -130,7 +135,7 @@ public sealed partial class MachineNode(
     public ISlotStore VotesFor(string store, int acceptor)
     {
         RequirePlace(store, acceptor);
-        return _own ?? throw new StoreException(_lost ?? "It is starting, and does not vote yet.");
+        return OwnOf(acceptor) ?? throw new StoreException(_lost ?? "It is starting, and does not vote yet.");
     }
 
     /// <summary>The newest record in each shard that this machine has heard of an acceptor.</summary>
@@ -139,17 +144,21 @@ public sealed partial class MachineNode(
     {
         RequireStore(store);
         return _gaps is null ? throw new StoreException("It is starting.")
-            : _heard.ElementAtOrDefault(acceptor - 1)?.Marks ?? throw new StoreException($"The store has no acceptor {acceptor}.");
+            : _heard.TryGetValue(acceptor, out var heard) ? heard.Marks
+            : acceptor is > 0 and <= ushort.MaxValue ? new Dictionary<ShardKey, VoteMark>()
+            : throw new StoreException($"The store has no acceptor {acceptor}.");
     }
 
-    /// <summary>Checks that this is the machine at a place of a store's list, so that no machine is counted twice.</summary>
+    /// <summary>Checks that this is the machine of an acceptor, so that no machine is counted twice.</summary>
     /// <exception cref="StoreException">It is another one.</exception>
     public void RequirePlace(string store, int place)
     {
         RequireStore(store);
         if (place != _description.Place)
         {
-            throw new StoreException($"It is machine {_description.Place} of the list, and was asked as machine {place}.");
+            throw new StoreException(_description.Place == 0
+                ? $"It has no acceptor, and was asked for acceptor {place}."
+                : $"It is machine {_description.Place} of the list, and was asked as machine {place}.");
         }
     }
 
@@ -172,13 +181,19 @@ public sealed partial class MachineNode(
             throw new StoreException(TooNew(format));
         }
 
+        await DescribeAsync(own => own.Format < format ? own with { Format = format } : null);
+    }
+
+    /// <param name="change">Returns the new description; null to keep the one that it gets.</param>
+    private async Task DescribeAsync(Func<MachineDescription, MachineDescription?> change)
+    {
         await _describing.WaitAsync(CancellationToken.None);
         try
         {
-            if (_description.Format < format)
+            if (change(_description) is { } changed)
             {
-                await disk.DescribeAsync(_description with { Format = format });
-                _description = _description with { Format = format };
+                await disk.DescribeAsync(changed);
+                _description = changed;
             }
         }
         finally
@@ -186,6 +201,13 @@ public sealed partial class MachineNode(
             _describing.Release();
         }
     }
+
+    private HeardVotes Heard(int acceptor) => _heard.GetOrAdd(acceptor, _ => new HeardVotes());
+
+    private string AddressOf(int number) =>
+        Plan.Find(number)?.At ?? throw new StoreException($"Acceptor {number} was replaced.");
+
+    private IMachinePeer PeerOf(int number) => peers.At(AddressOf(number));
 
     private static string TooNew(int format) =>
         $"The store needs format {format}; this program reads formats up to {StoreFormats.Newest}. Use a later version of Synod.";
@@ -195,11 +217,13 @@ public sealed partial class MachineNode(
     {
         while (true)
         {
+            var plan = Plan;
             var answers = await MachineCalls.AskEachAsync(Others, AskOtherAsync, time, cancellationToken);
             var known = answers.Select(answer => answer.Value).OfType<MachineDescription>().Append(_description).ToArray();
             var format = known.Max(machine => machine.Format);
             await RaiseFormatAsync(format <= StoreFormats.Newest ? format : throw new MachineRefusedException(TooNew(format)));
-            if (known.Count(machine => machine.HasAcceptor) >= Quorum.Majority(peers.Count))
+            var voters = plan.Newest.Count(place => known.Any(machine => machine.HasAcceptor && machine.Place == place.Number));
+            if (voters >= Quorum.Majority(plan.Newest.Count) && plan.Revision == Plan.Revision)
             {
                 return;
             }
@@ -211,49 +235,23 @@ public sealed partial class MachineNode(
 
     private async ValueTask<MachineDescription> AskOtherAsync(int number, CancellationToken cancellationToken)
     {
-        var (own, peer) = (_description, peers[number - 1]);
+        var (own, peer) = (_description, PeerOf(number));
         var other = await peer.DescribeAsync(cancellationToken);
+        if (other.Store == own.Store && other.Plan is { } plan)
+        {
+            await Acceptors.LearnAsync(plan);
+        }
+
         if (other.Store != own.Store || other.Place != number || !other.HasAcceptor)
         {
-            throw new StoreException($"The machine {own.Machines[number - 1]} does not have acceptor {number} of this store.");
+            throw new StoreException($"The machine {AddressOf(number)} does not have acceptor {number} of this store.");
         }
 
         if (own.HasAcceptor)
         {
-            _heard[own.Place - 1].Add(await peer.HeardAsync(own.Store!, own.Place, cancellationToken));
+            Heard(own.Place).Add(await peer.HeardAsync(own.Store!, own.Place, cancellationToken));
         }
 
         return other;
-    }
-
-    private async Task OpenAcceptorAsync(CancellationToken cancellationToken)
-    {
-        var heard = _heard[_description.Place - 1];
-        try
-        {
-            var votes = _description.HasAcceptor
-                ? await disk.OpenVotesAsync(_description)
-                : throw new CorruptRecordException("This directory is new, and the other machines are in use.");
-            if (await heard.FindForgottenAsync(votes, cancellationToken) is { } forgotten)
-            {
-                // With the others' marks in its own notes, the acceptor stays lost even if they forget.
-                await TryWriteNotesAsync();
-                throw new CorruptRecordException(forgotten);
-            }
-
-            _own = new WatchedVotes(votes, (shard, slot, state) =>
-            {
-                heard.Add(shard, VoteMark.Of(slot, state));
-                if (state.Vote is not null)
-                {
-                    _gaps!.Voted(shard, slot.Number);
-                }
-            });
-        }
-        catch (CorruptRecordException e)
-        {
-            _lost = $"Acceptor {_description.Place} of {peers.Count} is lost. {e.Message} Its machine serves without it. Put its newest "
-                + "files back, or restore a backup on all machines.";
-        }
     }
 }

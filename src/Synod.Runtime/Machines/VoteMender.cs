@@ -7,19 +7,21 @@ namespace Synod.Runtime;
 /// A vote of another acceptor shows that a proposer sent that request. The mender delivers the request once more, which Paxos allows at any
 /// time. In a decided slot, the vote on the highest ballot of a majority is for the chosen block.
 /// </remarks>
-/// <param name="votes">The votes of each acceptor, in the order of their numbers.</param>
-/// <param name="own">The position of this machine's acceptor among them, from 0.</param>
+/// <param name="store">The acceptors.</param>
+/// <param name="plan">A plan whose base set has this machine's acceptor.</param>
+/// <param name="number">The number of that acceptor.</param>
 /// <param name="gaps">Its gaps.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for time-outs.</param>
-internal sealed class VoteMender(IReadOnlyList<ISlotStore?> votes, int own, VoteGaps gaps, IEntropy entropy, TimeProvider time)
+internal sealed class VoteMender(IStoreAcceptors store, AcceptorPlan plan, int number, VoteGaps gaps, IEntropy entropy, TimeProvider time)
 {
     // Their votes share one flush. A store ends a range of large blocks early.
     private const int SlotsAtOnce = 256;
 
+    private readonly int[] _numbers = [.. plan.Acceptors.Select(place => place.Number)];
     private long _fetched;
 
-    /// <summary>How many votes it has given the acceptor. Any thread may read it.</summary>
+    /// <summary>How many votes it has given the acceptor.</summary>
     public long Fetched => Interlocked.Read(ref _fetched);
 
     /// <summary>Mends the gaps of a shard, until none is left, or a slot is open, or another proposer is in the way.</summary>
@@ -27,18 +29,29 @@ internal sealed class VoteMender(IReadOnlyList<ISlotStore?> votes, int own, Vote
     /// <exception cref="StoreException">This machine's acceptor cannot be read or written.</exception>
     public async Task MendAsync(ShardKey shard, CancellationToken cancellationToken)
     {
-        var acceptors = MachineCalls.AcceptorsOf(shard, votes, time);
+        var acceptors = new AcceptorSet([.. _numbers.Select(one => store.Open(one, shard))], MachineCalls.Timeout, time)
+        {
+            Numbers = _numbers,
+            YieldsAtOnce = true,
+        };
         while (gaps.FirstOf(shard) is { } gap)
         {
+            // An only acceptor has taken part in every decision.
+            if (acceptors.Count == 1)
+            {
+                gaps.Mended(shard, gap.Last);
+                continue;
+            }
+
             // Taken before the read, which shows the chosen block only of slots that were decided then. The tip is read alone.
             var tip = gaps.TipOf(shard);
             var isDecided = gap.First < tip;
             var limit = isDecided ? (int)Math.Min(Math.Min(gap.Last + 1, tip) - gap.First, SlotsAtOnce) : 1;
             var answers = await acceptors.ReadAsync(new Slot(gap.First), limit, cancellationToken);
-            var others = answers.Where((_, i) => i != own).OfType<IReadOnlyList<SlotState>>().ToArray();
+            var others = answers.Where((_, i) => _numbers[i] != number).OfType<IReadOnlyList<SlotState>>().ToArray();
 
             // An answer ends at its own first gap. A slot needs enough answers to make a majority with this acceptor.
-            var count = Math.Max(1, others.Select(states => states.Count).OrderDescending().ElementAt(Quorum.Majority(votes.Count) - 2));
+            var count = Math.Max(1, others.Select(states => states.Count).OrderDescending().ElementAt(Quorum.Majority(answers.Count) - 2));
             var mended = await Task.WhenAll(Enumerable.Range(0, count).Select(i => TryMendAsync(
                 acceptors, shard, new Slot(gap.First + (ulong)i), isDecided,
                 others.Select(states => states.ElementAtOrDefault(i)?.Vote).OfType<Vote>().MaxBy(vote => vote.Ballot), cancellationToken)));
@@ -55,7 +68,8 @@ internal sealed class VoteMender(IReadOnlyList<ISlotStore?> votes, int own, Vote
     private async Task<bool> TryMendAsync(
         AcceptorSet acceptors, ShardKey shard, Slot slot, bool isDecided, Vote? highest, CancellationToken cancellationToken)
     {
-        var state = (await votes[own]!.ReadAsync(shard, slot, cancellationToken))?.State ?? SlotState.Empty;
+        var own = store.Open(number, shard) ?? throw new StoreException($"Acceptor {number} is lost.");
+        var state = await own.ReadAsync(slot, 1, cancellationToken) is [var kept, ..] ? kept : SlotState.Empty;
         if (highest is null || state.Vote?.Ballot >= highest.Ballot)
         {
             return state.Vote is not null;
@@ -64,11 +78,11 @@ internal sealed class VoteMender(IReadOnlyList<ISlotStore?> votes, int own, Vote
         if (state.Promised <= highest.Ballot)
         {
             var request = new AcceptRequest(slot, highest.Ballot, highest.Value);
-            return Count(await new StoredAcceptor(shard, votes[own]!).AskAsync(request, cancellationToken));
+            return Count(await own.AskAsync(request, cancellationToken));
         }
 
-        // An attempt in an open slot would depose the shard's leader.
-        if (!isDecided)
+        // An attempt in an open slot would depose the shard's leader. One with another set than the slot's could change its block.
+        if (!isDecided || !await store.HasDecidedAllAsync(plan.Set, cancellationToken))
         {
             return false;
         }
@@ -76,7 +90,7 @@ internal sealed class VoteMender(IReadOnlyList<ISlotStore?> votes, int own, Vote
         // The acceptor has promised a higher ballot, as that of a leader does while it is cut off.
         var proposer = new SlotProposer(slot, Shard.DrawProposerId(entropy), acceptors.Count);
         proposer.Observe(state.Promised);
-        return Count((await acceptors.ProposeAgainAsync(proposer, value => value, cancellationToken))?[own]);
+        return Count((await acceptors.ProposeAgainAsync(proposer, value => value, cancellationToken))?.GetValueOrDefault(number));
     }
 
     private bool Count(SlotAnswer? answer)

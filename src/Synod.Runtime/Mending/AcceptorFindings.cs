@@ -7,7 +7,7 @@ namespace Synod.Runtime;
 /// <param name="number">The acceptor's number.</param>
 internal sealed class AcceptorFindings(int number)
 {
-    private const string Replace = "Replace it (docs/mending.md).";
+    private const string Replace = "Replace it with 'synod acceptors replace'.";
 
     // The damaged records that are not mended, each with the outcome of its last try. The queue has the same ones, in the order of retries.
     private readonly Dictionary<(ShardKey Shard, Slot Slot), MendOutcome> _unmended = [];
@@ -21,6 +21,9 @@ internal sealed class AcceptorFindings(int number)
 
     /// <summary>Damage that no write of a record mends, in sentences; null if none was met.</summary>
     public string? Loss { get; set; }
+
+    /// <summary>True if its damage keeps it from deciding new blocks.</summary>
+    public bool IsLost => Loss is not null || _unmended.ContainsValue(MendOutcome.Open);
 
     /// <summary>True if a record was replaced, and its old value may still be in the store's files.</summary>
     public bool HasRemains { get; set; }

@@ -27,6 +27,7 @@ public sealed partial class Mending(MendingPorts ports, Func<IEnumerable<Shard>>
     // Used by the loop only. The acceptors and the heights are those of the current round.
     private readonly SortedDictionary<int, AcceptorFindings> _findings = [];
     private IReadOnlyList<MendedAcceptor> _acceptors = [];
+    private int _set;
     private IReadOnlyDictionary<ShardKey, ulong> _decided = new Dictionary<ShardKey, ulong>();
     private string[] _logged = [];
     private long _retried;
@@ -34,12 +35,16 @@ public sealed partial class Mending(MendingPorts ports, Func<IEnumerable<Shard>>
     // Written by the loop, read by any thread.
     private volatile string[] _summaries = [];
     private volatile string[] _warnings = [];
+    private volatile Dictionary<int, string> _lost = [];
 
     /// <summary>A line for each acceptor with findings: <c>acceptor 2: 6,469 votes missing, 10 damaged, mended</c>.</summary>
     public IReadOnlyList<string> Summaries => _summaries;
 
     /// <summary>The damage that needs an operator, with advice.</summary>
     public IReadOnlyList<string> Warnings => _warnings;
+
+    /// <summary>The acceptors that still answer and that damage has made useless, each with its warning.</summary>
+    public IReadOnlyDictionary<int, string> Lost => _lost;
 
     private IEnumerable<MendedAcceptor> Own => _acceptors.Where(acceptor => acceptor is { IsOwn: true, Votes: not null });
 
@@ -82,7 +87,7 @@ public sealed partial class Mending(MendingPorts ports, Func<IEnumerable<Shard>>
     /// <returns>The cost of the round, in bytes; 0 if there was nothing to do.</returns>
     private async Task<long> RoundAsync(CancellationToken stop)
     {
-        _acceptors = ports.Acceptors();
+        (_set, _acceptors) = (ports.Store?.Plan.Set ?? 0, ports.Acceptors());
         if (!Own.Any())
         {
             return 0;
@@ -132,7 +137,9 @@ public sealed partial class Mending(MendingPorts ports, Func<IEnumerable<Shard>>
     /// <returns>True if all these slots are sound now.</returns>
     private async Task<bool> MendAsync(MendedAcceptor own, IEnumerable<(ShardKey Shard, Slot Slot)> places, CancellationToken stop)
     {
-        var (mender, findings, areSound) = (new SlotMender(_acceptors, own, ports.Entropy, ports.Time), FindingsOf(own), true);
+        var mender = new SlotMender(
+            _acceptors, own, token => ports.Store?.HasDecidedAllAsync(_set, token) ?? new(true), ports.Entropy, ports.Time);
+        var (findings, areSound) = (FindingsOf(own), true);
         foreach (var some in places.Chunk(SlotsAtOnce))
         {
             var tries = await Task.WhenAll(some.Select(place => TryMendAsync(mender, place.Shard, place.Slot, stop)));
@@ -190,6 +197,8 @@ public sealed partial class Mending(MendingPorts ports, Func<IEnumerable<Shard>>
     {
         _summaries = [.. Own.Select(own => FindingsOf(own).Summary(ports.Machine?.Fetched ?? 0)).OfType<string>()];
         _warnings = [.. Own.Select(own => FindingsOf(own).Warning(isAlone: _acceptors.Count == 1)).OfType<string>()];
+        _lost = Own.Where(own => _acceptors.Count > 1 && FindingsOf(own).IsLost)
+            .ToDictionary(own => own.Number, own => FindingsOf(own).Warning(isAlone: false)!);
         if (isIdle)
         {
             string[] lines = [.. _summaries, .. _warnings];

@@ -22,11 +22,23 @@ public sealed record MendingPorts(Func<IReadOnlyList<MendedAcceptor>> Acceptors,
     /// <summary>The machine whose acceptor is mended; null for other stores. It knows all chains, and fills its own gaps.</summary>
     internal MachineNode? Machine { get; private init; }
 
+    /// <summary>The store whose acceptors may change; null if they do not.</summary>
+    internal IStoreAcceptors? Store { get; private init; }
+
+    /// <summary>The ports for all acceptors of a store.</summary>
+    public static MendingPorts Of(StoreAcceptors store, ICheckNotes notes, IEntropy entropy, TimeProvider time) =>
+        new(() => BaseOf(store, _ => true), notes, entropy, time) { Store = store };
+
     /// <summary>The ports for the acceptor of a machine that has started.</summary>
     public static MendingPorts Of(MachineNode machine, ICheckNotes notes, IEntropy entropy, TimeProvider time) =>
-        new(() => [.. machine.Votes.Select((votes, i) => new MendedAcceptor(i + 1, votes, i + 1 == machine.Description.Place))],
-            notes, entropy, time)
+        new(() => BaseOf(machine.Acceptors, number => number == machine.Description.Place), notes, entropy, time)
         {
             Machine = machine,
+            Store = machine.Acceptors,
         };
+
+    private static MendedAcceptor[] BaseOf(StoreAcceptors store, Func<int, bool> isOwn) =>
+        store.Plan is { Stage: not ChangeStage.Binding } plan
+            ? [.. plan.Acceptors.Select(place => new MendedAcceptor(place.Number, store.VotesOf(place.Number), isOwn(place.Number)))]
+            : [];
 }

@@ -32,9 +32,12 @@ internal enum MendOutcome
 /// </remarks>
 /// <param name="acceptors">All acceptors of the store.</param>
 /// <param name="own">The one that is mended. It is not lost.</param>
+/// <param name="haveDecidedAll">False if another set of acceptors may have decided a slot by now.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for time-outs.</param>
-internal sealed class SlotMender(IReadOnlyList<MendedAcceptor> acceptors, MendedAcceptor own, IEntropy entropy, TimeProvider time)
+internal sealed class SlotMender(
+    IReadOnlyList<MendedAcceptor> acceptors, MendedAcceptor own, Func<CancellationToken, ValueTask<bool>> haveDecidedAll, IEntropy entropy,
+    TimeProvider time)
 {
     private readonly ISlotStore _votes = own.Votes!;
 
@@ -70,13 +73,18 @@ internal sealed class SlotMender(IReadOnlyList<MendedAcceptor> acceptors, Mended
                     return MendOutcome.Open;
                 }
 
+                if (!await haveDecidedAll(cancellationToken))
+                {
+                    return MendOutcome.Postponed;
+                }
+
                 var proposer = new SlotProposer(slot, Shard.DrawProposerId(entropy), others.Count);
                 proposer.Observe(states.Append(state).Max(one => one?.Promised ?? Ballot.None));
                 await others.ProposeAgainAsync(proposer, value => value, cancellationToken);
                 states = await ReadAsync(others, slot, cancellationToken);
             }
 
-            return Quorum.FindChosen(states) is not { } vote ? MendOutcome.Postponed
+            return Quorum.FindChosen(states) is not { } vote || !await haveDecidedAll(cancellationToken) ? MendOutcome.Postponed
                 : damaged is not null ? await RewriteAsync(damaged, vote, cancellationToken)
                 : await DeliverAsync(shard, slot, state, vote, cancellationToken);
         }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Synod.Consensus;
 
 namespace Synod.Runtime;
@@ -12,7 +13,7 @@ public interface IMachineDisk
     /// <summary>Makes the file of the described acceptor, unless it is there.</summary>
     ValueTask CreateVotesAsync(MachineDescription description, CancellationToken cancellationToken);
 
-    /// <summary>Opens the file of the described acceptor. A missing one is not made.</summary>
+    /// <summary>Opens the file of the described acceptor, and closes that of an earlier one. A missing file is not made.</summary>
     /// <exception cref="CorruptRecordException">The file is missing or damaged.</exception>
     ValueTask<ISlotStore> OpenVotesAsync(MachineDescription description);
 
@@ -23,7 +24,18 @@ public interface IMachineDisk
     ValueTask WriteNotesAsync(MachineNotes notes);
 }
 
-/// <summary>The machine at one address of the list, which may be this one.</summary>
+/// <summary>The machines that this process can reach.</summary>
+public interface IMachinePeers
+{
+    /// <summary>The machine at an address.</summary>
+    IMachinePeer At(string address);
+
+    /// <summary>Reads an address that a person typed, and returns it as a description has it.</summary>
+    /// <exception cref="AcceptorChangeException">It is no address.</exception>
+    string ReadAddress(string typed);
+}
+
+/// <summary>The machine at one address, which may be this one.</summary>
 /// <remarks>Every call fails with a <see cref="StoreException"/>. A call may never return, so callers set a limit.</remarks>
 public interface IMachinePeer
 {
@@ -35,6 +47,12 @@ public interface IMachinePeer
 
     /// <summary>Its votes. Calls fail unless it has this acceptor of this store.</summary>
     ISlotStore VotesOf(string store, int acceptor);
+
+    /// <summary>Makes it take a decided plan into its description.</summary>
+    ValueTask KeepPlanAsync(string store, AcceptorPlan plan, CancellationToken cancellationToken);
+
+    /// <summary>Makes it create an empty acceptor for a wish that is not decided yet.</summary>
+    ValueTask CreateAcceptorAsync(string store, int acceptor, AcceptorPlan wish, CancellationToken cancellationToken);
 }
 
 /// <summary>The description of a machine: the content of its <c>synod.json</c> (docs/formats.md, "Store on machines").</summary>
@@ -43,7 +61,7 @@ public sealed record MachineDescription
     /// <summary>The format that the store's entries need: see <see cref="StoreFormats"/>.</summary>
     public required int Format { get; init; }
 
-    /// <summary>The addresses of the machines that have acceptors, in the order of their numbers.</summary>
+    /// <summary>The addresses of the machines that had the first acceptors, in the order of their numbers.</summary>
     public required IReadOnlyList<string> Machines { get; init; }
 
     /// <summary>16 random bytes, in hex. They name this directory: an emptied one gets new ones.</summary>
@@ -61,11 +79,24 @@ public sealed record MachineDescription
     /// <summary>The store's id, 32 hex digits; null until the first start is complete.</summary>
     public string? Store { get; init; }
 
-    /// <summary>The machine's place in the list, from 1; 0 if it is not in the list, or has no store yet.</summary>
+    /// <summary>The number of the machine's acceptor, at first its place in the list; 0 if it has none, or no store yet.</summary>
     public int Place { get; init; }
 
     /// <summary>True if the acceptor of its place was made in this directory.</summary>
     public bool HasAcceptor { get; init; }
+
+    /// <summary>The ids of the directories that the store began with; null if they are not known.</summary>
+    public IReadOnlyList<string>? Founders { get; init; }
+
+    /// <summary>How many acceptors the store began with, if it began as a single server's. Its files name that number.</summary>
+    public int? FirstCount { get; init; }
+
+    /// <summary>The newest plan that this machine knows to be decided; null while the acceptors are those of the list.</summary>
+    public AcceptorPlan? Plan { get; init; }
+
+    /// <summary><see cref="Plan"/>, or the one that the list stands for.</summary>
+    [JsonIgnore]
+    public AcceptorPlan Acceptors => Plan ?? AcceptorPlan.First(Machines);
 }
 
 /// <summary>How far an acceptor has come in a shard. Its marks never go back, unless it has lost records.</summary>
@@ -88,7 +119,7 @@ public readonly record struct VoteMark(ulong Slot, uint Round, UInt128 Proposer,
 }
 
 /// <summary>The facts about votes that a machine keeps across restarts. They may be a minute old.</summary>
-/// <param name="Heard">For each acceptor, in the order of their numbers, its newest known record in each shard.</param>
+/// <param name="Heard">For each number that an acceptor has had, from 1, its newest known record in each shard.</param>
 /// <param name="Whole">For each shard, the slot up to which this machine's acceptor has every vote.</param>
 public sealed record MachineNotes(
     IReadOnlyList<IReadOnlyDictionary<ShardKey, VoteMark>> Heard, IReadOnlyDictionary<ShardKey, ulong> Whole);

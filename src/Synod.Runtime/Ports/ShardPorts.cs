@@ -34,6 +34,20 @@ namespace Synod.Runtime;
 public sealed record ShardPorts(
     IReadOnlyList<IAcceptor?> Acceptors, IShardIndex Index, ICheckpointSigner Signer, IEntropy Entropy, TimeProvider Time)
 {
+    /// <summary>The ports of a shard whose acceptors may change. <see cref="Acceptors"/> is then empty.</summary>
+    public ShardPorts(IStoreAcceptors store, IShardIndex index, ICheckpointSigner signer, IEntropy entropy, TimeProvider time)
+        : this([], index, signer, entropy, time) => Store = store;
+
+    /// <summary>The acceptors of its store.</summary>
+    public IStoreAcceptors Store
+    {
+        get => field ?? new FixedAcceptors(Acceptors.Count, (number, _) => Acceptors[number - 1]);
+        private init;
+    }
+
+    /// <summary>The <see cref="LedgerInfo.FirstSet"/> of its ledger.</summary>
+    public AcceptorSetId FirstSet { get; init; }
+
     /// <summary>The store's declared format; null for a store that declares none.</summary>
     public IStoreFormat? Format { get; init; }
 

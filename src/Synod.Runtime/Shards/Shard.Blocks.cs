@@ -188,7 +188,7 @@ public sealed partial class Shard
 
         // Yield once, so that on a single thread the current block is sent to the acceptors first.
         await Task.Yield();
-        if (!IsSignerDue && ahead.TryBegin())
+        if (!IsSignerDue && !IsMoveDue(_chain.State) && ahead.TryBegin())
         {
             try
             {

@@ -41,9 +41,7 @@ public sealed partial class Shard
             }
         }
 
-        var votes = new VoteErasure(_acceptors, DrawProposerId(_ports.Entropy));
-        await EraseEntriesAsync(entries, votes);
-        if (votes.Missing.Count > 0)
+        if (await EraseEntriesAsync(entries) is { Count: > 0 })
         {
             throw new StoreException($"The remains of the metadata of the {erased.Owner} cannot be destroyed now.");
         }

@@ -31,18 +31,18 @@ public sealed partial class Shard
         await _erasing.WaitAsync(CancellationToken.None);
         try
         {
-            var votes = new VoteErasure(_acceptors, DrawProposerId(_ports.Entropy));
+            var missing = new SortedSet<int>();
             var erased = new HashSet<ulong>();
             while (entries.Count > 0)
             {
-                await EraseAsync(owner, entries, votes);
+                missing.UnionWith(await RecordAndEraseAsync(owner, entries));
                 erased.UnionWith(entries);
 
                 // A change of a transaction's metadata that was made meanwhile has copied the pairs of the version before it.
                 entries = owner.Transaction is null ? [] : [.. (await EntriesOfAsync(owner, CancellationToken.None))!.Except(erased)];
             }
 
-            return new MetadataErasure(erased.Count, [.. votes.Missing]);
+            return new MetadataErasure(erased.Count, [.. missing]);
         }
         finally
         {
@@ -50,30 +50,45 @@ public sealed partial class Shard
         }
     }
 
-    private async ValueTask EraseAsync(MetadataOwner owner, IReadOnlyList<ulong> entries, VoteErasure votes)
+    /// <returns>The numbers of the acceptors that may still have some of the metadata.</returns>
+    private async ValueTask<IReadOnlyCollection<int>> RecordAndEraseAsync(MetadataOwner owner, IReadOnlyList<ulong> entries)
     {
         foreach (var some in entries.Chunk(MetadataErased.MaxEntries))
         {
             await WriteDownAsync(new MetadataErased(owner, some).ToText());
         }
 
-        await EraseEntriesAsync(entries, votes);
+        var missing = await EraseEntriesAsync(entries);
 
         // Forces a new block. An answer from before the erasure names the newest block, and would otherwise still count as current.
         await ConfirmAsync(IsOfConsortium ? new(Read(s => s.HeadTimestamp).Microseconds + 1) : Now(), CancellationToken.None);
+        return missing;
     }
 
-    private async ValueTask EraseEntriesAsync(IReadOnlyList<ulong> entries, VoteErasure votes)
+    private async ValueTask<IReadOnlyCollection<int>> EraseEntriesAsync(IReadOnlyList<ulong> entries)
     {
         // The terms are erased first, since they are read from the metadata in the votes.
         await _chain.Index.EraseTermsAsync(Key, await TermsOfAsync(entries), CancellationToken.None);
-        foreach (var (row, positions) in await PositionsOfAsync(entries))
+        var blocks = await PositionsOfAsync(entries);
+        while (true)
         {
-            await votes.EraseAsync(row.Height, row.Hash, positions, CancellationToken.None);
-        }
+            var (plan, votes) = (_acceptors.Store.Plan, new VoteErasure(DrawProposerId(_ports.Entropy)));
+            foreach (var (row, positions) in blocks)
+            {
+                var set = await _acceptors.FindAsync(Read(state => _acceptors.NamedIn(state, row.FirstIndex)), CancellationToken.None);
+                await votes.EraseAsync(set, row.Height, row.Hash, positions, CancellationToken.None);
+            }
 
-        _blocks.Forget();
-        await votes.DestroyReplacedAsync(CancellationToken.None);
+            _blocks.Forget();
+            await votes.DestroyReplacedAsync(_acceptors.Holders, CancellationToken.None);
+
+            // A change that this process did not know of may have copied the metadata to a new acceptor.
+            await _acceptors.Store.RefreshAsync(CancellationToken.None);
+            if (_acceptors.Store.Plan.Highest == plan.Highest)
+            {
+                return votes.Missing;
+            }
+        }
     }
 
     /// <summary>The entries that came with metadata, erased or not; null if there is no such account or transaction.</summary>

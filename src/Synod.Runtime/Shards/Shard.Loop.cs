@@ -118,6 +118,11 @@ public sealed partial class Shard
                 {
                     await ChangeSignerAsync(cancellationToken);
                 }
+
+                if (IsMoveDue(_chain.State))
+                {
+                    await ChangeAcceptorsAsync(cancellationToken);
+                }
             }
 
             if (await LeadOnceAsync(cancellationToken))

@@ -28,7 +28,7 @@ public sealed partial class Shard
     {
         // First, since it locks the journal: two processes with one key would be a liar.
         var records = _seat?.Journal.Recover();
-        var chain = new MemberChain(_chain, _acceptors, _blocks, _earlier, DrawProposerId(_ports.Entropy));
+        var chain = new MemberChain(_chain, _acceptors, _blocks, _earlier, DrawProposerId(_ports.Entropy), _storing);
         await LoadConsortiumAsync(chain, cancellationToken);
         if (_seat is null)
         {

@@ -20,7 +20,7 @@ public sealed partial class Shard : IShard, ILeadership
     private readonly ILogger _log;
     private readonly Mailbox _mailbox;
     private readonly SubmitDeadline _deadline;
-    private readonly AcceptorSet _acceptors;
+    private readonly ShardAcceptors _acceptors;
     private readonly ShardChain _chain;
     private readonly bool _isWarm;
     private readonly ShardProposer _proposer;
@@ -69,7 +69,7 @@ public sealed partial class Shard : IShard, ILeadership
         _log = log;
         _mailbox = new Mailbox(options.MaxWaitingCommands);
         _deadline = new SubmitDeadline(options.SubmitTimeout, ports.Time, GiveUp);
-        _acceptors = new AcceptorSet(ports.Acceptors, options.AcceptorTimeout, ports.Time);
+        _acceptors = new ShardAcceptors(key, ports, options);
         _isWarm = follower is { IsSound: true };
         _seat = ports.Member is { } member ? new MemberSeat(member, ports.Time, log) : null;
         _chain = _isWarm ? follower!.Chain : new ShardChain(

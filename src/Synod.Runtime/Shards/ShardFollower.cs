@@ -47,8 +47,7 @@ public sealed class ShardFollower
         Key = key;
         _time = ports.Time;
         _log = log;
-        Chain = new ShardChain(
-            key, new AcceptorSet(ports.Acceptors, options.AcceptorTimeout, ports.Time), ports.Index, ports.Signer, options, log);
+        Chain = new ShardChain(key, new ShardAcceptors(key, ports, options), ports.Index, ports.Signer, options, log);
     }
 
     /// <summary>Which shard.</summary>

@@ -6,9 +6,11 @@ namespace Synod.Runtime;
 /// Drives the slots of a shard for one incarnation: walks to the tip as a new leader, then fills one slot after another.
 /// It keeps the slot's proposer across walks, since a round must never be used twice.
 /// </summary>
-internal sealed class ShardProposer(ProposerId self, AcceptorSet acceptors, ShardChain chain)
+internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, ShardChain chain)
 {
+    // The proposer of the newest slot, and the set that it counts.
     private SlotProposer? _slot;
+    private AcceptorSet? _set;
 
     public ProposerId Self => self;
 
@@ -16,7 +18,7 @@ internal sealed class ShardProposer(ProposerId self, AcceptorSet acceptors, Shar
     /// True from a walk until the next proposal, if there are several acceptors. One that was not among the walk's majority may have a vote
     /// at the tip, and a later walk would complete that block. Only a chosen block ends this.
     /// </summary>
-    public bool MayHideBlock => acceptors.Count > 1 && CurrentSlot().Phase == ProposerPhase.Prepared;
+    public bool MayHideBlock => CurrentSlot().Phase == ProposerPhase.Prepared && _set!.Count > 1;
 
     /// <summary>
     /// Completes and applies all blocks that may have been chosen after our last one. It ends at the tip: a prepared slot in which a
@@ -36,6 +38,7 @@ internal sealed class ShardProposer(ProposerId self, AcceptorSet acceptors, Shar
         {
             // Blocks that a majority of votes shows as chosen need no ballot of ours. The others need a whole round.
             var seen = await chain.CatchUpAsync(cancellationToken);
+            await RenewSetAsync(cancellationToken);
             var slot = CurrentSlot();
             if (yields && (IsAnothers(seen, slot) || (chain.State.Height > start && !IsOurs(chain.State.HeadProposer))))
             {
@@ -76,7 +79,7 @@ internal sealed class ShardProposer(ProposerId self, AcceptorSet acceptors, Shar
     public async ValueTask ConfirmAsync(CancellationToken cancellationToken)
     {
         var slot = CurrentSlot();
-        var answers = await acceptors.ReadAsync(slot.Slot, 1, cancellationToken);
+        var answers = await _set!.ReadAsync(slot.Slot, 1, cancellationToken);
         if (answers.Any(a => a is [var state, ..] && IsAnothers(state.Promised, slot)))
         {
             throw new DeposedException(blockCannotBeChosen: false);
@@ -92,9 +95,20 @@ internal sealed class ShardProposer(ProposerId self, AcceptorSet acceptors, Shar
     private async ValueTask RunAsync(
         SlotProposer slot, SlotRequest request, CancellationToken cancellationToken, bool isOwnBlock = false)
     {
-        if (await acceptors.RunAsync(slot, request, cancellationToken) == ProposerPhase.Preempted)
+        if (await _set!.RunAsync(slot, request, cancellationToken) == ProposerPhase.Preempted)
         {
             throw new DeposedException(blockCannotBeChosen: isOwnBlock && slot.IsRejectedByAll);
+        }
+    }
+
+    // The slot's set is replaced if a change has settled the slot meanwhile. Only a walk may do that: it never proposes in round 0.
+    private async ValueTask RenewSetAsync(CancellationToken cancellationToken)
+    {
+        var set = await acceptors.FindAsync(chain.State, cancellationToken);
+        if (CurrentSlot() is var before && _set!.Number < set.Number)
+        {
+            (_set, _slot) = (set, new SlotProposer(before.Slot, self, set.Count));
+            _slot.Observe(before.Ballot);
         }
     }
 
@@ -103,7 +117,8 @@ internal sealed class ShardProposer(ProposerId self, AcceptorSet acceptors, Shar
         var next = new Slot(chain.State.Height + 1);
         if (_slot?.Slot != next)
         {
-            _slot = new SlotProposer(next, self, acceptors.Count);
+            _set = acceptors.After(chain.State);
+            _slot = new SlotProposer(next, self, _set.Count);
         }
 
         return _slot;

@@ -86,6 +86,10 @@ internal sealed partial class ShardReads(
             : (seen, size);
     }
 
+    /// <inheritdoc cref="ILeadership.MoveAsync"/>
+    public ValueTask<(ulong Slot, Proofs.Hash256 Hash)> MoveAsync(int revision, int set, CancellationToken cancellationToken) =>
+        _leadership.MoveAsync(revision, set, cancellationToken);
+
     private static ulong EndOf(BlockRow block) => block.FirstIndex + (ulong)block.EntryCount;
 }
 
@@ -106,4 +110,8 @@ internal interface ILeadership
     /// </summary>
     /// <exception cref="NotYetException">There is no such block, or the time is in the future.</exception>
     ValueTask ReachAsync(AsOf asOf, CancellationToken cancellationToken);
+
+    /// <summary>Names the next set of acceptors in the chain, if the plan of this revision or a later one is binding.</summary>
+    /// <returns>The last block that a set before this one has decided; 0 if there is none.</returns>
+    ValueTask<(ulong Slot, Proofs.Hash256 Hash)> MoveAsync(int revision, int set, CancellationToken cancellationToken);
 }

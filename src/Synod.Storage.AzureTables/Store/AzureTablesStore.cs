@@ -9,22 +9,31 @@ public sealed record AzureTablesAcceptor(int Number, string Endpoint, ISlotStore
 
 /// <summary>
 /// A store on Azure tables, or on an emulator of them: <c>SynodStore</c> names the store, <c>SynodVotes</c> has the votes, and
-/// <c>SynodCheckpoints</c>, in the first acceptor's service, the newest checkpoints. The index is on the disk of the serving process.
+/// <c>SynodCheckpoints</c>, in the store's home, the newest checkpoints. The index is on the disk of the serving process.
 /// </summary>
 /// <remarks>
 /// Several processes may have the same store open. Acceptors in one storage account share its fate. To separate them, pass one connection
 /// for each acceptor. Every service's row names its store and is compared at every opening. A lost table is reported and never made anew.
 /// </remarks>
-/// <param name="Place">The address of the first acceptor's table service.</param>
+/// <param name="Place">The address of the store's home, at first the table service of the first acceptor.</param>
 /// <param name="StoreId">The store's id: 16 random bytes, as 32 hex digits.</param>
 /// <param name="Origin">The prefix of the shards' origins (docs/formats.md, "Checkpoint").</param>
 /// <param name="ServiceId">The service id of an Orleans cluster on the same tables: it begins the key of every vote.</param>
-/// <param name="Acceptors">All acceptors in the order of their numbers, the lost ones too.</param>
+/// <param name="Acceptors">The acceptors that it had when it was opened, in the order of their numbers, the lost ones too.</param>
 /// <param name="Checkpoints">The signed checkpoints that are kept beside the votes.</param>
 public sealed record AzureTablesStore(
     string Place, string StoreId, string Origin, string ServiceId, IReadOnlyList<AzureTablesAcceptor> Acceptors,
     StoredCheckpoints Checkpoints)
 {
+    /// <summary>The acceptors with their plan, which a service follows.</summary>
+    public required StoreAcceptors Sets { get; init; }
+
+    /// <summary>The connection of the store's home. It may hold a key: never show it.</summary>
+    public required string Home { get; init; }
+
+    /// <summary>Returns the connection of one of <see cref="Acceptors"/> by its number.</summary>
+    public required Func<int, string> ConnectionOf { get; init; }
+
     /// <summary>The store's declared format.</summary>
     public required IStoreFormat Format { get; init; }
 
@@ -41,16 +50,12 @@ public sealed record AzureTablesStore(
     public const string VotesTable = AzureTablesSlotStore.TableName;
 
     /// <summary>Dangers that an operator must know of although the store works: lost acceptors.</summary>
-    public IEnumerable<string> Warnings => Acceptors.Select(acceptor => acceptor.Lost).OfType<string>();
+    public IEnumerable<string> Warnings => Sets.Warnings;
 
     /// <summary>The ports for mending its votes. Only gaps are looked for, since reading all records costs money.</summary>
     /// <param name="notes">Keeps the progress of the search.</param>
     public MendingPorts Mending(ICheckNotes notes) =>
-        new(() => [.. Acceptors.Select(one => new MendedAcceptor(one.Number, one.Store))], notes,
-            new CryptographicEntropy(), TimeProvider.System)
-        {
-            ChecksRecords = false,
-        };
+        MendingPorts.Of(Sets, notes, new CryptographicEntropy(), TimeProvider.System) with { ChecksRecords = false };
 
     /// <summary>Opens a store, or creates one where there is none.</summary>
     /// <param name="connections">One connection for all acceptors, or one for each (<see cref="TableServices"/>).</param>
@@ -72,13 +77,12 @@ public sealed record AzureTablesStore(
         ArgumentNullException.ThrowIfNull(connections);
         ArgumentNullException.ThrowIfNull(signerOf);
         ArgumentNullException.ThrowIfNull(clock);
-        var count = connections.Count > 1 ? acceptors ?? connections.Count : acceptors;
         AzureTablesStoreException.ThrowIf(
-            StoreOptions.Fault(count, origin)
+            StoreOptions.Fault(acceptors, origin)
             ?? ServiceIds.Fault(serviceId)
-            ?? (connections.Count == 0 ? "A store needs a connection." : null)
-            ?? Misfit(connections.Count, count));
-        return await new StoreOpening(StoreTables.Of(connections), count, origin, serviceId, signerOf, clock).OpenAsync(cancellationToken);
+            ?? (connections.Count == 0 ? "A store needs a connection." : null));
+        var opening = new StoreOpening(StoreTables.Of(connections), acceptors, origin, serviceId, signerOf, clock);
+        return await opening.OpenAsync(cancellationToken);
     }
 
     /// <summary>
@@ -89,17 +93,37 @@ public sealed record AzureTablesStore(
     public static async Task<AzureTablesStore> ReadAsync(
         IReadOnlyList<string> connections, string? serviceId, CancellationToken cancellationToken)
     {
-        var services = StoreTables.Of(connections);
-        var first = await services[0].FindFirstAsync(cancellationToken) ?? throw new AzureTablesStoreException(
-            $"'{services[0]}' does not hold the first acceptor of a store. Give the connections in the order of their acceptors.");
+        var search = await StoreSearch.RunAsync(StoreTables.Of(connections), cancellationToken);
+        var (home, first) = search.Home ?? throw search.Homeless ?? (Exception?)search.Failure
+            ?? new AzureTablesStoreException($"'{search.Services[0]}' does not hold the first acceptor of a store.");
         AzureTablesStoreException.ThrowIf(
             ServiceIds.Fault(serviceId)
-            ?? ServiceIds.Difference(services[0].ToString(), first.ServiceId, serviceId)
-            ?? Misfit(services.Count, first.Acceptors));
-        return await StoreTables.OpenAsync(services, first, howLong: "", cancellationToken);
+            ?? ServiceIds.Difference(home.ToString(), first.ServiceId, serviceId)
+            ?? (first.Plan is null ? Misfit(search.Services.Count, first.Acceptors) : null));
+        return await TableAcceptors.OpenStoreAsync(search, home, first, howLong: "", cancellationToken);
     }
 
-    private static string? Misfit(int connections, int? acceptors) => connections <= 1 || connections == acceptors ? null
+    /// <summary>Gives a store whose home is lost another one, without keys of callers. No service may run on the store.</summary>
+    /// <param name="connections">The connections of the acceptors that are left.</param>
+    /// <param name="home">The connection of the new home.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>False if one of the connections leads to a home: then nothing was changed.</returns>
+    /// <exception cref="AzureTablesStoreException">The connections do not lead to a majority of the acceptors.</exception>
+    public static async Task<bool> MoveHomeAsync(IReadOnlyList<string> connections, string home, CancellationToken cancellationToken)
+    {
+        var search = await StoreSearch.RunAsync(StoreTables.Of([.. connections, home]), cancellationToken);
+        if (search.Home is null)
+        {
+            await search.MoveHomeAsync(search.Services[^1], cancellationToken);
+        }
+
+        return search.Home is null;
+    }
+
+    // A record would print the connection.
+    private bool PrintMembers(System.Text.StringBuilder builder) => builder.Append(Place).Length > 0;
+
+    internal static string? Misfit(int connections, int? acceptors) => connections <= 1 || connections == acceptors ? null
         : $"There are {connections} connections and {StoreOptions.Count(acceptors!.Value)}; give one connection, or one for each.";
 }
 

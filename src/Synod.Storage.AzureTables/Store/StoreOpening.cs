@@ -18,17 +18,21 @@ internal sealed class StoreOpening(
     {
         try
         {
-            await services[0].Store.CreateIfMissingAsync(cancellationToken);
-            var first = await ReadFirstAsync(cancellationToken) ?? await RefuseOthersAsync(cancellationToken);
-            var signer = signerOf(first is null);
-            first ??= await BeginAsync(Hash(signer), cancellationToken);
-            Recognise(first, signer);
+            var search = await SearchAsync(cancellationToken);
+            var signer = signerOf(search.Home is null);
+            var (home, first) = search.Home ?? (services[0], await BeginAsync(Hash(signer), cancellationToken));
+            Recognise(home, first, signer);
             if (!first.Complete)
             {
                 await FinishAsync(first, cancellationToken);
             }
 
-            return await OpenAsync(first, cancellationToken);
+            var store = await TableAcceptors.OpenStoreAsync(search, home, first, " until the next start", cancellationToken);
+            var (count, majority) = (store.Acceptors.Count, (store.Acceptors.Count / 2) + 1);
+            AzureTablesStoreException.ThrowIf(count - store.Warnings.Count() >= majority ? null
+                : $"The store in '{home}' has {StoreOptions.Count(count)} and needs {majority} to work. "
+                    + string.Join(' ', store.Warnings));
+            return store;
         }
         catch (Exception error) when (error is StoreException or FormatException)
         {
@@ -41,71 +45,54 @@ internal sealed class StoreOpening(
 
     private static string Hash(ReadOnlyMemory<byte> publicKey) => Convert.ToHexStringLower(SHA256.HashData(publicKey.Span));
 
-    private ValueTask<StoreRow?> ReadFirstAsync(CancellationToken cancellationToken) =>
-        StoreRow.ReadAsync(services[0].Store, 1, cancellationToken);
-
-    // Refuses a service that has another acceptor's row while the first acceptor's is missing: a new store would orphan those votes.
-    // Another process may be creating the store just now. It writes the first row before the others, so a second read finds it.
-    private async Task<StoreRow?> RefuseOthersAsync(CancellationToken cancellationToken)
+    // Refuses services that have other acceptors' rows while the home is missing: a new store would orphan those votes.
+    // Another process may be creating the store just now. It writes the first row before the others, so a second search finds it.
+    private async Task<StoreSearch> SearchAsync(CancellationToken cancellationToken)
     {
-        foreach (var service in services)
+        var search = await StoreSearch.RunAsync(services, cancellationToken);
+        if (search is { Home: null, Homeless: not null })
         {
-            await service.Store.CreateIfMissingAsync(cancellationToken);
-            if (await StoreRow.FindAnyAsync(service.Store, cancellationToken) is { } found)
-            {
-                return await ReadFirstAsync(cancellationToken) ?? throw new AzureTablesStoreException(
-                    $"'{service}' holds acceptor {found.Acceptor} of store {found.StoreId}, whose first is not in '{services[0]}'. "
-                    + "Give the connections in the order of their acceptors, or empty services for a new store.");
-            }
+            search = await StoreSearch.RunAsync(services, cancellationToken);
         }
 
-        return null;
+        return search.Home is null && (search.Homeless ?? (Exception?)search.Failure) is { } refusal ? throw refusal : search;
     }
 
     private async Task<StoreRow> BeginAsync(string signingKey, CancellationToken cancellationToken)
     {
         var id = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16));
+        var count = acceptors ?? services.Count;
+        AzureTablesStoreException.ThrowIf(StoreOptions.Fault(count, null) ?? AzureTablesStore.Misfit(services.Count, count));
         var row = new StoreRow(
-            id, 1, acceptors ?? StoreOptions.DefaultAcceptors, origin ?? StoreOptions.DefaultOrigin(id), serviceId ?? ServiceIds.Default,
+            id, 1, count, origin ?? StoreOptions.DefaultOrigin(id), serviceId ?? ServiceIds.Default,
             clock.GetUtcNow().ToString("O", CultureInfo.InvariantCulture), signingKey, Complete: false);
+        await services[0].Store.CreateIfMissingAsync(cancellationToken);
         await services[0].Store.WriteAsync(row.ToEntity(), version: null, cancellationToken);
 
         // The stored row defines the store, whether this process or another wrote it.
-        return await ReadFirstAsync(cancellationToken)
+        return await StoreRow.ReadAsync(services[0].Store, 1, cancellationToken)
             ?? throw new AzureTablesStoreException($"The store in '{services[0]}' was deleted while it was created. Try again.");
     }
 
-    private void Recognise(StoreRow first, ICheckpointSigner signer) => AzureTablesStoreException.ThrowIf(
-        StoreOptions.Difference(services[0].ToString(), (first.Acceptors, first.Origin), acceptors, origin)
-        ?? ServiceIds.Difference(services[0].ToString(), first.ServiceId, serviceId)
+    private void Recognise(StoreTables home, StoreRow first, ICheckpointSigner signer) => AzureTablesStoreException.ThrowIf(
+        (first.Plan is null ? AzureTablesStore.Misfit(services.Count, acceptors ?? services.Count) : null)
+        ?? StoreOptions.Difference(
+            home.ToString(), (StoreOptions.CountToCompare(first.Acceptors, first.PlanOrFirst, acceptors), first.Origin),
+            acceptors ?? (first.Plan is null && services.Count > 1 ? services.Count : null), origin)
+        ?? (first.Complete || home == services[0] ? null : $"The creation of the store was interrupted. Give '{home}' first.")
+        ?? ServiceIds.Difference(home.ToString(), first.ServiceId, serviceId)
         ?? (signer.Keys.All.Any(key => Hash(key.PublicKey) == first.SigningKey) ? null
-            : $"The signing key is not that of the store in '{services[0]}': SHA-256 of its public half is {Hash(signer)}, "
+            : $"The signing key is not that of the store in '{home}': SHA-256 of its public half is {Hash(signer)}, "
                 + $"and the store's is {first.SigningKey}. Give the store's own key."));
 
     private async Task FinishAsync(StoreRow first, CancellationToken cancellationToken)
     {
         for (var number = 1; number <= first.Acceptors; number++)
         {
-            var tables = StoreTables.With(services, number);
-            await tables.Store.CreateIfMissingAsync(cancellationToken);
-            await tables.Votes.CreateIfMissingAsync(cancellationToken);
-            if (number > 1)
-            {
-                await tables.Store.WriteAsync((first with { Acceptor = number }).ToEntity(), version: null, cancellationToken);
-            }
+            await StoreTables.With(services, number).CreateAsync(first with { Acceptor = number }, cancellationToken);
         }
 
         // A conflict means that another process has finished the creation.
         await services[0].Store.WriteAsync((first with { Complete = true }).ToEntity(), first.ETag, cancellationToken);
-    }
-
-    private async Task<AzureTablesStore> OpenAsync(StoreRow first, CancellationToken cancellationToken)
-    {
-        var store = await StoreTables.OpenAsync(services, first, " until the next start", cancellationToken);
-        var majority = (first.Acceptors / 2) + 1;
-        AzureTablesStoreException.ThrowIf(first.Acceptors - store.Warnings.Count() >= majority ? null
-            : $"The store in '{services[0]}' has {StoreOptions.Count(first.Acceptors)} and needs {majority} to work. "
-                + string.Join(' ', store.Warnings));
-        return store;
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using Azure.Data.Tables;
 using Synod.Ledger;
 
@@ -8,8 +9,8 @@ namespace Synod.Storage.AzureTables;
 /// The description of a store and of the acceptor in this table service: written at the creation, compared at every opening.
 /// </summary>
 /// <param name="StoreId">The store: 16 random bytes, in hex.</param>
-/// <param name="Acceptor">The acceptor's number, from 1.</param>
-/// <param name="Acceptors">How many acceptors the store has: 1, 3, 5 or 7.</param>
+/// <param name="Acceptor">The acceptor's number, from 1; 0 in the row of a home that has taken the first one's place.</param>
+/// <param name="Acceptors">How many acceptors the store began with: 1, 3, 5 or 7.</param>
 /// <param name="Origin">The prefix of the shards' origins (docs/formats.md, "Checkpoint").</param>
 /// <param name="ServiceId">The prefix of the keys of the votes.</param>
 /// <param name="CreatedAt">When the store was created, RFC 3339.</param>
@@ -26,15 +27,25 @@ internal sealed record StoreRow(
 
     private const string PartitionKey = "store";
 
+    /// <summary>The plan of the acceptors; null while they are the first ones. That of the home counts, the others are copies.</summary>
+    public AcceptorPlan? Plan { get; init; }
+
+    /// <summary><see cref="Plan"/>, or the one that the store began with.</summary>
+    public AcceptorPlan PlanOrFirst => Plan ?? AcceptorPlan.First(Acceptors);
+
     /// <summary>Reads an acceptor's row; null if there is none.</summary>
     /// <exception cref="FormatException">This program does not understand it.</exception>
     public static async ValueTask<StoreRow?> ReadAsync(StoreTable table, int acceptor, CancellationToken cancellationToken) =>
         await table.GetAsync(PartitionKey, RowKey(acceptor), cancellationToken) is { } entity ? Of(entity) : null;
 
-    /// <summary>Reads the first existing row of any acceptor; null if there is none.</summary>
-    /// <exception cref="FormatException">This program does not understand it.</exception>
-    public static async ValueTask<StoreRow?> FindAnyAsync(StoreTable table, CancellationToken cancellationToken) =>
-        await table.QueryAsync($"PartitionKey eq '{PartitionKey}'", 1, cancellationToken) is [var entity] ? Of(entity) : null;
+    /// <summary>Reads all rows, in the order of their numbers.</summary>
+    /// <exception cref="FormatException">This program does not understand one.</exception>
+    public static async ValueTask<IReadOnlyList<StoreRow>> ReadAllAsync(StoreTable table, CancellationToken cancellationToken) =>
+        [.. (await table.QueryAsync($"PartitionKey eq '{PartitionKey}'", 1_000, cancellationToken))
+            .Select(Of).OrderBy(row => row.Acceptor)];
+
+    /// <summary>The row with a plan. An older program, which would ask the first acceptors, refuses its format.</summary>
+    public StoreRow With(AcceptorPlan plan) => this with { Plan = plan, Format = Math.Max(Format, StoreFormats.WithAcceptorPlans) };
 
     public TableEntity ToEntity() => new(PartitionKey, RowKey(Acceptor))
     {
@@ -47,12 +58,27 @@ internal sealed record StoreRow(
         ["CreatedAt"] = CreatedAt,
         ["SigningKey"] = SigningKey,
         ["Complete"] = Complete ? 1L : 0L,
+        ["Plan"] = Plan is null ? null : JsonSerializer.Serialize(Plan, MachineJson.Options),
     };
 
     /// <summary>True if both are rows of one store.</summary>
     public bool IsOfStore(StoreRow other) => StoreId == other.StoreId && Acceptors == other.Acceptors;
 
     private static string RowKey(int acceptor) => string.Create(CultureInfo.InvariantCulture, $"acceptor-{acceptor}");
+
+    private static AcceptorPlan PlanOf(string text)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<AcceptorPlan>(text, MachineJson.Options) is { IsPlausible: true } plan
+                ? plan
+                : throw new JsonException();
+        }
+        catch (JsonException error)
+        {
+            throw new FormatException("its plan of the acceptors makes no sense", error);
+        }
+    }
 
     private static StoreRow Of(TableEntity entity)
     {
@@ -69,7 +95,10 @@ internal sealed record StoreRow(
         var row = new StoreRow(
             Get<string>("StoreId"), (int)Get<long>("Acceptor"), (int)Get<long>("Acceptors"), Get<string>("Origin"),
             entity.ContainsKey("ServiceId") ? Get<string>("ServiceId") : ServiceIds.Default, Get<string>("CreatedAt"),
-            Get<string>("SigningKey"), Get<long>("Complete") != 0, format, entity.ETag.ToString());
+            Get<string>("SigningKey"), Get<long>("Complete") != 0, format, entity.ETag.ToString())
+        {
+            Plan = entity.ContainsKey("Plan") ? PlanOf(Get<string>("Plan")) : null,
+        };
         return row.StoreId.Length == 32 && StoreOptions.IsSetSize(row.Acceptors) && StoreOptions.IsOrigin(row.Origin)
             && ServiceIds.IsOne(row.ServiceId)
             ? row
@@ -81,44 +110,7 @@ internal sealed record StoreRow(
     }
 }
 
-/// <summary>The format in the rows of a store's acceptors.</summary>
-/// <param name="services">The table services: one for all acceptors, or one for each.</param>
-/// <param name="store">The first acceptor's row.</param>
-internal sealed class StoredFormat(IReadOnlyList<StoreTables> services, StoreRow store) : IStoreFormat
-{
-    public async ValueTask RaiseAsync(int format, CancellationToken cancellationToken)
-    {
-        for (var acceptor = 1; acceptor <= store.Acceptors; acceptor++)
-        {
-            try
-            {
-                await RaiseAsync(acceptor, format, cancellationToken);
-            }
-            catch (StoreException) when (acceptor > 1)
-            {
-                // This write may be lost: every opening reads the first row before all others.
-            }
-        }
-    }
-
-    private async ValueTask RaiseAsync(int acceptor, int format, CancellationToken cancellationToken)
-    {
-        var table = StoreTables.With(services, acceptor).Store;
-        string? written = null;
-        while (written is null)
-        {
-            if (await StoreRow.ReadAsync(table, acceptor, cancellationToken) is not { } row || row.Format >= format)
-            {
-                return;
-            }
-
-            // Null if another process was first.
-            written = await table.WriteAsync((row with { Format = format }).ToEntity(), row.ETag, cancellationToken);
-        }
-    }
-}
-
-/// <summary>The access keys of a store, in a row beside that of the first acceptor.</summary>
+/// <summary>The access keys of a store, in a row of its home.</summary>
 /// <param name="table">The table with the acceptors' rows.</param>
 internal sealed class AccessRow(StoreTable table) : IAccessStore
 {

@@ -3,59 +3,42 @@ using Azure.Data.Tables;
 namespace Synod.Storage.AzureTables;
 
 /// <summary>The tables of one table service.</summary>
-internal sealed class StoreTables(TableServiceClient service)
+internal sealed class StoreTables
 {
+    private readonly TableServiceClient _service;
+
+    /// <summary>Connects to a service; nothing is sent yet.</summary>
+    /// <exception cref="AzureTablesStoreException">The connection is invalid.</exception>
+    public StoreTables(string connection)
+    {
+        (Connection, _service) = (connection, TableServices.Connect(connection, new RepeatedWrites(), transport: null));
+        (Store, Votes) = (new(_service, StoreRow.TableName), new(_service, AzureTablesSlotStore.TableName));
+    }
+
+    /// <summary>The connection, which may hold a key: never show it.</summary>
+    public string Connection { get; }
+
     /// <summary>The table that identifies the store and its acceptors.</summary>
-    public StoreTable Store { get; } = new(service, StoreRow.TableName);
+    public StoreTable Store { get; }
 
     /// <summary>The votes.</summary>
-    public StoreTable Votes { get; } = new(service, AzureTablesSlotStore.TableName);
+    public StoreTable Votes { get; }
 
     /// <summary>The tables of the services that the connections lead to.</summary>
     /// <exception cref="AzureTablesStoreException">A connection is invalid.</exception>
-    public static IReadOnlyList<StoreTables> Of(IEnumerable<string> connections) =>
-        [.. connections.Select(connection => new StoreTables(TableServices.Connect(connection, new RepeatedWrites(), transport: null)))];
+    public static IReadOnlyList<StoreTables> Of(IEnumerable<string> connections) => [.. connections.Select(one => new StoreTables(one))];
 
-    /// <summary>The tables of an acceptor: one service has all acceptors, or each has its own service.</summary>
+    /// <summary>The tables of an acceptor of a new store: one service has all acceptors, or each has its own service.</summary>
     public static StoreTables With(IReadOnlyList<StoreTables> services, int acceptor) =>
         services.Count == 1 ? services[0] : services[acceptor - 1];
 
-    /// <summary>
-    /// Opens an existing store. A lost acceptor is reported to the operator and never recreated: without its votes it could let two blocks
-    /// be chosen in one slot.
-    /// </summary>
-    public static async Task<AzureTablesStore> OpenAsync(
-        IReadOnlyList<StoreTables> services, StoreRow first, string howLong, CancellationToken cancellationToken)
-    {
-        var acceptors = new List<AzureTablesAcceptor>();
-        for (var number = 1; number <= first.Acceptors; number++)
-        {
-            var tables = With(services, number);
-            var why = await tables.FindLossAsync(first, number, cancellationToken);
-            acceptors.Add(new AzureTablesAcceptor(
-                number,
-                tables.ToString(),
-                why is null ? new AzureTablesSlotStore(tables.Votes, first.ServiceId, number) : null,
-                why is null ? null : $"Acceptor {number} of {first.Acceptors} is lost{howLong}. {why}"));
-        }
-
-        return new AzureTablesStore(
-            services[0].ToString(), first.StoreId, first.Origin, first.ServiceId, acceptors, services[0].Checkpoints())
-        {
-            Format = new StoredFormat(services, first),
-            Access = new AccessRow(services[0].Store),
-            BackupNote = new BackupNoteRow(services[0].Store),
-            Processes = new TableProcesses(services[0].Store),
-        };
-    }
-
-    /// <summary>Reads the first acceptor's row; null if it is not here. Creates nothing.</summary>
-    /// <exception cref="AzureTablesStoreException">This program does not understand it.</exception>
-    public async Task<StoreRow?> FindFirstAsync(CancellationToken cancellationToken)
+    /// <summary>Reads the rows of the acceptors that are here. Creates nothing.</summary>
+    /// <exception cref="AzureTablesStoreException">This program does not understand them.</exception>
+    public async Task<IReadOnlyList<StoreRow>> ReadRowsAsync(CancellationToken cancellationToken)
     {
         try
         {
-            return await Store.ExistsAsync(cancellationToken) ? await StoreRow.ReadAsync(Store, 1, cancellationToken) : null;
+            return await Store.ExistsAsync(cancellationToken) ? await StoreRow.ReadAllAsync(Store, cancellationToken) : [];
         }
         catch (FormatException error)
         {
@@ -63,12 +46,40 @@ internal sealed class StoreTables(TableServiceClient service)
         }
     }
 
+    /// <summary>Creates the tables that are missing, and an acceptor's row unless it is there.</summary>
+    public async Task CreateAsync(StoreRow row, CancellationToken cancellationToken)
+    {
+        await Store.CreateIfMissingAsync(cancellationToken);
+        await Votes.CreateIfMissingAsync(cancellationToken);
+        await Store.WriteAsync(row.ToEntity(), version: null, cancellationToken);
+    }
+
+    /// <summary>Changes an acceptor's row, if it is here.</summary>
+    /// <param name="acceptor">Its number.</param>
+    /// <param name="change">Returns the new row; null to keep the one that it gets.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>True if this call has written the row.</returns>
+    public async Task<bool> ChangeRowAsync(int acceptor, Func<StoreRow, StoreRow?> change, CancellationToken cancellationToken)
+    {
+        while (await StoreRow.ReadAsync(Store, acceptor, cancellationToken) is { } row && change(row) is { } changed)
+        {
+            // Null if another process was first.
+            if (await Store.WriteAsync(changed.ToEntity(), row.ETag, cancellationToken) is not null)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>The service's address, for an operator.</summary>
-    public override string ToString() => service.Uri.AbsoluteUri.TrimEnd('/');
+    public override string ToString() => _service.Uri.AbsoluteUri.TrimEnd('/');
 
-    private StoredCheckpoints Checkpoints() => new(service);
+    public StoredCheckpoints Checkpoints() => new(_service);
 
-    private async ValueTask<string?> FindLossAsync(StoreRow store, int number, CancellationToken cancellationToken)
+    /// <summary>Why an acceptor of a store is not here; null if it is.</summary>
+    public async ValueTask<string?> FindLossAsync(StoreRow store, int number, CancellationToken cancellationToken)
     {
         try
         {

@@ -12,9 +12,9 @@ internal static class CopyCheck
     /// <summary>
     /// A warning for a copy; null for the original. A store without <c>synod.files</c> gets one, and is an original from then on.
     /// </summary>
-    public static string? Warning(StoreFiles files, int acceptors)
+    public static string? Warning(StoreFiles files)
     {
-        var now = Enumerable.Range(1, acceptors).Select(files.Acceptor).Where(File.Exists)
+        var now = Directory.EnumerateFiles(files.Root, "acceptor-*.db").Order(StringComparer.Ordinal)
             .Select(path => (Name: Path.GetFileName(path), Time: CreationTime(path))).Where(file => file.Time is not null)
             .Select(file => string.Create(CultureInfo.InvariantCulture, $"{file.Name} {file.Time:O}")).ToArray();
         var noted = File.Exists(files.Creation) ? File.ReadAllLines(files.Creation) : [];

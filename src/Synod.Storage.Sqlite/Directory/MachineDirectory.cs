@@ -35,7 +35,7 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
     /// <exception cref="StoreDirectoryException">The file cannot be read, or this program does not understand it.</exception>
     public static MachineDescription? Describe(string path) => StoreManifest.ReadMachine(StoreFiles.In(path).Manifest);
 
-    /// <summary>Opens a machine's directory, or claims one that is missing or empty.</summary>
+    /// <summary>Opens a machine's directory, or claims one that is missing, empty or a single server's.</summary>
     /// <param name="path">The directory.</param>
     /// <param name="wanted">The description of a new directory. An existing one takes its addresses and its key's path.</param>
     /// <param name="restored">The backup that a new acceptor is filled with; null for none.</param>
@@ -51,10 +51,10 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
             StoreDirectoryException.ThrowIf(
                 DirectoryLock.IsHeld(files.MachineLock) ? $"Another process has '{files.Root}' open. Stop it first." : null);
             var found = Describe(path);
-            StoreDirectoryException.ThrowIf(found is null ? FaultOfNew(files) : Difference(files.Root, found, wanted));
-            var description = found is null ? wanted
+            StoreDirectoryException.ThrowIf(found is null ? null : Difference(files.Root, found, wanted));
+            var description = found is null ? FirstMachine.Describe(files, wanted)
                 : found.Store is null ? wanted with { Id = found.Id }
-                : found with { Machines = wanted.Machines, Key = wanted.Key };
+                : found with { Machines = found.Plan is null ? wanted.Machines : found.Machines, Key = wanted.Key };
 
             // The id is durable before any other machine hears of it. An unchanged file is not written, so a full disk stops no start.
             if (found is null || TextOf(found) != TextOf(description))
@@ -112,12 +112,14 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    public ValueTask<ISlotStore> OpenVotesAsync(MachineDescription description)
+    public async ValueTask<ISlotStore> OpenVotesAsync(MachineDescription description)
     {
         ArgumentNullException.ThrowIfNull(description);
         var path = _files.Acceptor(description.Place);
+        await (_votes?.RetireAsync() ?? default);
+        _votes = null;
         return File.Exists(path)
-            ? new(_votes = SqliteSlotStore.Open(path, IdentityOf(description)))
+            ? _votes = SqliteSlotStore.Open(path, IdentityOf(description))
             : throw new CorruptRecordException($"Its file '{path}' is missing.");
     }
 
@@ -150,26 +152,20 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
         await _held.DisposeAsync();
     }
 
-    private static AcceptorIdentity IdentityOf(MachineDescription machine) => new(machine.Store!, machine.Place, machine.Machines.Count);
+    private static AcceptorIdentity IdentityOf(MachineDescription machine) =>
+        new(machine.Store!, machine.Place, machine.FirstCount ?? machine.Machines.Count);
 
     private static string TextOf(MachineDescription description) => JsonSerializer.Serialize(description, MachineJson.Indented) + "\n";
 
     // .NET reports a file that has reached the process's size limit as an argument out of range.
     private static bool IsOfTheDisk(Exception error) => error is IOException or UnauthorizedAccessException or ArgumentOutOfRangeException;
 
-    private static string? FaultOfNew(StoreFiles files) =>
-        File.Exists(files.Manifest)
-            ? $"'{files.Root}' is the directory of a single server. To go on with several machines, stop the server, run 'synod backup', "
-                + "and then 'synod restore FOLDER --replace --machines ...' on each machine, with a new directory."
-        : File.Exists(files.Access)
-            ? $"'{files.Access}' has keys, which machines do not read. Delete it, and use --first-key, or 'synod key create' once they run."
-        : null;
-
     private static string? Difference(string root, MachineDescription found, MachineDescription wanted) => found.Store is null
         ? found.Backup is not null && wanted.Backup is null ? $"The restore in '{root}' was interrupted. Repeat it." : null
         : wanted.Backup is not null ? $"There is a store in '{root}' already."
         : StoreOptions.Difference(
-            root, (found.Machines.Count, found.Origin ?? StoreOptions.DefaultOrigin(found.Store)), wanted.Machines.Count, wanted.Origin);
+            root, (found.Machines.Count, found.Origin ?? StoreOptions.DefaultOrigin(found.Store)),
+            found.Plan is null ? wanted.Machines.Count : null, wanted.Origin);
 
     private static void DeleteVotes(string path)
     {

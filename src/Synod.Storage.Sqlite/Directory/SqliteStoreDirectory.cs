@@ -18,10 +18,12 @@ namespace Synod.Storage.Sqlite;
 /// </remarks>
 public sealed class SqliteStoreDirectory : IAsyncDisposable
 {
+    private readonly IReadOnlyList<string> _warnings;
+
     internal SqliteStoreDirectory(
         StoreFiles files,
         StoreManifest manifest,
-        IReadOnlyList<SqliteAcceptor> acceptors,
+        DirectoryAcceptors acceptors,
         SqliteShardIndex index,
         PemCheckpointSigner signer,
         IReadOnlyList<string> warnings)
@@ -32,10 +34,10 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
         StoreId = manifest.StoreId;
         Origin = manifest.Origin;
         CreatedAt = manifest.CreatedAt;
-        Acceptors = acceptors;
+        Sets = acceptors;
         Index = index;
         Signer = signer;
-        Warnings = warnings;
+        _warnings = warnings;
     }
 
     /// <summary>The directory's full path.</summary>
@@ -56,8 +58,11 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
     /// <summary>When the store was created.</summary>
     public DateTimeOffset CreatedAt { get; }
 
-    /// <summary>All acceptors in the order of their numbers, including lost ones. A majority is available.</summary>
-    public IReadOnlyList<SqliteAcceptor> Acceptors { get; }
+    /// <summary>The acceptors that it has now, in the order of their numbers, including lost ones.</summary>
+    public IReadOnlyList<SqliteAcceptor> Acceptors => Sets.Base;
+
+    /// <summary>The acceptors with their plan, which a service follows.</summary>
+    public DirectoryAcceptors Sets { get; }
 
     /// <summary>The index of all shards.</summary>
     public SqliteShardIndex Index { get; }
@@ -68,13 +73,12 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
     /// <summary>
     /// Dangers that an operator must know of although the store works: lost acceptors, a copy, a network share, a key that others can read.
     /// </summary>
-    public IReadOnlyList<string> Warnings { get; }
+    public IReadOnlyList<string> Warnings => [.. Sets.Warnings, .. _warnings];
 
     /// <summary>The ports for mending its votes.</summary>
     /// <param name="index">The index of the process, if that is not the directory's.</param>
-    public MendingPorts Mending(SqliteShardIndex? index = null) => new(
-        () => [.. Acceptors.Select(one => new MendedAcceptor(one.Number, one.Store))], new CheckNotesFile(index ?? Index),
-        new CryptographicEntropy(), TimeProvider.System);
+    public MendingPorts Mending(SqliteShardIndex? index = null) =>
+        MendingPorts.Of(Sets, new CheckNotesFile(index ?? Index), new CryptographicEntropy(), TimeProvider.System);
 
     /// <summary>Opens a store, or creates one in a directory that is missing or empty.</summary>
     /// <param name="path">The directory.</param>
@@ -101,7 +105,8 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
             StoreCreation.PrepareDirectory(files);
             using var held = DirectoryLock.Take(files.Lock);
             var manifest = StoreManifest.Read(files.Manifest) ?? StoreCreation.Begin(files, acceptors, origin, clock);
-            StoreDirectoryException.ThrowIf(StoreOptions.Difference(files.Root, (manifest.Acceptors, manifest.Origin), acceptors, origin));
+            var count = StoreOptions.CountToCompare(manifest.Acceptors, manifest.PlanOrFirst(), acceptors);
+            StoreDirectoryException.ThrowIf(StoreOptions.Difference(files.Root, (count, manifest.Origin), acceptors, origin));
             if (!manifest.Complete)
             {
                 manifest = StoreCreation.Finish(files, manifest);
@@ -151,11 +156,7 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
     /// <summary>Waits for running operations, then closes all files.</summary>
     public async ValueTask DisposeAsync()
     {
-        foreach (var store in Acceptors.Select(acceptor => acceptor.Store).OfType<SqliteSlotStore>())
-        {
-            await store.DisposeAsync();
-        }
-
+        await Sets.DisposeAsync();
         await Index.DisposeAsync();
         Signer.Dispose();
     }

@@ -1,3 +1,5 @@
+using Synod.Ledger;
+
 namespace Synod.Storage.Sqlite;
 
 /// <summary>
@@ -10,13 +12,16 @@ namespace Synod.Storage.Sqlite;
 /// </remarks>
 public sealed class SqliteStoreReader : IAsyncDisposable
 {
-    private SqliteStoreReader(
-        string root, StoreManifest manifest, IReadOnlyList<SqliteAcceptor> acceptors, SqliteShardIndex? index, string? indexLost)
+    private readonly DirectoryAcceptors _acceptors;
+
+    private SqliteStoreReader(string root, StoreManifest manifest, DirectoryAcceptors acceptors, SqliteShardIndex? index, string? indexLost)
     {
         Root = root;
         StoreId = manifest.StoreId;
         Origin = manifest.Origin;
-        Acceptors = acceptors;
+        _acceptors = acceptors;
+        Acceptors = acceptors.Base;
+        Set = new AcceptorSetId(acceptors.Store, acceptors.Plan.Set);
         Index = index;
         IndexLost = indexLost;
     }
@@ -33,6 +38,9 @@ public sealed class SqliteStoreReader : IAsyncDisposable
     /// <summary>All acceptors in the order of their numbers, the lost ones too.</summary>
     public IReadOnlyList<SqliteAcceptor> Acceptors { get; }
 
+    /// <summary>The set that these are.</summary>
+    public AcceptorSetId Set { get; }
+
     /// <summary>The index; null if it cannot be read. It is derived data: checkpoints and leaf hashes, for a second opinion.</summary>
     public SqliteShardIndex? Index { get; }
 
@@ -45,9 +53,8 @@ public sealed class SqliteStoreReader : IAsyncDisposable
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
         var files = StoreFiles.In(path);
-        var manifest = StoreManifest.Read(files.Manifest)
-            ?? throw new StoreDirectoryException($"'{files.Root}' is no data directory: it has no synod.json.");
-        var acceptors = Enumerable.Range(1, manifest.Acceptors).Select(n => OpenAcceptor(files, manifest, n)).ToArray();
+        var manifest = StoreManifest.Require(files);
+        var acceptors = new DirectoryAcceptors(files, manifest, readsOnly: true);
         try
         {
             return new SqliteStoreReader(
@@ -62,28 +69,10 @@ public sealed class SqliteStoreReader : IAsyncDisposable
     /// <summary>Waits for running operations, then closes all files.</summary>
     public async ValueTask DisposeAsync()
     {
-        foreach (var store in Acceptors.Select(acceptor => acceptor.Store).OfType<SqliteSlotStore>())
-        {
-            await store.DisposeAsync();
-        }
-
+        await _acceptors.DisposeAsync();
         if (Index is { } index)
         {
             await index.DisposeAsync();
-        }
-    }
-
-    private static SqliteAcceptor OpenAcceptor(StoreFiles files, StoreManifest manifest, int number)
-    {
-        var path = files.Acceptor(number);
-        try
-        {
-            var identity = new AcceptorIdentity(manifest.StoreId, number, manifest.Acceptors);
-            return new SqliteAcceptor(number, path, SqliteSlotStore.OpenToRead(path, identity), null);
-        }
-        catch (StoreException error)
-        {
-            return new SqliteAcceptor(number, path, null, $"Acceptor {number} of {manifest.Acceptors} is lost. {error.Message}");
         }
     }
 }

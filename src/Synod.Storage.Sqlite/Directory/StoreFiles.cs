@@ -32,6 +32,9 @@ internal sealed record StoreFiles(string Root)
 
     public string MachineNotes => Path.Combine(Root, "notes.json");
 
+    /// <summary>The file of an acceptor, in this directory or in the one that its place names.</summary>
+    public string Acceptor(AcceptorPlace place) => (place.At.Length == 0 ? this : new StoreFiles(place.At)).Acceptor(place.Number);
+
     public string Acceptor(int number) =>
         Path.Combine(Root, string.Create(CultureInfo.InvariantCulture, $"acceptor-{number}.db"));
 

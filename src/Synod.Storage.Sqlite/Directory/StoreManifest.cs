@@ -22,7 +22,7 @@ internal sealed record StoreManifest
     /// <summary>16 random bytes, in hex.</summary>
     public required string StoreId { get; init; }
 
-    /// <summary>How many acceptors there are: 1, 3, 5 or 7.</summary>
+    /// <summary>How many acceptors the store began with: 1, 3, 5 or 7. The file of every acceptor names this number.</summary>
     public required int Acceptors { get; init; }
 
     /// <summary>The prefix of the shards' origins (docs/formats.md, "Checkpoint").</summary>
@@ -37,7 +37,20 @@ internal sealed record StoreManifest
     /// <summary>False from the moment the directory is claimed until all of its files are there.</summary>
     public required bool Complete { get; init; }
 
-    private bool IsPlausible => IsId(StoreId) && StoreOptions.IsSetSize(Acceptors) && StoreOptions.IsOrigin(Origin);
+    /// <summary>The plan of the acceptors; null while they are the first ones.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public AcceptorPlan? Plan { get; init; }
+
+    private bool IsPlausible =>
+        IsId(StoreId) && StoreOptions.IsSetSize(Acceptors) && StoreOptions.IsOrigin(Origin) && Plan?.IsPlausible != false;
+
+    /// <summary><see cref="Plan"/>, or the one that the store began with.</summary>
+    public AcceptorPlan PlanOrFirst() => Plan ?? AcceptorPlan.First(Acceptors);
+
+    /// <summary>Reads the file of a directory that must have one.</summary>
+    /// <inheritdoc cref="Read(string)" path="/exception"/>
+    public static StoreManifest Require(StoreFiles files) =>
+        Read(files.Manifest) ?? throw new StoreDirectoryException($"'{files.Root}' is no data directory: it has no synod.json.");
 
     /// <summary>Reads the file; null if it is not there.</summary>
     /// <exception cref="StoreDirectoryException">It cannot be read, this program does not understand it, or it is a machine's.</exception>
@@ -60,7 +73,7 @@ internal sealed record StoreManifest
     private static bool MakesSense(MachineDescription machine) =>
         IsId(machine.Id) && (machine.Store is null || IsId(machine.Store))
         && StoreOptions.Fault(machine.Machines.Count, machine.Origin) is null
-        && machine.Place >= (machine.HasAcceptor ? 1 : 0) && machine.Place <= machine.Machines.Count;
+        && machine.Place >= (machine.HasAcceptor ? 1 : 0) && machine.Plan?.IsPlausible != false;
 
     private static T? Read<T>(string path, Func<string, bool, T?> parse)
         where T : class

@@ -5,7 +5,6 @@ namespace Synod.Storage.Sqlite;
 /// <summary>Opens a complete data directory. If a file is refused, the files opened before it are closed.</summary>
 internal sealed class StoreOpening(StoreFiles files, StoreManifest manifest)
 {
-    private readonly List<SqliteAcceptor> _acceptors = [];
     private readonly List<string> _warnings = [];
 
     // Whether any acceptor ever promised or voted. A majority of them is asked, so that no chosen block is missed.
@@ -16,76 +15,35 @@ internal sealed class StoreOpening(StoreFiles files, StoreManifest manifest)
     /// <exception cref="StoreException">A file cannot be opened.</exception>
     public SqliteStoreDirectory Open()
     {
+        var acceptors = new DirectoryAcceptors(files, manifest, readsOnly: false);
         PemCheckpointSigner? signer = null;
         try
         {
-            OpenAcceptors();
-            _warnings.AddRange(
-                new[] { CopyCheck.Warning(files, manifest.Acceptors), NetworkShare.Warning(files.Root) }.OfType<string>());
+            var copy = CopyCheck.Warning(files);
+            StoreDirectoryException.ThrowIf(copy is not null && acceptors.Plan.All.Any(place => place.At.Length > 0)
+                ? $"{copy} It is not opened, since it would vote with the acceptors that the original has in other directories."
+                : null);
+            OpenAcceptors(acceptors);
+            _warnings.AddRange(new[] { copy, NetworkShare.Warning(files.Root) }.OfType<string>());
             signer = OpenSigner();
             var index = SqliteShardIndex.Open(files.Index, manifest.StoreId);
-            return new SqliteStoreDirectory(files, manifest, _acceptors, index, signer, _warnings);
+            return new SqliteStoreDirectory(files, manifest, acceptors, index, signer, _warnings);
         }
         catch
         {
             signer?.Dispose();
-            foreach (var acceptor in _acceptors)
-            {
-                acceptor.Store?.Close();
-            }
-
+            acceptors.Close();
             throw;
         }
     }
 
-    private void OpenAcceptors()
+    private void OpenAcceptors(DirectoryAcceptors acceptors)
     {
-        for (var number = 1; number <= manifest.Acceptors; number++)
-        {
-            _acceptors.Add(OpenAcceptor(number));
-        }
-
-        var lost = _acceptors.Where(acceptor => acceptor.Store is null).Select(acceptor => acceptor.Lost!).ToList();
-        var majority = (manifest.Acceptors / 2) + 1;
-        if (manifest.Acceptors - lost.Count < majority)
-        {
-            throw new StoreDirectoryException(
-                $"The store in '{files.Root}' has {StoreOptions.Count(manifest.Acceptors)} and needs {majority} to work. "
-                + string.Join(' ', lost));
-        }
-
-        _warnings.AddRange(lost);
-    }
-
-    private SqliteAcceptor OpenAcceptor(int number)
-    {
-        var path = files.Acceptor(number);
-        var identity = new AcceptorIdentity(manifest.StoreId, number, manifest.Acceptors);
-        if (!File.Exists(path))
-        {
-            return Lost($"Its file '{path}' is missing.");
-        }
-
-        SqliteSlotStore? store = null;
-        try
-        {
-            store = SqliteSlotStore.Open(path, identity);
-            _hasHistory |= store.HasSlots();
-            return new SqliteAcceptor(number, path, store, null);
-        }
-        catch (CorruptRecordException error)
-        {
-            store?.Close();
-            return Lost(error.Message);
-        }
-
-        // Never made anew: an acceptor that comes back without its votes could let two blocks be chosen in one slot.
-        SqliteAcceptor Lost(string why) => new(
-            number,
-            path,
-            null,
-            $"Acceptor {number} of {manifest.Acceptors} is lost. {why} "
-            + "It is not made anew, since it may have voted; restore its newest state.");
+        _hasHistory = acceptors.OpenBase();
+        var (count, lost) = (acceptors.Base.Count, acceptors.Base.Select(acceptor => acceptor.Lost).OfType<string>().ToArray());
+        var majority = (count / 2) + 1;
+        StoreDirectoryException.ThrowIf(count - lost.Length >= majority ? null
+            : $"The store in '{files.Root}' has {StoreOptions.Count(count)} and needs {majority} to work. {string.Join(' ', lost)}");
     }
 
     private PemCheckpointSigner OpenSigner()

@@ -9,7 +9,7 @@ namespace Synod.Storage.Sqlite;
 /// <param name="StoreId">The store: 32 hex digits.</param>
 /// <param name="Role">The purpose of the file.</param>
 /// <param name="Number">Which acceptor's file it is, from 1; 0 for the index.</param>
-/// <param name="Acceptors">How many acceptors the store has; 0 in the index, which does not depend on it.</param>
+/// <param name="Acceptors">How many acceptors the store began with; 0 in the index, which does not depend on it.</param>
 internal sealed record FileIdentity(string StoreId, string Role, int Number, int Acceptors)
 {
     public const string AcceptorRole = "acceptor";
@@ -130,7 +130,7 @@ internal sealed record FileMismatch(FileMismatchKind Kind, string Words);
 /// <summary>The store and acceptor that a file belongs to. It is written into the file and checked at every opening.</summary>
 /// <param name="StoreId">The store: 32 hex digits.</param>
 /// <param name="Number">The acceptor's number, from 1.</param>
-/// <param name="Acceptors">How many acceptors the store has.</param>
+/// <param name="Acceptors">How many acceptors the store began with.</param>
 public sealed record AcceptorIdentity(string StoreId, int Number, int Acceptors)
 {
     internal FileIdentity ToFileIdentity() => new(StoreId, FileIdentity.AcceptorRole, Number, Acceptors);

@@ -52,6 +52,19 @@ internal sealed class SqliteFile(string path, SqliteFileOptions options) : IAsyn
 
     public string Path => path;
 
+    /// <summary>True if the file is closed while callers may still use it. They then get a <see cref="StoreException"/>.</summary>
+    public bool IsRetired { get; set; }
+
+    /// <summary>Throws if the file was deleted. It can still be used through an open handle, and is lost when the process ends.</summary>
+    /// <exception cref="StoreException">It is gone.</exception>
+    public void ThrowIfGone()
+    {
+        if (!File.Exists(Path))
+        {
+            throw new StoreException($"The store file '{Path}' is gone.");
+        }
+    }
+
     /// <summary>Reads, concurrently with other readers and the writer.</summary>
     /// <exception cref="StoreException">SQLite failed.</exception>
     public async ValueTask<T> ReadAsync<T>(Func<SqliteSession, T> read, CancellationToken cancellationToken)
@@ -59,7 +72,7 @@ internal sealed class SqliteFile(string path, SqliteFileOptions options) : IAsyn
         await _reading.WaitAsync(cancellationToken);
         try
         {
-            ObjectDisposedException.ThrowIf(_closed, this);
+            ThrowIfClosed();
             return await Task.Run(() => Read(read), cancellationToken);
         }
         finally
@@ -75,7 +88,7 @@ internal sealed class SqliteFile(string path, SqliteFileOptions options) : IAsyn
         await _writing.WaitAsync(cancellationToken);
         try
         {
-            ObjectDisposedException.ThrowIf(_closed, this);
+            ThrowIfClosed();
             return await Task.Run(() => Write(write), cancellationToken);
         }
         finally
@@ -151,19 +164,18 @@ internal sealed class SqliteFile(string path, SqliteFileOptions options) : IAsyn
     /// <summary>Writes on the caller's thread. Only for the opening, before the file is shared.</summary>
     public T Write<T>(Func<SqliteSession, T> write)
     {
-        // A deleted file can still be written through an open handle, but its content is lost when the process ends.
-        if (!File.Exists(Path))
-        {
-            CloseWriter();
-            throw new StoreException($"The store file '{Path}' is gone.");
-        }
-
         try
         {
+            ThrowIfGone();
             _writer ??= OpenWriter();
             var result = write(_writer);
             CheckpointIfDue(_writer);
             return result;
+        }
+        catch (StoreException) when (!File.Exists(Path))
+        {
+            CloseWriter();
+            throw;
         }
         catch (SqliteException error)
         {
@@ -236,6 +248,14 @@ internal sealed class SqliteFile(string path, SqliteFileOptions options) : IAsyn
         // Reset even if a reader in another process holds the log: waiting for that reader at every write would stop the store.
         writer.ForgetPagesWritten();
         _inheritedLog = false;
+    }
+
+    private void ThrowIfClosed()
+    {
+        if (_closed)
+        {
+            throw IsRetired ? new StoreException($"The store file '{Path}' is no longer used.") : new ObjectDisposedException(Path);
+        }
     }
 
     private void CloseWriter()

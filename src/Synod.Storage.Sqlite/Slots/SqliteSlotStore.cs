@@ -127,7 +127,7 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
     public ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken)
     {
         var number = Number(slot);
-        return _file.ReadAsync(session => One(session, shard, slot, number), cancellationToken);
+        return ReadLivingAsync(session => One(session, shard, slot, number), cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -136,7 +136,7 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(limit);
         var number = Number(first);
-        return _file.ReadAsync<IReadOnlyList<StoredSlot>>(session => Range(session, shard, number, limit), cancellationToken);
+        return ReadLivingAsync<IReadOnlyList<StoredSlot>>(session => Range(session, shard, number, limit), cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -215,6 +215,13 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
         _values.Dispose();
     }
 
+    /// <summary>Closes the files of an acceptor that was replaced. Late requests fail as they do with a lost one.</summary>
+    internal ValueTask RetireAsync()
+    {
+        _file.IsRetired = true;
+        return DisposeAsync();
+    }
+
     /// <summary>True if the acceptor ever voted or promised anything. Asked at the opening of a store.</summary>
     internal bool HasSlots() => _file.Read(session =>
     {
@@ -236,6 +243,15 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
     }
 
     private static SlotVersion Version(long version) => new(version.ToString(CultureInfo.InvariantCulture));
+
+    // An acceptor whose file was deleted must not look ready.
+    private ValueTask<T> ReadLivingAsync<T>(Func<SqliteSession, T> read, CancellationToken cancellationToken) => _file.ReadAsync(
+        session =>
+        {
+            _file.ThrowIfGone();
+            return read(session);
+        },
+        cancellationToken);
 
     private SlotWrite[] Commit(SqliteSession session, IReadOnlyList<SlotChange> changes)
     {

@@ -1,4 +1,5 @@
 using System.Net;
+using Synod.Runtime;
 using Synod.Storage.Machines;
 using Synod.Storage.Memory;
 using Synod.TestKit;
@@ -45,13 +46,14 @@ internal sealed class Disks(int acceptors = 3) : ClusterStore
 
     public override IEnumerable<string> Violations => Votes.SelectMany(votes => votes.Violations);
 
-    public override ClusterPorts NewPorts() =>
-        new(Votes, new FaultyShardIndex(), Signer, new SeededEntropy(Random.Shared.Next()), new WrongClock(ClockError), "test.example")
-        {
-            Store = "test",
-            SlotStorages = Votes,
-            Warnings = Warnings,
-        };
+    public override ClusterPorts NewPorts() => new(
+        StoreAcceptors.Fixed(Votes), new FaultyShardIndex(), Signer, new SeededEntropy(Random.Shared.Next()), new WrongClock(ClockError),
+        "test.example")
+    {
+        Store = "test",
+        SlotStorages = Votes.Index().ToDictionary(one => one.Index + 1, global::Orleans.Storage.IGrainStorage (one) => one.Item),
+        Warnings = () => Warnings,
+    };
 
     public override ValueTask DisposeAsync()
     {
@@ -87,7 +89,7 @@ internal sealed class MachineDisks(Scratch scratch, MachinesStore[] machines) : 
     {
         var machine = machines[Interlocked.Increment(ref _silos) % machines.Length];
         var entropy = new SeededEntropy(Random.Shared.Next());
-        return new(machine.Votes, new FaultyShardIndex(), machine.Signer, entropy, TimeProvider.System, "test.example")
+        return new(machine.Acceptors, new FaultyShardIndex(), machine.Signer, entropy, TimeProvider.System, "test.example")
         {
             Store = machine.Id,
             Format = machine,

@@ -112,15 +112,25 @@ internal static class Golden
                 new Totals(
                     Amount.Parse(fields.Text("debitsPosted")), Amount.Parse(fields.Text("creditsPosted")),
                     Amount.Parse(fields.Text("debitsPending")), Amount.Parse(fields.Text("creditsPending")))),
-            "setting changed" => new SettingChanged(time, fields.Text("name"), fields.Text("value")),
-            "signer changed" => new SignerChanged(time, fields.Text("origin"), fields.Hex("signerKey"), fields.Hex("signature")),
-            "authors named" => new AuthorsNamed(time, new ValueList<AuthorRun>([.. fields.GetProperty("runs").EnumerateArray().Select(
-                run => new AuthorRun(
-                    run.GetProperty("entries").GetInt32(),
-                    AuthorId.TryParse(run.GetProperty("author").GetString(), out var author) ? author : AuthorId.None))])),
-            var other => throw new FormatException(other),
+            _ => AboutChain(fields, time),
         };
     }
+
+    private static Entry AboutChain(JsonElement fields, Timestamp time) => fields.Text("kind") switch
+    {
+        "setting changed" => new SettingChanged(time, fields.Text("name"), fields.Text("value")),
+        "signer changed" => new SignerChanged(time, fields.Text("origin"), fields.Hex("signerKey"), fields.Hex("signature")),
+        "acceptors changed" => new AcceptorsChanged(
+            time,
+            new AcceptorSetId(
+                System.Buffers.Binary.BinaryPrimitives.ReadUInt128BigEndian(fields.Hex("store")), fields.GetProperty("set").GetInt32()),
+            new ValueList<int>([.. fields.GetProperty("acceptors").EnumerateArray().Select(number => number.GetInt32())])),
+        "authors named" => new AuthorsNamed(time, new ValueList<AuthorRun>([.. fields.GetProperty("runs").EnumerateArray().Select(
+            run => new AuthorRun(
+                run.GetProperty("entries").GetInt32(),
+                AuthorId.TryParse(run.GetProperty("author").GetString(), out var author) ? author : AuthorId.None))])),
+        var other => throw new FormatException(other),
+    };
 
     private static TransactionId Id(JsonElement fields) => TransactionId.Parse(fields.Text("id"));
 

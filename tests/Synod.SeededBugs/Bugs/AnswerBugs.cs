@@ -88,7 +88,7 @@ internal static class AnswerBugs
                     ahead.Prepared = prepared;
                     var ballot = new Consensus.Ballot(0, _proposer.Self);
                     var request = new Consensus.AcceptRequest(new(_chain.State.Height + 2), ballot, await prepared.SealAsync());
-                    _ = _acceptors.AskEachAsync(request, cancellationToken);
+                    _ = _acceptors.After(_chain.State).AskEachAsync(request, cancellationToken);
                     """),
                 new(
                     "src/Synod.Ledger/Execution/BlockDraft.cs",

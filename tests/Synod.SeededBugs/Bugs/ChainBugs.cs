@@ -29,8 +29,8 @@ internal static class ChainBugs
             [
                 new(
                     Chain,
-                    "open = await TryApplyAsync(Quorum.FindChosen(states)) ? null : states;",
-                    "open = await TryApplyAsync(Quorum.FindChosen(states)) || states != slots[^1] ? null : states;"),
+                    "await TryApplyAsync(Quorum.FindChosen(states)) ? null : states;",
+                    "await TryApplyAsync(Quorum.FindChosen(states)) || states != slots[^1] ? null : states;"),
             ],
         },
 
@@ -71,7 +71,7 @@ internal static class ChainBugs
                 new(
                     Chain,
                     """
-                    if (await acceptors.FindVoteAsync(
+                    if (await acceptors.Holders.FindVoteAsync(
                         new Slot(state.Height), v => BlockCodec.TryReadHash(v.Value, out var hash) && hash == state.HeadHash,
                         cancellationToken) is null)
                     """,

@@ -42,7 +42,7 @@ internal static class FollowerBugs
                     """
                     public ShardState State => _state;
 
-                    public AcceptorSet Acceptors => acceptors;
+                    public ShardAcceptors Acceptors => acceptors;
                     """),
                 new(
                     Shard,

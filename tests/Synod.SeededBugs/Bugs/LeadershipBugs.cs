@@ -178,7 +178,7 @@ internal static class LeadershipBugs
                 new(
                     Proposer,
                     "await RunAsync(slot, request, cancellationToken, isOwnBlock: true);",
-                    "await acceptors.RunAsync(slot, request, cancellationToken);"),
+                    "await _set!.RunAsync(slot, request, cancellationToken);"),
             ],
         },
         new()

@@ -26,10 +26,10 @@ internal static class MachineBugs
             new(Start, "string.Concat(all.Select(", "string.Concat(all.Skip(1).Select(")),
         OfMachines(
             "older-copy-votes", VotesNeverGoBack, "A machine does not ask what the others heard of it, and votes with an older disk.",
-            new(Node, "_heard[own.Place - 1].Add(await peer.HeardAsync(own.Store!, own.Place, cancellationToken));", "")),
+            new(Node, "Heard(own.Place).Add(await peer.HeardAsync(own.Store!, own.Place, cancellationToken));", "")),
         OfMachines(
             "empty-file-made-again", VotesNeverGoBack, "A machine without its file makes an empty one while the others are complete.",
-            new(Start, "Backup = inUse.Backup, Place = place }", "Backup = inUse.Backup, Place = place, HasAcceptor = place > 0 }")),
+            new(Start, "FirstCount = inUse.FirstCount,", "FirstCount = inUse.FirstCount, HasAcceptor = place > 0,")),
         OfMachines(
             "mended-from-one-other", VotesNeverGoBack, "A damaged record is mended from one other acceptor instead of a majority.",
             new(
@@ -43,7 +43,7 @@ internal static class MachineBugs
                 """)),
         OfMachines(
             "missed-votes-stay-missing", Progress, "A machine that comes back notices gaps only below its own votes.",
-            new("src/Synod.Runtime/Machines/MachineNode.Rounds.cs", "_gaps!.Heard(shard, mark);", "")),
+            new("src/Synod.Runtime/Machines/MachineNode.Rounds.cs", "gaps.Heard(shard, mark);", "")),
         new()
         {
             Name = "named-block-without-its-hash",

@@ -19,16 +19,15 @@ public sealed class ErasureChecker
         Check((acceptor, shard, slot.Number));
     }
 
-    /// <summary>A client was told that a text is erased from a slot, in all acceptors but some.</summary>
+    /// <summary>A client was told that a text is erased from a slot, in some acceptors.</summary>
     /// <param name="shard">The shard.</param>
     /// <param name="slot">The slot.</param>
     /// <param name="text">The text.</param>
-    /// <param name="missing">The numbers of those acceptors, from 1.</param>
-    /// <param name="acceptors">How many acceptors there are.</param>
-    public void Erased(ShardKey shard, ulong slot, byte[] text, IReadOnlyList<int> missing, int acceptors)
+    /// <param name="acceptors">The acceptors, from 0.</param>
+    public void Erased(ShardKey shard, ulong slot, byte[] text, IEnumerable<int> acceptors)
     {
         Count++;
-        foreach (var acceptor in Enumerable.Range(0, acceptors).Where(number => !missing.Contains(number + 1)))
+        foreach (var acceptor in acceptors)
         {
             var key = (acceptor, shard, slot);
             _erased.TryAdd(key, []);

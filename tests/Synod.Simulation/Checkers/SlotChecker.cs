@@ -11,11 +11,14 @@ namespace Synod.Simulation;
 /// <remarks>
 /// It counts majorities and compares ballots itself: a seeded bug may be in the code that does so for the ledger.
 /// </remarks>
-/// <param name="acceptors">How many acceptors each shard has.</param>
+/// <param name="acceptors">How many acceptors there may ever be.</param>
 /// <param name="chosen">Told of every slot when it is decided, in the order of the slots.</param>
 public sealed class SlotChecker(int acceptors, Action<ShardKey, Slot, ReadOnlyMemory<byte>> chosen)
 {
     private readonly Dictionary<(ShardKey Shard, ulong Slot), Record> _slots = [];
+
+    /// <summary>The set of each slot; null if every slot has all acceptors.</summary>
+    internal SetChecker? Sets { get; init; }
 
     /// <summary>An acceptor has made this state of a slot durable.</summary>
     public void Written(int acceptor, ShardKey shard, Slot slot, SlotState state)
@@ -46,6 +49,7 @@ public sealed class SlotChecker(int acceptors, Action<ShardKey, Slot, ReadOnlyMe
         if (state.Vote is { } vote && vote != before.Vote)
         {
             Voted(acceptor, shard, slot, record, vote);
+            Sets?.Voted(shard, slot);
         }
     }
 
@@ -116,7 +120,13 @@ public sealed class SlotChecker(int acceptors, Action<ShardKey, Slot, ReadOnlyMe
 
         var ballot = VotersOf(record, vote.Ballot, vote.Value, $"{shard}/{slot}");
         ballot.Mask |= 1 << acceptor;
-        if (2 * BitOperations.PopCount((uint)ballot.Mask) <= acceptors)
+        var set = Sets?.MaskOf(shard, slot) ?? (1 << acceptors) - 1;
+        if (record.Chosen is null && (set & (1 << acceptor)) == 0)
+        {
+            throw new SimulationFailedException(Checkers.OneValueASlot, $"{where}: acceptor {acceptor + 1} is not of the slot's set.");
+        }
+
+        if (2 * BitOperations.PopCount((uint)(ballot.Mask & set)) <= BitOperations.PopCount((uint)set))
         {
             return;
         }
@@ -124,6 +134,7 @@ public sealed class SlotChecker(int acceptors, Action<ShardKey, Slot, ReadOnlyMe
         if (record.Chosen is not { } decided)
         {
             record.Chosen = vote.Value;
+            Sets?.Chosen(shard, slot, vote.Value, record.States);
             chosen(shard, slot, vote.Value);
         }
         else if (!BlockErasure.IsCopyOf(decided, vote.Value))

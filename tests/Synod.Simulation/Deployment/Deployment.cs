@@ -32,9 +32,9 @@ public sealed class Deployment : IDisposable
         Network = new Network(world);
         Afflict(faults);
         _signer = new SimSigner(world.Random.Fork(), () => Faults);
-        _disks = [.. Enumerable.Range(0, topology.Acceptors).Select(n => new SlotDisk(n) { Badness = _random.Fraction() })];
+        _disks = [.. Enumerable.Range(0, topology.Disks).Select(n => new SlotDisk(n) { Badness = _random.Fraction() })];
         Ledger = new LedgerChecker(() => Chains);
-        _slots = new SlotChecker(topology.Acceptors, (shard, slot, value) =>
+        _slots = new SlotChecker(topology.Disks, (shard, slot, value) =>
         {
             _world.Log($"chosen: {shard}/{slot}");
             ChainOf(shard).Chosen(value);
@@ -42,7 +42,10 @@ public sealed class Deployment : IDisposable
             {
                 Ledger.Check();
             }
-        });
+        })
+        {
+            Sets = topology.ChangesSets ? new SetChecker(topology.Acceptors) : null,
+        };
         _hosts = topology.HasRemoteAcceptors
             ? [.. _disks.Select(disk => new Group<AcceptorHost>(
                 world, $"acceptor-{disk.Acceptor + 1}", process => NewHost(process, disk), isFenced: _ => false))]
@@ -52,6 +55,7 @@ public sealed class Deployment : IDisposable
                 world, $"server-{n}", NewServer,
                 isFenced: ledgers => ledgers.Unavailable is { Reason: UnavailableReason.Fenced }))];
         _operator = new Operator(world, this);
+        Sets = _slots.Sets is { } sets ? new Administrator(world, this, _disks, sets) : null;
     }
 
     /// <summary>What is deployed.</summary>
@@ -84,6 +88,9 @@ public sealed class Deployment : IDisposable
         }
     }
 
+    /// <summary>Changes the acceptors; null if they stay.</summary>
+    internal Administrator? Sets { get; }
+
     /// <summary>The checker of all chains of the ledger together.</summary>
     internal LedgerChecker Ledger { get; }
 
@@ -107,6 +114,7 @@ public sealed class Deployment : IDisposable
         }
 
         _operator.Begin();
+        Sets?.Begin();
     }
 
     /// <summary>Asks a server, over the network.</summary>
@@ -130,6 +138,12 @@ public sealed class Deployment : IDisposable
     /// <summary>The newest living incarnation of a server, and what it serves; null if there is none.</summary>
     public (SimProcess Process, ILedgerService Service)? ServerOf(string name) =>
         _servers.Single(s => s.Name == name).Living is [.., var newest] ? newest : null;
+
+    /// <summary>The acceptors, numbered from 0, that an erasure has reached, or that are made after it.</summary>
+    /// <param name="missing">The numbers, from 1, that it has reported as missing.</param>
+    public IEnumerable<int> ErasedIn(IReadOnlyList<int> missing) => Enumerable.Range(0, Topology.Disks).Where(disk => Sets?.Plan is { } plan
+        ? missing.Count == 0 && (disk >= plan.Highest || plan.Find(disk + 1) is not null)
+        : !missing.Contains(disk + 1));
 
     /// <summary>Loses an acceptor's store for good.</summary>
     public void LoseStore(int acceptor)
@@ -185,7 +199,7 @@ public sealed class Deployment : IDisposable
     private void CutOffAMinority()
     {
         var reachable = _hosts.Where((_, i) => !_disks[i].IsLost).ToList();
-        while (reachable.Count > (Topology.Acceptors / 2) + 1 && _random.Chance(0.3))
+        while (Sets is null && reachable.Count > (Topology.Acceptors / 2) + 1 && _random.Chance(0.3))
         {
             var host = _random.Pick(reachable);
             reachable.Remove(host);
@@ -208,7 +222,7 @@ public sealed class Deployment : IDisposable
     }
 
     private EmbeddedPorts PortsOf(SimProcess process) => new(
-        [.. _disks.Select(disk => AcceptorFor(process, disk))],
+        AcceptorsOf(process),
         new SimShardIndex(
             _world, IndexFor(process), process, () => Faults,
             (shard, block) => _world.Check(() => ChainOf(shard).Indexing(block))),
@@ -216,6 +230,13 @@ public sealed class Deployment : IDisposable
         new SimEntropy(_world.Random.Fork()),
         process.Time,
         OriginPrefix);
+
+    private IStoreAcceptors AcceptorsOf(SimProcess process)
+    {
+        var all = _disks.Select(disk => AcceptorFor(process, disk)).ToArray();
+        IAcceptor? Open(int number, ShardKey shard) => all[number - 1]?.Invoke(shard);
+        return Sets is null ? new FixedAcceptors(all.Length, Open) : Sets.OpenIn(process, Open);
+    }
 
     private EmbeddedLedgers NewServer(SimProcess process, EmbeddedPorts ports)
     {
@@ -240,17 +261,11 @@ public sealed class Deployment : IDisposable
     private SimSilo NewSilo(SimProcess process, EmbeddedPorts ports)
     {
         var others = _servers.Where(server => server.Name != process.Name).ToArray();
-        var first = ports.Acceptors.ToList().FindIndex(acceptorOf => acceptorOf is not null);
-        var telling = ports with
-        {
-            Acceptors = [.. ports.Acceptors.Select((acceptorOf, number) => number != first ? acceptorOf
-                : shard => new TellingAcceptor(acceptorOf!(shard), (height, block) => Tell(shard, height, block)))],
-        };
         var stores = _disks.Select(disk => NewStore(process, disk)).ToArray();
         var silo = new SimSilo(
-            telling,
-            shard => [.. stores.Select(
-                (store, number) => new CheckedAcceptor(number, shard, new VoteReader(shard, store), _slots, _world))],
+            ports,
+            new AcceptorView(ports.Store, OpenTelling),
+            new AcceptorView(ports.Store, (n, key) => new CheckedAcceptor(n - 1, key, new VoteReader(key, stores[n - 1]), _slots, _world)),
             Topology.Options, new SimLogs(_world, process),
             shard => DistantShard.Of(shard, _world, process, Topology.Options, () => Faults),
             new DistantRegister(_world, Network, process, FindLeaderOfShardZero));
@@ -261,6 +276,12 @@ public sealed class Deployment : IDisposable
             _world.Log($"{process} answers");
         });
         return silo;
+
+        // The first acceptor that is not lost tells the other silos.
+        IAcceptor? OpenTelling(int number, ShardKey shard) =>
+            number == ports.Store.Plan.All.FirstOrDefault(place => ports.Store.Open(place.Number, shard) is not null)?.Number
+                ? new TellingAcceptor(ports.Store.Open(number, shard)!, (height, block) => Tell(shard, height, block))
+                : ports.Store.Open(number, shard);
 
         void Tell(ShardKey shard, ulong height, ReadOnlyMemory<byte> block)
         {

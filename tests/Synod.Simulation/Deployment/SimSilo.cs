@@ -7,14 +7,15 @@ namespace Synod.Simulation;
 /// <summary>
 /// The ledgers of one process that is a silo: it follows all shards without voting, and after a while leads them from what it has read.
 /// </summary>
-/// <param name="ports">The ports of the shards that it leads.</param>
+/// <param name="ports">The ports of its shards.</param>
+/// <param name="voters">The acceptors of a shard that it leads.</param>
 /// <param name="votes">The acceptors of a shard that it follows; they are only read.</param>
 /// <param name="options">How shards behave.</param>
 /// <param name="logs">The transcript.</param>
 /// <param name="reach">One of several shards of a ledger, as its front sees it.</param>
 /// <param name="register">The register of ids, as its front sees it.</param>
 internal sealed class SimSilo(
-    EmbeddedPorts ports, Func<ShardKey, IReadOnlyList<IAcceptor?>> votes, ShardOptions options, ILoggerFactory logs,
+    EmbeddedPorts ports, IStoreAcceptors voters, IStoreAcceptors votes, ShardOptions options, ILoggerFactory logs,
     Func<Shard, IShard> reach, IIdRegister register) : LedgerService
 {
     private static readonly TimeSpan Beat = TimeSpan.FromMilliseconds(200);
@@ -51,21 +52,22 @@ internal sealed class SimSilo(
     /// <param name="pass">Lets virtual time pass.</param>
     public async Task StartAsync(TimeSpan follows, Func<TimeSpan, Task> pass)
     {
-        var directory = Follow(ShardKey.Directory);
+        _ = KeepAcceptorsAsync(ports.Store, options, ports.Entropy, ports.Time, logs.CreateLogger<Shard>(), CancellationToken.None);
+        var directory = Follow(ShardKey.Directory, default);
         for (var start = ports.Time.GetTimestamp(); ports.Time.GetElapsedTime(start) < follows;)
         {
             foreach (var ledger in directory.Ledgers)
             {
                 for (var number = 0; number < ledger.Shards; number++)
                 {
-                    Follow(new ShardKey(ledger.Name, number));
+                    Follow(new ShardKey(ledger.Name, number), ledger.FirstSet);
                 }
             }
 
             await pass(Beat);
         }
 
-        await (await LeadAsync(ShardKey.Directory, new ShardLayout(1))).Recovered;
+        await (await LeadAsync(ShardKey.Directory, new ShardLayout(1), default)).Recovered;
         foreach (var ledger in await Directory.LedgersAsync(CancellationToken.None))
         {
             await OpenAsync(ledger);
@@ -100,12 +102,12 @@ internal sealed class SimSilo(
         }
     }
 
-    private ShardFollower Follow(ShardKey key)
+    private ShardFollower Follow(ShardKey key, AcceptorSetId firstSet)
     {
         if (!_followed.TryGetValue(key, out var followed))
         {
             var follower = new ShardFollower(
-                key, new ShardPorts(votes(key), ports.Index, ports.Signer, ports.Entropy, ports.Time), options,
+                key, new ShardPorts(votes, ports.Index, ports.Signer, ports.Entropy, ports.Time) { FirstSet = firstSet }, options,
                 logs.CreateLogger<ShardFollower>());
             var stop = new CancellationTokenSource();
             _followed[key] = followed = new Followed(follower, follower.RunAsync(stop.Token), stop);
@@ -119,7 +121,7 @@ internal sealed class SimSilo(
         var shards = new Shard[info.Shards];
         for (var number = 0; number < shards.Length; number++)
         {
-            shards[number] = await LeadAsync(new ShardKey(info.Name, number), info.Layout);
+            shards[number] = await LeadAsync(new ShardKey(info.Name, number), info.Layout, info.FirstSet);
         }
 
         var reached = shards.Length == 1 ? shards : Array.ConvertAll(shards, shard => reach(shard));
@@ -138,7 +140,7 @@ internal sealed class SimSilo(
         return ledger;
     }
 
-    private async Task<Shard> LeadAsync(ShardKey key, ShardLayout layout)
+    private async Task<Shard> LeadAsync(ShardKey key, ShardLayout layout, AcceptorSetId firstSet)
     {
         if (_followed.Remove(key, out var followed))
         {
@@ -154,8 +156,7 @@ internal sealed class SimSilo(
         var shard = new Shard(
             key,
             new ShardIdentity(layout.Shards, new ShardOrigin(ports.OriginPrefix, key).ToString()) { Together = layout.Together },
-            new ShardPorts(
-                [.. ports.Acceptors.Select(acceptorOf => acceptorOf?.Invoke(key))], ports.Index, ports.Signer, ports.Entropy, ports.Time),
+            new ShardPorts(voters, ports.Index, ports.Signer, ports.Entropy, ports.Time) { FirstSet = firstSet },
             options,
             logs.CreateLogger<Shard>(),
             followed?.Follower);

@@ -4,7 +4,7 @@ using Synod.Runtime;
 namespace Synod.Simulation;
 
 /// <summary>What is deployed in a run.</summary>
-/// <param name="Acceptors">How many acceptors each shard has.</param>
+/// <param name="Acceptors">How many acceptors each shard has at first.</param>
 /// <param name="Servers">How many servers propose, each for all shards.</param>
 /// <param name="Shards">How many shards the ledger has.</param>
 /// <param name="HasRemoteAcceptors">True if acceptors are processes behind the network, as grains are; false if each server
@@ -16,6 +16,12 @@ public sealed record Topology(
 {
     /// <summary>True if the servers are silos: each follows all shards for a while before it leads them.</summary>
     public bool AreSilos { get; init; }
+
+    /// <summary>True if an administrator changes the acceptors.</summary>
+    public bool ChangesSets { get; init; }
+
+    /// <summary>How many acceptors there may ever be.</summary>
+    public int Disks => Acceptors + (ChangesSets ? 6 : 0);
 
     /// <summary>True if whoever asks says who he is, and the chain names him.</summary>
     public bool HasKeys { get; init; }

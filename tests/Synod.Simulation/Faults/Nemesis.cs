@@ -25,7 +25,7 @@ internal sealed class Nemesis(World world, Deployment deployment)
         Maybe(faults.Twins, StartTwin);
         Maybe(faults.ClockJumps, JumpClock);
         Maybe(faults.Partitions, Partition);
-        if (_lostStores.Count < faults.LostStores && _random.Chance(0.03))
+        if (deployment.Sets is null && _lostStores.Count < faults.LostStores && _random.Chance(0.03))
         {
             _lostStores.Add(_random.Pick([.. Enumerable.Range(0, deployment.Topology.Acceptors).Except(_lostStores)]));
             deployment.LoseStore(_lostStores[^1]);

@@ -175,7 +175,7 @@ internal sealed class FollowersSimulation : IDisposable
         {
             for (var earlier = 1UL; earlier < slot.Number; earlier++)
             {
-                _erasures.Erased(shard, earlier, Encoding.UTF8.GetBytes(SimSource.SecretOf(erased.Owner.Transaction!.Value)), [], 1);
+                _erasures.Erased(shard, earlier, Encoding.UTF8.GetBytes(SimSource.SecretOf(erased.Owner.Transaction!.Value)), [0]);
             }
         }
     }

@@ -35,12 +35,13 @@ internal sealed class MachinesSimulation
         _world = new World(options.Seed, options.KeepTranscript);
         _random = _world.Random.Fork();
         _faults = options.Without.Aggregate(Draw(_world.Random.Fork()), (mix, name) => FaultMix.Without[name](mix));
+        _faults = options.ChangesSets ? _faults with { Rot = 0, LostStores = Math.Min(_faults.LostStores, 1) } : _faults;
         _network = new Network(_world) { Faults = _faults };
         _lossesLeft = _faults.LostStores;
         _machines = new SimMachine[Count];
         for (var i = 0; i < Count; i++)
         {
-            _machines[i] = new SimMachine(_world, _network, _machines, i + 1, _checker, UseAsync);
+            _machines[i] = new SimMachine(_world, _network, _machines, i + 1, _checker, UseAsync) { ReplacesLost = options.ChangesSets };
         }
     }
 
@@ -49,6 +50,11 @@ internal sealed class MachinesSimulation
     {
         var run = new MachinesSimulation(options);
         run.RunPhases();
+        for (var round = 0; options.ChangesSets && !run._mayBeStuck && round < 2; round++)
+        {
+            run.LoseAnother();
+        }
+
         var topology = new Topology(Count, Count, 1, HasRemoteAcceptors: true, SharesIndex: false, new ShardOptions());
         return new RunResult(
             options, topology, run._faults, run._world.Steps, run._world.Now, run._checker.Decided, run._answers, run._world.Transcript,
@@ -75,21 +81,7 @@ internal sealed class MachinesSimulation
     private void RunPhases()
     {
         Array.ForEach(_machines, machine => machine.StartAfter(TimeSpan.FromMilliseconds(_random.Below(20))));
-        for (var strikes = _random.Between(4, 12); strikes > 0; strikes--)
-        {
-            // Counted in steps, not in time: so faults fall between any two steps, also those of the first start.
-            var next = _world.Steps + _random.Below(_random.Pick([30, 150, 600]));
-            _world.RunUntil(() => _world.Steps >= next, _world.Now + LivenessLimit);
-            Strike(_random.Pick(_machines));
-            if (_random.Chance(_faults.Rot))
-            {
-                _machines[0].Disk.RotOne(_random);
-            }
-        }
-
-        _world.Log("all is healed");
-        (_isHealed, _network.Faults) = (true, FaultMix.None);
-        _network.MendAll();
+        StrikeAndHeal();
         if (_mayBeStuck)
         {
             _world.RunUntil(() => false, _world.Now + TimeSpan.FromSeconds(2));
@@ -109,6 +101,36 @@ internal sealed class MachinesSimulation
         }
 
         Require(() => _machines.All(machine => machine.IsLost || machine.Disk.HasAllDecided()), "A missing vote is not mended.");
+    }
+
+    // Once the acceptors are whole, any disk may go. Its replacement meets all other faults.
+    private void LoseAnother()
+    {
+        Require(() => _machines.All(machine => machine.IsWhole), "A lost acceptor is not replaced.");
+        (_isHealed, _network.Faults, _lossesLeft) = (false, _faults, 0);
+        _random.Pick(_machines).Replace(new SimMachineDisk(_checker));
+        StrikeAndHeal();
+        Require(() => _machines.All(machine => machine.IsWhole && machine.IsDone), "A lost acceptor is not replaced.");
+        Require(() => _machines.All(machine => machine.Disk.HasAllDecided()), "A new acceptor lacks a vote.");
+    }
+
+    private void StrikeAndHeal()
+    {
+        for (var strikes = _random.Between(4, 12); strikes > 0; strikes--)
+        {
+            // Counted in steps, not in time: so faults fall between any two steps, also those of the first start.
+            var next = _world.Steps + _random.Below(_random.Pick([30, 150, 600]));
+            _world.RunUntil(() => _world.Steps >= next, _world.Now + LivenessLimit);
+            Strike(_random.Pick(_machines));
+            if (_random.Chance(_faults.Rot))
+            {
+                _machines[0].Disk.RotOne(_random);
+            }
+        }
+
+        _world.Log("all is healed");
+        (_isHealed, _network.Faults) = (true, FaultMix.None);
+        _network.MendAll();
     }
 
     // Chance hardly ever rots a record while another acceptor has a vote for a text that lost in the same slot.

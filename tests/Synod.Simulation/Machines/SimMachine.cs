@@ -38,6 +38,13 @@ internal sealed class SimMachine(
 
     public bool IsLost => _node?.Lost is not null;
 
+    /// <summary>True if it asks for lost acceptors to be replaced, and carries that out.</summary>
+    public bool ReplacesLost { get; init; }
+
+    /// <summary>True if it runs, and knows of no change that is under way, and of none to come.</summary>
+    public bool IsWhole => _stop is not null && _node!.Acceptors.Plan is { Stage: ChangeStage.None } plan
+        && plan.Acceptors.All(IsThere);
+
     public void StartAfter(TimeSpan time)
     {
         var start = ++_starts;
@@ -94,20 +101,58 @@ internal sealed class SimMachine(
             });
         }
 
-        var peers = all.Select(machine => new Peer(network, process, machine)).ToArray();
+        var peers = new Peers(network, process, all);
         var node = _node = new MachineNode(Disk.Description!, disk, peers, entropy, process.Time);
         await node.StartAsync(_ => { }, CancellationToken.None);
         world.Log($"{process} has store {node.Description.Store}. {node.Lost}");
         var stop = _stop = new CancellationTokenSource();
         process.Run(async () =>
         {
-            await use(process, node.Description.Store!, new DecidedText(DecidedText.Silos, node.Votes, entropy, process.Time));
+            await use(process, node.Description.Store!, node.Acceptors.TextOf(DecidedText.Silos));
             IsDone = _stop is not null;
         });
+        if (ReplacesLost)
+        {
+            var change = new AcceptorChange(
+                node.Acceptors, _ => AsyncEnumerable.Empty<IMovingChain>(), TimeSpan.FromSeconds(5), entropy, process.Time);
+            process.Run(() => change.RunAsync(() => true, NullLogger.Instance, stop.Token));
+            process.Run(() => ReplaceLostAsync(process, node.Acceptors));
+        }
+
         var mending = new Mending(MendingPorts.Of(node, new NoNotes(), entropy, process.Time), () => [], NullLogger.Instance);
         process.Run(() => mending.RunAsync(stop.Token));
         await node.RunAsync(stop.Token);
         Crash();
+    }
+
+    private bool IsThere(AcceptorPlace place) => all.Single(one => one.Name == place.At) is { IsLost: false } machine
+        && machine.Disk.Description is { HasAcceptor: true } own && own.Place == place.Number;
+
+    // An operator on each machine, who types the command again until it is taken.
+    private async Task ReplaceLostAsync(SimProcess process, MachineAcceptors acceptors)
+    {
+        while (true)
+        {
+            await process.PassAsync(TimeSpan.FromSeconds(3 * _random.Fraction()));
+            try
+            {
+                if (acceptors.Plan.Acceptors.FirstOrDefault(place => !IsThere(place)) is { } lost)
+                {
+                    await acceptors.WishAsync([lost.Number], [null], CancellationToken.None);
+                }
+            }
+            catch (Exception e) when (e is AcceptorChangeException or NoQuorumException or StoreException)
+            {
+                world.Log($"{process}: {e.Message}");
+            }
+        }
+    }
+
+    private sealed class Peers(Network network, SimProcess caller, IReadOnlyList<SimMachine> all) : IMachinePeers
+    {
+        public IMachinePeer At(string address) => new Peer(network, caller, all.Single(machine => machine.Name == address));
+
+        public string ReadAddress(string typed) => typed;
     }
 
     /// <summary>Keeps nothing, so that each start begins the weekly check.</summary>
@@ -130,6 +175,13 @@ internal sealed class SimMachine(
 
         public ISlotStore VotesOf(string store, int acceptor) => new Votes(this, store, acceptor);
 
+        public ValueTask KeepPlanAsync(string store, AcceptorPlan plan, CancellationToken cancellationToken) =>
+            TellAsync("keep the plan", node => node.KeepPlanAsync(store, plan), cancellationToken);
+
+        public ValueTask CreateAcceptorAsync(string store, int acceptor, AcceptorPlan wish, CancellationToken cancellationToken) =>
+            TellAsync(
+                $"create {acceptor}", node => node.CreateAcceptorAsync(store, acceptor, wish, CancellationToken.None), cancellationToken);
+
         public async ValueTask<T> CallAsync<T>(string what, Func<MachineNode, ValueTask<T>> serve, CancellationToken cancellationToken)
         {
             Task<T> ServeAsync(SimProcess _) => serve(NodeOf(callee)).AsTask();
@@ -137,6 +189,15 @@ internal sealed class SimMachine(
             return await network.CallAsync(caller, callee.Name, () => callee._process, what, ServeAsync, mayRepeat: true)
                 .WaitAsync(cancellationToken);
         }
+
+        private async ValueTask TellAsync(string what, Func<MachineNode, Task> serve, CancellationToken token) => await CallAsync(
+            what,
+            async node =>
+            {
+                await serve(node);
+                return true;
+            },
+            token);
 
         private static MachineNode NodeOf(SimMachine machine) => machine._node ?? throw new StoreException($"{machine.Name} is down.");
     }

@@ -5,7 +5,7 @@ using Synod.Runtime;
 
 namespace Synod.Simulation;
 
-/// <summary>What a machine's disk holds. Its acceptor has the votes of one chain.</summary>
+/// <summary>What a machine's disk holds. The votes of one chain are checked, those of the others only kept.</summary>
 /// <param name="checker">Sees every write of a vote.</param>
 internal sealed class SimMachineDisk(TextChecker checker)
 {
@@ -13,8 +13,10 @@ internal sealed class SimMachineDisk(TextChecker checker)
     private Dictionary<ulong, StoredSlot> _rows = [];
     private MachineNotes? _notes;
 
-    // The store that the acceptor's file was made for; null while there is no file.
+    // The store and the acceptor that the file was made for; null while there is no file.
     private string? _file;
+    private int _acceptor;
+    private Dictionary<(ShardKey, ulong), StoredSlot> _others = [];
     private int _writes;
 
     public MachineDescription? Description { get; private set; }
@@ -24,8 +26,16 @@ internal sealed class SimMachineDisk(TextChecker checker)
     /// <summary>True if its newest record is a promise without a vote.</summary>
     public bool HasOpenPromise => _rows.Count > 0 && _rows[_rows.Keys.Max()].State.Vote is null;
 
-    public SimMachineDisk Clone() =>
-        new(checker) { Description = Description, _rows = new(_rows), _notes = _notes, _file = _file, _writes = _writes };
+    public SimMachineDisk Clone() => new(checker)
+    {
+        Description = Description,
+        _rows = new(_rows),
+        _others = new(_others),
+        _notes = _notes,
+        _file = _file,
+        _acceptor = _acceptor,
+        _writes = _writes,
+    };
 
     /// <summary>The disk as a process uses it. Time passes before and after each change, so that a crash can fall on either side.</summary>
     public IMachineDisk OpenIn(SimProcess process, SimRandom random) => new Opened(this, process, random);
@@ -35,7 +45,8 @@ internal sealed class SimMachineDisk(TextChecker checker)
 
     /// <summary>True if the notes have a slot of another acceptor that a copy of its disk lacks.</summary>
     public bool RemembersMoreThan(SimMachineDisk copy, int acceptor) =>
-        _notes?.Heard[acceptor - 1].Values.Any(mark => !copy._rows.ContainsKey(mark.Slot)) == true;
+        _notes?.Heard.ElementAtOrDefault(acceptor - 1)?.TryGetValue(DecidedText.Silos, out var mark) == true
+        && !copy._rows.ContainsKey(mark.Slot);
 
     /// <summary>Makes a record unreadable, most often one of the newest.</summary>
     public void RotOne(SimRandom random)
@@ -49,6 +60,33 @@ internal sealed class SimMachineDisk(TextChecker checker)
     /// <summary>Makes all records unreadable but the newest.</summary>
     public void RotOld() => _rotten.UnionWith(_rows.Keys.Order().SkipLast(1));
 
+    private bool Create(MachineDescription description)
+    {
+        if (_file is null || _acceptor != description.Place)
+        {
+            (_file, _acceptor, _rows, _others, _writes) = (description.Store, description.Place, [], [], 0);
+        }
+
+        return true;
+    }
+
+    private SlotWrite WriteOther(ShardKey chain, Slot slot, SlotState state, SlotVersion expected)
+    {
+        if ((_others.GetValueOrDefault((chain, slot.Number))?.Version ?? SlotVersion.None) != expected)
+        {
+            return SlotWrite.Conflict;
+        }
+
+        if (chain == MachineAcceptors.Plans && state.Vote is { } vote)
+        {
+            checker.Planned(vote.Value);
+        }
+
+        var version = new SlotVersion($"{state.Promised} {state.Vote?.Ballot}");
+        _others[(chain, slot.Number)] = new StoredSlot(state, version);
+        return new SlotWrite(true, version);
+    }
+
     private SlotWrite Write(Slot slot, SlotState state, SlotVersion expected)
     {
         if ((_rows.GetValueOrDefault(slot.Number)?.Version ?? SlotVersion.None) != expected)
@@ -58,10 +96,10 @@ internal sealed class SimMachineDisk(TextChecker checker)
 
         if (_rotten.Remove(slot.Number))
         {
-            checker.Rewritten(_file!, Description!.Place, slot, _rows[slot.Number].State, state);
+            checker.Rewritten(_file!, _acceptor, slot, _rows[slot.Number].State, state);
         }
 
-        checker.Written(_file!, Description!.Place, ++_writes, slot, state);
+        checker.Written(_file!, _acceptor, ++_writes, slot, state);
         var version = new SlotVersion(_writes.ToString(CultureInfo.InvariantCulture));
         _rows[slot.Number] = new StoredSlot(state, version);
         return new SlotWrite(true, version);
@@ -70,33 +108,42 @@ internal sealed class SimMachineDisk(TextChecker checker)
     private sealed class Opened(SimMachineDisk disk, SimProcess process, SimRandom random) : IMachineDisk, ISlotStore
     {
         private readonly DamagedRecords _damaged = new();
+        private readonly int _acceptor = disk._acceptor;
+
+        // The file that was opened is gone once another acceptor is made.
+        private SimMachineDisk File => disk._acceptor == _acceptor ? disk : throw new StoreException("The acceptor was replaced.");
 
         public async ValueTask DescribeAsync(MachineDescription description) => await ChangeAsync(() => disk.Description = description);
 
         public async ValueTask CreateVotesAsync(MachineDescription description, CancellationToken cancellationToken) =>
-            await ChangeAsync(() => disk._file ??= description.Store);
+            await ChangeAsync(() => disk.Create(description));
 
         public ValueTask<ISlotStore> OpenVotesAsync(MachineDescription description) =>
-            disk._file == description.Store ? new(this) : throw new CorruptRecordException("The file is missing, or another store's.");
+            (disk._file, disk._acceptor) == (description.Store, description.Place)
+                ? new(new Opened(disk, process, random))
+                : throw new CorruptRecordException("The file is missing, or another store's.");
 
         public ValueTask<MachineNotes?> ReadNotesAsync() => new(disk._notes);
 
         public async ValueTask WriteNotesAsync(MachineNotes notes) => await ChangeAsync(() => disk._notes = notes);
 
         public ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>
-            new(shard == DecidedText.Silos ? Read(slot.Number) : null);
+            new(Read(shard, slot.Number));
 
         public ValueTask<IReadOnlyList<StoredSlot>> ReadRangeAsync(
             ShardKey shard, Slot first, int limit, CancellationToken cancellationToken) => new(Enumerable.Range(0, limit)
-            .Select(i => first.Number + (ulong)i).TakeWhile(disk._rows.ContainsKey).Select(slot => Read(slot)!).ToArray());
+            .Select(i => first.Number + (ulong)i).Select(slot => Read(shard, slot)).TakeWhile(row => row is not null).ToArray()!);
 
         public ValueTask<SlotWrite> WriteAsync(
             ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken) =>
-            ChangeAsync(() => disk.Write(slot, state, expected));
+            ChangeAsync(() => shard == DecidedText.Silos
+                ? File.Write(slot, state, expected)
+                : File.WriteOther(shard, slot, state, expected));
 
         public IReadOnlyList<DamagedRecord> TakeDamaged() => _damaged.Take();
 
-        private StoredSlot? Read(ulong slot) => disk._rotten.Contains(slot)
+        private StoredSlot? Read(ShardKey chain, ulong slot) => chain != DecidedText.Silos ? File._others.GetValueOrDefault((chain, slot))
+            : File._rotten.Contains(slot)
             ? throw _damaged.Note(
                 new DamagedRecord(DecidedText.Silos, new Slot(slot), disk._rows[slot].Version), $"Slot {slot}", new FormatException("Rot."))
             : disk._rows.GetValueOrDefault(slot);

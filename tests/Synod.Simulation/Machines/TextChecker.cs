@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using System.Text;
+using System.Text.Json;
 using Synod.Consensus;
 using Synod.Runtime;
 
@@ -17,6 +19,7 @@ internal sealed class TextChecker(int acceptors)
     private readonly Dictionary<(string Store, ulong Slot, Ballot Ballot), HashSet<int>> _voters = [];
     private readonly Dictionary<(string Store, ulong Slot), ReadOnlyMemory<byte>> _chosen = [];
     private readonly HashSet<(string Store, ulong Slot)> _won = [];
+    private readonly Dictionary<int, int[]> _sets = new() { [0] = [.. Enumerable.Range(1, acceptors)] };
 
     /// <summary>How many versions are decided, in all stores.</summary>
     public int Decided => _chosen.Count;
@@ -42,7 +45,10 @@ internal sealed class TextChecker(int acceptors)
         Require(slot.Number <= NewestOf(store) + 1, Checkers.SlotsFollowEachOther, $"The version before {slot} is not decided.");
         var key = (store, slot.Number, vote.Ballot);
         _voters.TryAdd(key, []);
-        if (_voters[key].Add(acceptor) && 2 * _voters[key].Count > acceptors && !_chosen.TryAdd((store, slot.Number), vote.Value))
+        var set = _sets[_chosen.TryGetValue((store, slot.Number - 1), out var below) ? BinaryPrimitives.ReadInt32BigEndian(below.Span) : 0];
+        Require(set.Contains(acceptor) || slot.Number <= NewestOf(store), Checkers.OneValueASlot, $"{acceptor} is of another set.");
+        if (_voters[key].Add(acceptor) && 2 * set.Count(_voters[key].Contains) > set.Length
+            && !_chosen.TryAdd((store, slot.Number), vote.Value))
         {
             Require(_chosen[(store, slot.Number)].Span.SequenceEqual(vote.Value.Span), Checkers.OneValueASlot, $"Two versions {slot}.");
         }
@@ -61,6 +67,15 @@ internal sealed class TextChecker(int acceptors)
         Require(
             !goesBack || 2 * others > acceptors, Checkers.VotesNeverGoBack,
             $"Acceptor {acceptor} goes back from {lost.Promised} to {state.Promised} in slot {slot}, without a majority of the others.");
+    }
+
+    /// <summary>An acceptor votes for a plan. No run cancels a change, so the first binding one names its set.</summary>
+    public void Planned(ReadOnlyMemory<byte> value)
+    {
+        if (JsonSerializer.Deserialize<AcceptorPlan>(value.Span, JsonSerializerOptions.Web) is { Stage: ChangeStage.Binding } plan)
+        {
+            _sets[plan.Set + 1] = [.. plan.Next.Select(place => place.Number)];
+        }
     }
 
     /// <summary>A read has returned.</summary>
@@ -85,5 +100,7 @@ internal sealed class TextChecker(int acceptors)
     }
 
     private string? TextOf(string store, ulong version) =>
-        _chosen.TryGetValue((store, version), out var value) ? Encoding.UTF8.GetString(value.Span[HeadBytes..]) : null;
+        _chosen.TryGetValue((store, version), out var value) && value.Length > HeadBytes
+            ? Encoding.UTF8.GetString(value.Span[HeadBytes..])
+            : null;
 }

@@ -45,8 +45,8 @@ internal sealed partial class Client
         }
 
         _world.Check(() => erasures.Erased(
-            new ShardKey(Topology.Ledger, place.Shard), place.Height, Encoding.UTF8.GetBytes(open.Metadata.Pairs[0].Value), missing,
-            _deployment.Topology.Acceptors));
+            new ShardKey(Topology.Ledger, place.Shard), place.Height, Encoding.UTF8.GetBytes(open.Metadata.Pairs[0].Value),
+            _deployment.ErasedIn(missing)));
         return missing.Count == 0;
     }
 }

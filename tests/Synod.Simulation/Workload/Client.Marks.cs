@@ -87,8 +87,7 @@ internal sealed partial class Client
         if ((await erasing).Value is { MissingAcceptors: [] } && await ReadVersionsAsync() is { } versions)
         {
             _world.Check(() => versions.Select(version => version.Place).ToList().ForEach(place => erasures.Erased(
-                new ShardKey(Topology.Ledger, place.Shard), place.Height, Encoding.UTF8.GetBytes(Secret), [],
-                _deployment.Topology.Acceptors)));
+                new ShardKey(Topology.Ledger, place.Shard), place.Height, Encoding.UTF8.GetBytes(Secret), _deployment.ErasedIn([]))));
         }
     }
 

@@ -9,8 +9,9 @@ namespace Synod.Runtime;
 /// <param name="blocks">Reads stored blocks.</param>
 /// <param name="earlier">Looks up the facts of earlier blocks.</param>
 /// <param name="writer">An id never used before, for the ballots of the acceptors.</param>
+/// <param name="storing">Held while a block is stored and applied, so that a change of the acceptors misses no block.</param>
 internal sealed class MemberChain(
-    ShardChain chain, AcceptorSet acceptors, ChosenBlocks blocks, EarlierTransactions earlier, ProposerId writer)
+    ShardChain chain, ShardAcceptors acceptors, ChosenBlocks blocks, EarlierTransactions earlier, ProposerId writer, SemaphoreSlim storing)
 {
     public ShardState State => chain.State;
 
@@ -49,16 +50,30 @@ internal sealed class MemberChain(
     public async ValueTask CommitAsync(Candidate block, CancellationToken cancellationToken)
     {
         var value = block.Draft.Block.Attachments.Count == 0 ? block.Bytes : BlockCodec.Encode(block.Draft.Block);
+        await storing.WaitAsync(CancellationToken.None);
+        try
+        {
+            foreach (var set in acceptors.InUse)
+            {
+                await StoreAsync(set, new Slot(block.Draft.Height), value, cancellationToken);
+            }
 
-        // No other block is ever written to the slot, so no promise is asked for. Those of a start's walk only raise the round.
+            await chain.CommitAsync(block.Draft, block.LookUp, cancellationToken);
+        }
+        finally
+        {
+            storing.Release();
+        }
+    }
+
+    // No other block is ever written to the slot, so no promise is asked for. Those of a start's walk only raise the round.
+    private async ValueTask StoreAsync(AcceptorSet set, Slot slot, ReadOnlyMemory<byte> value, CancellationToken cancellationToken)
+    {
         for (uint? round = 0; round is not null;)
         {
-            var request = new AcceptRequest(new Slot(block.Draft.Height), new Ballot(round.Value, writer), value);
-            var answers = await acceptors.AskEachAsync(request, cancellationToken);
+            var answers = await set.AskEachAsync(new AcceptRequest(slot, new Ballot(round.Value, writer), value), cancellationToken);
             round = answers.OfType<Rejected>().Max(rejected => (uint?)rejected.Promised.Round + 1);
         }
-
-        await chain.CommitAsync(block.Draft, block.LookUp, cancellationToken);
     }
 }
 

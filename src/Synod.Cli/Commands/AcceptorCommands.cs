@@ -1,0 +1,237 @@
+using System.CommandLine;
+using Spectre.Console;
+using Synod.Runtime;
+using Synod.Storage.AzureTables;
+using Synod.Storage.Machines;
+using Synod.Storage.Sqlite;
+
+namespace Synod.Cli;
+
+/// <summary>The acceptors of a store.</summary>
+/// <param name="Acceptors">Those that it has, and those that a change brings.</param>
+/// <param name="Change">The stage of the change that is under way; null for none.</param>
+/// <param name="SurviveALoss">True if a majority would be left without one more.</param>
+/// <param name="Verdict">The same in one sentence.</param>
+internal sealed record AcceptorsReport(IReadOnlyList<AcceptorReport> Acceptors, string? Change, bool SurviveALoss, string Verdict);
+
+/// <summary>An acceptor: <c>ready</c>, <c>joining</c>, <c>leaving</c>, or <c>lost</c> with the reason.</summary>
+internal sealed record AcceptorReport(int Number, string Status, string At, string? Reason);
+
+/// <summary><c>synod acceptors</c>: shows the copies of a store, and asks its service to change them (docs/acceptors.md).</summary>
+internal sealed class AcceptorCommands
+{
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+
+    private readonly TablesOption _tables = new();
+    private readonly Option<string> _data = Parsed.Option(
+        "--data", "DIR", "The data directory of the service; ./data by default. Of several machines, that of any.", text => text);
+
+    private readonly Option<bool> _noWait = new("--no-wait") { Description = "End as soon as the wish is written down." };
+
+    public static Command Build(CommonOptions options)
+    {
+        var list = new AcceptorCommands();
+        var command = new Command("acceptors", "Show the copies of a store; replace, add or remove some while its service runs.")
+        {
+            new AcceptorCommands().BuildReplace(options),
+            new AcceptorCommands().BuildAdd(options),
+            new AcceptorCommands().BuildRemove(options),
+            new AcceptorCommands().BuildCancel(options),
+        };
+        return list.WithLocation(command).Does(options, async session =>
+        {
+            var store = await list.OpenAsync(session);
+            try
+            {
+                await store.RefreshAsync(session.Cancel);
+            }
+            catch (NoQuorumException)
+            {
+                session.Output.Note("No majority answers, so these are the acceptors that this directory last heard of.");
+            }
+
+            await ShowAsync(session, store);
+        });
+    }
+
+    private static Argument<int[]> Numbers(string description) =>
+        new("NUMBER") { Description = description, Arity = ArgumentArity.OneOrMore };
+
+    private static Option<string[]> At(string description) => new("--at")
+    {
+        Description = $"{description}: a directory, a machine as HOST or HOST:PORT, or a connection to Azure tables.",
+        HelpName = "PLACE",
+    };
+
+    private Command BuildReplace(CommonOptions options)
+    {
+        var (numbers, at) = (Numbers("The acceptors that go."), At("Where each new acceptor is, if not where the old one was"));
+        var command = new Command("replace", "Put new acceptors, with new numbers, in the place of others.") { numbers, at, _noWait };
+        return WithLocation(command).Does(options, async session =>
+        {
+            var (removed, places) = (session.Get(numbers), session.Get(at) ?? []);
+            if (removed.Distinct().Count() < removed.Length || (places.Length > 0 && places.Length != removed.Length))
+            {
+                throw CliException.Usage("Name each acceptor once, and give --at once for each, or not at all.");
+            }
+
+            var store = await (places is [var home] && _tables.IsGiven(session) ? OpenWithHomeAsync(session, home) : OpenAsync(session));
+            await ChangeAsync(session, store, removed, places.Length > 0 ? places : new string?[removed.Length]);
+        });
+    }
+
+    private Command BuildAdd(CommonOptions options)
+    {
+        var at = At("Where a new acceptor is, once for each");
+        at.Required = true;
+        return WithLocation(new Command("add", "Add acceptors: two make three of one, or five of three.") { at, _noWait })
+            .Does(options, async session => await ChangeAsync(session, await OpenAsync(session), [], session.Get(at)));
+    }
+
+    private Command BuildRemove(CommonOptions options)
+    {
+        var numbers = Numbers("The acceptors that go.");
+        return WithLocation(new Command("remove", "Remove acceptors: two make one of three, or three of five.") { numbers, _noWait })
+            .Does(options, async session => await ChangeAsync(session, await OpenAsync(session), session.Get(numbers), []));
+    }
+
+    private Command BuildCancel(CommonOptions options) =>
+        WithLocation(new Command("cancel", "Cancel the change that is under way.")).Does(options, async session =>
+        {
+            var store = await OpenAsync(session);
+            NoteUnused(session, store, await store.CancelAsync(session.Cancel));
+            await ShowAsync(session, store);
+        });
+
+    private Command WithLocation(Command command)
+    {
+        command.Add(_data);
+        command.Add(_tables.Stores);
+        command.Add(_tables.ServiceId);
+        return command;
+    }
+
+    private async Task<StoreAcceptors> OpenAsync(CommandSession session)
+    {
+        if (_tables.IsGiven(session))
+        {
+            return session.Get(_data) is null
+                ? (await _tables.OpenAsync(session)).Sets
+                : throw CliException.Usage("A store is in a directory (--data) or in tables (--store).");
+        }
+
+        var data = session.Get(_data) ?? "./data";
+        return session.Keep(MachinesReader.Open(data, KeyVaultKeys.Connect)) is { } machines
+            ? machines.Acceptors
+            : session.Keep(DirectoryAcceptors.OpenToRead(data));
+    }
+
+    // If the account with the store's description is lost, the new acceptor's account takes its place.
+    private async Task<StoreAcceptors> OpenWithHomeAsync(CommandSession session, string home)
+    {
+        var stores = session.Get(_tables.Stores);
+        if (!await AzureTablesStore.MoveHomeAsync(stores, home, session.Cancel))
+        {
+            return await OpenAsync(session);
+        }
+
+        session.Output.Note(
+            "The new account is the store's home now. Start every server and silo with it as one more --store. The keys of callers were "
+            + "in the lost account: make new ones with 'synod key create' before that, or every caller may do everything.");
+        return (await AzureTablesStore.ReadAsync([.. stores, home], session.Get(_tables.ServiceId), session.Cancel)).Sets;
+    }
+
+    private async Task ChangeAsync(CommandSession session, StoreAcceptors store, IReadOnlyList<int> removed, IReadOnlyList<string?> added)
+    {
+        var wish = await store.WishAsync(removed, added, session.Cancel);
+        if (wish.Incoming.Any(place => place.At.Contains("AccountKey", StringComparison.OrdinalIgnoreCase)))
+        {
+            session.Output.Note("Warning: the account's key is now in the table SynodStore. With an https address, no key is stored.");
+        }
+
+        if (!session.Get(_noWait) && await WaitAsync(session, store, wish))
+        {
+            NoteUnused(session, store, wish.Acceptors.Except(wish.Next));
+        }
+
+        await ShowAsync(session, store);
+    }
+
+    /// <returns>False if no service has begun the change.</returns>
+    private static async Task<bool> WaitAsync(CommandSession session, StoreAcceptors store, AcceptorPlan wish)
+    {
+        var (clock, patience) = (TimeProvider.System, AnswerTimeout + (2 * store.Patience));
+        var (start, check) = (clock.GetTimestamp(), new AcceptorCheck(store, AnswerTimeout, clock));
+        while (store.Plan is var plan && plan.Set == wish.Set)
+        {
+            if (!plan.Next.SequenceEqual(wish.Next))
+            {
+                throw new CliException(ExitCode.Refused, "The change was cancelled.");
+            }
+
+            if (clock.GetElapsedTime(start) > patience)
+            {
+                if (plan.Stage == ChangeStage.Wished)
+                {
+                    session.Output.Note("No service has begun the change. It is carried out when one runs.");
+                    return false;
+                }
+
+                RequireIncoming(plan, await check.ReadAsync(session.Cancel));
+                start = clock.GetTimestamp();
+            }
+
+            await Task.Delay(Pause, clock, session.Cancel);
+            await store.RefreshAsync(session.Cancel);
+        }
+
+        return store.Plan.Set > wish.Set + 1 || store.Plan.Acceptors.SequenceEqual(wish.Next)
+            ? true
+            : throw new CliException(ExitCode.Refused, "The change was cancelled.");
+    }
+
+    private static void RequireIncoming(AcceptorPlan plan, Copies copies)
+    {
+        var silent = copies.Acceptors.Where(one => one.Problem is not null && plan.Incoming.Any(place => place.Number == one.Number));
+        if (plan.Stage == ChangeStage.Copying && silent.Select(one => one.Problem).ToArray() is { Length: > 0 } problems)
+        {
+            throw new CliException(
+                ExitCode.Unavailable,
+                $"{string.Join(' ', problems)} The change goes on when the new acceptors answer; 'synod acceptors cancel' gives it up.");
+        }
+    }
+
+    private static void NoteUnused(CommandSession session, StoreAcceptors store, IEnumerable<AcceptorPlace> unused)
+    {
+        foreach (var place in unused)
+        {
+            session.Output.Note(
+                $"Acceptor {place.Number} in '{store.Describe(place)}' is no longer used. Delete what is left: no erasure reaches it.");
+        }
+    }
+
+    private static async Task ShowAsync(CommandSession session, StoreAcceptors store)
+    {
+        var plan = store.Plan;
+        var copies = await new AcceptorCheck(store, AnswerTimeout, TimeProvider.System).ReadAsync(session.Cancel);
+        var acceptors = plan.All.Zip(copies.Acceptors, (place, one) => new AcceptorReport(
+            place.Number,
+            one.Problem is not null ? "lost"
+                : plan.Incoming.Contains(place) ? "joining"
+                : plan.Stage != ChangeStage.None && !plan.Next.Contains(place) ? "leaving"
+                : "ready",
+            store.Describe(place), one.Problem));
+        var change = plan.Stage == ChangeStage.None ? null : plan.Stage.ToString().ToLowerInvariant();
+        var report = new AcceptorsReport([.. acceptors], change, copies.SurviveALoss, copies.Verdict);
+        session.Output.Result(report, CliJson.Default.AcceptorsReport, console => Print(console, report));
+    }
+
+    private static void Print(IAnsiConsole console, AcceptorsReport report)
+    {
+        console.WriteTable(
+            [">acceptor", "status", "at"], report.Acceptors.Select(one => new[] { Texts.Number(one.Number), one.Status, one.At }));
+        console.WriteFields([
+            .. report.Acceptors.Select(one => ("problem", one.Reason)), ("change", report.Change), ("copies", report.Verdict)]);
+    }
+}

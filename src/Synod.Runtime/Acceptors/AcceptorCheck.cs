@@ -1,0 +1,64 @@
+using Synod.Consensus;
+
+namespace Synod.Runtime;
+
+/// <summary>Checks the acceptors that a store has now, and judges whether its ledgers would survive the loss of one more.</summary>
+/// <param name="store">The acceptors.</param>
+/// <param name="timeout">How long one may take.</param>
+/// <param name="time">The clock for the time-out.</param>
+/// <param name="whyDamaged">Says by its number why an acceptor that answers counts as lost; null if it does not.</param>
+public sealed class AcceptorCheck(IStoreAcceptors store, TimeSpan timeout, TimeProvider time, Func<int, string?>? whyDamaged = null)
+{
+    private volatile Checks? _checks;
+
+    private Checks Current => _checks is { } checks && ReferenceEquals(checks.Plan, store.Plan) ? checks : _checks = ChecksOf(store.Plan);
+
+    /// <summary>Null if a majority of the newest set answers; otherwise why it does not.</summary>
+    public ValueTask<UnavailableException?> FindProblemAsync(CancellationToken cancellationToken) =>
+        Current.Newest.FindProblemAsync(cancellationToken);
+
+    /// <summary>Asks each acceptor of the plan.</summary>
+    public async ValueTask<Copies> ReadAsync(CancellationToken cancellationToken)
+    {
+        var (plan, _, all) = Current;
+        var problems = plan.All.Zip(await all.FindProblemsAsync(cancellationToken))
+            .Select(one => (one.First.Number, Why: WhyLost(one.First.Number) ?? one.Second)).ToArray();
+        var silent = plan.Acceptors.Where(place => problems.Any(one => one.Number == place.Number && one.Why is not null)).ToArray();
+        var spare = plan.Acceptors.Count - silent.Length - Quorum.Majority(plan.Acceptors.Count);
+        return new Copies(problems, spare > 0, Judge(plan, silent, spare));
+    }
+
+    private string? WhyLost(int number) => (store as StoreAcceptors)?.WhyLost(number) ?? whyDamaged?.Invoke(number);
+
+    private string Judge(AcceptorPlan plan, AcceptorPlace[] silent, int spare)
+    {
+        var (count, would) = (plan.Acceptors.Count, $"The ledger would {(spare > 0 ? "" : "not ")}survive the loss of one more copy");
+        var answering = $"{count - silent.Length} of {count} acceptors answer";
+        var changeable = store is StoreAcceptors { Words: not null } some ? some : null;
+        var at = $"--at {changeable?.Words?.Place}";
+        return (spare, plan.Stage, silent) switch
+        {
+            ( < 0, _, _) => $"The ledger has lost too many copies, since only {answering}: bring the others back, or restore a backup.",
+            (_, not ChangeStage.None, _) => $"{would}, and its acceptors are changing to {AcceptorPlan.NumbersOf(plan.Next)}.",
+            (_, _, [{ Number: var lost }, ..]) =>
+                $"{would}, since {answering}{Advice($"bring acceptor {lost} back, or ", $"replace {lost}")}",
+            (0, _, _) => $"The ledger has one copy, and would not survive its loss{Advice("", $"add {at} {at}")}",
+            _ when changeable is not null && plan.Acceptors.GroupBy(changeable.Describe).MaxBy(place => place.Count()) is { } shared
+                && shared.Count() > spare =>
+                $"{would}, but not that of '{shared.Key}', which has {shared.Count()} of its {count} acceptors"
+                + Advice("", $"replace {shared.Last().Number} {at}"),
+            _ => $"{would}: {answering}.",
+        };
+
+        string Advice(string first, string command) =>
+            changeable is null ? "." : $": {first}type 'synod acceptors {command} {changeable.Words?.Store}'.";
+    }
+
+    private Checks ChecksOf(AcceptorPlan plan)
+    {
+        var newest = new QuorumCheck(store, plan.Newest, timeout, time);
+        return new Checks(plan, newest, plan.Stage == ChangeStage.None ? newest : new QuorumCheck(store, plan.All, timeout, time));
+    }
+
+    private sealed record Checks(AcceptorPlan Plan, QuorumCheck Newest, QuorumCheck All);
+}

@@ -1,0 +1,106 @@
+namespace Synod.Runtime;
+
+/// <summary>Says which set of acceptors decides a slot of a chain (docs/acceptors.md, "How it works"). Any thread may use it.</summary>
+/// <remarks>
+/// A slot is decided by the newest set that the values below it name, or by the store's base set if that is newer. A proposer asks a slot
+/// only after it has applied the one below, so all proposers of an open slot ask the same set.
+/// </remarks>
+/// <param name="chain">The chain.</param>
+/// <param name="store">The acceptors of its store.</param>
+/// <param name="timeout">How long one acceptor may take for one request.</param>
+/// <param name="time">The clock for the time-out.</param>
+internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, TimeSpan timeout, TimeProvider time)
+{
+    private readonly Lock _lock = new();
+
+    // Written under _lock.
+    private volatile Sets? _sets;
+
+    public ShardAcceptors(ShardKey shard, ShardPorts ports, ShardOptions options)
+        : this(shard, ports.Store, options.AcceptorTimeout, ports.Time) => FirstSet = ports.FirstSet;
+
+    public IStoreAcceptors Store => store;
+
+    /// <inheritdoc cref="AcceptorSet.YieldsAtOnce"/>
+    public bool YieldsAtOnce { get; init; }
+
+    /// <summary>Every acceptor that may have a block. They are no set: use them to find a block by its hash.</summary>
+    public AcceptorSet Holders => Current.Holders;
+
+    /// <summary>The base set, and the next one if the change is binding.</summary>
+    public IReadOnlyList<AcceptorSet> InUse => Current is var sets && sets.Next is { } next ? [sets.Base, next] : [sets.Base];
+
+    private AcceptorSetId FirstSet { get; }
+
+    private Sets Current => _sets is { } sets && ReferenceEquals(sets.Plan, store.Plan) ? sets : Rebuild();
+
+    /// <summary>The number of the newest set that a chain names before a position of its tree.</summary>
+    public int NamedIn(ShardState state, ulong before = ulong.MaxValue) => Math.Max(
+        NumberOf(FirstSet), state.AcceptorChange is var (change, position) && position < before ? NumberOf(change.Set) : 0);
+
+    /// <summary>The set of the slot after a state's newest block.</summary>
+    /// <inheritdoc cref="Of" path="/exception"/>
+    public AcceptorSet After(ShardState state) => Of(NamedIn(state));
+
+    /// <summary>The set of a slot below which the newest named set has this number.</summary>
+    /// <exception cref="StoreException">The plan that this process has read does not have that set.</exception>
+    public AcceptorSet Of(int named) => Find(named) ?? throw new StoreException(
+        $"{chain} names set {named} of the acceptors, and the store's description has set {store.Plan.Set}. If the description was "
+        + "restored, put its newest copy back.");
+
+    /// <summary>As <see cref="Of"/>, after reading the plan again if it lacks the set.</summary>
+    public async ValueTask<AcceptorSet> FindAsync(int named, CancellationToken cancellationToken)
+    {
+        if (Find(named) is null)
+        {
+            await store.RefreshAsync(cancellationToken);
+        }
+
+        return Of(named);
+    }
+
+    /// <summary>As <see cref="After"/>, after reading the plan again if it lacks the set.</summary>
+    /// <exception cref="CorruptRecordException">The chain has other acceptors in that set than the plan.</exception>
+    public async ValueTask<AcceptorSet> FindAsync(ShardState state, CancellationToken cancellationToken)
+    {
+        var set = await FindAsync(NamedIn(state), cancellationToken);
+        return state.AcceptorChange?.Entry is { } named && named.Set == new AcceptorSetId(store.Store, set.Number)
+            && !named.Acceptors.SequenceEqual(set.Numbers)
+            ? throw new CorruptRecordException(
+                $"{chain} names the acceptors {string.Join(", ", named.Acceptors)}, and the store's description has others. "
+                + "Put its newest copy back.")
+            : set;
+    }
+
+    private AcceptorSet? Find(int named) => Current is var sets && named <= sets.Base.Number ? sets.Base
+        : named == sets.Next?.Number ? sets.Next
+        : null;
+
+    private int NumberOf(AcceptorSetId set) => set.Store == store.Store ? set.Number : 0;
+
+    private Sets Rebuild()
+    {
+        lock (_lock)
+        {
+            // An acceptor that stays is the same object in the new sets, since it orders its requests.
+            var plan = store.Plan;
+            var open = plan.All.ToDictionary(
+                place => place.Number, place => _sets?.Open.GetValueOrDefault(place.Number) ?? store.Open(place.Number, chain));
+            return _sets = new Sets(
+                plan, open, SetOf(plan.Acceptors, plan.Set, plan.Stage == ChangeStage.None ? null : SetOf(plan.Incoming)),
+                plan.Stage == ChangeStage.Binding ? SetOf(plan.Next, plan.Set + 1) : null, SetOf(plan.All));
+
+            AcceptorSet SetOf(IReadOnlyList<AcceptorPlace> places, int number = 0, AcceptorSet? incoming = null) =>
+                new([.. places.Select(place => open[place.Number])], timeout, time)
+                {
+                    Number = number,
+                    Numbers = [.. places.Select(place => place.Number)],
+                    Incoming = incoming,
+                    YieldsAtOnce = YieldsAtOnce,
+                };
+        }
+    }
+
+    private sealed record Sets(
+        AcceptorPlan Plan, Dictionary<int, IAcceptor?> Open, AcceptorSet Base, AcceptorSet? Next, AcceptorSet Holders);
+}

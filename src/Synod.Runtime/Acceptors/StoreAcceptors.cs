@@ -1,0 +1,162 @@
+using System.Globalization;
+
+namespace Synod.Runtime;
+
+/// <summary>The acceptors of a store that can change them, and its plan. Each kind of store is a subclass. Any thread may use it.</summary>
+/// <param name="store">The store's id: 32 hex digits.</param>
+/// <param name="plan">The plan that was read when the store was opened.</param>
+public abstract class StoreAcceptors(string store, AcceptorPlan plan) : IStoreAcceptors
+{
+    private readonly Lock _lock = new();
+
+    // Written under _lock.
+    private volatile AcceptorPlan _plan = plan;
+
+    /// <inheritdoc/>
+    public UInt128 Store { get; } = UInt128.Parse(store, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
+
+    /// <inheritdoc/>
+    public AcceptorPlan Plan => _plan;
+
+    /// <summary>How often a service reads the plan.</summary>
+    public virtual TimeSpan Patience { get; } = TimeSpan.FromSeconds(0.5);
+
+    /// <summary>How a command names this store, and a place for an acceptor of it: <c>--data ./data</c> and <c>DIR</c>.</summary>
+    /// <value>Null if no command changes the acceptors.</value>
+    public abstract (string Store, string Place)? Words { get; }
+
+    /// <summary>The chains beside those of the shards.</summary>
+    public virtual IReadOnlyList<IMovingChain> Texts => [];
+
+    /// <summary>The acceptors that are known to be lost, and why a change does not go on, for operators.</summary>
+    public IEnumerable<string> Warnings => Plan.All.Select(place => WhyLost(place.Number)).Append(Trouble).OfType<string>();
+
+    /// <summary>Why the change that this process carries out does not go on; null if it does.</summary>
+    internal string? Trouble { get; set; }
+
+    /// <summary>Acceptors that are numbered from 1 and cannot be changed.</summary>
+    /// <param name="votes">The votes of each; null for one that is lost.</param>
+    public static StoreAcceptors Fixed(IReadOnlyList<ISlotStore?> votes) => new FixedVotes(votes);
+
+    /// <summary>The votes of an acceptor; null if it is lost, or not in the plan.</summary>
+    public abstract ISlotStore? VotesOf(int number);
+
+    /// <summary>Why an acceptor of the plan is known to be lost, for an operator; null if it is not. It asks no network.</summary>
+    public virtual string? WhyLost(int number) => null;
+
+    /// <summary>Where an acceptor is, for an operator. Acceptors with the same text are lost together.</summary>
+    public abstract string Describe(AcceptorPlace place);
+
+    /// <inheritdoc/>
+    public virtual IAcceptor? Open(int number, ShardKey shard) => VotesOf(number) is { } votes ? new StoredAcceptor(shard, votes) : null;
+
+    /// <inheritdoc/>
+    public async ValueTask RefreshAsync(CancellationToken cancellationToken) => await AdoptAsync(await ReadPlanAsync(cancellationToken));
+
+    /// <summary>Makes the new acceptors of a change, and writes the wish down. A service carries it out.</summary>
+    /// <param name="removed">The numbers of the acceptors that go.</param>
+    /// <param name="added">The places of the new ones, as a person typed them; null for the place of the one that goes.</param>
+    /// <param name="cancellationToken">Cancels the call. The wish may be written all the same.</param>
+    /// <returns>The plan with the wish.</returns>
+    /// <exception cref="AcceptorChangeException">The change is refused.</exception>
+    /// <exception cref="StoreException">The plan cannot be read or written.</exception>
+    /// <exception cref="NoQuorumException">The same, for a plan that is kept by acceptors.</exception>
+    public async Task<AcceptorPlan> WishAsync(IReadOnlyList<int> removed, IReadOnlyList<string?> added, CancellationToken cancellationToken)
+    {
+        await RefreshAsync(cancellationToken);
+        var before = Plan;
+        var wish = before.Wish(removed, [.. added.Select((at, i) => at is not null ? ReadPlace(at)
+            : before.Acceptors.FirstOrDefault(place => place.Number == removed[i]) is { } gone ? PlaceBeside(gone)
+            : "")]);
+        await CreateAsync(wish, cancellationToken);
+        return await ReplaceAsync(wish, cancellationToken);
+    }
+
+    /// <summary>Cancels the change that is under way.</summary>
+    /// <returns>The acceptors that were made for it.</returns>
+    /// <inheritdoc cref="WishAsync" path="/exception"/>
+    public async Task<IReadOnlyList<AcceptorPlace>> CancelAsync(CancellationToken cancellationToken)
+    {
+        await RefreshAsync(cancellationToken);
+        var before = Plan;
+        await ReplaceAsync(before.Cancel(), cancellationToken);
+        return before.Incoming;
+    }
+
+    /// <summary>Writes a plan, if the stored one has the revision before it.</summary>
+    internal async ValueTask<bool> TryReplaceAsync(AcceptorPlan next, CancellationToken cancellationToken)
+    {
+        if (!await TryWritePlanAsync(next, cancellationToken))
+        {
+            return false;
+        }
+
+        await AdoptAsync(next);
+        return true;
+    }
+
+    /// <summary>Takes a plan that is known to be written, unless a newer one is known.</summary>
+    protected async ValueTask AdoptAsync(AcceptorPlan read)
+    {
+        ArgumentNullException.ThrowIfNull(read);
+        lock (_lock)
+        {
+            if (read.Revision <= _plan.Revision)
+            {
+                return;
+            }
+
+            _plan = read;
+        }
+
+        await AdoptedAsync();
+    }
+
+    /// <summary>Called when <see cref="Plan"/> has changed.</summary>
+    protected virtual ValueTask AdoptedAsync() => default;
+
+    /// <summary>Reads the newest plan.</summary>
+    protected abstract ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken);
+
+    /// <summary>Durably writes a plan, if the stored one has the revision before it. After an exception it may have been written.</summary>
+    protected abstract ValueTask<bool> TryWritePlanAsync(AcceptorPlan plan, CancellationToken cancellationToken);
+
+    /// <summary>Reads a place that a person typed, and returns it as a plan has it.</summary>
+    /// <exception cref="AcceptorChangeException">It is no place.</exception>
+    protected abstract string ReadPlace(string typed);
+
+    /// <summary>The place of a new acceptor that is to be where another one is.</summary>
+    protected virtual string PlaceBeside(AcceptorPlace place)
+    {
+        ArgumentNullException.ThrowIfNull(place);
+        return place.At;
+    }
+
+    /// <summary>Makes the incoming acceptors of a wish that is not written yet. A number that a written plan has used is refused.</summary>
+    /// <exception cref="AcceptorChangeException">One cannot be made.</exception>
+    protected abstract Task CreateAsync(AcceptorPlan wish, CancellationToken cancellationToken);
+
+    private async Task<AcceptorPlan> ReplaceAsync(AcceptorPlan next, CancellationToken cancellationToken) =>
+        await TryReplaceAsync(next, cancellationToken) ? next : throw Overtaken();
+
+    /// <summary>The refusal of a change that another one came before.</summary>
+    protected static AcceptorChangeException Overtaken() => new("The acceptors were changed meanwhile. Look at them, and try again.");
+
+    private sealed class FixedVotes(IReadOnlyList<ISlotStore?> votes) : StoreAcceptors("0", AcceptorPlan.First(votes.Count))
+    {
+        public override (string Store, string Place)? Words => null;
+
+        public override ISlotStore? VotesOf(int number) => votes[number - 1];
+
+        public override string Describe(AcceptorPlace place) => place.At;
+
+        protected override ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken) => new(Plan);
+
+        protected override ValueTask<bool> TryWritePlanAsync(AcceptorPlan plan, CancellationToken cancellationToken) => new(false);
+
+        protected override string ReadPlace(string typed) => typed;
+
+        protected override Task CreateAsync(AcceptorPlan wish, CancellationToken cancellationToken) =>
+            throw new AcceptorChangeException("The acceptors of this store cannot be changed.");
+    }
+}

@@ -1,0 +1,146 @@
+using Microsoft.Extensions.Logging;
+using Synod.Consensus;
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <summary>Carries out the changes of a store's acceptors (docs/acceptors.md, "How it works").</summary>
+/// <remarks>
+/// Every step may be repeated, and each stage is written on condition of the one before. So a change may be interrupted anywhere, and
+/// several processes may work on it at once.
+/// </remarks>
+/// <param name="store">The store's acceptors.</param>
+/// <param name="listShards">Lists the shards, the directory first. It must list the others no earlier than it is asked for them.</param>
+/// <param name="timeout">How long one acceptor may take for one request.</param>
+/// <param name="entropy">Randomness.</param>
+/// <param name="time">The clock for time-outs and pauses.</param>
+public sealed class AcceptorChange(
+    StoreAcceptors store, Func<CancellationToken, IAsyncEnumerable<IMovingChain>> listShards, TimeSpan timeout, IEntropy entropy,
+    TimeProvider time)
+{
+    // The progress of the change that has these acceptors. After a restart the slots are checked again from the first.
+    private readonly Dictionary<ShardKey, SlotSettler> _settlers = [];
+    private (int Set, string Next) _change;
+
+    /// <summary>Reads the plan until it is stopped, and carries out each change. It never throws.</summary>
+    /// <param name="isInCharge">True if this process is to carry out changes now.</param>
+    /// <param name="log">Gets a warning when a change does not go on.</param>
+    /// <param name="stop">Stops at any point.</param>
+    public async Task RunAsync(Func<bool> isInCharge, ILogger log, CancellationToken stop)
+    {
+        ArgumentNullException.ThrowIfNull(isInCharge);
+        while (!stop.IsCancellationRequested)
+        {
+            try
+            {
+                await Task.Delay(store.Patience, time, stop);
+                await store.RefreshAsync(stop);
+                while (store.Plan is { Stage: not ChangeStage.None } plan && isInCharge() && await AdvanceAsync(plan, stop))
+                {
+                    log.LogInformation("The change of the acceptors is past its stage {Stage}.", plan.Stage);
+                }
+
+                store.Trouble = null;
+            }
+            catch (Exception e)
+            {
+                // No caller could restart this loop, and a change that stands still does no harm. So it survives every exception.
+                var trouble = store.Plan.Stage == ChangeStage.None || stop.IsCancellationRequested ? null
+                    : $"The change of the acceptors does not go on, and is tried again. {e.Message}";
+                if (trouble is not null && trouble != store.Trouble)
+                {
+                    log.LogWarning("{Trouble}", trouble);
+                }
+
+                store.Trouble = trouble;
+            }
+        }
+    }
+
+    // False if another plan was written meanwhile.
+    private async Task<bool> AdvanceAsync(AcceptorPlan plan, CancellationToken cancellationToken)
+    {
+        if ((plan.Set, AcceptorPlan.NumbersOf(plan.Next)) is var change && change != _change)
+        {
+            _change = change;
+            _settlers.Clear();
+        }
+
+        if (plan.Stage == ChangeStage.Binding)
+        {
+            await SettleAllAsync(plan, cancellationToken);
+        }
+        else if (plan.Stage == ChangeStage.Copying)
+        {
+            // The chains grow meanwhile. Passes go on while they get shorter, so that little is left when the change is binding.
+            var before = ulong.MaxValue;
+            while (await SettleAllAsync(plan, cancellationToken) is var slots && slots > 0 && slots < before)
+            {
+                before = slots;
+            }
+
+            await RequireNextAsync(plan, cancellationToken);
+        }
+
+        return store.Plan.Revision == plan.Revision && await store.TryReplaceAsync(plan.Advance(), cancellationToken);
+    }
+
+    // Otherwise the change would take the majority away.
+    private async Task RequireNextAsync(AcceptorPlan plan, CancellationToken cancellationToken)
+    {
+        var problems = await new QuorumCheck(store, plan.Next, timeout, time).FindProblemsAsync(cancellationToken);
+        var silent = plan.Next.Zip(problems, (place, why) => (Place: place, Why: why ?? store.WhyLost(place.Number)))
+            .Where(one => one.Why is not null).ToArray();
+        if (silent.Any(one => plan.Incoming.Contains(one.Place)) || plan.Next.Count - silent.Length < Quorum.Majority(plan.Next.Count))
+        {
+            throw new StoreException(string.Join(' ', silent.Select(one => one.Why)));
+        }
+    }
+
+    /// <returns>How many slots were settled.</returns>
+    private async Task<ulong> SettleAllAsync(AcceptorPlan plan, CancellationToken cancellationToken)
+    {
+        // The texts come first, since their values cannot be found by a hash if the old set loses its majority.
+        var slots = 0UL;
+        foreach (var text in store.Texts)
+        {
+            slots += await SettleAsync(plan, text.Key, await text.MoveAsync(plan, cancellationToken), cancellationToken);
+        }
+
+        // The ledgers are listed after the directory has moved: those that it creates later begin with the next set.
+        var shards = new List<(ShardKey Key, (ulong, Hash256?) Last)>();
+        await foreach (var shard in listShards(cancellationToken))
+        {
+            shards.Add((shard.Key, await shard.MoveAsync(plan, cancellationToken)));
+        }
+
+        foreach (var (shard, last) in shards)
+        {
+            slots += await SettleAsync(plan, shard, last, cancellationToken);
+        }
+
+        return slots;
+    }
+
+    private async Task<ulong> SettleAsync(
+        AcceptorPlan plan, ShardKey chain, (ulong Slot, Hash256? Hash) last, CancellationToken cancellationToken)
+    {
+        if (!_settlers.TryGetValue(chain, out var settler))
+        {
+            settler = _settlers[chain] = new SlotSettler(chain, store, plan, timeout, entropy, time);
+        }
+
+        var before = settler.Settled;
+        while (settler.Settled < last.Slot && store.Plan.Revision == plan.Revision)
+        {
+            await settler.SettleSomeAsync(last, cancellationToken);
+            if (settler.Settled < last.Slot)
+            {
+                // The change may have been cancelled.
+                await store.RefreshAsync(cancellationToken);
+            }
+        }
+
+        return settler.Settled - before;
+    }
+}

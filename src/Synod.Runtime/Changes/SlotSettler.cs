@@ -1,0 +1,165 @@
+using Synod.Consensus;
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <summary>Settles the decided slots of one chain for the next set of acceptors (docs/acceptors.md, "How it works").</summary>
+/// <remarks>
+/// A slot is settled when a majority of the next set has voted on a ballot on which the value was chosen, or on a higher one. All that was
+/// ever proposed there is the same value, so every later attempt and every late message ends with it. A copy on a lower ballot would not
+/// do: an old vote for another value could outbid it.
+/// </remarks>
+/// <param name="chain">The chain.</param>
+/// <param name="store">The store's acceptors.</param>
+/// <param name="plan">The change.</param>
+/// <param name="timeout">How long one acceptor may take for one request.</param>
+/// <param name="entropy">Randomness.</param>
+/// <param name="time">The clock for the time-out.</param>
+internal sealed class SlotSettler(
+    ShardKey chain, IStoreAcceptors store, AcceptorPlan plan, TimeSpan timeout, IEntropy entropy, TimeProvider time)
+{
+    // Their votes share one flush. A store ends a range of large blocks early.
+    private const int SlotsAtOnce = 128;
+    private const int MaxAttempts = 10;
+
+    // An attempt raises the round by one, so no attempt to decide a slot has come near this one.
+    private const uint AboveAllRounds = 1 << 30;
+
+    private readonly int[] _old = [.. plan.Acceptors.Select(place => place.Number)];
+    private readonly int[] _next = [.. plan.Next.Select(place => place.Number)];
+
+    /// <summary>All slots up to this one are settled.</summary>
+    public ulong Settled { get; private set; }
+
+    private IEnumerable<int> Both => _old.Union(_next);
+
+    // Until the change is binding, each new acceptor has to take every slot. One that cannot must not become part of a majority.
+    private IEnumerable<int> Required => store.Plan.Stage == ChangeStage.Binding ? [] : _next.Except(_old);
+
+    /// <summary>Settles at least the slot after <see cref="Settled"/>.</summary>
+    /// <param name="last">The last slot that the old set is known to have decided, and the hash of its block if it has one.</param>
+    /// <param name="cancellationToken">Stops at any point.</param>
+    /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
+    /// <exception cref="CorruptRecordException">No acceptor has the value of a slot.</exception>
+    public async Task SettleSomeAsync((ulong Slot, Hash256? Hash) last, CancellationToken cancellationToken)
+    {
+        var first = Settled + 1;
+        var answers = await ReadAsync(new Slot(first), (int)Math.Min(last.Slot - Settled, SlotsAtOnce), cancellationToken);
+
+        // An answer ends at its own first gap.
+        var count = Math.Max(1, answers.Min(states => states?.Count) ?? 0);
+        var settling = Enumerable.Range(0, count).Select(async i =>
+        {
+            var slot = new Slot(first + (ulong)i);
+            if (!await TryCopyAsync(slot, [.. answers.Select(states => states?.ElementAtOrDefault(i))], cancellationToken))
+            {
+                await AttemptAsync(slot, last, cancellationToken);
+            }
+        });
+        await Task.WhenAll(settling);
+        Settled += (ulong)count;
+    }
+
+    // Without a majority there are no answers: an attempt may still find the value by its hash.
+    private async Task<IReadOnlyList<IReadOnlyList<SlotState>?>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await Open(_old).ReadAsync(first, limit, cancellationToken);
+        }
+        catch (NoQuorumException)
+        {
+            return [];
+        }
+    }
+
+    // Delivers the request that chose the value once more, which Paxos allows at any time.
+    private async Task<bool> TryCopyAsync(Slot slot, SlotState?[] states, CancellationToken cancellationToken)
+    {
+        if (Quorum.FindChosen(states) is not { } chosen)
+        {
+            return false;
+        }
+
+        var voters = _old.Where((_, i) => states[i]?.Vote?.Ballot >= chosen.Ballot).ToList();
+        var request = new AcceptRequest(slot, chosen.Ballot, chosen.Value);
+        voters.AddRange(await AcceptAsync(_next.Except(_old), request, cancellationToken));
+        if (!IsSettledBy(voters))
+        {
+            // Only now, since an acceptor that stays and has not answered mostly has the vote, or is away.
+            voters.AddRange(await AcceptAsync(_next.Intersect(_old).Except(voters), request, cancellationToken));
+        }
+
+        return IsSettledBy(voters);
+    }
+
+    private async Task AttemptAsync(Slot slot, (ulong Slot, Hash256? Hash) last, CancellationToken cancellationToken)
+    {
+        var proposer = new SlotProposer(slot, Shard.DrawProposerId(entropy), _old.Length);
+        for (var attempt = 0; attempt < MaxAttempts; attempt++)
+        {
+            var answers = await Open(Both).OfferAsync(proposer.Prepare(), cancellationToken);
+            var promises = answers.Where(one => one.Value is Promise).ToDictionary(one => one.Key, one => ((Promise)one.Value).Vote);
+            var ofOld = _old.Where(promises.ContainsKey).Select(number => promises[number]).ToArray();
+            var hasMajority = ofOld.Length >= Quorum.Majority(_old.Length);
+            if (answers.Values.OfType<Rejected>().MaxBy(rejected => rejected.Promised) is { } highest)
+            {
+                proposer.Observe(highest.Promised);
+                continue;
+            }
+
+            if (!IsSettledBy(promises.Keys) || (!hasMajority && last.Hash is null))
+            {
+                throw new NoQuorumException([Silent(Both.Except(promises.Keys))]);
+            }
+
+            // Without a majority of the old set, the ballot that chose the block is unknown. So the copy gets one above all.
+            if (!hasMajority && proposer.Ballot.Round < AboveAllRounds)
+            {
+                proposer.Observe(proposer.Ballot with { Round = AboveAllRounds });
+                continue;
+            }
+
+            var votes = hasMajority ? ofOld.OfType<Vote>() : await WithNamedHashAsync(promises.Values, slot, last, cancellationToken);
+            var value = votes.MaxBy(vote => vote.Ballot)?.Value
+                ?? throw new CorruptRecordException($"Slot {slot} of {chain} is decided, and no acceptor that answers has its value.");
+            if (IsSettledBy(await AcceptAsync(promises.Keys, new AcceptRequest(slot, proposer.Ballot, value), cancellationToken)))
+            {
+                return;
+            }
+        }
+
+        throw new NoQuorumException([new StoreException($"Slot {slot} of {chain} was not copied in {MaxAttempts} attempts.")]);
+    }
+
+    // No block is proposed before the one that it names is chosen, so any vote in the next slot says which block that is.
+    private async Task<IEnumerable<Vote>> WithNamedHashAsync(
+        IEnumerable<Vote?> votes, Slot slot, (ulong Slot, Hash256? Hash) last, CancellationToken cancellationToken)
+    {
+        var named = slot.Number == last.Slot ? last.Hash
+            : await Open(Both).FindVoteAsync(slot.Next, _ => true, cancellationToken) is { } above
+                && BlockCodec.TryReadPrevious(above.Value, out var previous) ? previous
+            : null;
+
+        // Once the change is over, erasures pass over the acceptors that have left. Their copies must not come back.
+        await store.RefreshAsync(cancellationToken);
+        return store.Plan.Set == plan.Set
+            ? votes.OfType<Vote>().Where(vote => BlockCodec.TryReadHash(vote.Value, out var hash) && hash == named)
+            : throw new StoreException("Another process has finished the change.");
+    }
+
+    private bool IsSettledBy(IEnumerable<int> voters) => voters.Intersect(_next).Count() >= Quorum.Majority(_next.Length)
+        && !Required.Except(voters).Any();
+
+    private static StoreException Silent(IEnumerable<int> numbers) => new($"Acceptor {string.Join(", ", numbers)} does not vote.");
+
+    private async Task<int[]> AcceptAsync(IEnumerable<int> numbers, AcceptRequest request, CancellationToken cancellationToken) =>
+        [.. (await Open(numbers).OfferAsync(request, cancellationToken)).Where(one => one.Value is Accepted).Select(one => one.Key)];
+
+    // New objects for each request: one acceptor would write its slots one after the other.
+    private AcceptorSet Open(IEnumerable<int> numbers)
+    {
+        int[] all = [.. numbers];
+        return new AcceptorSet([.. all.Select(number => store.Open(number, chain))], timeout, time) { Numbers = all };
+    }
+}

@@ -1,0 +1,49 @@
+namespace Synod.Runtime;
+
+/// <summary>The ports that the embedded runtime needs from its host.</summary>
+/// <param name="Acceptors">
+/// The acceptors, in the order of their numbers, each as a factory for a shard's acceptor; null for a lost one.
+/// </param>
+/// <param name="Index">The look-ups on disk.</param>
+/// <param name="Signer">The signer of checkpoints.</param>
+/// <param name="Entropy">Randomness.</param>
+/// <param name="Time">The clock.</param>
+/// <param name="OriginPrefix">The prefix of all shards' origins (docs/formats.md, "Checkpoint").</param>
+public sealed record EmbeddedPorts(
+    IReadOnlyList<Func<ShardKey, IAcceptor>?> Acceptors,
+    IShardIndex Index,
+    ICheckpointSigner Signer,
+    IEntropy Entropy,
+    TimeProvider Time,
+    string OriginPrefix)
+{
+    /// <summary>The ports of a store whose acceptors may change. <see cref="Acceptors"/> is then empty.</summary>
+    public EmbeddedPorts(
+        IStoreAcceptors store, IShardIndex index, ICheckpointSigner signer, IEntropy entropy, TimeProvider time, string originPrefix)
+        : this([], index, signer, entropy, time, originPrefix) => Store = store;
+
+    /// <summary>The acceptors of the store.</summary>
+    public IStoreAcceptors Store
+    {
+        get => field ?? new FixedAcceptors(Acceptors.Count, (number, shard) => Acceptors[number - 1]?.Invoke(shard));
+        private init;
+    }
+
+    /// <summary>Where the newest checkpoints are kept beside the votes; null if the index is there too.</summary>
+    public ICheckpointLog? Checkpoints { get; init; }
+
+    /// <summary>The store's declared format; null for a store that declares none.</summary>
+    public IStoreFormat? Format { get; init; }
+
+    /// <summary>The ports for mending the votes; null for a store that is not mended.</summary>
+    public MendingPorts? Mending { get; init; }
+
+    /// <summary>The consortia that the store is a member of; null for a host that cannot be a member.</summary>
+    public IMemberships? Memberships { get; init; }
+
+    /// <summary>Warnings about the store, for operators.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>Reads the warnings that come and go while the ledgers run.</summary>
+    public Func<IReadOnlyList<string>> PassingWarnings { get; init; } = () => [];
+}

@@ -1,0 +1,156 @@
+using System.Text.Json;
+using Synod.Consensus;
+
+namespace Synod.Runtime;
+
+/// <summary>The acceptors of a store on machines, as any process reaches them. The acceptors decide the plan themselves.</summary>
+/// <remarks>
+/// Revision n is slot n of a chain of its own, decided by the newest set of revision n - 1. Its slots are never settled. Instead each
+/// machine keeps the newest plan in its description, and a reader whose set is gone takes a newer plan from there.
+/// </remarks>
+/// <param name="description">The description of a machine that has its store.</param>
+/// <param name="peers">The other machines.</param>
+/// <param name="entropy">Randomness.</param>
+/// <param name="time">The clock for time-outs and pauses.</param>
+public class MachineAcceptors(MachineDescription description, IMachinePeers peers, IEntropy entropy, TimeProvider time)
+    : StoreAcceptors(description.Store!, description.Acceptors)
+{
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
+
+    private readonly string _store = description.Store!;
+    private readonly ValueSlots _slots = new(entropy, time);
+
+    /// <summary>The chain of the plans.</summary>
+    public static ShardKey Plans { get; } = new(LedgerName.Directory, 103);
+
+    /// <inheritdoc/>
+    public override (string Store, string Place)? Words => ("--data DIR", "MACHINE");
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<IMovingChain> Texts => field ??= [TextOf(DecidedText.Silos), TextOf(DecidedText.Keys)];
+
+    /// <summary>One of the store's decided texts.</summary>
+    public DecidedText TextOf(ShardKey chain) => new(chain, this, entropy, time);
+
+    /// <inheritdoc/>
+    public override ISlotStore? VotesOf(int number) =>
+        Plan.Find(number) is { } place ? peers.At(place.At).VotesOf(_store, number) : null;
+
+    /// <inheritdoc/>
+    public override string Describe(AcceptorPlace place)
+    {
+        ArgumentNullException.ThrowIfNull(place);
+        return place.At;
+    }
+
+    /// <summary>Takes a plan that another machine knows to be decided.</summary>
+    internal ValueTask LearnAsync(AcceptorPlan plan) => AdoptAsync(plan);
+
+    /// <inheritdoc/>
+    protected override async ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var known = Plan;
+            try
+            {
+                if (await _slots.FindAsync(SetAfter(known), new Slot((ulong)known.Revision + 1), cancellationToken) is not { } value)
+                {
+                    return known;
+                }
+
+                await AdoptAsync(JsonSerializer.Deserialize<AcceptorPlan>(value.Span, Json)!);
+            }
+            catch (NoQuorumException)
+            {
+                await AskForNewerAsync(known, cancellationToken);
+                if (Plan.Revision == known.Revision)
+                {
+                    throw;
+                }
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override async ValueTask<bool> TryWritePlanAsync(AcceptorPlan plan, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(plan);
+        if (Plan is var known && known.Revision != plan.Revision - 1)
+        {
+            return false;
+        }
+
+        // The old set has decided the binding plan, and may be switched off once the change is over.
+        if (known.Stage == ChangeStage.Binding)
+        {
+            await TellAsync(known, cancellationToken);
+        }
+
+        var own = JsonSerializer.SerializeToUtf8Bytes(plan, Json);
+        var decided = await _slots.DecideAsync(SetAfter(known), new Slot((ulong)plan.Revision), own, cancellationToken);
+        return decided!.Value.Span.SequenceEqual(own);
+    }
+
+    /// <inheritdoc/>
+    protected override string ReadPlace(string typed) => peers.ReadAddress(typed);
+
+    /// <inheritdoc/>
+    protected override async Task CreateAsync(AcceptorPlan wish, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(wish);
+        if (wish.Next.GroupBy(place => place.At).FirstOrDefault(machine => machine.Count() > 1) is { } twice)
+        {
+            throw new AcceptorChangeException($"The machine {twice.Key} would have two acceptors. Name another one with --at.");
+        }
+
+        var answers = await AskEachAsync(
+            wish.Incoming, (peer, number, token) => peer.CreateAcceptorAsync(_store, number, wish, token), cancellationToken);
+        if (answers.Missing() is { Length: > 0 } missing)
+        {
+            throw new AcceptorChangeException(
+                $"{string.Join(' ', missing.Select(one => one.Why))} A new machine must run, with --machines and the signing key.");
+        }
+    }
+
+    private AcceptorSet SetAfter(AcceptorPlan plan) =>
+        new([.. plan.Newest.Select(place => Open(place.Number, Plans))], MachineCalls.Timeout, time)
+        {
+            Numbers = [.. plan.Newest.Select(place => place.Number)],
+            YieldsAtOnce = true,
+        };
+
+    private async Task AskForNewerAsync(AcceptorPlan known, CancellationToken cancellationToken)
+    {
+        string[] addresses = [.. known.All.Select(place => place.At).Union(description.Machines)];
+        var answers = await MachineCalls.AskEachAsync(
+            Enumerable.Range(1, addresses.Length), (number, token) => peers.At(addresses[number - 1]).DescribeAsync(token), time,
+            cancellationToken);
+        foreach (var other in answers.Select(answer => answer.Value).Where(other => other?.Store == _store))
+        {
+            await AdoptAsync(other!.Plan ?? known);
+        }
+    }
+
+    private async Task TellAsync(AcceptorPlan plan, CancellationToken cancellationToken)
+    {
+        var answers = await AskEachAsync(plan.Next, (peer, _, token) => peer.KeepPlanAsync(_store, plan, token), cancellationToken);
+        if (answers.Missing() is var missing && plan.Next.Count - missing.Length < Quorum.Majority(plan.Next.Count))
+        {
+            throw new NoQuorumException([.. missing.Select(one => new StoreException(one.Why))]);
+        }
+    }
+
+    private Task<MachineAnswer<AcceptorPlace>[]> AskEachAsync(
+        IReadOnlyList<AcceptorPlace> places, Func<IMachinePeer, int, CancellationToken, ValueTask> ask,
+        CancellationToken cancellationToken) =>
+        MachineCalls.AskEachAsync<AcceptorPlace>(
+            places.Select(place => place.Number),
+            async (number, token) =>
+            {
+                var place = places.Single(one => one.Number == number);
+                await ask(peers.At(place.At), number, token);
+                return place;
+            },
+            time, cancellationToken);
+}

@@ -1,0 +1,155 @@
+using Synod.Consensus;
+
+namespace Synod.Runtime;
+
+/// <content>This machine's acceptor, and its part in a change of the acceptors.</content>
+public sealed partial class MachineNode
+{
+    private readonly SemaphoreSlim _creating = new(1);
+
+    /// <summary>Takes a decided plan into the description.</summary>
+    /// <exception cref="StoreException">The request names another store, or the disk fails.</exception>
+    public async Task KeepPlanAsync(string store, AcceptorPlan plan)
+    {
+        RequireStore(store);
+        await Acceptors.LearnAsync(plan);
+        await DescribePlanAsync();
+    }
+
+    /// <summary>Makes an empty acceptor for a wish that is not decided yet. The one that this machine had votes no more.</summary>
+    /// <exception cref="StoreException">The number was used, the store needs this machine's acceptor, or the disk fails.</exception>
+    public async Task CreateAcceptorAsync(string store, int number, AcceptorPlan wish, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(wish);
+        RequireStore(store);
+        await _creating.WaitAsync(CancellationToken.None);
+        try
+        {
+            if (await FindObstacleAsync(number, wish, cancellationToken) is { } obstacle)
+            {
+                throw new StoreException(obstacle);
+            }
+
+            await disk.CreateVotesAsync(_description with { Place = number }, CancellationToken.None);
+
+            // The notes must never say of the new acceptor that it has the old one's votes.
+            (_own, _gaps) = (null, new VoteGaps(new Dictionary<ShardKey, ulong>()));
+            await disk.WriteNotesAsync(Notes);
+            await DescribeAsync(own => own with { Place = number, HasAcceptor = true });
+            _lost = null;
+            await OpenAcceptorAsync(CancellationToken.None);
+        }
+        finally
+        {
+            _creating.Release();
+        }
+    }
+
+    private async Task<string?> FindObstacleAsync(int number, AcceptorPlan wish, CancellationToken cancellationToken)
+    {
+        if (!_hasStarted)
+        {
+            return "It is starting.";
+        }
+
+        if (!await TryRefreshAsync(cancellationToken))
+        {
+            return "It reaches no majority of the acceptors.";
+        }
+
+        var (plan, own) = (Plan, _description.Place);
+        if (number <= plan.Highest || wish.Revision != plan.Revision + 1)
+        {
+            return "The acceptors were changed meanwhile.";
+        }
+
+        if (wish.Next.Any(place => place.Number == own) && own != number)
+        {
+            return $"It has acceptor {own} already.";
+        }
+
+        var rest = await new QuorumCheck(Acceptors, [.. plan.Acceptors.Where(place => place.Number != own)], MachineCalls.Timeout, time)
+            .FindProblemsAsync(cancellationToken);
+        return rest.Count(problem => problem is null) < Quorum.Majority(plan.Acceptors.Count)
+            ? $"Without its acceptor {own} no majority would be left. Name another machine with --at."
+            : null;
+    }
+
+    private async Task<bool> TryRefreshAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Acceptors.RefreshAsync(cancellationToken);
+            return true;
+        }
+        catch (NoQuorumException)
+        {
+            return false;
+        }
+    }
+
+    private Task DescribePlanAsync() => DescribeAsync(own => Plan.Revision > own.Acceptors.Revision ? own with { Plan = Plan } : null);
+
+    private async Task OpenAcceptorAsync(CancellationToken cancellationToken)
+    {
+        var (heard, gaps) = (Heard(_description.Place), _gaps!);
+        try
+        {
+            var votes = _description.HasAcceptor
+                ? await disk.OpenVotesAsync(_description)
+                : throw new CorruptRecordException("This directory is new, and the other machines are in use.");
+            if (await heard.FindForgottenAsync(votes, cancellationToken) is { } forgotten)
+            {
+                // With the others' marks in its own notes, the acceptor stays lost even if they forget.
+                await TryWriteNotesAsync();
+                throw new CorruptRecordException(forgotten);
+            }
+
+            var watched = new WatchedVotes(votes, (shard, slot, state) =>
+            {
+                heard.Add(shard, VoteMark.Of(slot, state));
+                if (state.Vote is not null && shard != MachineAcceptors.Plans)
+                {
+                    gaps.Voted(shard, slot.Number);
+                }
+            });
+            _own = new OwnVotes(_description.Place, watched);
+        }
+        catch (CorruptRecordException e)
+        {
+            _lost = $"Acceptor {_description.Place} of {Plan.Acceptors.Count} is lost. {e.Message} Its machine serves without it. Put its "
+                + $"newest files back, or type 'synod acceptors replace {_description.Place} --data DIR'.";
+        }
+    }
+
+    private ISlotStore? OwnOf(int number) => _own is { } own && own.Number == number ? own.Votes : null;
+
+    // One object, so that no thread sees a new acceptor under the number of the one before.
+    private sealed record OwnVotes(int Number, ISlotStore Votes);
+
+    /// <summary>The acceptors as this machine reaches them: its own without the network, and the others with a note of each vote.</summary>
+    private sealed class OwnAcceptors(MachineNode node, IMachinePeers peers, IEntropy entropy, TimeProvider time)
+        : MachineAcceptors(node._description, peers, entropy, time)
+    {
+        public override ISlotStore? VotesOf(int number) => number == node._description.Place ? node.OwnOf(number)
+            : base.VotesOf(number) is { } votes
+                ? new WatchedVotes(votes, (shard, slot, state) => node.Heard(number).Add(shard, VoteMark.Of(slot, state)))
+            : null;
+
+        public override string? WhyLost(int number) =>
+            number == node._description.Place && Plan.Find(number) is not null ? node._lost : null;
+
+        // A full disk must not stop a machine that can still serve. After a restart it reads the plan again.
+        protected override async ValueTask AdoptedAsync()
+        {
+            try
+            {
+                await node.DescribePlanAsync();
+            }
+            catch (StoreException e)
+            {
+                node._notesFailure = e.Message;
+            }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using Synod.Consensus;
+
+namespace Synod.Runtime;
+
+/// <summary>Slots in which any number of processes decide values, each by ordinary Paxos and without a leader.</summary>
+/// <param name="entropy">Randomness.</param>
+/// <param name="time">The clock for pauses.</param>
+internal sealed class ValueSlots(IEntropy entropy, TimeProvider time)
+{
+    /// <summary>The states of a slot; null for an acceptor without a record, or without an answer. A majority has answered.</summary>
+    public static async Task<SlotState?[]> StatesAsync(AcceptorSet acceptors, Slot slot, CancellationToken cancellationToken) =>
+        [.. (await acceptors.ReadAsync(slot, 1, cancellationToken)).Select(states => states is [var first, ..] ? first : null)];
+
+    /// <summary>The value that is decided in a slot; null if none was when the call began.</summary>
+    public async Task<ReadOnlyMemory<byte>?> FindAsync(AcceptorSet acceptors, Slot slot, CancellationToken cancellationToken)
+    {
+        var states = await StatesAsync(acceptors, slot, cancellationToken);
+        if (states.All(state => state?.Vote is null))
+        {
+            return null;
+        }
+
+        return Quorum.FindChosen(states)?.Value ?? await DecideAsync(acceptors, slot, null, cancellationToken);
+    }
+
+    /// <summary>Decides a slot, and returns its value. Without a value of its own, it returns null if a majority has not voted.</summary>
+    public async Task<ReadOnlyMemory<byte>?> DecideAsync(AcceptorSet acceptors, Slot slot, byte[]? own, CancellationToken cancellationToken)
+    {
+        var proposer = NewProposer(acceptors, slot);
+        for (var attempt = 0; ; attempt++)
+        {
+            if (await acceptors.RunAsync(proposer, proposer.Prepare(), cancellationToken) == ProposerPhase.Prepared)
+            {
+                if (proposer.Adopted is null && own is null)
+                {
+                    return null;
+                }
+
+                var request = proposer.Adopted is null ? proposer.ProposeOwn(own) : proposer.ProposeAdopted();
+                if (await acceptors.RunAsync(proposer, request, cancellationToken) == ProposerPhase.Chosen)
+                {
+                    return proposer.Chosen;
+                }
+            }
+
+            await PauseAsync(attempt, cancellationToken);
+        }
+    }
+
+    /// <summary>Cuts the value of a decided slot to its first bytes, in all acceptors that answer.</summary>
+    public async Task CutAsync(AcceptorSet acceptors, Slot slot, int length, CancellationToken cancellationToken)
+    {
+        var proposer = NewProposer(acceptors, slot);
+        for (var attempt = 0; ; attempt++)
+        {
+            if (await acceptors.ProposeAgainAsync(proposer, value => value[..length], cancellationToken) is { } answers
+                && !answers.Values.Any(answer => answer is Rejected))
+            {
+                return;
+            }
+
+            await PauseAsync(attempt, cancellationToken);
+        }
+    }
+
+    private SlotProposer NewProposer(AcceptorSet acceptors, Slot slot) => new(slot, Shard.DrawProposerId(entropy), acceptors.Count);
+
+    // Random and growing, up to a second, so that two proposers stop preempting each other.
+    private Task PauseAsync(int attempt, CancellationToken cancellationToken)
+    {
+        Span<byte> random = stackalloc byte[1];
+        entropy.Fill(random);
+        var longestMs = 32 << Math.Min(attempt, 5);
+        return Task.Delay(TimeSpan.FromMilliseconds(1 + (longestMs * random[0] / 256)), time, cancellationToken);
+    }
+}

@@ -1,0 +1,76 @@
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <summary>The acceptors of a store, as a shard uses them. They may change while it runs.</summary>
+public interface IStoreAcceptors
+{
+    /// <summary>The store's id.</summary>
+    UInt128 Store { get; }
+
+    /// <summary>The newest plan that this process has read. Its revision never goes back.</summary>
+    AcceptorPlan Plan { get; }
+
+    /// <summary>Opens an acceptor of the plan for a shard; null if it is lost.</summary>
+    IAcceptor? Open(int number, ShardKey shard);
+
+    /// <summary>Reads the plan. Afterwards <see cref="Plan"/> is no older than this call.</summary>
+    /// <exception cref="StoreException">It cannot be read now.</exception>
+    /// <exception cref="NoQuorumException">It is kept by acceptors, and too few of them answer.</exception>
+    ValueTask RefreshAsync(CancellationToken cancellationToken);
+
+    /// <summary>True if this set, as the base, has decided or settled every slot that was decided before the call.</summary>
+    /// <inheritdoc cref="RefreshAsync" path="/exception"/>
+    async ValueTask<bool> HasDecidedAllAsync(int set, CancellationToken cancellationToken)
+    {
+        await RefreshAsync(cancellationToken);
+        return Plan is { Stage: not ChangeStage.Binding } plan && plan.Set == set;
+    }
+}
+
+/// <summary>Acceptors that never change, numbered from 1.</summary>
+/// <param name="count">How many there are.</param>
+/// <param name="open">Opens one by its number; returns null for one that is lost.</param>
+public sealed class FixedAcceptors(int count, Func<int, ShardKey, IAcceptor?> open) : IStoreAcceptors
+{
+    /// <inheritdoc/>
+    public UInt128 Store => UInt128.Zero;
+
+    /// <inheritdoc/>
+    public AcceptorPlan Plan { get; } = AcceptorPlan.First(count);
+
+    /// <inheritdoc/>
+    public IAcceptor? Open(int number, ShardKey shard) => open(number, shard);
+
+    /// <inheritdoc/>
+    public ValueTask RefreshAsync(CancellationToken cancellationToken) => default;
+}
+
+/// <summary>The acceptors of a store, reached in another way: through grains, or only to read them.</summary>
+/// <param name="store">The acceptors.</param>
+/// <param name="open">Opens one by its number; returns null for one that is lost.</param>
+public sealed class AcceptorView(IStoreAcceptors store, Func<int, ShardKey, IAcceptor?> open) : IStoreAcceptors
+{
+    /// <inheritdoc/>
+    public UInt128 Store => store.Store;
+
+    /// <inheritdoc/>
+    public AcceptorPlan Plan => store.Plan;
+
+    /// <inheritdoc/>
+    public IAcceptor? Open(int number, ShardKey shard) => open(number, shard);
+
+    /// <inheritdoc/>
+    public ValueTask RefreshAsync(CancellationToken cancellationToken) => store.RefreshAsync(cancellationToken);
+}
+
+/// <summary>A chain whose slots a change of the acceptors has to settle: a shard's, or that of a decided text.</summary>
+public interface IMovingChain
+{
+    /// <summary>The key of its votes.</summary>
+    ShardKey Key { get; }
+
+    /// <summary>Finds the slots that a plan's base set has decided. If the plan is binding, the chain first names the next set.</summary>
+    /// <returns>The last of these slots, or 0; and the hash of its block, or null if the values are no blocks.</returns>
+    ValueTask<(ulong Slot, Hash256? Hash)> MoveAsync(AcceptorPlan plan, CancellationToken cancellationToken);
+}

@@ -1,0 +1,68 @@
+namespace Synod.Storage.AzureTables;
+
+/// <summary>The rows that the services of some connections have, in whatever order they were given.</summary>
+/// <remarks>
+/// A store's <em>home</em> has the row that counts, the keys of callers, the checkpoints and the list of silos. It is the service of the
+/// first acceptor, and stays the home when that acceptor is replaced, until <see cref="MoveHomeAsync"/> makes another one.
+/// </remarks>
+internal sealed class StoreSearch
+{
+    private readonly (StoreTables Service, StoreRow Row)[] _rows;
+
+    private StoreSearch(IReadOnlyList<StoreTables> services, (StoreTables, StoreRow)[] rows, StoreException? failure) =>
+        (Services, _rows, Failure) = (services, rows, failure);
+
+    public IReadOnlyList<StoreTables> Services { get; }
+
+    /// <summary>Why the first service that did not answer did not; null if all answered.</summary>
+    public StoreException? Failure { get; }
+
+    /// <summary>The home with the newest plan, and its row; null if none was found.</summary>
+    public (StoreTables Service, StoreRow Row)? Home => Newest(_rows.Where(one => one.Row.Acceptor <= 1));
+
+    /// <summary>The refusal of a store whose home was not found; null if no service has a row.</summary>
+    public AzureTablesStoreException? Homeless => Newest(_rows) is not var (service, row) ? null : new(
+        $"'{service}' holds acceptor {row.Acceptor} of store {row.StoreId}, whose first is in none of the connections. {Failure?.Message} "
+        .TrimEnd() + " Give the connections of all acceptors, or empty services for a new store. If the first account is lost for good, "
+        + "stop all silos, and type 'synod acceptors replace 1 --at CONNECTION' with the others as --store.");
+
+    /// <summary>Asks all services at once. Creates nothing.</summary>
+    /// <exception cref="AzureTablesStoreException">This program does not understand a row.</exception>
+    public static async Task<StoreSearch> RunAsync(IReadOnlyList<StoreTables> services, CancellationToken cancellationToken)
+    {
+        var answers = await Task.WhenAll(services.Select(async service =>
+        {
+            try
+            {
+                return (Service: service, Rows: await service.ReadRowsAsync(cancellationToken), Failure: default(StoreException));
+            }
+            catch (StoreException e)
+            {
+                return (service, [], e);
+            }
+        }));
+        return new StoreSearch(
+            services, [.. answers.SelectMany(answer => answer.Rows, (answer, row) => (answer.Service, row))],
+            answers.Select(answer => answer.Failure).OfType<StoreException>().FirstOrDefault());
+    }
+
+    /// <summary>The service that has the row of an acceptor; null if none was found.</summary>
+    public StoreTables? ServiceOf(StoreRow store, int acceptor) =>
+        _rows.FirstOrDefault(one => one.Row.Acceptor == acceptor && one.Row.IsOfStore(store)).Service;
+
+    /// <summary>Makes a service the home of a store whose home is lost, with the newest copy of the plan. No service may run.</summary>
+    /// <exception cref="AzureTablesStoreException">The connections do not lead to a majority of the acceptors.</exception>
+    public async Task MoveHomeAsync(StoreTables home, CancellationToken cancellationToken)
+    {
+        var (_, row) = Newest(_rows) ?? throw new AzureTablesStoreException(Failure?.Message ?? $"There is no store in '{Services[0]}'.");
+        var set = row.PlanOrFirst.Acceptors;
+        var found = set.Count(place => ServiceOf(row, place.Number) is not null);
+        AzureTablesStoreException.ThrowIf(2 * found > set.Count ? null
+            : $"The connections lead to {found} of the store's {set.Count} acceptors. Give those of all that are left.");
+        await home.CreateAsync(row.With(row.PlanOrFirst) with { Acceptor = 0, Complete = true }, cancellationToken);
+    }
+
+    private static (StoreTables Service, StoreRow Row)? Newest(IEnumerable<(StoreTables Service, StoreRow Row)> rows) =>
+        rows.OrderByDescending(one => one.Row.PlanOrFirst.Revision).ThenBy(one => one.Row.Acceptor)
+            .ToArray() is [var first, ..] ? first : null;
+}

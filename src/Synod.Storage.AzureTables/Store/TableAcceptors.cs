@@ -1,0 +1,178 @@
+using System.Collections.Concurrent;
+
+namespace Synod.Storage.AzureTables;
+
+/// <summary>The acceptors of a store on Azure tables. Their plan and the store's format are in the row of its home.</summary>
+internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
+{
+    private readonly StoreSearch _search;
+    private readonly StoreTables _home;
+    private readonly StoreRow _row;
+    private readonly ConcurrentDictionary<string, StoreTables> _connected = [];
+    private readonly ConcurrentDictionary<int, AzureTablesAcceptor> _open = [];
+
+    private TableAcceptors(StoreSearch search, StoreTables home, StoreRow row)
+        : base(row.StoreId, row.PlanOrFirst) => (_search, _home, _row) = (search, home, row);
+
+    // Each read is a request that costs money.
+    public override TimeSpan Patience { get; } = TimeSpan.FromSeconds(5);
+
+    public override (string Store, string Place)? Words => ("--store CONNECTION", "CONNECTION");
+
+    /// <summary>
+    /// Opens an existing store. A lost acceptor is reported to the operator and never recreated: without its votes it could let two blocks
+    /// be chosen in one slot.
+    /// </summary>
+    public static async Task<AzureTablesStore> OpenStoreAsync(
+        StoreSearch search, StoreTables home, StoreRow row, string howLong, CancellationToken cancellationToken)
+    {
+        var sets = new TableAcceptors(search, home, row);
+        var places = sets.Plan.Acceptors;
+        foreach (var place in sets.Plan.All)
+        {
+            var tables = sets.ServiceOf(place);
+            if (await tables.FindLossAsync(row, place.Number, cancellationToken) is { } why)
+            {
+                sets._open[place.Number] = new AzureTablesAcceptor(
+                    place.Number, tables.ToString(), null, $"Acceptor {place.Number} of {places.Count} is lost{howLong}. {why}");
+            }
+        }
+
+        return new AzureTablesStore(
+            home.ToString(), row.StoreId, row.Origin, row.ServiceId, [.. places.Select(sets.Find)], home.Checkpoints())
+        {
+            Sets = sets,
+            Home = home.Connection,
+            ConnectionOf = number => sets.ServiceOf(places.Single(place => place.Number == number)).Connection,
+            Format = sets,
+            Access = new AccessRow(home.Store),
+            BackupNote = new BackupNoteRow(home.Store),
+            Processes = new TableProcesses(home.Store),
+        };
+    }
+
+    public override ISlotStore? VotesOf(int number) => Find(number)?.Store;
+
+    public override string? WhyLost(int number) => Find(number)?.Lost;
+
+    public override string Describe(AcceptorPlace place) => ServiceOf(place).ToString();
+
+    public async ValueTask RaiseAsync(int format, CancellationToken cancellationToken)
+    {
+        await _home.ChangeRowAsync(_row.Acceptor, Raised, cancellationToken);
+        await ChangeCopiesAsync(Plan, Raised, cancellationToken);
+
+        StoreRow? Raised(StoreRow row) => row.Format < format ? row with { Format = format } : null;
+    }
+
+    protected override async ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await StoreRow.ReadAsync(_home.Store, _row.Acceptor, cancellationToken) is { } row && row.IsOfStore(_row)
+                ? row.PlanOrFirst
+                : throw new StoreException($"'{_home}' no longer has the store's row.");
+        }
+        catch (FormatException error)
+        {
+            throw new StoreException($"The store in '{_home}' cannot be read: {error.Message}.", error);
+        }
+    }
+
+    protected override async ValueTask<bool> TryWritePlanAsync(AcceptorPlan plan, CancellationToken cancellationToken)
+    {
+        if (!await _home.ChangeRowAsync(
+            _row.Acceptor, row => row.PlanOrFirst.Revision == plan.Revision - 1 ? row.With(plan) : null, cancellationToken))
+        {
+            return false;
+        }
+
+        await ChangeCopiesAsync(plan, row => row.PlanOrFirst.Revision < plan.Revision ? row.With(plan) : null, cancellationToken);
+        return true;
+    }
+
+    // The connection of the home is not written down: every service has it.
+    protected override string ReadPlace(string typed)
+    {
+        try
+        {
+            return new StoreTables(typed).ToString() == _home.ToString() ? "" : typed;
+        }
+        catch (AzureTablesStoreException error)
+        {
+            throw new AcceptorChangeException(error.Message, error);
+        }
+    }
+
+    protected override string PlaceBeside(AcceptorPlace place) => ReadPlace(ServiceOf(place).Connection);
+
+    protected override async Task CreateAsync(AcceptorPlan wish, CancellationToken cancellationToken)
+    {
+        try
+        {
+            foreach (var place in wish.Incoming)
+            {
+                var tables = ServiceOf(place);
+                if ((await tables.ReadRowsAsync(cancellationToken)).Any(row => !row.IsOfStore(_row)))
+                {
+                    throw new AcceptorChangeException($"'{tables}' belongs to another store. Name another account.");
+                }
+
+                await RequireNoAmnesiaAsync(wish, tables, cancellationToken);
+                var row = _row.With(Plan) with { Acceptor = place.Number, Complete = false };
+                await tables.CreateAsync(row, cancellationToken);
+            }
+        }
+        catch (Exception error) when (error is StoreException or AzureTablesStoreException)
+        {
+            throw new AcceptorChangeException($"The new acceptor cannot be made: {error.Message}", error);
+        }
+    }
+
+    // A table that is made anew would bring the lost acceptors of its account back, empty, to a service that has them open.
+    private async Task RequireNoAmnesiaAsync(AcceptorPlan wish, StoreTables tables, CancellationToken cancellationToken)
+    {
+        if (wish.Acceptors.FirstOrDefault(place => Describe(place) == tables.ToString()) is { } lost
+            && !await tables.Votes.ExistsAsync(cancellationToken))
+        {
+            throw new AcceptorChangeException(
+                $"'{tables}' has lost its table of votes, and acceptor {lost.Number} would come back empty in a new one. "
+                + "Name another account with --at.");
+        }
+    }
+
+    private async Task ChangeCopiesAsync(AcceptorPlan plan, Func<StoreRow, StoreRow?> change, CancellationToken cancellationToken)
+    {
+        foreach (var place in plan.All.Where(place => place.Number != _row.Acceptor))
+        {
+            try
+            {
+                await ServiceOf(place).ChangeRowAsync(place.Number, change, cancellationToken);
+            }
+            catch (StoreException)
+            {
+                // This write may be lost: every opening takes the row of the home.
+            }
+        }
+    }
+
+    private AzureTablesAcceptor? Find(int number) => Plan.Find(number) is { } place ? Find(place) : null;
+
+    private AzureTablesAcceptor Find(AcceptorPlace place) => _open.GetOrAdd(place.Number, number => new AzureTablesAcceptor(
+        number, Describe(place), new AzureTablesSlotStore(ServiceOf(place).Votes, _row.ServiceId, number), null));
+
+    // A given connection wins over the plan's, so that the key of an account can be changed.
+    private StoreTables ServiceOf(AcceptorPlace place)
+    {
+        if (place.At.Length > 0)
+        {
+            var named = _connected.GetOrAdd(place.At, connection => new StoreTables(connection));
+            return _search.Services.FirstOrDefault(given => given.ToString() == named.ToString()) ?? named;
+        }
+
+        // One of the first acceptors is where its row is. If that is gone, it is named by the connection in its position.
+        var isInOrder = _search.Services.Count == _row.Acceptors && _row.Acceptor > 0;
+        return place.Number > _row.Acceptors ? _home
+            : _search.ServiceOf(_row, place.Number) ?? (isInOrder ? _search.Services[place.Number - 1] : _home);
+    }
+}

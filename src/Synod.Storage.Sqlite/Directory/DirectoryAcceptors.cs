@@ -1,0 +1,268 @@
+using Synod.Hosting;
+using Synod.Ledger;
+
+namespace Synod.Storage.Sqlite;
+
+/// <summary>The acceptors of a data directory: files in it, or in other directories. Their plan is in <c>synod.json</c>.</summary>
+public sealed class DirectoryAcceptors : StoreAcceptors, IAsyncDisposable
+{
+    /// <summary>The copy of <c>synod.json</c> beside an acceptor outside, in case the disk of the data directory is lost.</summary>
+    private const string ManifestCopy = "synod.json.copy";
+
+    private readonly StoreFiles _files;
+    private readonly StoreManifest _manifest;
+    private readonly bool _readsOnly;
+    private readonly Lock _lock = new();
+
+    // Both guarded by _lock.
+    private readonly SortedDictionary<int, SqliteAcceptor> _open = [];
+    private bool _isClosed;
+
+    internal DirectoryAcceptors(StoreFiles files, StoreManifest manifest, bool readsOnly)
+        : base(manifest.StoreId, manifest.PlanOrFirst()) => (_files, _manifest, _readsOnly) = (files, manifest, readsOnly);
+
+    /// <inheritdoc/>
+    public override (string Store, string Place)? Words => ($"--data {_files.Root}", "DIR");
+
+    /// <summary>The acceptors of the base set in the order of their numbers, the lost ones too.</summary>
+    public IReadOnlyList<SqliteAcceptor> Base => [.. Plan.Acceptors.Select(Find)];
+
+    /// <summary>Opens the acceptors of a directory for a command, while a service may run. Their votes can only be read.</summary>
+    /// <exception cref="StoreDirectoryException">The directory has no readable <c>synod.json</c>.</exception>
+    public static DirectoryAcceptors OpenToRead(string path)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(path);
+        var files = StoreFiles.In(path);
+        return new DirectoryAcceptors(files, StoreManifest.Require(files), readsOnly: true);
+    }
+
+    /// <inheritdoc/>
+    public override ISlotStore? VotesOf(int number) => Find(number)?.Store;
+
+    /// <inheritdoc/>
+    public override string? WhyLost(int number) => Find(number) is { } acceptor
+        ? acceptor.Lost ?? (File.Exists(acceptor.Path) ? null : Missing(number, acceptor.Path).Lost)
+        : null;
+
+    /// <inheritdoc/>
+    public override string Describe(AcceptorPlace place) => Path.GetDirectoryName(FileOf(place))!;
+
+    /// <summary>The file of an acceptor. Its large values are in a directory of the same name, without <c>.db</c>.</summary>
+    public string FileOf(AcceptorPlace place)
+    {
+        ArgumentNullException.ThrowIfNull(place);
+        return _files.Acceptor(place);
+    }
+
+    /// <summary>Waits for running operations, then closes all files.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var store in End())
+        {
+            await store.DisposeAsync();
+        }
+    }
+
+    /// <summary>Opens the acceptors of the base set at the opening of the store.</summary>
+    /// <returns>True if any of them ever promised or voted.</returns>
+    /// <exception cref="StoreException">A file belongs to another store, or cannot be opened.</exception>
+    internal bool OpenBase()
+    {
+        foreach (var place in Plan.Acceptors)
+        {
+            _open[place.Number] = OpenFile(place);
+        }
+
+        return _open.Values.Any(acceptor => acceptor.Store?.HasSlots() == true);
+    }
+
+    /// <summary>Closes the files of a store that is not in use yet.</summary>
+    internal void Close() => End().ForEach(store => store.Close());
+
+    /// <inheritdoc/>
+    protected override async ValueTask AdoptedAsync()
+    {
+        var retired = new List<SqliteAcceptor>();
+        lock (_lock)
+        {
+            retired.AddRange(_open.Values.ExceptBy(Plan.All.Select(place => place.Number), acceptor => acceptor.Number));
+            retired.ForEach(acceptor => _open.Remove(acceptor.Number));
+        }
+
+        foreach (var store in retired.Select(acceptor => acceptor.Store).OfType<SqliteSlotStore>())
+        {
+            await store.RetireAsync();
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken) =>
+        UseAsync(() => ReadManifest().PlanOrFirst(), cancellationToken);
+
+    /// <inheritdoc/>
+    protected override ValueTask<bool> TryWritePlanAsync(AcceptorPlan plan, CancellationToken cancellationToken) => UseAsync(
+        () =>
+        {
+            using var held = DirectoryLock.Take(_files.Lock);
+            var manifest = ReadManifest();
+            if (manifest.PlanOrFirst().Revision != plan.Revision - 1)
+            {
+                return false;
+            }
+
+            // An older program would ask the first acceptors.
+            manifest = manifest with { Format = Math.Max(manifest.Format, StoreFormats.WithAcceptorPlans), Plan = plan };
+            manifest.Write(_files.Manifest);
+            CopyOutside(manifest, plan);
+            return true;
+        },
+        cancellationToken);
+
+    /// <inheritdoc/>
+    protected override string ReadPlace(string typed) => string.IsNullOrWhiteSpace(typed)
+        ? throw new AcceptorChangeException("--at is empty: name a directory.")
+        : StoreFiles.In(typed).Root is var path && path == _files.Root ? "" : path;
+
+    /// <inheritdoc/>
+    protected override Task CreateAsync(AcceptorPlan wish, CancellationToken cancellationToken) => Task.Run(
+        () =>
+        {
+            try
+            {
+                using var held = DirectoryLock.Take(_files.Lock);
+                if (ReadManifest().PlanOrFirst().Revision != wish.Revision - 1)
+                {
+                    throw Overtaken();
+                }
+
+                // Before and after, so that the note of the files' ages always shares a file with the directory.
+                CopyCheck.Warning(_files);
+                wish.Incoming.ToList().ForEach(Create);
+                CopyCheck.Warning(_files);
+            }
+            catch (Exception error) when (error is StoreException or IOException or UnauthorizedAccessException)
+            {
+                throw new AcceptorChangeException($"The new acceptor cannot be made: {error.Message}", error);
+            }
+        },
+        cancellationToken);
+
+    private static void CopyOutside(StoreManifest manifest, AcceptorPlan plan)
+    {
+        foreach (var directory in plan.All.Select(place => place.At).Distinct().Where(Directory.Exists))
+        {
+            try
+            {
+                manifest.Write(Path.Combine(directory, ManifestCopy));
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                // The acceptor on that disk fails too, which the status shows.
+            }
+        }
+    }
+
+    private void Create(AcceptorPlace place)
+    {
+        var (directory, path) = (Describe(place), FileOf(place));
+        if (!Directory.Exists(directory))
+        {
+            DurableFile.CreateDirectory(directory);
+            FileOwner.Share(directory, _files.Root);
+        }
+
+        var others = place.At.Length == 0 ? [] : new[] { StoreFiles.In(directory).Manifest, Path.Combine(directory, ManifestCopy) };
+        if (others.Any(file => StoreManifest.Read(file) is { } other && other.StoreId != _manifest.StoreId))
+        {
+            throw new AcceptorChangeException($"'{directory}' belongs to another store. Name another directory.");
+        }
+
+        // A file that an interrupted command has left is used, since no plan has named it.
+        if (!File.Exists(path))
+        {
+            SqliteSlotStore.Create(path, IdentityOf(place));
+            return;
+        }
+
+        var left = SqliteSlotStore.OpenToRead(path, IdentityOf(place));
+        try
+        {
+            if (left.HasSlots())
+            {
+                throw new AcceptorChangeException($"'{path}' has votes, so '{_files.Manifest}' is an older copy. Put the newest one back.");
+            }
+        }
+        finally
+        {
+            left.Close();
+        }
+    }
+
+    private AcceptorIdentity IdentityOf(AcceptorPlace place) => new(_manifest.StoreId, place.Number, _manifest.Acceptors);
+
+    private StoreManifest ReadManifest() => StoreManifest.Read(_files.Manifest) is { } manifest && manifest.StoreId == _manifest.StoreId
+        ? manifest
+        : throw new StoreException($"'{_files.Manifest}' is missing, or is another store's.");
+
+    private async ValueTask<T> UseAsync<T>(Func<T> use, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await Task.Run(use, cancellationToken);
+        }
+        catch (Exception error) when (error is StoreDirectoryException or IOException or UnauthorizedAccessException)
+        {
+            throw new StoreException($"The plan of the acceptors in '{_files.Manifest}' cannot be used: {error.Message}", error);
+        }
+    }
+
+    private SqliteAcceptor? Find(int number) => Plan.Find(number) is { } place ? Find(place) : null;
+
+    private SqliteAcceptor Find(AcceptorPlace place)
+    {
+        lock (_lock)
+        {
+            try
+            {
+                return _open.TryGetValue(place.Number, out var open) ? open
+                    : _isClosed ? Lost(place.Number, FileOf(place), "The store is closed.")
+                    : _open[place.Number] = OpenFile(place);
+            }
+            catch (StoreException error)
+            {
+                return _open[place.Number] = Lost(place.Number, FileOf(place), error.Message);
+            }
+        }
+    }
+
+    private SqliteAcceptor OpenFile(AcceptorPlace place)
+    {
+        var (path, identity) = (FileOf(place), IdentityOf(place));
+        try
+        {
+            return !File.Exists(path) ? Missing(place.Number, path) : new SqliteAcceptor(
+                place.Number, path, _readsOnly ? SqliteSlotStore.OpenToRead(path, identity) : SqliteSlotStore.Open(path, identity), null);
+        }
+        catch (CorruptRecordException error)
+        {
+            return Lost(place.Number, path, error.Message);
+        }
+    }
+
+    private SqliteAcceptor Missing(int number, string path) => Lost(number, path, $"Its file '{path}' is missing.");
+
+    // Never made anew: an acceptor that comes back without its votes could let two blocks be chosen in one slot.
+    private SqliteAcceptor Lost(int number, string path, string why) => new(
+        number, path, null,
+        $"Acceptor {number} of {Plan.Acceptors.Count} is lost. {why} It is not made anew, since it may have voted; restore its newest state"
+        + (Plan.Acceptors.Count > 1 ? $", or type 'synod acceptors replace {number} --data {_files.Root}'." : "."));
+
+    private List<SqliteSlotStore> End()
+    {
+        lock (_lock)
+        {
+            _isClosed = true;
+            return [.. _open.Values.Select(acceptor => acceptor.Store).OfType<SqliteSlotStore>()];
+        }
+    }
+}

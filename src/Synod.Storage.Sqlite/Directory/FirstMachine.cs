@@ -1,0 +1,60 @@
+using Synod.Hosting;
+
+namespace Synod.Storage.Sqlite;
+
+/// <summary>The first description of a machine's directory. That of a single server becomes the only machine of its store.</summary>
+internal static class FirstMachine
+{
+    /// <summary>Describes a directory that has no machine's description yet. The caller holds its lock, and writes the result.</summary>
+    /// <param name="files">The directory.</param>
+    /// <param name="wanted">The description of an empty directory.</param>
+    /// <exception cref="StoreDirectoryException">The directory cannot become that machine's.</exception>
+    public static MachineDescription Describe(StoreFiles files, MachineDescription wanted)
+    {
+        if (StoreManifest.Read(files.Manifest) is not { } server)
+        {
+            StoreDirectoryException.ThrowIf(File.Exists(files.Access)
+                ? $"'{files.Access}' has keys, which machines do not read. Delete it, and use --first-key, "
+                    + "or 'synod key create' once they run."
+                : null);
+            return wanted;
+        }
+
+        StoreDirectoryException.ThrowIf(FaultOf(files, server, wanted));
+        var number = server.PlanOrFirst().Acceptors[0].Number;
+        return wanted with
+        {
+            Store = server.StoreId,
+            Origin = server.Origin,
+            Place = number,
+            HasAcceptor = true,
+            Founders = [wanted.Id],
+            FirstCount = server.Acceptors,
+            Plan = server.Plan is { } plan ? plan with { Acceptors = [new AcceptorPlace(number, wanted.Machines[0])] } : null,
+        };
+    }
+
+    private static string? FaultOf(StoreFiles files, StoreManifest server, MachineDescription wanted)
+    {
+        var single = $"'{files.Root}' is the directory of a single server";
+        return wanted.Backup is not null || wanted.Machines.Count > 1
+                ? $"{single}. To go on with several machines, start it with --machines and only its own address, and then type "
+                    + "'synod acceptors add'."
+            : !server.Complete ? $"{single} whose first start was interrupted. Start it once without --machines."
+            : server.PlanOrFirst() is not { Acceptors: [{ At: "" }], Stage: ChangeStage.None }
+                ? $"{single}, and a machine has one acceptor, in its own directory. First change that with 'synod acceptors'."
+            : Directory.EnumerateFiles(files.Root, "*.lock").Any(path => path != files.Lock && DirectoryLock.IsHeld(path))
+                ? $"{single} that runs. Stop it first."
+            : Directory.EnumerateFiles(files.Root).Any(MemberFiles.IsKey) ? $"{single}, and a member of a consortium stays one."
+            : !File.Exists(wanted.Key) || !KnowsKey(wanted.Key, server)
+                ? $"{single}, whose signing key '{wanted.Key}' is not. Leave --key out."
+            : StoreOptions.Difference(files.Root, (1, server.Origin), null, wanted.Origin);
+    }
+
+    // A shard would take any other key for the next one, and name it in its chain.
+    private static bool KnowsKey(string path, StoreManifest server)
+    {
+        using var signer = PemCheckpointSigner.Load(path);
+        return signer.Knows(server.SigningKey);
+    }
+}

@@ -1,0 +1,176 @@
+using Synod.Ledger;
+using static Synod.Runtime.Tests.Machine;
+
+namespace Synod.Runtime.Tests;
+
+/// <summary>Changes of the acceptors, at the moments that the simulator seldom meets.</summary>
+public sealed class AcceptorChangeTests
+{
+    [Theory]
+    [InlineData(1, new int[0], 2, "1, 2, 3")]
+    [InlineData(3, new[] { 2 }, 1, "1, 3, 4")]
+    [InlineData(3, new int[0], 2, "1, 2, 3, 4, 5")]
+    [InlineData(5, new[] { 1, 2 }, 0, "3, 4, 5")]
+    [InlineData(3, new[] { 1, 2, 3 }, 1, "4")]
+    public async Task The_new_set_alone_has_the_whole_ledger(int first, int[] removed, int added, string next)
+    {
+        await using var store = new ChangingStore(first);
+        var server = await StartWithBankAsync(store, shards: 2);
+
+        await store.WishAsync(removed, added);
+        await store.UntilDoneAsync();
+        store.Lose(removed);
+        await PayAsync(server, "after");
+        await server.DisposeAsync();
+
+        Assert.Equal(next, AcceptorPlan.NumbersOf(store.Plan.Acceptors));
+        Assert.Equal("2", await (await store.StartAsync()).BalanceAsync("a"));
+    }
+
+    [Fact]
+    public async Task A_change_is_finished_although_the_old_set_loses_its_majority_after_the_chains_have_moved()
+    {
+        await using var store = new ChangingStore(3);
+        var server = await StartWithBankAsync(store);
+        store.Lose(2);
+
+        // The first copy that is made while the change is binding is that of a block which names the new set.
+        store[4].BeforeWrite = (_, _, _) =>
+        {
+            store.Lose(store.Plan.Stage == ChangeStage.Binding ? [3] : []);
+            return Task.CompletedTask;
+        };
+        await store.WishAsync([2], 1);
+        await store.UntilDoneAsync();
+        await PayAsync(server, "after");
+        await server.DisposeAsync();
+
+        Assert.Equal(1u << 30, store[4].Peek(BankShard, 4)!.Vote!.Ballot.Round - 1);
+        Assert.Equal("2", await (await store.StartAsync()).BalanceAsync("a"));
+    }
+
+    [Fact]
+    public async Task A_block_that_only_one_acceptor_still_has_is_copied_by_its_hash()
+    {
+        await using var store = new ChangingStore(3);
+        await StartWithBankAsync(store);
+        await ChangingStore.UntilAsync(() => store[1].Peek(BankShard, 2) is not null && store[3].Peek(BankShard, 2) is not null);
+        store.Lose(2);
+        store[1].FlipBit(BankShard, new(2), 40);
+
+        await store.WishAsync([2], 1);
+        await store.UntilDoneAsync();
+
+        Assert.Equal(store[3].Peek(BankShard, 2)!.Vote, store[4].Peek(BankShard, 2)!.Vote);
+    }
+
+    [Fact]
+    public async Task A_new_acceptor_that_does_not_answer_holds_the_change_up_and_not_the_ledger()
+    {
+        await using var store = new ChangingStore(1);
+        var acceptors = store.Open();
+        var server = await StartWithBankAsync(store, acceptors: acceptors);
+        store.Lose(3);
+
+        await store.WishAsync([], 2);
+        await ChangingStore.UntilAsync(() => string.Concat(acceptors.Warnings).Contains("3 does not vote", StringComparison.Ordinal));
+        await PayAsync(server, "meanwhile");
+        Assert.Equal([2, 3], (await store.Open().CancelAsync(default)).Select(place => place.Number));
+        await store.WishAsync([], 2);
+        await store.UntilDoneAsync();
+
+        Assert.Equal("1, 4, 5", AcceptorPlan.NumbersOf(store.Plan.Acceptors));
+    }
+
+    [Fact]
+    public async Task A_ledger_that_is_created_after_the_directory_has_moved_begins_with_the_new_set()
+    {
+        await using var store = new ChangingStore(1);
+        var (server, isSettled) = (await store.StartAsync(), false);
+        store.BeforePlan = plan =>
+        {
+            if (plan.Stage == ChangeStage.None)
+            {
+                isSettled = true;
+                throw new StoreException("The change stays binding.");
+            }
+        };
+        await store.WishAsync([1], 1);
+        await ChangingStore.UntilAsync(() => isSettled);
+
+        store.Lose(1);
+
+        Assert.IsType<CommandResult.Done>((await server.CreateLedgerAsync(Bank, 1, default)).Result);
+        Assert.NotNull(store[2].Peek(BankShard, 1));
+    }
+
+    [Fact]
+    public async Task An_erasure_reaches_a_new_acceptor_of_which_its_server_did_not_know()
+    {
+        await using var store = new ChangingStore(1);
+        var server = await store.StartAsync(store.Open(patience: TimeSpan.FromHours(1)));
+        await server.CreateLedgerAsync(Bank, 1, default);
+        Assert.True(Metadata.TryCreate([new("name", "Lovelace")], out var name, out _));
+        await server.SubmitOneAsync(Open("a", Overdraft.None) with { Metadata = name });
+        await store.WishAsync([], 2);
+        await store[2].WriteAsync(BankShard, new(2), store[1].Peek(BankShard, 2)!, SlotVersion.None, default);
+
+        var erasure = await server.EraseMetadataAsync(Bank, new MetadataOwner(AccountId.Parse("a")), default);
+
+        Assert.Empty(erasure!.MissingAcceptors);
+        Assert.Equal(-1, store[2].Peek(BankShard, 2)!.Vote!.Value.Span.IndexOf("Lovelace"u8));
+    }
+
+    [Theory]
+    [InlineData("here", new int[0], false, "would not survive its loss: type 'synod acceptors add --at DISK --at DISK --data DIR'.")]
+    [InlineData("a b c", new int[0], true, "would survive the loss of one more copy: 3 of 3 acceptors answer.")]
+    [InlineData("a a c", new int[0], true, "not that of 'a', which has 2 of its 3 acceptors: type 'synod acceptors replace 2")]
+    [InlineData("a b c", new[] { 2 }, false, "since 2 of 3 acceptors answer: bring acceptor 2 back, or type")]
+    [InlineData("a b c d e", new[] { 4 }, true, "would survive the loss of one more copy, since 4 of 5 acceptors answer")]
+    [InlineData("a b c", new[] { 1, 2 }, false, "has lost too many copies, since only 1 of 3 acceptors answer")]
+    public async Task The_status_says_whether_one_more_loss_is_survived(string places, int[] lost, bool survives, string words)
+    {
+        await using var store = new ChangingStore(1);
+        var plan = AcceptorPlan.First(places.Split(' ')) with { Revision = 1 };
+        Assert.True(await store.Open().TryReplaceAsync(plan, default));
+        store.Lose(lost);
+
+        var copies = await new AcceptorCheck(store.Open(), TimeSpan.FromMinutes(1), TimeProvider.System).ReadAsync(default);
+
+        Assert.Equal(survives, copies.SurviveALoss);
+        Assert.Contains(words, copies.Verdict, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_acceptor_that_answers_and_is_too_damaged_to_vote_is_no_copy()
+    {
+        await using var store = new ChangingStore(3);
+        var check = new AcceptorCheck(store.Open(), TimeSpan.FromMinutes(1), TimeProvider.System, number => number == 3 ? "Rot." : null);
+
+        var copies = await check.ReadAsync(default);
+
+        Assert.Equal((false, (3, "Rot.")), (copies.SurviveALoss, copies.Acceptors[2]));
+    }
+
+    [Fact]
+    public void A_binding_change_cannot_be_cancelled_and_no_second_one_begins()
+    {
+        var binding = AcceptorPlan.First(3).Wish([2], [""]).Advance().Advance();
+
+        Assert.Contains("too late", Assert.Throws<AcceptorChangeException>(binding.Cancel).Message, StringComparison.Ordinal);
+        var second = Assert.Throws<AcceptorChangeException>(() => binding.Wish([1], [""]));
+        Assert.Contains("changing to 1, 3, 4", second.Message, StringComparison.Ordinal);
+    }
+
+    private static async Task<EmbeddedLedgers> StartWithBankAsync(ChangingStore store, int shards = 1, StoreAcceptors? acceptors = null)
+    {
+        var server = await store.StartAsync(acceptors);
+        await server.CreateLedgerAsync(Bank, shards, default);
+        await server.SubmitAsync(Bank, [Open("world", Overdraft.Unlimited), Open("a", Overdraft.None)], default);
+        await PayAsync(server, "before");
+        return server;
+    }
+
+    private static async Task PayAsync(EmbeddedLedgers server, string id) =>
+        Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay(id, "world", "a", 1)));
+}

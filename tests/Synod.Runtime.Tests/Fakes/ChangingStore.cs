@@ -1,0 +1,92 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Storage.Memory;
+
+namespace Synod.Runtime.Tests;
+
+/// <summary>A store in memory whose acceptors change, and the servers on it.</summary>
+internal sealed class ChangingStore(int acceptors) : IAsyncDisposable
+{
+    private readonly ConcurrentDictionary<int, FaultySlotStore> _votes = [];
+    private readonly List<EmbeddedLedgers> _servers = [];
+    private readonly TestSigner _signer = new();
+    private readonly Lock _lock = new();
+
+    public AcceptorPlan Plan { get; private set; } = AcceptorPlan.First(acceptors);
+
+    /// <summary>Called before a plan is written; what it throws is thrown instead.</summary>
+    public Action<AcceptorPlan> BeforePlan { get; set; } = _ => { };
+
+    public FaultySlotStore this[int number] => _votes.GetOrAdd(number, _ => new FaultySlotStore());
+
+    /// <summary>The acceptors as one more process has them.</summary>
+    public StoreAcceptors Open(TimeSpan? patience = null) => new Opened(this, patience ?? TimeSpan.FromMilliseconds(5));
+
+    /// <summary>Starts a server with an empty index, so that it reads every chain from its first slot.</summary>
+    public async Task<EmbeddedLedgers> StartAsync(StoreAcceptors? store = null)
+    {
+        var ports = new EmbeddedPorts(
+            store ?? Open(), new FaultyShardIndex(), _signer, new SeededEntropy(_servers.Count + 1), TimeProvider.System, "test.example");
+        _servers.Add(new EmbeddedLedgers(ports, new ShardOptions(), NullLoggerFactory.Instance));
+        await _servers[^1].StartAsync(default).WaitAsync(TimeSpan.FromMinutes(1));
+        return _servers[^1];
+    }
+
+    public void Lose(params int[] numbers) => Array.ForEach(numbers, number =>
+    {
+        this[number].BeforeRead = () => throw new StoreException($"Acceptor {number} is gone.");
+        this[number].BeforeWrite = (_, _, _) => throw new StoreException($"Acceptor {number} is gone.");
+    });
+
+    public Task WishAsync(int[] removed, int added) => Open().WishAsync(removed, [.. Enumerable.Repeat("", added)], default);
+
+    public Task UntilDoneAsync() => UntilAsync(() => Plan.Stage == ChangeStage.None);
+
+    public static async Task UntilAsync(Func<bool> condition)
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        using var looks = new PeriodicTimer(TimeSpan.FromMilliseconds(5));
+        while (!condition())
+        {
+            await looks.WaitForNextTickAsync(patience.Token);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var server in _servers)
+        {
+            await server.DisposeAsync();
+        }
+
+        _signer.Dispose();
+    }
+
+    private sealed class Opened(ChangingStore store, TimeSpan patience) : StoreAcceptors("5e7", store.Plan)
+    {
+        public override TimeSpan Patience => patience;
+
+        public override (string Store, string Place)? Words => ("--data DIR", "DISK");
+
+        public override ISlotStore VotesOf(int number) => store[number];
+
+        public override string Describe(AcceptorPlace place) => place.At.Length > 0 ? place.At : "here";
+
+        protected override ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken) => new(store.Plan);
+
+        protected override ValueTask<bool> TryWritePlanAsync(AcceptorPlan plan, CancellationToken cancellationToken)
+        {
+            store.BeforePlan(plan);
+            lock (store._lock)
+            {
+                var isNext = plan.Revision == store.Plan.Revision + 1;
+                store.Plan = isNext ? plan : store.Plan;
+                return new(isNext);
+            }
+        }
+
+        protected override string ReadPlace(string typed) => typed;
+
+        protected override Task CreateAsync(AcceptorPlan wish, CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+}

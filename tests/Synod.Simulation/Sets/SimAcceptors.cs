@@ -1,0 +1,75 @@
+using Synod.Ledger;
+using Synod.Runtime;
+
+namespace Synod.Simulation;
+
+/// <summary>A store's durable plan.</summary>
+/// <param name="plan">The first one.</param>
+/// <param name="written">Told of each later one.</param>
+internal sealed class SimPlan(AcceptorPlan plan, Action<AcceptorPlan> written)
+{
+    public AcceptorPlan Value { get; private set; } = plan;
+
+    public bool TryWrite(AcceptorPlan next)
+    {
+        if (next.Revision != Value.Revision + 1)
+        {
+            return false;
+        }
+
+        written(Value = next);
+        return true;
+    }
+}
+
+/// <summary>A process's way to the plan. Under faults a call may fail before or after its effect, or end the process.</summary>
+internal sealed class SimAcceptors(
+    SimPlan plan, SimProcess process, SimRandom random, Func<FaultMix> faults, Func<int, ShardKey, IAcceptor?> open)
+    : StoreAcceptors("5e7", plan.Value)
+{
+    public override (string Store, string Place)? Words => ("", "");
+
+    public IReadOnlyList<IMovingChain> Chains { get; init; } = [];
+
+    public override IReadOnlyList<IMovingChain> Texts => Chains;
+
+    public override IAcceptor? Open(int number, ShardKey shard) => Plan.Find(number) is not null ? open(number, shard) : null;
+
+    public override ISlotStore? VotesOf(int number) => throw new NotSupportedException("Simulated acceptors may be behind the network.");
+
+    public override string Describe(AcceptorPlace place) => $"disk {place.Number}";
+
+    protected override ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken) => CallAsync(() => plan.Value);
+
+    protected override ValueTask<bool> TryWritePlanAsync(AcceptorPlan next, CancellationToken cancellationToken) => CallAsync(() =>
+    {
+        var isWritten = plan.TryWrite(next);
+        if (faults().Crashes > 0 && random.Chance(0.3))
+        {
+            process.Crash();
+        }
+
+        return isWritten;
+    });
+
+    protected override string ReadPlace(string typed) => typed;
+
+    protected override Task CreateAsync(AcceptorPlan wish, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private async ValueTask<T> CallAsync<T>(Func<T> call)
+    {
+        await PassAsync();
+        var result = call();
+        await PassAsync();
+        return result;
+    }
+
+    private async Task PassAsync()
+    {
+        await process.PassAsync(TimeSpan.FromMilliseconds((random.Chance(faults().SlowStore) ? 2000 : 2) * random.Fraction()));
+        if (random.Chance(faults().StoreFailure))
+        {
+            throw new StoreException("The plan's store is busy.");
+        }
+    }
+}

@@ -1,0 +1,92 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Storage.Sqlite;
+
+namespace Synod.Storage.Machines.Tests;
+
+/// <summary>Changes of the acceptors on machines, and a single server that becomes a machine.</summary>
+public sealed class MachineChangeTests
+{
+    [Fact]
+    public async Task A_machine_that_was_away_finds_the_acceptors_although_all_were_replaced()
+    {
+        await using var trio = new Trio();
+        await trio.StartAsync(1, 2, 3);
+        await trio.WriteAsync(1, "kept");
+        await trio.StopAsync(3);
+        await trio.StartAsync(4);
+
+        await ChangeAsync(trio[1], [1, 2, 3], [$"{trio.LocationOf(4).Own}"]);
+        await trio[2].Acceptors.RefreshAsync(default);
+        await trio.StopAsync(1);
+        await trio.StartAsync(3);
+
+        Assert.Equal(("4", "kept"), (AcceptorPlan.NumbersOf(trio[3].Acceptors.Plan.Acceptors), await trio.ReadAsync(3)));
+    }
+
+    [Fact]
+    public async Task A_place_that_cannot_take_an_acceptor_is_refused()
+    {
+        await using var trio = new Trio();
+        await trio.StartAsync(1, 2, 3);
+        await trio.StopAsync(3);
+
+        await AssertRefusedAsync("would have two acceptors", 3, $"{trio.LocationOf(2).Own}");
+        await AssertRefusedAsync("does not answer", 3, $"{trio.LocationOf(4).Own}");
+        await AssertRefusedAsync("HOST or HOST:PORT", 3, "/disk2/synod");
+        await AssertRefusedAsync("no majority would be left", 2, null);
+
+        async Task AssertRefusedAsync(string words, int removed, string? at)
+        {
+            var refusal = await Assert.ThrowsAsync<AcceptorChangeException>(() => trio[1].Acceptors.WishAsync([removed], [at], default));
+            Assert.Contains(words, refusal.Message, StringComparison.Ordinal);
+            Assert.Equal(0, trio[1].Acceptors.Plan.Revision);
+        }
+    }
+
+    [Fact]
+    public async Task A_single_server_becomes_a_machine_with_its_id_and_its_keys_and_only_with_its_signing_key()
+    {
+        await using var trio = new Trio();
+        var alone = Alone(trio);
+        var server = SqliteStoreDirectory.OpenOrCreate(alone.Data, null, null, TimeProvider.System);
+        await new AccessFile(alone.Data).ReplaceAsync(null, "the keys", default);
+        await server.Processes.EnterAsync(default);
+        var own = alone with { Key = Path.Combine(alone.Data, "signing.key") };
+        var running = await Assert.ThrowsAsync<StoreDirectoryException>(() => trio.OpenAsync(own, default));
+        await server.DisposeAsync();
+        await server.Processes.DisposeAsync();
+        var foreign = await Assert.ThrowsAsync<StoreDirectoryException>(() => trio.OpenAsync(alone, default));
+
+        await using var machine = await trio.OpenAsync(own, default);
+
+        Assert.Contains("Stop it first", running.Message, StringComparison.Ordinal);
+        Assert.Contains("Leave --key out", foreign.Message, StringComparison.Ordinal);
+        Assert.Equal((server.StoreId, server.Origin), (machine.Id, machine.Origin));
+        Assert.Equal("the keys", await new DecidedKeys(machine.Acceptors.TextOf(DecidedText.Keys)).ReadAsync(default));
+    }
+
+    [Fact]
+    public async Task A_single_name_begins_no_store_in_an_empty_directory()
+    {
+        await using var trio = new Trio();
+
+        var refusal = await Assert.ThrowsAsync<MachineRefusedException>(() => trio.OpenAsync(Alone(trio), default));
+
+        Assert.Contains("its directory has no store", refusal.Message, StringComparison.Ordinal);
+    }
+
+    private static MachineLocation Alone(Trio trio) =>
+        trio.LocationOf(1) with { Machines = MachineList.Parse($"{trio.LocationOf(1).Own}") };
+
+    private static async Task ChangeAsync(MachinesStore machine, int[] removed, string[] added)
+    {
+        using var stop = new CancellationTokenSource();
+        await machine.Acceptors.WishAsync(removed, added, default);
+        var change = new AcceptorChange(
+            machine.Acceptors, _ => AsyncEnumerable.Empty<IMovingChain>(), Trio.Patience, new CryptographicEntropy(), TimeProvider.System);
+        var changing = change.RunAsync(() => true, NullLogger.Instance, stop.Token);
+        await Trio.UntilAsync(() => Task.FromResult(machine.Acceptors.Plan.Stage == ChangeStage.None));
+        await stop.CancelAsync();
+        await changing;
+    }
+}

@@ -1,0 +1,117 @@
+using System.Diagnostics;
+using Synod.Cli;
+using Synod.Client;
+using Synod.Ledger;
+
+namespace Synod.TestKit;
+
+/// <summary>Clients that pay one cent after the other into a till, each payment until it is acknowledged.</summary>
+internal sealed class Payers : IAsyncDisposable
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+
+    private readonly HttpClient _http = new();
+    private readonly CancellationTokenSource _stop = new();
+    private readonly Lock _lock = new();
+    private readonly SynodClient _client;
+    private readonly Task _paying;
+    private int _paid;
+
+    private Payers(string server, int clients)
+    {
+        _client = new SynodClient(_http, new SynodClientOptions
+        {
+            Addresses = [.. server.Split(',').Select(url => new Uri(url))],
+            Retry = new RetryPolicy { MaxAttempts = int.MaxValue, TotalTime = Patience },
+        });
+        _paying = Task.WhenAll(Enumerable.Range(0, clients).Select(client => Task.Run(() => PayAsync(client))));
+    }
+
+    /// <summary>How many payments were acknowledged.</summary>
+    public int Paid => Volatile.Read(ref _paid);
+
+    private TimeSpan LongestWait { get; set; }
+
+    /// <summary>Creates the ledger "bank" with its two accounts, and begins to pay.</summary>
+    /// <param name="server">The addresses of the service, as <c>--server</c> takes them.</param>
+    /// <param name="shards">How many shards the ledger has.</param>
+    /// <param name="clients">How many clients pay, each up to a hundred times a second.</param>
+    public static async Task<Payers> StartAsync(string server, int shards = 1, int clients = 2)
+    {
+        string[] lines =
+        [
+            $"ledger create bank --shards {shards}", "account open world --asset EUR/2 --overdraft unlimited --ledger bank",
+            "account open till --asset EUR/2 --ledger bank",
+        ];
+        foreach (var line in lines)
+        {
+            var run = await CliRun.Of($"{line} --server {server}".Split(' '), retry: new RetryPolicy { MaxAttempts = 100 });
+            Assert.True(run.Code == ExitCode.Ok, run.Error);
+        }
+
+        return new Payers(server, clients);
+    }
+
+    /// <summary>Waits for some more payments.</summary>
+    /// <returns>The longest wait of a payment since the last call.</returns>
+    public async Task<TimeSpan> GoOnAsync()
+    {
+        using var patience = new CancellationTokenSource(Patience);
+        using var looks = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
+        for (var goal = Paid + 10; Paid < goal && !_paying.IsCompleted;)
+        {
+            await looks.WaitForNextTickAsync(patience.Token);
+        }
+
+        await (_paying.IsCompleted ? _paying : Task.CompletedTask);
+        lock (_lock)
+        {
+            (var longest, LongestWait) = (LongestWait, TimeSpan.Zero);
+            return longest;
+        }
+    }
+
+    /// <summary>Ends the paying, after each client's last payment is acknowledged.</summary>
+    public async Task StopAsync()
+    {
+        await _stop.CancelAsync();
+        await _paying;
+    }
+
+    /// <summary>Checks that a service has each acknowledged payment once.</summary>
+    public async Task AssertAllPaidAsync(string server, string key = "")
+    {
+        var till = await CliRun.Of(
+            $"account show till --ledger bank --json --server {server}".Split(' '), retry: new RetryPolicy { MaxAttempts = 100 },
+            environment: new Dictionary<string, string> { ["SYNOD_API_KEY"] = key });
+        Assert.True(till.Code == ExitCode.Ok, till.Out + till.Error);
+        Assert.Equal($"{Paid}", till.Json.GetProperty("balance").GetString());
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        _http.Dispose();
+        await _paying.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _stop.Dispose();
+    }
+
+    private async Task PayAsync(int client)
+    {
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
+        Transfer[] cent = [new(AccountId.Parse("world"), AccountId.Parse("till"), new Amount(1))];
+        for (var i = 0; !_stop.IsCancellationRequested; i++)
+        {
+            var start = Stopwatch.GetTimestamp();
+            await _client.SubmitAsync(
+                LedgerName.Parse("bank"), new SubmitTransaction(TransactionId.Parse($"p{client}-{i}"), cent, null, Metadata.None, default));
+            lock (_lock)
+            {
+                _paid++;
+                LongestWait = Stopwatch.GetElapsedTime(start) is var wait && wait > LongestWait ? wait : LongestWait;
+            }
+
+            await pace.WaitForNextTickAsync();
+        }
+    }
+}
