@@ -41,7 +41,7 @@ groups:
         for: 5m
         annotations:
           summary: "Acceptor {{ $labels.acceptor }} fails: one more, and blocks may have no majority"
-          action: "Free its disk, or bring its file or storage account back."
+          action: "Free its disk, bring it back, or replace it: synod status says how."
       - alert: SynodClockIsOff
         expr: max(abs(synod_shard_time_ahead_seconds)) > 10
         for: 1m

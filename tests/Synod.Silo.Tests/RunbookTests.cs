@@ -1,0 +1,235 @@
+using Synod.Azurite;
+using Synod.Cli;
+using Xunit.Abstractions;
+
+namespace Synod.Silo.Tests;
+
+/// <summary>The first section of docs/operations.md, line by line, on real processes.</summary>
+[Collection(nameof(SiloProcessTests))]
+public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
+{
+    private const string Survives = "would survive the loss of one more copy";
+
+    private const string File = "A file or a disk is lost";
+    private const string DataDisk = "The disk of the data directory is lost";
+    private const string Machine = "A machine is lost";
+    private const string Account = "A storage account is lost";
+    private const string Home = "The first storage account is lost";
+    private const string Majority = "Too many copies are lost";
+
+    // Typed by FollowerTests of the terminal, which have a follower to promote.
+    private const string Site = "A whole site is gone";
+
+    private readonly Scratch _scratch = new();
+
+    public void Dispose() => _scratch.Dispose();
+
+    [Fact]
+    public void Every_part_has_its_test() => Assert.Equal(
+        [File, DataDisk, Machine, Account, Home, Majority, Site],
+        Runbook.SectionsOf("operations.md").TakeWhile(section => section.Heading != "Starting and stopping")
+            .Where(section => section.Lines.Length > 0).Select(section => section.Heading));
+
+    [Fact]
+    public async Task A_lost_disk_is_replaced_and_so_is_that_of_the_data_directory()
+    {
+        await using var server = await ServerProcess.StartAsync(_scratch.Data);
+        await using var payers = await Payers.StartAsync(server.Url);
+        await OkAsync($"acceptors add --at {_scratch["disk2"]} --at {_scratch["disk3/synod"]} --data {_scratch.Data}");
+        System.IO.File.Copy(Path.Combine(_scratch.Data, "signing.key"), _scratch["signing.key"]);
+        Directory.Move(_scratch["disk2"], _scratch["dead2"]);
+        await payers.GoOnAsync();
+
+        await using var first = Open(File, server.Url);
+        Assert.Contains("Acceptor 2 of 3 is lost", await first.TypeAsync(), StringComparison.Ordinal);
+        await first.TypeAsync();
+        await first.EndAsync($"{Survives}: 3 of 3");
+        await payers.StopAsync();
+        await server.KillAsync();
+        Directory.Delete(_scratch.Data, recursive: true);
+
+        await using var second = Open(DataDisk);
+        await second.TypeAsync();
+        await second.TypeAsync();
+        await second.TypeAsync();
+        var key = second.Environment["SYNOD_API_KEY"] = SecretIn(await second.TypeAsync());
+        var again = await second.ServeAsync();
+        await second.TypeAsync();
+        await second.EndAsync($"{Survives}: 3 of 3");
+        await payers.AssertAllPaidAsync(again.Url, key);
+        await CliRun.AssertAuditAsync(_scratch.Data);
+    }
+
+    [Fact]
+    public async Task A_dead_machine_is_replaced_by_a_new_one_and_a_wiped_one_by_itself()
+    {
+        await using var machines = new ThreeMachines(_scratch);
+        await machines.StartAsync(1, "Waiting for all machines");
+        await machines.RecoverAsync();
+        await using var payers = await Payers.StartAsync(machines.Server);
+        await machines[2].KillAsync();
+        await payers.GoOnAsync();
+
+        var address = Loopback.Draw(1)[0];
+        await using var runbook = Open(Machine);
+        (runbook.Places["a.lan,b.lan,c.lan"], runbook.Places["d.lan"]) = (machines.OptionsOf(1)[1], $"{address}:21281");
+        await runbook.ServeAsync(PortsOf($"{address}"));
+        await runbook.TypeAsync();
+        await runbook.EndAsync($"{Survives}: 3 of 3");
+
+        // Acceptors 3 and 4 are the majority, and machine 1 has lost its disk.
+        await machines[1].KillAsync();
+        Directory.Delete(machines.DataOf(1), recursive: true);
+        await payers.GoOnAsync();
+        await machines.StartAsync(1, "Listening on ");
+        Assert.Contains("5  ready", Squeezed(await OkAsync($"acceptors replace 1 --data {machines.DataOf(3)}")), StringComparison.Ordinal);
+        await payers.GoOnAsync();
+        await payers.StopAsync();
+        await payers.AssertAllPaidAsync(machines.UrlOf(1));
+        await CliRun.AssertAuditAsync(machines.DataOf(1));
+    }
+
+    [Fact]
+    public async Task One_machine_becomes_three_and_one_again_under_load()
+    {
+        var hosts = Loopback.Draw(3).Select(address => $"{address}").ToArray();
+        var urls = hosts.Select(host => $"http://{host}:21280").ToArray();
+        await using var single = await ServerProcess.StartAsync(_scratch.Data, "--urls", urls[0]);
+        await using var payers = await Payers.StartAsync(urls[0], shards: 2, clients: 4);
+        await payers.GoOnAsync();
+
+        await using var runbook = Open("From one machine to three, and back", page: "acceptors.md");
+        (runbook.Places["a.lan"], runbook.Places["b.lan"], runbook.Places["c.lan"]) =
+            ($"{hosts[0]}:21281", $"{hosts[1]}:21281", $"{hosts[2]}:21281");
+        System.IO.File.Copy(Path.Combine(_scratch.Data, "signing.key"), _scratch["signing.key"]);
+        Assert.Equal(0, await single.StopAsync());
+        await runbook.ServeAsync(PortsOf(hosts[0]));
+        await NoteAsync("the restart with --machines");
+        var others = new List<ServerProcess>();
+        foreach (var host in hosts[1..])
+        {
+            runbook.Places["./data"] = _scratch[host];
+            others.Add(await runbook.ServeAsync(PortsOf(host)));
+        }
+
+        await NoteAsync("two more machines start");
+        (runbook.Places["./data"], runbook.Environment["SYNOD_SERVER"]) = (_scratch.Data, urls[0]);
+        Assert.Contains($"{Survives}: 3 of 3", await runbook.TypeAsync(), StringComparison.Ordinal);
+        await NoteAsync("add");
+        await CliRun.AssertAuditAsync(_scratch[hosts[1]]);
+        await runbook.TypeAsync();
+        await NoteAsync("remove");
+        foreach (var other in others)
+        {
+            Assert.Equal(0, await other.StopAsync());
+        }
+
+        await NoteAsync("two machines stop");
+        await runbook.EndAsync("has one copy");
+        await payers.StopAsync();
+        await payers.AssertAllPaidAsync(urls[0]);
+        await CliRun.AssertAuditAsync(_scratch.Data);
+
+        async Task NoteAsync(string step) => output.WriteLine($"{step}: longest wait {(await payers.GoOnAsync()).TotalSeconds:0.00} s");
+    }
+
+    [Fact]
+    public async Task A_lost_account_is_replaced_under_two_silos_and_so_is_the_first_one()
+    {
+        var accounts = await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => AzuriteServer.StartAsync()));
+        var running = accounts.ToList();
+        try
+        {
+            var (a, b, c) = (accounts[0].ConnectionString, accounts[1].ConnectionString, accounts[2].ConnectionString);
+            await using var one = await SiloProcess.StartAsync(a, _scratch["signing.key"], "--store", b, "--store", c);
+            await using var two = await SiloProcess.StartAsync(c, _scratch["signing.key"], "--store", a, "--store", b);
+            await using var payers = await Payers.StartAsync($"{one.Url},{two.Url}", shards: 2, clients: 1);
+            await LoseAsync(accounts[1]);
+            await payers.GoOnAsync();
+
+            await using var first = Open(Account, one.Url, accounts: accounts);
+            Assert.DoesNotContain("AccountKey", await first.TypeAsync(), StringComparison.Ordinal);
+            await first.EndAsync($"{Survives}: 3 of 3");
+            await payers.StopAsync();
+            await Task.WhenAll(one.KillAsync(), two.KillAsync());
+            await LoseAsync(accounts[0]);
+
+            await using var second = Open(Home, accounts: accounts);
+            Assert.Contains("is the store's home now", await second.TypeAsync(), StringComparison.Ordinal);
+            var key = second.Environment["SYNOD_API_KEY"] = SecretIn(await second.TypeAsync());
+            var server = await second.ServeAsync("--urls", "http://127.0.0.1:0", "--data", _scratch["index"]);
+            await second.EndAsync($"{Survives}: 3 of 3");
+            await payers.AssertAllPaidAsync(server.Url, key);
+        }
+        finally
+        {
+            await Task.WhenAll(running.ToArray().Select(LoseAsync));
+        }
+
+        Task LoseAsync(AzuriteServer account)
+        {
+            running.Remove(account);
+            return account.DisposeAsync().AsTask();
+        }
+    }
+
+    [Fact]
+    public async Task A_store_without_a_majority_is_restored_from_what_is_left()
+    {
+        await using var server = await ServerProcess.StartAsync(_scratch.Data, "--acceptors", "3");
+        await using var payers = await Payers.StartAsync(server.Url);
+        await payers.GoOnAsync();
+        await payers.StopAsync();
+        Assert.Equal(0, await server.StopAsync());
+        System.IO.File.Copy(Path.Combine(_scratch.Data, "signing.key"), _scratch["signing.key"]);
+        System.IO.File.Delete(Path.Combine(_scratch.Data, "acceptor-1.db"));
+        System.IO.File.Delete(Path.Combine(_scratch.Data, "acceptor-3.db"));
+
+        await using var runbook = Open(Majority);
+        await runbook.TypeAsync(ExitCode.VerificationFailed);
+        await runbook.TypeAsync();
+        await runbook.TypeAsync();
+        var key = runbook.Environment["SYNOD_API_KEY"] = SecretIn(await runbook.TypeAsync());
+        var restored = await runbook.ServeAsync();
+        await runbook.EndAsync("has one copy");
+
+        await payers.AssertAllPaidAsync(restored.Url, key);
+    }
+
+    private static string[] PortsOf(string host) =>
+        ["--advertise", host, "--urls", $"http://{host}:21280", "--silo-port", "21282", "--gateway-port", "21283"];
+
+    private static string SecretIn(string printed) =>
+        printed.Split('\n').Single(line => line.StartsWith("secret", StringComparison.Ordinal)).Split(' ')[^1];
+
+    private static string Squeezed(string table) => System.Text.RegularExpressions.Regex.Replace(table, "  +", "  ");
+
+    private static async Task<string> OkAsync(string line)
+    {
+        var run = await CliRun.Of(line).WaitAsync(TimeSpan.FromMinutes(4));
+        Assert.True(run.Code == ExitCode.Ok, run.Out + run.Error);
+        return run.Out;
+    }
+
+    private Runbook Open(string heading, string? server = null, string page = "operations.md", AzuriteServer[]? accounts = null)
+    {
+        var runbook = new Runbook(heading, page)
+        {
+            Places =
+            {
+                ["./data"] = _scratch.Data,
+                ["./backup"] = _scratch["backup"],
+                ["/disk"] = _scratch["disk"],
+                ["/safe/"] = _scratch.Root + "/",
+                ["signing.key"] = _scratch["signing.key"],
+            },
+            Environment = { ["SYNOD_SERVER"] = server ?? "" },
+        };
+        foreach (var (name, account) in "ABCDE".Zip(accounts ?? []))
+        {
+            runbook.Places[$"\"${name}\""] = account.ConnectionString;
+        }
+
+        return runbook;
+    }
+}
