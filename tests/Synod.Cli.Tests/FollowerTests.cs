@@ -131,6 +131,53 @@ public sealed class FollowerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_follower_finds_a_rotten_record_that_nobody_reads_and_is_mended_from_its_source()
+    {
+        await using var source = await RunningServer.StartAsync(_scratch.Data);
+        await OpenBankAsync(source.Url, shards: 1, Trust);
+        await PayAsync(source.Url, "t", 8);
+        await using (var first = await FollowAsync(source.Url))
+        {
+            await CaughtUpAsync(first.Url, source.Url);
+            await first.StopAsync();
+        }
+
+        // Without its notes, a process checks at once.
+        File.Delete(Path.Combine(Copy, "checked.json"));
+        await Rot.RowAsync(Copy, acceptor: 1, slot: 5);
+        await using var follower = await FollowAsync(source.Url);
+        await Rot.UntilStatusSaysAsync(follower.Url, "acceptor 1: 1 vote damaged, 1 not mended", "'synod mend'");
+
+        await RunAsync("", $"mend --data {Copy} --from {source.Url}");
+
+        await Rot.UntilStatusSaysAsync(follower.Url, "acceptor 1: 1 vote damaged, mended");
+        await PayAsync(source.Url, "after", 1);
+        await CaughtUpAsync(follower.Url, source.Url);
+        await AssertSameBlocksAsync(_scratch.Data, Copy);
+    }
+
+    [Fact]
+    public async Task A_follower_serves_the_tiles_of_its_source()
+    {
+        await using var source = await RunningServer.StartAsync(_scratch.Data);
+        await OpenBankAsync(source.Url, shards: 1, Trust);
+        await PayAsync(source.Url, "t", 300, batch: 100);
+        await using var follower = await FollowAsync(source.Url);
+        await CaughtUpAsync(follower.Url, source.Url);
+
+        foreach (var path in (string[])["checkpoint", "tile/0/000", "tile/0/001.p/44", "tile/1/000.p/1", "tile/entries/000"])
+        {
+            Assert.Equal(await ReadAsync(source), await ReadAsync(follower));
+
+            async Task<byte[]> ReadAsync(RunningServer server)
+            {
+                using var answer = await GetAsync($"{server.Url}/v1/ledgers/bank/shards/0/log/{path}");
+                return await answer.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync();
+            }
+        }
+    }
+
+    [Fact]
     public async Task An_erasure_names_the_follower_and_leaves_no_byte_in_its_copy()
     {
         await using var source = await RunningServer.StartAsync(_scratch.Data);

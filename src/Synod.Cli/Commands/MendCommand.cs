@@ -8,8 +8,8 @@ internal static class MendCommand
 {
     public static Command Build(CommonOptions options)
     {
-        var data = Parsed.Required("--data", "DIR", "A data directory, on which a server may run.", text => text);
-        var from = Parsed.Required("--from", "FOLDER|URL", "A backup, or the address of a follower.", text => text);
+        var data = Parsed.Required("--data", "DIR", "A data directory, on which a server or a follower may run.", text => text);
+        var from = Parsed.Required("--from", "FOLDER|URL", "A backup, or the address of a follower or its source.", text => text);
         var command = new Command("mend", "Write the damaged blocks of a data directory anew, from a backup or a follower.")
         {
             data, from, options.ApiKey, options.Timeout,
@@ -27,7 +27,7 @@ internal static class MendCommand
 
             // The reader refuses a directory without a store. Its index is used, since that of a writer would fence a running server's.
             await using var reader = SqliteStoreReader.Open(session.Get(data));
-            await using var store = SqliteStoreDirectory.OpenOrCreate(session.Get(data), null, null, session.Host.Clock);
+            await using var store = SqliteStoreDirectory.OpenAnyOrCreate(session.Get(data), null, null, session.Host.Clock);
             var run = new MendRun(
                 [.. store.Acceptors.Select(acceptor => acceptor.Store)], reader.Index,
                 backup is null ? AskAsync : (shard, height) => Task.FromResult(backup.Find(shard, height)), session.Cancel);

@@ -86,7 +86,7 @@ internal sealed class SlotSettler(
         voters.AddRange(await AcceptAsync(_next.Except(_old), request, cancellationToken));
         if (!IsSettledBy(voters))
         {
-            // Only now, since an acceptor that stays and has not answered mostly has the vote, or is away.
+            // Acceptors that stay are asked last. One that has shown no vote is mostly slow or away, and the new ones are enough.
             voters.AddRange(await AcceptAsync(_next.Intersect(_old).Except(voters), request, cancellationToken));
         }
 

@@ -13,6 +13,7 @@ public sealed class Follower : LedgerService
     private readonly FollowerPorts _ports;
     private readonly Func<LedgerInfo, FollowedLedger> _make;
     private readonly FollowedLedger _directory;
+    private readonly Mending? _check;
     private readonly ConcurrentDictionary<LedgerName, FollowedLedger> _ledgers = new();
 
     /// <summary>A follower that has read nothing yet.</summary>
@@ -27,6 +28,7 @@ public sealed class Follower : LedgerService
         _ports = ports;
         _make = info => new FollowedLedger(info, ports, sources, trust, options, log);
         _directory = _make(new LedgerInfo(LedgerName.Directory, 1, default));
+        _check = ports.Mending is { } mending ? new Mending(mending, () => Shards, log) : null;
     }
 
     /// <inheritdoc/>
@@ -36,7 +38,7 @@ public sealed class Follower : LedgerService
     public override IReadOnlyList<string> Warnings =>
     [
         .. _ports.Notes.Evidence.Select(evidence => evidence.ToString()), .. Ledgers.SelectMany(ledger => ledger.Problems).Distinct(),
-        .. _ports.Warnings, .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()),
+        .. _ports.Warnings, .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()), .. _check?.Warnings ?? [],
     ];
 
     /// <summary>The newest block of each shard, and the keys that its chain names; the directory's first.</summary>
@@ -65,6 +67,7 @@ public sealed class Follower : LedgerService
         {
             Acceptors = [null],
             Warnings = Warnings,
+            Mending = _check?.Summaries ?? [],
             Disk = _ports.Index.Disk,
             Led = [.. Shards.Select(shard => shard.Status)],
         }]));
@@ -90,9 +93,10 @@ public sealed class Follower : LedgerService
         return true;
     });
 
-    /// <summary>Follows all ledgers, including new ones, until it is stopped. It never throws.</summary>
+    /// <summary>Follows all ledgers, including new ones, and checks the copy's records, until it is stopped.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
+        var checks = _check?.RunAsync(stop) ?? Task.CompletedTask;
         var loops = new Dictionary<LedgerName, Task> { [LedgerName.Directory] = _directory.RunAsync(stop) };
         try
         {
@@ -109,7 +113,7 @@ public sealed class Follower : LedgerService
         }
         catch (OperationCanceledException)
         {
-            await Task.WhenAll(loops.Values);
+            await Task.WhenAll(loops.Values.Append(checks));
         }
     }
 

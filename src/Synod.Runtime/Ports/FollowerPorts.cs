@@ -2,7 +2,7 @@ namespace Synod.Runtime;
 
 /// <summary>The ports of a follower (docs/followers.md): all that it asks of its host.</summary>
 /// <param name="Sources">The services that it copies and compares, the preferred one first.</param>
-/// <param name="Votes">The store of its only acceptor. No other process may write it.</param>
+/// <param name="Votes">The store of its only acceptor. No other process may add blocks to it.</param>
 /// <param name="Index">Its look-ups on disk.</param>
 /// <param name="Notes">Its checkpoints and its evidence.</param>
 /// <param name="Signer">The store's own key, which no chain names before a promotion.</param>
@@ -14,6 +14,9 @@ public sealed record FollowerPorts(
 {
     /// <summary>The store's declared format; null for a store that declares none.</summary>
     public IStoreFormat? Format { get; init; }
+
+    /// <summary>The ports for the weekly check of its records; null for a copy that is not checked.</summary>
+    public MendingPorts? Mending { get; init; }
 
     /// <summary>Warnings about the store, for operators.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];

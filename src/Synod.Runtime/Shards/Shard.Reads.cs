@@ -66,7 +66,7 @@ public sealed partial class Shard
         _reads.FindTransactionAsync(id, consistency, cancellationToken);
 
     /// <summary>True once the shard has read its whole chain.</summary>
-    internal bool IsRecovered => _recovered.Task.IsCompletedSuccessfully;
+    internal bool IsRecovered => IsCopy ? _unavailable is null : _recovered.Task.IsCompletedSuccessfully;
 
     /// <inheritdoc cref="FoundDamage.ForgetBlock"/>
     internal void ForgetDamage(ulong height) => _chain.Index.Damage.ForgetBlock(height);

@@ -93,8 +93,8 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
             ? throw new StoreDirectoryException($"'{path}' is a follower's directory. Serve it with --follow, or see synod promote.")
             : OpenAnyOrCreate(path, acceptors, origin, clock);
 
-    /// <summary>The same for a directory that may be a follower's.</summary>
-    internal static SqliteStoreDirectory OpenAnyOrCreate(string path, int? acceptors, string? origin, TimeProvider clock)
+    /// <summary>The same for a directory that may be a follower's, whose chains the caller must not extend.</summary>
+    public static SqliteStoreDirectory OpenAnyOrCreate(string path, int? acceptors, string? origin, TimeProvider clock)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
         ArgumentNullException.ThrowIfNull(clock);
