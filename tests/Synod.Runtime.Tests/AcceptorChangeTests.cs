@@ -1,4 +1,7 @@
+using System.Threading.Channels;
+using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Ledger;
+using Synod.Storage.Memory;
 using static Synod.Runtime.Tests.Machine;
 
 namespace Synod.Runtime.Tests;
@@ -80,6 +83,31 @@ public sealed class AcceptorChangeTests
         await store.UntilDoneAsync();
 
         Assert.Equal("1, 4, 5", AcceptorPlan.NumbersOf(store.Plan.Acceptors));
+    }
+
+    [Fact]
+    public async Task A_process_that_waits_for_its_shards_learns_that_another_one_has_finished_the_change()
+    {
+        await using var store = new ChangingStore(1);
+        using var stop = new CancellationTokenSource();
+        var (stuck, waits) = (store.Open(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        await store.WishAsync([1], 1);
+        var loop = new AcceptorChange(stuck, ListNever, TimeSpan.FromMinutes(1), new SeededEntropy(9), TimeProvider.System)
+            .RunAsync(() => true, NullLogger.Instance, stop.Token);
+        await waits.Task;
+
+        await store.StartAsync();
+        await ChangingStore.UntilAsync(() => stuck.Plan.Set == 1);
+
+        Assert.Equal("2", AcceptorPlan.NumbersOf(stuck.Plan.Acceptors));
+        await stop.CancelAsync();
+        await loop;
+
+        IAsyncEnumerable<IMovingChain> ListNever(CancellationToken cancellationToken)
+        {
+            waits.TrySetResult();
+            return Channel.CreateUnbounded<IMovingChain>().Reader.ReadAllAsync(cancellationToken);
+        }
     }
 
     [Fact]

@@ -29,32 +29,56 @@ public sealed class AcceptorChange(
     public async Task RunAsync(Func<bool> isInCharge, ILogger log, CancellationToken stop)
     {
         ArgumentNullException.ThrowIfNull(isInCharge);
+        var work = Task.CompletedTask;
         while (!stop.IsCancellationRequested)
         {
             try
             {
+                // The plan is read during the work too, which may wait for a shard whose acceptors another process has replaced.
                 await Task.Delay(store.Patience, time, stop);
                 await store.RefreshAsync(stop);
-                while (store.Plan is { Stage: not ChangeStage.None } plan && isInCharge() && await AdvanceAsync(plan, stop))
-                {
-                    log.LogInformation("The change of the acceptors is past its stage {Stage}.", plan.Stage);
-                }
-
-                store.Trouble = null;
+                work = work.IsCompleted ? CarryOutAsync(isInCharge, log, stop) : work;
             }
             catch (Exception e)
             {
                 // No caller could restart this loop, and a change that stands still does no harm. So it survives every exception.
-                var trouble = store.Plan.Stage == ChangeStage.None || stop.IsCancellationRequested ? null
-                    : $"The change of the acceptors does not go on, and is tried again. {e.Message}";
-                if (trouble is not null && trouble != store.Trouble)
+                if (work.IsCompleted)
                 {
-                    log.LogWarning("{Trouble}", trouble);
+                    NoteTrouble(e, log, stop);
                 }
-
-                store.Trouble = trouble;
             }
         }
+
+        await work;
+    }
+
+    private async Task CarryOutAsync(Func<bool> isInCharge, ILogger log, CancellationToken stop)
+    {
+        try
+        {
+            while (store.Plan is { Stage: not ChangeStage.None } plan && isInCharge() && await AdvanceAsync(plan, stop))
+            {
+                log.LogInformation("The change of the acceptors is past its stage {Stage}.", plan.Stage);
+            }
+
+            store.Trouble = null;
+        }
+        catch (Exception e)
+        {
+            NoteTrouble(e, log, stop);
+        }
+    }
+
+    private void NoteTrouble(Exception why, ILogger log, CancellationToken stop)
+    {
+        var trouble = store.Plan.Stage == ChangeStage.None || stop.IsCancellationRequested ? null
+            : $"The change of the acceptors does not go on, and is tried again. {why.Message}";
+        if (trouble is not null && trouble != store.Trouble)
+        {
+            log.LogWarning("{Trouble}", trouble);
+        }
+
+        store.Trouble = trouble;
     }
 
     // False if another plan was written meanwhile.
