@@ -26,7 +26,7 @@ internal sealed class FollowerHost : IAsyncDisposable
     {
         _directory = directory;
         IBlockSource[] sources = [.. options.Follows.Select(source => new HttpBlockSource(_http, source, own))];
-        Follower = new Follower(directory.PortsFor(sources, TimeProvider.System), trusted, new ShardOptions(), log);
+        Follower = new Follower(directory.PortsFor(sources, TimeProvider.System), trusted, new ShardOptions(), log, Store.Mending());
     }
 
     public Follower Follower { get; }

@@ -102,6 +102,24 @@ public sealed class FollowerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_source_that_is_behind_the_copy_is_not_followed()
+    {
+        await using var service = await RunningServer.StartAsync(_scratch.Data);
+        await OpenBankAsync(service.Url, shards: 2, Trust);
+        await ForkAsync(_scratch.Data, _scratch["fork"]);
+        await PayAsync(service.Url, "t", 8);
+        await using (var first = await FollowAsync(service.Url))
+        {
+            await CaughtUpAsync(first.Url, service.Url);
+        }
+
+        await using var older = await RunningServer.StartCopyAsync(_scratch["fork"]);
+        await using var follower = await FollowAsync(older.Url);
+
+        await StatusWithAsync(follower.Url, "It lacks blocks of the ledger bank that this copy has.");
+    }
+
+    [Fact]
     public async Task A_follower_answers_reads_with_the_receipts_of_the_source_and_refuses_the_rest()
     {
         await using var source = await RunningServer.StartAsync(_scratch.Data);

@@ -7,13 +7,14 @@ internal sealed partial class FollowedChain
 {
     /// <summary>Checks that a source's chain and the copy are one history: the longer one continues the other.</summary>
     /// <remarks>It may run while blocks are copied.</remarks>
+    /// <returns>True if the source has all blocks of the copy.</returns>
     /// <exception cref="SourceException">The source cannot be used now.</exception>
     /// <exception cref="DiscrepancyException">They are two histories.</exception>
-    public async ValueTask CompareAsync(IBlockSource source, CancellationToken stop)
+    public async ValueTask<bool> CompareAsync(IBlockSource source, CancellationToken stop)
     {
         if (Shard.Read(state => state.Head) is not { } head)
         {
-            return;
+            return true;
         }
 
         var (proof, theirs) = await ProveAsync(source, 0, null, stop);
@@ -21,7 +22,7 @@ internal sealed partial class FollowedChain
         {
             if (Continues((await ProveAsync(source, head.TreeSize, theirs.Height, stop)).Proof, head))
             {
-                return;
+                return true;
             }
 
             // Two checkpoints of one height need no proof to contradict each other.
@@ -32,7 +33,7 @@ internal sealed partial class FollowedChain
         }
         else if ((await Chain.Index.BlockAsync(Key, theirs.Height, CancellationToken.None))?.Hash == theirs.BlockHash)
         {
-            return;
+            return theirs.Height == head.Height;
         }
 
         var height = Math.Min(theirs.Height, head.Height);

@@ -107,7 +107,12 @@ internal sealed class FollowedLedger
         try
         {
             await LoadAsync();
-            await CompareAsync(source, stop);
+            if (!await CompareAsync(source, stop))
+            {
+                // It may go on with another history in the shard where it is behind, and its other shards would name that one's entries.
+                throw new SourceException($"It lacks blocks of the ledger {Router.Info.Name} that this copy has.");
+            }
+
             using var period = new CancellationTokenSource(Period, _ports.Time);
             using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, period.Token, _sources.Dropped(source));
             await UntilOneEndsAsync(
@@ -123,12 +128,16 @@ internal sealed class FollowedLedger
         }
     }
 
-    private async Task CompareAsync(IBlockSource source, CancellationToken stop)
+    /// <returns>True if the source has all blocks of the copy.</returns>
+    private async Task<bool> CompareAsync(IBlockSource source, CancellationToken stop)
     {
+        var hasAll = true;
         foreach (var chain in _chains)
         {
-            await chain.CompareAsync(source, stop);
+            hasAll &= await chain.CompareAsync(source, stop);
         }
+
+        return hasAll;
     }
 
     /// <summary>Works with a source; false if that failed for a reason that may pass, or that another source may not have.</summary>

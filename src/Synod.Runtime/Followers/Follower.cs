@@ -21,14 +21,15 @@ public sealed class Follower : LedgerService
     /// <param name="trusted">The keys that it trusts.</param>
     /// <param name="options">The time-outs.</param>
     /// <param name="log">Gets failures of sources, and evidence.</param>
-    public Follower(FollowerPorts ports, IReadOnlyList<VerifierKey> trusted, ShardOptions options, ILogger log)
+    /// <param name="check">The ports for the weekly check of its records; null for a copy that is not checked.</param>
+    public Follower(FollowerPorts ports, IReadOnlyList<VerifierKey> trusted, ShardOptions options, ILogger log, MendingPorts? check = null)
     {
         ArgumentNullException.ThrowIfNull(ports);
         var (sources, trust) = (new FollowerSources(ports, log), new FollowerTrust(trusted, () => List.Read(state => state.Signers)));
         _ports = ports;
         _make = info => new FollowedLedger(info, ports, sources, trust, options, log);
         _directory = _make(new LedgerInfo(LedgerName.Directory, 1, default));
-        _check = ports.Mending is { } mending ? new Mending(mending, () => Shards, log) : null;
+        _check = check is null ? null : new Mending(check, () => Shards, log);
     }
 
     /// <inheritdoc/>

@@ -15,9 +15,6 @@ public sealed record FollowerPorts(
     /// <summary>The store's declared format; null for a store that declares none.</summary>
     public IStoreFormat? Format { get; init; }
 
-    /// <summary>The ports for the weekly check of its records; null for a copy that is not checked.</summary>
-    public MendingPorts? Mending { get; init; }
-
     /// <summary>Warnings about the store, for operators.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 }

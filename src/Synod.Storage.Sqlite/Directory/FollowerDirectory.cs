@@ -83,7 +83,6 @@ public sealed class FollowerDirectory : IFollowerNotes, IAsyncDisposable
         new(sources, Store.Acceptors[0].Store!, Store.Index, this, Store.Signer, new CryptographicEntropy(), time)
         {
             Format = Store.Format,
-            Mending = Store.Mending(),
             Warnings = Store.Warnings,
         };
 

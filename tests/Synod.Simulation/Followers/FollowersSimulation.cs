@@ -46,7 +46,9 @@ internal sealed class FollowersSimulation : IDisposable
         _signer = new SimSigner(_world.Random.Fork(), () => FaultMix.None);
         var shards = _random.Pick([1, 2, 3, 3]);
         _shards = [ShardKey.Directory, .. Enumerable.Range(0, shards).Select(number => new ShardKey(Topology.Ledger, number))];
-        (_original, _fork) = (new SimSource(_world, "original", shards, _signer), new SimSource(_world, "fork", shards, _signer));
+        var erased = new HashSet<TransactionId>();
+        _original = new SimSource(_world, "original", shards, _signer, erased);
+        _fork = new SimSource(_world, "fork", shards, _signer, erased);
         _sources = _random.Chance(0.5) ? [_original, _fork] : [_fork, _original];
         _notes = new SimFollowerNotes(() => _process!.PassAsync(TimeSpan.FromMilliseconds(2 * _random.Fraction())));
     }

@@ -7,7 +7,11 @@ using Synod.Storage.Memory;
 namespace Synod.Simulation;
 
 /// <summary>A server that a follower reads, with a client of its own that pays, reserves, erases and closes books.</summary>
-internal sealed class SimSource(World world, string name, int shards, ICheckpointSigner signer)
+/// <remarks>
+/// Both servers share <paramref name="erased"/>, and end by erasing all of it. A follower may get a block of their common past from the one
+/// that has erased its metadata, and then follow the other.
+/// </remarks>
+internal sealed class SimSource(World world, string name, int shards, ICheckpointSigner signer, HashSet<TransactionId> erased)
 {
     public const string Origin = "sim";
 
@@ -17,7 +21,6 @@ internal sealed class SimSource(World world, string name, int shards, ICheckpoin
 
     private readonly SimRandom _random = world.Random.Fork();
     private readonly SlotDisk _disk = new(0);
-    private readonly HashSet<TransactionId> _erased = [];
     private ILedgerService? _ledgers;
     private int _starts;
     private int _operations;
@@ -60,8 +63,6 @@ internal sealed class SimSource(World world, string name, int shards, ICheckpoin
                 _disk.Rows.Write(key, slot, SlotRecord.Encode(row.State), SlotVersion.None);
             }
         }
-
-        _erased.UnionWith(other._erased);
     }
 
     /// <summary>Crashes it if it runs, and starts it after some time, without its index.</summary>
@@ -97,10 +98,13 @@ internal sealed class SimSource(World world, string name, int shards, ICheckpoin
         {
             // Most of the work comes in bursts, so that a long absence does not make a long run.
             await process.PassAsync(TimeSpan.FromMilliseconds(_random.Below(_operations < 25 ? _random.Pick([5, 5, 60, 900]) : 60_000)));
-            await OperateAsync(process, ledgers, TransactionId.Parse($"{name}-{++_operations}"));
+            if (!IsEnding)
+            {
+                await OperateAsync(process, ledgers, TransactionId.Parse($"{name}-{++_operations}"));
+            }
         }
 
-        foreach (var id in _erased.OrderBy(id => id.Value, StringComparer.Ordinal))
+        foreach (var id in erased.OrderBy(id => id.Value, StringComparer.Ordinal))
         {
             await ledgers.EraseMetadataAsync(Topology.Ledger, new MetadataOwner(id), CancellationToken.None);
         }
@@ -120,7 +124,7 @@ internal sealed class SimSource(World world, string name, int shards, ICheckpoin
                 await ledgers.CloseBooksAsync(Topology.Ledger, yesterday, CancellationToken.None);
                 break;
             case 1 or 2:
-                _erased.Add(earlier);
+                erased.Add(earlier);
                 await ledgers.EraseMetadataAsync(Topology.Ledger, new MetadataOwner(earlier), CancellationToken.None);
                 break;
             case 3:
