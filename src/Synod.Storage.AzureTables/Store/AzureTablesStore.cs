@@ -99,7 +99,7 @@ public sealed record AzureTablesStore(
         AzureTablesStoreException.ThrowIf(
             ServiceIds.Fault(serviceId)
             ?? ServiceIds.Difference(home.ToString(), first.ServiceId, serviceId)
-            ?? (first.Plan is null ? Misfit(search.Services.Count, first.Acceptors) : null));
+            ?? (first.Plan is null && !search.AreSeparate ? Misfit(search.Services.Count, first.Acceptors) : null));
         return await TableAcceptors.OpenStoreAsync(search, home, first, howLong: "", cancellationToken);
     }
 

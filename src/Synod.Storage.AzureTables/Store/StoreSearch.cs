@@ -20,6 +20,13 @@ internal sealed class StoreSearch
     /// <summary>The home with the newest plan, and its row; null if none was found.</summary>
     public (StoreTables Service, StoreRow Row)? Home => Newest(_rows.Where(one => one.Row.Acceptor <= 1));
 
+    /// <summary>True if each connection leads to another acceptor. Those of lost accounts may then be left out.</summary>
+    public bool AreSeparate => Services.All(service => AcceptorsIn(service).Count() == 1)
+        && _rows.DistinctBy(one => one.Row.Acceptor).Count() == Services.Count;
+
+    /// <summary>The first service that has no row, or did not answer; null if there is none.</summary>
+    public StoreTables? Blank => Services.FirstOrDefault(service => !AcceptorsIn(service).Any());
+
     /// <summary>The refusal of a store whose home was not found; null if no service has a row.</summary>
     public AzureTablesStoreException? Homeless => Newest(_rows) is not var (service, row) ? null : new(
         $"'{service}' holds acceptor {row.Acceptor} of store {row.StoreId}, whose first is in none of the connections. {Failure?.Message} "
@@ -50,6 +57,10 @@ internal sealed class StoreSearch
     public StoreTables? ServiceOf(StoreRow store, int acceptor) =>
         _rows.FirstOrDefault(one => one.Row.Acceptor == acceptor && one.Row.IsOfStore(store)).Service;
 
+    /// <summary>True if there is a connection for each of the store's first acceptors, and no row contradicts their order.</summary>
+    public bool IsInOrder(StoreRow store) => Services.Count == store.Acceptors
+        && Services.Index().All(one => AcceptorsIn(one.Item).ToArray() is var found && (found is [] || found.Contains(one.Index + 1)));
+
     /// <summary>Makes a service the home of a store whose home is lost, with the newest copy of the plan. No service may run.</summary>
     /// <exception cref="AzureTablesStoreException">The connections do not lead to a majority of the acceptors.</exception>
     public async Task MoveHomeAsync(StoreTables home, CancellationToken cancellationToken)
@@ -61,6 +72,8 @@ internal sealed class StoreSearch
             : $"The connections lead to {found} of the store's {set.Count} acceptors. Give those of all that are left.");
         await home.CreateAsync(row.With(row.PlanOrFirst) with { Acceptor = 0, Complete = true }, cancellationToken);
     }
+
+    private IEnumerable<int> AcceptorsIn(StoreTables service) => _rows.Where(one => one.Service == service).Select(one => one.Row.Acceptor);
 
     private static (StoreTables Service, StoreRow Row)? Newest(IEnumerable<(StoreTables Service, StoreRow Row)> rows) =>
         rows.OrderByDescending(one => one.Row.PlanOrFirst.Revision).ThenBy(one => one.Row.Acceptor)

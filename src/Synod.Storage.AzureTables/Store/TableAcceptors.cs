@@ -170,9 +170,9 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
             return _search.Services.FirstOrDefault(given => given.ToString() == named.ToString()) ?? named;
         }
 
-        // One of the first acceptors is where its row is. If that is gone, it is named by the connection in its position.
-        var isInOrder = _search.Services.Count == _row.Acceptors && _row.Acceptor > 0;
+        // One of the first acceptors is in the connection at its position, or else where its row is.
         return place.Number > _row.Acceptors ? _home
-            : _search.ServiceOf(_row, place.Number) ?? (isInOrder ? _search.Services[place.Number - 1] : _home);
+            : _search.IsInOrder(_row) ? _search.Services[place.Number - 1]
+            : _search.ServiceOf(_row, place.Number) ?? _search.Blank ?? _home;
     }
 }
