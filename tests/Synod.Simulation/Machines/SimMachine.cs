@@ -128,6 +128,9 @@ internal sealed class SimMachine(
     private bool IsThere(AcceptorPlace place) => all.Single(one => one.Name == place.At) is { IsLost: false } machine
         && machine.Disk.Description is { HasAcceptor: true } own && own.Place == place.Number;
 
+    // Before that nobody can know that its acceptor is lost. To give up a sound one would be a second loss beside that of a disk.
+    private bool HasJoined(AcceptorPlace place) => all.Single(one => one.Name == place.At).Disk.Description?.Store is not null;
+
     // An operator on each machine, who types the command again until it is taken.
     private async Task ReplaceLostAsync(SimProcess process, MachineAcceptors acceptors)
     {
@@ -136,7 +139,7 @@ internal sealed class SimMachine(
             await process.PassAsync(TimeSpan.FromSeconds(3 * _random.Fraction()));
             try
             {
-                if (acceptors.Plan.Acceptors.FirstOrDefault(place => !IsThere(place)) is { } lost)
+                if (acceptors.Plan.Acceptors.FirstOrDefault(place => HasJoined(place) && !IsThere(place)) is { } lost)
                 {
                     await acceptors.WishAsync([lost.Number], [null], CancellationToken.None);
                 }
