@@ -66,7 +66,9 @@ public sealed class MachinesProcessTests
             await Rot.RowAsync(machines.DataOf(number), number, slot);
         }
 
+        // The service may answer from memory. An audit of the store reads every acceptor, and so meets the damage.
         await CliRun.AssertAuditAsync(machines.UrlOf(1));
+        await CliRun.Of(["audit", machines.DataOf(1)]);
         await Rot.UntilStatusSaysAsync(
             machines.Server, @"acceptor 2: .*7 (votes )?damaged, mended", @"acceptor 3: .*3 (votes )?damaged, mended");
 
