@@ -26,7 +26,7 @@ internal sealed class MendRun(
     IReadOnlyList<ISlotStore?> acceptors, IShardIndex? index, Func<ShardKey, ulong, Task<ReadOnlyMemory<byte>?>> copyOf,
     CancellationToken cancellationToken)
 {
-    // A damaged record has lost its promise. This round is above any that it can have had, so late requests stay rejected.
+    // A damaged record has lost its promise. No attempt to decide a slot comes near this round, so late requests stay rejected.
     private const uint Round = 1 << 30;
 
     private readonly List<string> _faults = [];

@@ -59,7 +59,7 @@ internal sealed class SlotMender(
         var others = MachineCalls.AcceptorsOf(shard, [.. acceptors.Select(one => one == own ? null : one.Votes)], time);
         try
         {
-            var states = await ReadAsync(others, slot, cancellationToken);
+            var states = await ValueSlots.StatesAsync(others, slot, cancellationToken);
             if (state.Vote is { } kept && !IsOutvoted(kept, states))
             {
                 return MendOutcome.Sound;
@@ -68,7 +68,7 @@ internal sealed class SlotMender(
             if (Quorum.FindChosen(states) is not { } chosen || chosen.Ballot < state.Promised)
             {
                 // A record in the next slot shows that this one is decided.
-                if (!isDecided && Array.TrueForAll(await ReadAsync(others, slot.Next, cancellationToken), next => next is null))
+                if (!isDecided && (await ValueSlots.StatesAsync(others, slot.Next, cancellationToken)).All(next => next is null))
                 {
                     return MendOutcome.Open;
                 }
@@ -81,7 +81,7 @@ internal sealed class SlotMender(
                 var proposer = new SlotProposer(slot, Shard.DrawProposerId(entropy), others.Count);
                 proposer.Observe(states.Append(state).Max(one => one?.Promised ?? Ballot.None));
                 await others.ProposeAgainAsync(proposer, value => value, cancellationToken);
-                states = await ReadAsync(others, slot, cancellationToken);
+                states = await ValueSlots.StatesAsync(others, slot, cancellationToken);
             }
 
             return Quorum.FindChosen(states) is not { } vote || !await haveDecidedAll(cancellationToken) ? MendOutcome.Postponed
@@ -98,9 +98,6 @@ internal sealed class SlotMender(
     private static bool IsOutvoted(Vote vote, SlotState?[] others) =>
         others.Select(other => other?.Vote).OfType<Vote>().Append(vote).MaxBy(one => one.Ballot) is { } highest
         && !highest.Value.Span.SequenceEqual(vote.Value.Span);
-
-    private static async Task<SlotState?[]> ReadAsync(AcceptorSet others, Slot slot, CancellationToken cancellationToken) =>
-        [.. (await others.ReadAsync(slot, 1, cancellationToken)).Select(states => states is [var first, ..] ? first : null)];
 
     private async Task<(SlotState State, DamagedRecord? Damaged)> ReadOwnAsync(
         ShardKey shard, Slot slot, CancellationToken cancellationToken)

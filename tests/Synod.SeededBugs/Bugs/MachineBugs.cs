@@ -33,9 +33,10 @@ internal static class MachineBugs
         OfMachines(
             "mended-from-one-other", VotesNeverGoBack, "A damaged record is mended from one other acceptor instead of a majority.",
             new(
-                "src/Synod.Runtime/Mending/SlotMender.cs", "var states = await ReadAsync(others, slot, cancellationToken);",
+                "src/Synod.Runtime/Mending/SlotMender.cs",
+                "var states = await ValueSlots.StatesAsync(others, slot, cancellationToken);",
                 """
-                var states = await ReadAsync(others, slot, cancellationToken);
+                var states = await ValueSlots.StatesAsync(others, slot, cancellationToken);
                 if (damaged is not null && states.Select(other => other?.Vote).OfType<Vote>().FirstOrDefault() is { } first)
                 {
                     return await RewriteAsync(damaged, first, cancellationToken);
