@@ -131,6 +131,38 @@ public sealed class AzureTablesStoreTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task New_acceptors_that_are_away_do_not_keep_a_store_from_starting()
+    {
+        var store = await OpenAsync();
+        await using (var other = await AzuriteServer.StartAsync())
+        {
+            await store.Sets.WishAsync([], [other.ConnectionString, other.ConnectionString], default);
+        }
+
+        var again = await OpenAsync();
+
+        Assert.NotNull(Assert.Single(again.Acceptors).Store);
+        Assert.Equal(2, again.Warnings.Count());
+    }
+
+    [Fact]
+    public async Task A_home_that_was_left_out_is_not_moved_for_another_acceptor()
+    {
+        await using var second = await AzuriteServer.StartAsync();
+        await using var third = await AzuriteServer.StartAsync();
+        await using var fresh = await AzuriteServer.StartAsync();
+        string[] others = [second.ConnectionString, third.ConnectionString];
+        await OpenAsync([Connection, .. others]);
+
+        var refusal = await Assert.ThrowsAsync<AzureTablesStoreException>(
+            () => AzureTablesStore.MoveHomeAsync(others, fresh.ConnectionString, lost: 2, default));
+
+        Assert.Contains("the account of acceptor 1", refusal.Message, StringComparison.Ordinal);
+        await RefusedAsync("whose first is in none of the connections", [fresh.ConnectionString, .. others]);
+        Assert.True(await AzureTablesStore.MoveHomeAsync(others, fresh.ConnectionString, lost: 1, default));
+    }
+
+    [Fact]
     public async Task What_no_store_can_be_is_refused()
     {
         await RefusedAsync("not 2", acceptors: 2);

@@ -76,7 +76,9 @@ internal sealed class AcceptorCommands
                 throw CliException.Usage("Name each acceptor once, and give --at once for each, or not at all.");
             }
 
-            var store = await (places is [var home] && _tables.IsGiven(session) ? OpenWithHomeAsync(session, home) : OpenAsync(session));
+            var store = places is [var home] && _tables.IsGiven(session)
+                ? await OpenWithHomeAsync(session, home, removed[0])
+                : await OpenAsync(session);
             await ChangeAsync(session, store, removed, places.Length > 0 ? places : new string?[removed.Length]);
         });
     }
@@ -128,10 +130,10 @@ internal sealed class AcceptorCommands
     }
 
     // If the account with the store's description is lost, the new acceptor's account takes its place.
-    private async Task<StoreAcceptors> OpenWithHomeAsync(CommandSession session, string home)
+    private async Task<StoreAcceptors> OpenWithHomeAsync(CommandSession session, string home, int lost)
     {
         var stores = session.Get(_tables.Stores);
-        if (!await AzureTablesStore.MoveHomeAsync(stores, home, session.Cancel))
+        if (!await AzureTablesStore.MoveHomeAsync(stores, home, lost, session.Cancel))
         {
             return await OpenAsync(session);
         }

@@ -106,15 +106,17 @@ public sealed record AzureTablesStore(
     /// <summary>Gives a store whose home is lost another one, without keys of callers. No service may run on the store.</summary>
     /// <param name="connections">The connections of the acceptors that are left.</param>
     /// <param name="home">The connection of the new home.</param>
+    /// <param name="lost">The acceptor that a person has called lost. If the home has acceptors, it must be one of them.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>False if one of the connections leads to a home: then nothing was changed.</returns>
-    /// <exception cref="AzureTablesStoreException">The connections do not lead to a majority of the acceptors.</exception>
-    public static async Task<bool> MoveHomeAsync(IReadOnlyList<string> connections, string home, CancellationToken cancellationToken)
+    /// <exception cref="AzureTablesStoreException">That one is not the home's, or the connections lead to no majority.</exception>
+    public static async Task<bool> MoveHomeAsync(
+        IReadOnlyList<string> connections, string home, int lost, CancellationToken cancellationToken)
     {
         var search = await StoreSearch.RunAsync(StoreTables.Of([.. connections, home]), cancellationToken);
         if (search.Home is null)
         {
-            await search.MoveHomeAsync(search.Services[^1], cancellationToken);
+            await search.MoveHomeAsync(search.Services[^1], lost, cancellationToken);
         }
 
         return search.Home is null;

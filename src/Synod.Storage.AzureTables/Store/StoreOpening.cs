@@ -29,7 +29,7 @@ internal sealed class StoreOpening(
 
             var store = await TableAcceptors.OpenStoreAsync(search, home, first, " until the next start", cancellationToken);
             var (count, majority) = (store.Acceptors.Count, (store.Acceptors.Count / 2) + 1);
-            AzureTablesStoreException.ThrowIf(count - store.Warnings.Count() >= majority ? null
+            AzureTablesStoreException.ThrowIf(store.Acceptors.Count(acceptor => acceptor.Store is not null) >= majority ? null
                 : $"The store in '{home}' has {StoreOptions.Count(count)} and needs {majority} to work. "
                     + string.Join(' ', store.Warnings));
             return store;

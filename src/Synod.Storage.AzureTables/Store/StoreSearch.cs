@@ -62,11 +62,19 @@ internal sealed class StoreSearch
         && Services.Index().All(one => AcceptorsIn(one.Item).ToArray() is var found && (found is [] || found.Contains(one.Index + 1)));
 
     /// <summary>Makes a service the home of a store whose home is lost, with the newest copy of the plan. No service may run.</summary>
-    /// <exception cref="AzureTablesStoreException">The connections do not lead to a majority of the acceptors.</exception>
-    public async Task MoveHomeAsync(StoreTables home, CancellationToken cancellationToken)
+    /// <param name="home">The new home.</param>
+    /// <param name="lost">The acceptor that a person has called lost.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="AzureTablesStoreException">That one is not the home's, or the connections lead to no majority.</exception>
+    public async Task MoveHomeAsync(StoreTables home, int lost, CancellationToken cancellationToken)
     {
         var (_, row) = Newest(_rows) ?? throw new AzureTablesStoreException(Failure?.Message ?? $"There is no store in '{Services[0]}'.");
         var set = row.PlanOrFirst.Acceptors;
+
+        // A home that is only away, or was left out, must not get a rival: the store would have two plans.
+        var inHome = set.Where(place => place.Number == 1 || (place.At.Length == 0 && place.Number > row.Acceptors)).ToArray();
+        AzureTablesStoreException.ThrowIf(inHome.Length == 0 || inHome.Any(place => place.Number == lost) ? null
+            : $"None of the connections leads to the store's home, the account of acceptor {inHome[0].Number}. Give that one too.");
         var found = set.Count(place => ServiceOf(row, place.Number) is not null);
         AzureTablesStoreException.ThrowIf(2 * found > set.Count ? null
             : $"The connections lead to {found} of the store's {set.Count} acceptors. Give those of all that are left.");
