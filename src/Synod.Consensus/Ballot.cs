@@ -15,6 +15,12 @@ namespace Synod.Consensus;
 /// <param name="Proposer">The proposer whose attempt it is.</param>
 public readonly record struct Ballot(uint Round, ProposerId Proposer) : IComparable<Ballot>
 {
+    /// <summary>
+    /// The round in which a block that is known to be chosen is written again, if the ballot that chose it is lost. An attempt raises the
+    /// round by one, so none that could decide the slot has come near it.
+    /// </summary>
+    public const uint AboveAllRounds = 1 << 30;
+
     /// <summary>No attempt: lower than every ballot.</summary>
     public static Ballot None => default;
 

@@ -26,9 +26,6 @@ internal sealed class MendRun(
     IReadOnlyList<ISlotStore?> acceptors, IShardIndex? index, Func<ShardKey, ulong, Task<ReadOnlyMemory<byte>?>> copyOf,
     CancellationToken cancellationToken)
 {
-    // A damaged record has lost its promise. No attempt to decide a slot comes near this round, so late requests stay rejected.
-    private const uint Round = 1 << 30;
-
     private readonly List<string> _faults = [];
 
     /// <summary>Why shards were not mended.</summary>
@@ -148,7 +145,9 @@ internal sealed class MendRun(
 
     private async Task WriteAsync(ShardKey shard, Slot slot, ReadOnlyMemory<byte> block, Record[] records)
     {
-        var ballot = new Ballot(Round, new ProposerId(BinaryPrimitives.ReadUInt128BigEndian(RandomNumberGenerator.GetBytes(16)) | 1));
+        // A damaged record has lost its promise. In this round late requests stay rejected.
+        var proposer = new ProposerId(BinaryPrimitives.ReadUInt128BigEndian(RandomNumberGenerator.GetBytes(16)) | 1);
+        var ballot = new Ballot(Ballot.AboveAllRounds, proposer);
         foreach (var record in records)
         {
             // A conflict says that a server has written the record since.

@@ -22,9 +22,6 @@ internal sealed class SlotSettler(
     private const int SlotsAtOnce = 128;
     private const int MaxAttempts = 10;
 
-    // An attempt raises the round by one, so no attempt to decide a slot has come near this one.
-    private const uint AboveAllRounds = 1 << 30;
-
     private readonly int[] _old = [.. plan.Acceptors.Select(place => place.Number)];
     private readonly int[] _next = [.. plan.Next.Select(place => place.Number)];
 
@@ -114,9 +111,9 @@ internal sealed class SlotSettler(
             }
 
             // Without a majority of the old set, the ballot that chose the block is unknown. So the copy gets one above all.
-            if (!hasMajority && proposer.Ballot.Round < AboveAllRounds)
+            if (!hasMajority && proposer.Ballot.Round < Ballot.AboveAllRounds)
             {
-                proposer.Observe(proposer.Ballot with { Round = AboveAllRounds });
+                proposer.Observe(proposer.Ballot with { Round = Ballot.AboveAllRounds });
                 continue;
             }
 
