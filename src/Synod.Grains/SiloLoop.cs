@@ -1,0 +1,30 @@
+namespace Synod.Grains;
+
+/// <summary>Work on the acceptors that goes on for as long as the silo holds shards.</summary>
+internal abstract class SiloLoop : ILifecycleParticipant<ISiloLifecycle>, IDisposable
+{
+    private readonly CancellationTokenSource _stop = new();
+    private Task _running = Task.CompletedTask;
+
+    // A stage before the shards are read: that may need a mended record, or acceptors that have come since the silo started.
+    public void Participate(ISiloLifecycle observer) =>
+        observer.Subscribe(GetType().Name, ServiceLifecycleStage.ApplicationServices - 1, StartAsync, StopAsync);
+
+    // A silo that failed to start is disposed of without a stop.
+    public void Dispose() => _stop.Cancel();
+
+    /// <summary>Works until it is stopped. It never throws.</summary>
+    protected abstract Task RunAsync(CancellationToken stop);
+
+    private Task StartAsync(CancellationToken cancellationToken)
+    {
+        _running = Task.Run(() => RunAsync(_stop.Token), CancellationToken.None);
+        return Task.CompletedTask;
+    }
+
+    private async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await _stop.CancelAsync();
+        await _running;
+    }
+}
