@@ -27,5 +27,5 @@ public sealed class CheckNotesFile(SqliteShardIndex index) : ICheckNotes
 
     /// <inheritdoc/>
     public ValueTask WriteAsync(IReadOnlyDictionary<ShardKey, CheckNote> notes) =>
-        MachineDirectory.WriteAsync(_path, JsonSerializer.Serialize(notes, MachineJson.Options) + "\n");
+        NoteFile.WriteAsync(_path, JsonSerializer.Serialize(notes, MachineJson.Options) + "\n");
 }

@@ -109,7 +109,7 @@ public sealed class FollowerDirectory : IFollowerNotes, IAsyncDisposable
 
         var text = JsonSerializer.Serialize(discrepancy, Json) + "\n";
         var name = $"{discrepancy.Shard.Replace('/', '-')}-{Hash256.Of(Encoding.UTF8.GetBytes(text)).ToString()[..8]}.json";
-        return WriteAsync(Path.Combine(EvidenceFolder, name), text);
+        return NoteFile.WriteAsync(Path.Combine(EvidenceFolder, name), text, makesFolder: true);
     }
 
     /// <inheritdoc/>
@@ -131,7 +131,7 @@ public sealed class FollowerDirectory : IFollowerNotes, IAsyncDisposable
 
     /// <inheritdoc/>
     public ValueTask KeepCheckpointsAsync(ShardKey shard, IReadOnlyList<string> checkpoints) =>
-        WriteAsync(PathOf(shard), string.Join(Separator, checkpoints));
+        NoteFile.WriteAsync(PathOf(shard), string.Join(Separator, checkpoints), makesFolder: true);
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -149,23 +149,6 @@ public sealed class FollowerDirectory : IFollowerNotes, IAsyncDisposable
         catch (JsonException error)
         {
             throw new StoreDirectoryException($"'{path}' is no evidence of a follower: {error.Message} Move it away.", error);
-        }
-    }
-
-    // On the pool, since the caller may be the thread that polls the sockets.
-    private static async ValueTask WriteAsync(string path, string text)
-    {
-        try
-        {
-            await Task.Run(() =>
-            {
-                DurableFile.CreateDirectory(Path.GetDirectoryName(path)!);
-                DurableFile.WriteAllText(path, text);
-            });
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new StoreException($"'{path}' cannot be written: {error.Message}", error);
         }
     }
 

@@ -64,7 +64,7 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
 
             return new MachineDirectory(files, DirectoryLock.Take(files.MachineLock), description, restored);
         }
-        catch (Exception error) when (IsOfTheDisk(error))
+        catch (Exception error) when (NoteFile.IsOfTheDisk(error))
         {
             throw new StoreDirectoryException($"The directory '{files.Root}' cannot be read and written: {error.Message}", error);
         }
@@ -88,7 +88,7 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
     public SqliteShardIndex OpenIndex(string store) => SqliteShardIndex.Open(_files.Index, store);
 
     /// <inheritdoc/>
-    public ValueTask DescribeAsync(MachineDescription description) => WriteAsync(_files.Manifest, TextOf(description));
+    public ValueTask DescribeAsync(MachineDescription description) => NoteFile.WriteAsync(_files.Manifest, TextOf(description));
 
     /// <inheritdoc/>
     public async ValueTask CreateVotesAsync(MachineDescription description, CancellationToken cancellationToken)
@@ -135,7 +135,7 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
             // The other machines tell the same again, and all votes are checked for gaps.
             return null;
         }
-        catch (Exception error) when (IsOfTheDisk(error))
+        catch (Exception error) when (NoteFile.IsOfTheDisk(error))
         {
             throw new StoreException($"'{_files.MachineNotes}' cannot be read: {error.Message}", error);
         }
@@ -143,7 +143,7 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
 
     /// <inheritdoc/>
     public ValueTask WriteNotesAsync(MachineNotes notes) =>
-        WriteAsync(_files.MachineNotes, JsonSerializer.Serialize(notes, MachineJson.Options) + "\n");
+        NoteFile.WriteAsync(_files.MachineNotes, JsonSerializer.Serialize(notes, MachineJson.Options) + "\n");
 
     /// <summary>Waits for running operations, then closes the acceptor's file.</summary>
     public async ValueTask DisposeAsync()
@@ -156,9 +156,6 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
         new(machine.Store!, machine.Place, machine.FirstCount ?? machine.Machines.Count);
 
     private static string TextOf(MachineDescription description) => JsonSerializer.Serialize(description, MachineJson.Indented) + "\n";
-
-    // .NET reports a file that has reached the process's size limit as an argument out of range.
-    private static bool IsOfTheDisk(Exception error) => error is IOException or UnauthorizedAccessException or ArgumentOutOfRangeException;
 
     private static string? Difference(string root, MachineDescription found, MachineDescription wanted) => found.Store is null
         ? found.Backup is not null && wanted.Backup is null ? $"The restore in '{root}' was interrupted. Repeat it." : null
@@ -173,20 +170,6 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
         if (Path.ChangeExtension(path, null) is var values && Directory.Exists(values))
         {
             Directory.Delete(values, recursive: true);
-        }
-    }
-
-    /// <summary>Durably replaces a small file.</summary>
-    /// <exception cref="StoreException">The disk fails.</exception>
-    internal static async ValueTask WriteAsync(string path, string text)
-    {
-        try
-        {
-            await Task.Run(() => DurableFile.WriteAllText(path, text));
-        }
-        catch (Exception error) when (IsOfTheDisk(error))
-        {
-            throw new StoreException($"'{path}' cannot be written: {error.Message}", error);
         }
     }
 }

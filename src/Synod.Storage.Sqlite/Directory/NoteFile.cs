@@ -1,0 +1,35 @@
+using Synod.Hosting;
+
+namespace Synod.Storage.Sqlite;
+
+/// <summary>Writes the small text files that a running service keeps beside its votes.</summary>
+internal static class NoteFile
+{
+    /// <summary>Durably replaces a file. It works on the pool, since the caller may be the thread that polls the sockets.</summary>
+    /// <param name="path">The file.</param>
+    /// <param name="text">Its new content.</param>
+    /// <param name="makesFolder">True to create its folder if that is missing.</param>
+    /// <exception cref="StoreException">The disk fails.</exception>
+    public static async ValueTask WriteAsync(string path, string text, bool makesFolder = false)
+    {
+        try
+        {
+            await Task.Run(() =>
+            {
+                if (makesFolder)
+                {
+                    DurableFile.CreateDirectory(Path.GetDirectoryName(path)!);
+                }
+
+                DurableFile.WriteAllText(path, text);
+            });
+        }
+        catch (Exception error) when (IsOfTheDisk(error))
+        {
+            throw new StoreException($"'{path}' cannot be written: {error.Message}", error);
+        }
+    }
+
+    /// <summary>True for a failure of the disk. .NET reports a file at the process's size limit as an argument out of range.</summary>
+    public static bool IsOfTheDisk(Exception error) => error is IOException or UnauthorizedAccessException or ArgumentOutOfRangeException;
+}
