@@ -117,6 +117,7 @@ public sealed class Simulation : IDisposable
             _history.CheckAcknowledgements();
             _history.CheckLinearizability();
             RestartWithClockBehind();
+            RaceAfterRestart();
             if (_options.Seed % 4 == 1)
             {
                 StrayOnOneSilo(client => client.RunSteps(transfers: 64, _deployment.ServerNames[0]));
@@ -247,6 +248,22 @@ public sealed class Simulation : IDisposable
             _deployment.RestartServers();
             _deployment.ServerOf(_deployment.ServerNames[0])!.Value.Process.Time.Skew = TimeSpan.FromMinutes(-1);
             Progress();
+        }
+    }
+
+    // New processes have no term, so their registers of ids begin theirs at the same moment. The runs of sets have other work.
+    private void RaceAfterRestart()
+    {
+        if (_options.Seed % 4 == 3 && _topology is { Shards: > 1, Servers: > 1, ChangesSets: false })
+        {
+            // Twice, since the first time may open the accounts. That deposes the other servers, and they come too late.
+            for (var i = 0; i < 2; i++)
+            {
+                _deployment.RestartServers();
+                var client = NewClient();
+                client.RunDeadHeat(ids: 4);
+                _world.RunUntil(() => client.IsDone, _world.Now + SafetyLimit);
+            }
         }
     }
 

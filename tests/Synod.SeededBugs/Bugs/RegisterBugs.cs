@@ -58,7 +58,7 @@ internal static class RegisterBugs
         {
             Name = "two-registers-with-one-term",
             Checker = ChainAudits,
-            MaxSeeds = 1_000,
+            MaxSeeds = 200,
             Harm = "A register takes the entry of another one for its own, since the number is the same.",
             Edits = [new(Register, "CommandResult.Done { IsRepeat: false } done", "CommandResult.Done done")],
         },

@@ -25,6 +25,23 @@ internal sealed partial class Client
         IsDone = true;
     });
 
+    /// <summary>Waits for all servers, then sends one id after the other to all homes at once, through different servers.</summary>
+    /// <param name="ids">How many ids.</param>
+    public void RunDeadHeat(int ids) => _process.Run(async () =>
+    {
+        var servers = _deployment.ServerNames.ToArray();
+        var accounts = (await Task.WhenAll(servers.Select(OpenRaceAccountsAsync)))[0];
+        for (var i = 0; i < ids; i++)
+        {
+            var id = NewId();
+            await Task.WhenAll(accounts.Select((home, shard) => SendAsync(
+                $"dead heat for {id}", [new SubmitTransaction(id, new Transfer(home[0], home[1], new Amount(1)))], tries: 1,
+                servers[shard % servers.Length])));
+        }
+
+        IsDone = true;
+    });
+
     /// <summary>Sends plain transfers between shards, each as a batch. Copies of their steps may overtake each other.</summary>
     /// <param name="transfers">How many.</param>
     /// <param name="server">The server that is asked.</param>
@@ -45,7 +62,7 @@ internal sealed partial class Client
     });
 
     // On each shard one account that may owe, and one that may not.
-    private async Task<AccountId[][]> OpenRaceAccountsAsync()
+    private async Task<AccountId[][]> OpenRaceAccountsAsync(string? server = null)
     {
         var shards = Enumerable.Range(0, _deployment.Topology.Shards).ToArray();
         var accounts = Array.ConvertAll(shards, shard => Enumerable.Range(0, 1000)
@@ -56,7 +73,7 @@ internal sealed partial class Client
             .. accounts.Select(pair => new OpenAccount(pair[0], Asset.Parse("USD/2")) { Overdraft = Overdraft.Unlimited }),
             .. accounts.Select(pair => new OpenAccount(pair[1], Asset.Parse("USD/2"))),
         ];
-        await SendAsync("open the accounts of the races", openings, tries: 8);
+        await SendAsync("open the accounts of the races", openings, tries: 8, server);
         return accounts;
     }
 
@@ -86,11 +103,12 @@ internal sealed partial class Client
     }
 
     /// <summary>The first answer without a failure; null if there is none.</summary>
-    private async Task<IReadOnlyList<CommandResult>?> SendAsync(string what, IReadOnlyList<Command> commands, int tries)
+    private async Task<IReadOnlyList<CommandResult>?> SendAsync(
+        string what, IReadOnlyList<Command> commands, int tries, string? server = null)
     {
         for (var i = 0; i < tries; i++)
         {
-            var answer = await CallAsync(what, s => s.SubmitAsync(Topology.Ledger, commands, CancellationToken.None));
+            var answer = await CallAsync(what, s => s.SubmitAsync(Topology.Ledger, commands, CancellationToken.None), server);
             if (answer.Value?.Any(result => result is CommandResult.Failed) == false)
             {
                 return answer.Value;
