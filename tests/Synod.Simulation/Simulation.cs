@@ -117,7 +117,12 @@ public sealed class Simulation : IDisposable
             _history.CheckAcknowledgements();
             _history.CheckLinearizability();
             RestartWithClockBehind();
-            RaceAfterRestart();
+            if (_topology is { Shards: > 1, ChangesSets: false })
+            {
+                RaceAfterRestart();
+                CaptureInParts();
+            }
+
             if (_options.Seed % 4 == 1)
             {
                 StrayOnOneSilo(client => client.RunSteps(transfers: 64, _deployment.ServerNames[0]));
@@ -251,10 +256,10 @@ public sealed class Simulation : IDisposable
         }
     }
 
-    // New processes have no term, so their registers of ids begin theirs at the same moment. The runs of sets have other work.
+    // New processes have no term, so their registers of ids begin theirs at the same moment.
     private void RaceAfterRestart()
     {
-        if (_options.Seed % 4 == 3 && _topology is { Shards: > 1, Servers: > 1, ChangesSets: false })
+        if (_options.Seed % 4 == 3 && _topology.Servers > 1)
         {
             // Twice, since the first time may open the accounts. That deposes the other servers, and they come too late.
             for (var i = 0; i < 2; i++)
@@ -264,6 +269,18 @@ public sealed class Simulation : IDisposable
                 client.RunDeadHeat(ids: 4);
                 _world.RunUntil(() => client.IsDone, _world.Now + SafetyLimit);
             }
+        }
+    }
+
+    // Under faults hardly a reservation across shards lives to see two captures.
+    private void CaptureInParts()
+    {
+        if (_options.Seed % 4 == 2)
+        {
+            var client = NewClient();
+            client.RunCaptures();
+            _world.RunUntil(() => client.IsDone, _world.Now + SafetyLimit);
+            Require(() => _deployment.Ledger.FindLeftover() is null, "A part of a reservation does not reach the other shard.");
         }
     }
 

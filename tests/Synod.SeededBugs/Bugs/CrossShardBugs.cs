@@ -78,7 +78,7 @@ internal static class CrossShardBugs
         {
             Name = "last-part-of-a-reservation-only",
             Checker = BooksBalance,
-            MaxSeeds = 1_000,
+            MaxSeeds = 200,
             Harm = "A home tells of the newest part of a reservation, and of none before it.",
             Edits = [new(Home, "at = entry.Additions?.Capture?.Previous;", "at = null;")],
         },

@@ -61,6 +61,19 @@ internal sealed partial class Client
         IsDone = true;
     });
 
+    /// <summary>Reserves money for another shard, and captures it in two parts at once. That shard hears of both together.</summary>
+    public void RunCaptures() => _process.Run(async () =>
+    {
+        var accounts = await OpenRaceAccountsAsync();
+        var reservation = new SubmitTransaction(
+            NewId(), [new Transfer(accounts[0][0], accounts[1][1], new Amount(3))], new PendingTerms(null), Metadata.None, default);
+        await SendAsync($"reserve {reservation.Id}", [reservation], tries: 8);
+        await SendAsync(
+            $"capture {reservation.Id}",
+            [new CapturePending(NewId(), reservation.Id, [new Amount(1)]), new CapturePending(NewId(), reservation.Id, null)], tries: 8);
+        IsDone = true;
+    });
+
     // On each shard one account that may owe, and one that may not.
     private async Task<AccountId[][]> OpenRaceAccountsAsync(string? server = null)
     {
