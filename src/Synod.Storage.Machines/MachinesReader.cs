@@ -46,8 +46,20 @@ public sealed class MachinesReader : IAsyncDisposable
     };
 
     /// <summary>Finds out which acceptors can be read. This directory's is read from its file if its machine is down.</summary>
-    public async Task<IReadOnlyList<MachineAcceptor>> OpenAcceptorsAsync(CancellationToken cancellationToken) =>
-        await Task.WhenAll(Acceptors.Plan.Acceptors.Select(place => OpenAcceptorAsync(place, cancellationToken)));
+    public async Task<IReadOnlyList<MachineAcceptor>> OpenAcceptorsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            // The directory hears of a change late, and not at all while its machine is down.
+            await Acceptors.RefreshAsync(cancellationToken);
+        }
+        catch (NoQuorumException)
+        {
+            // What is left of a store is read too, by the newest plan that any machine has.
+        }
+
+        return await Task.WhenAll(Acceptors.Plan.Acceptors.Select(place => OpenAcceptorAsync(place, cancellationToken)));
+    }
 
     /// <summary>Opens this machine's index, which has the shards that it leads or follows.</summary>
     /// <exception cref="StoreException">The index cannot be read.</exception>

@@ -24,6 +24,23 @@ public sealed class MachineChangeTests
     }
 
     [Fact]
+    public async Task A_reader_in_a_directory_that_has_missed_a_change_reads_the_new_acceptors()
+    {
+        await using var trio = new Trio();
+        await trio.StartAsync(1, 2, 3);
+        await trio.StopAsync(3);
+        await trio.StartAsync(4);
+        await ChangeAsync(trio[1], [3], [$"{trio.LocationOf(4).Own}"]);
+
+        await using var reader = MachinesReader.Open(trio.PathOf("3"), null)!;
+        var acceptors = await reader.OpenAcceptorsAsync(default);
+
+        int[] machines = [1, 2, 4];
+        Assert.Equal(machines.Select(number => $"{trio.LocationOf(number).Own}"), acceptors.Select(one => one.Location));
+        Assert.Equal(1, reader.Acceptors.Plan.Set);
+    }
+
+    [Fact]
     public async Task A_place_that_cannot_take_an_acceptor_is_refused()
     {
         await using var trio = new Trio();
