@@ -15,7 +15,9 @@ internal sealed class Payers : IAsyncDisposable
     private readonly Lock _lock = new();
     private readonly SynodClient _client;
     private readonly Task _paying;
-    private int _paid;
+
+    // The acknowledged payments of each client. Guarded by _lock.
+    private readonly int[] _paid;
 
     private Payers(string server, int clients)
     {
@@ -24,11 +26,12 @@ internal sealed class Payers : IAsyncDisposable
             Addresses = [.. server.Split(',').Select(url => new Uri(url))],
             Retry = new RetryPolicy { MaxAttempts = int.MaxValue, TotalTime = Patience },
         });
+        _paid = new int[clients];
         _paying = Task.WhenAll(Enumerable.Range(0, clients).Select(client => Task.Run(() => PayAsync(client))));
     }
 
     /// <summary>How many payments were acknowledged.</summary>
-    public int Paid => Volatile.Read(ref _paid);
+    public int Paid => Counts().Sum();
 
     private TimeSpan LongestWait { get; set; }
 
@@ -52,13 +55,13 @@ internal sealed class Payers : IAsyncDisposable
         return new Payers(server, clients);
     }
 
-    /// <summary>Waits for some more payments.</summary>
+    /// <summary>Waits for some more payments of every client, so that no wait is left for the next call.</summary>
     /// <returns>The longest wait of a payment since the last call.</returns>
     public async Task<TimeSpan> GoOnAsync()
     {
         using var patience = new CancellationTokenSource(Patience);
         using var looks = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
-        for (var goal = Paid + 10; Paid < goal && !_paying.IsCompleted;)
+        for (var before = Counts(); Counts().Zip(before).Any(one => one.First < one.Second + 10) && !_paying.IsCompleted;)
         {
             await looks.WaitForNextTickAsync(patience.Token);
         }
@@ -96,6 +99,14 @@ internal sealed class Payers : IAsyncDisposable
         _stop.Dispose();
     }
 
+    private int[] Counts()
+    {
+        lock (_lock)
+        {
+            return [.. _paid];
+        }
+    }
+
     private async Task PayAsync(int client)
     {
         using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
@@ -107,7 +118,7 @@ internal sealed class Payers : IAsyncDisposable
                 LedgerName.Parse("bank"), new SubmitTransaction(TransactionId.Parse($"p{client}-{i}"), cent, null, Metadata.None, default));
             lock (_lock)
             {
-                _paid++;
+                _paid[client]++;
                 LongestWait = Stopwatch.GetElapsedTime(start) is var wait && wait > LongestWait ? wait : LongestWait;
             }
 
