@@ -55,7 +55,7 @@ public sealed class MachinesReader : IAsyncDisposable
         }
         catch (NoQuorumException)
         {
-            // What is left of a store is read too, by the newest plan that any machine has.
+            // A store without a majority must still be readable. The refresh has taken the newest plan of the machines that answer.
         }
 
         return await Task.WhenAll(Acceptors.Plan.Acceptors.Select(place => OpenAcceptorAsync(place, cancellationToken)));

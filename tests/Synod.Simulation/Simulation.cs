@@ -117,6 +117,8 @@ public sealed class Simulation : IDisposable
             _history.CheckAcknowledgements();
             _history.CheckLinearizability();
             RestartWithClockBehind();
+
+            // These two have nothing to do with changes of the acceptors, whose runs stay what they are.
             if (_topology is { Shards: > 1, ChangesSets: false })
             {
                 RaceAfterRestart();
