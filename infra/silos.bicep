@@ -149,6 +149,7 @@ resource silos 'Microsoft.App/containerApps@2024-03-01' = [
               { name: 'SYNOD_SILO_TLS', value: 'false' }
               { name: 'SYNOD_GATEWAY_TLS', value: 'false' }
               { name: 'SYNOD_ALONE', value: 'false' }
+              { name: 'SYNOD_FAILOVER_AFTER', value: '0.5' }
               { name: 'SYNOD_PRIVATE_WEBHOOKS', value: 'false' }
               { name: 'SYNOD_FIRST_KEY', value: firstKey }
               { name: 'SYNOD_ISSUER', value: issuer }
@@ -162,7 +163,7 @@ resource silos 'Microsoft.App/containerApps@2024-03-01' = [
             ]
             probes: [
               // Until it is ready, a replica gets no connection, to none of its ports. A silo that has joined is declared dead
-              // by the others when they cannot connect to it for three seconds, and /health/ready says yes only after it has joined:
+              // by the others when they cannot connect to it for ten seconds, and /health/ready says yes only after it has joined:
               // waiting for that, it would be dead before it is ready. So it is ready when its silo port is open, before
               // it joins. One that leaves answers 503 there while it hands over its shards, and for that others must still reach it.
               // For a balancer in front there is /health/ready.

@@ -18,6 +18,12 @@ groups:
         annotations:
           summary: "{{ $labels.shard }} is read and not written"
           action: "synod status says why; docs/operations.md has what to do."
+      - alert: SynodSiloIsDemoted
+        expr: synod_silo_demoted > 0
+        for: 10m
+        annotations:
+          summary: "{{ $labels.instance }} leads no shard, and a second fault would cause a longer wait"
+          action: "synod status says why; docs/machines.md has the reasons."
       - alert: SynodDamage
         expr: max by (shard, block) (synod_shard_damage) > 0
         annotations:

@@ -36,6 +36,9 @@ public sealed record ClusterPorts(
     /// <summary>Reads the warnings about the store, for operators.</summary>
     public Func<IReadOnlyList<string>> Warnings { get; init; } = () => [];
 
+    /// <summary>A silo that answers no heartbeat for so long is demoted.</summary>
+    public TimeSpan FailoverAfter { get; init; } = FailoverLimit.Default;
+
     /// <summary>Times the waits for other silos: they come and go in real time, also where a test has stopped the ledger's clock.</summary>
     internal static TimeProvider SiloTime => TimeProvider.System;
 }

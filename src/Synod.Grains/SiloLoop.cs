@@ -1,6 +1,6 @@
 namespace Synod.Grains;
 
-/// <summary>Work on the acceptors that goes on for as long as the silo holds shards.</summary>
+/// <summary>Work that goes on for as long as the silo holds shards.</summary>
 internal abstract class SiloLoop : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     private readonly CancellationTokenSource _stop = new();

@@ -37,6 +37,10 @@ public static class SynodGrains
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloShards>());
         silo.Services.AddSingleton<SiloMending>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloMending>());
+        silo.Services.AddSingleton<SiloHeartbeats>();
+        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloHeartbeats>());
+        silo.Services.AddSingleton(
+            services => new SiloConnections(services.GetRequiredService<SiloHeartbeats>(), services.GetRequiredService<ShardLocations>()));
         silo.Services.AddSingleton<SiloReport>();
         silo.Services.AddSingleton<ClusterReport>();
         silo.Services.AddSingleton<ClusterWrites>();

@@ -16,8 +16,13 @@ internal sealed class ClusterStore : ConfigurationProvider, IConfigurationSource
     private MemoryStore? _store;
 
     /// <summary>Gives a silo the ledger on this store, whatever store the silo's own configuration names.</summary>
-    public void AddTo(ISiloBuilder silo) =>
-        silo.AddSynodLedger().Services.PostConfigure<SynodSiloOptions>(options => options.UseStore(OpenAsync));
+    public void AddTo(ISiloBuilder silo) => silo.AddSynodLedger().Services.PostConfigure<SynodSiloOptions>(options =>
+    {
+        options.UseStore(OpenAsync);
+
+        // A machine that runs tests is often starved, and a failover would surprise a test.
+        options.FailoverAfter = FailoverLimit.Longest;
+    });
 
     public IConfigurationProvider Build(IConfigurationBuilder builder) => this;
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using Orleans.Storage;
 using Synod.Grains;
 using Synod.Hosting;
@@ -30,9 +31,7 @@ public static class SynodSiloBuilderExtensions
             return silo;
         }
 
-        silo.Services.AddOptions<SynodSiloOptions>().Validate(
-            options => options.Data is null || !string.IsNullOrWhiteSpace(options.Data),
-            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.Data)} is empty: name a directory, or leave it out.");
+        ValidateOptions(silo);
         silo.Services.AddSingleton<HostedStore>().AddHostedService<KeyRefresh>();
         return silo.AddSynodGrains(services =>
         {
@@ -47,9 +46,19 @@ public static class SynodSiloBuilderExtensions
     /// <param name="access">The keys of callers, which the caller keeps refreshing; null to let every caller in.</param>
     public static ISiloBuilder AddSynodLedger(this ISiloBuilder silo, SiloStore store, AccessControl? access)
     {
+        ArgumentNullException.ThrowIfNull(silo);
         ArgumentNullException.ThrowIfNull(store);
+        ValidateOptions(silo);
         return silo.AddSynodGrains(services => PortsOf(store, access, services));
     }
+
+    private static void ValidateOptions(ISiloBuilder silo) => silo.Services.AddOptions<SynodSiloOptions>()
+        .Validate(
+            options => options.Data is null || !string.IsNullOrWhiteSpace(options.Data),
+            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.Data)} is empty: name a directory, or leave it out.")
+        .Validate(
+            options => FailoverLimit.IsValid(options.FailoverAfter.TotalSeconds),
+            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.FailoverAfter)} is {FailoverLimit.Range}.");
 
     private static ClusterPorts PortsOf(Store store, AccessControl? access, IServiceProvider services) => new(
         store.Acceptors, store.Index, store.Signer, new CryptographicEntropy(), services.GetService<TimeProvider>() ?? TimeProvider.System,
@@ -61,6 +70,7 @@ public static class SynodSiloBuilderExtensions
         Format = store.Format,
         Mending = store.Mending,
         Access = access,
+        FailoverAfter = services.GetRequiredService<IOptions<SynodSiloOptions>>().Value.FailoverAfter,
         Warnings = () => [.. store.Warnings, .. store.PassingWarnings],
     };
 }

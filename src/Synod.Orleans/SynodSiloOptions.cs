@@ -20,6 +20,12 @@ public sealed class SynodSiloOptions
     /// <summary>The prefix of the checkpoints' origins; null to keep the store's. A new store then derives it from its id.</summary>
     public string? Origin { get; set; }
 
+    /// <summary>
+    /// A silo that answers no heartbeat for so long is demoted, and others lead its shards: from 0.1 to 5 seconds, by default 0.5. Give all
+    /// silos the same.
+    /// </summary>
+    public TimeSpan FailoverAfter { get; set; } = FailoverLimit.Default;
+
     /// <summary>Keeps the votes in another kind of store. Packages call this, such as <c>UseAzureTables</c>; the last call wins.</summary>
     /// <param name="open">Opens the store, once, when the silo starts.</param>
     public void UseStore(SiloStoreOpener open) => _open = open ?? throw new ArgumentNullException(nameof(open));

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Orleans.Configuration;
 
 namespace Synod.Silo;
 
@@ -13,9 +14,13 @@ namespace Synod.Silo;
 /// </remarks>
 /// <param name="text">The text.</param>
 /// <param name="exchangeSignsOfLife">Reports the given silo, if any, as alive. Returns the age of each silo's last sign of life.</param>
+/// <param name="here">This silo.</param>
+/// <param name="orleans">The options that Orleans uses.</param>
+/// <param name="clock">The clock that Orleans compares the rows' times with.</param>
 /// <param name="leaving">Cancelled when this silo leaves. From then on no call waits: the others notice by their probes.</param>
 internal sealed class DecidedMembership(
-    ReplicatedValue text, Func<string?, Task<IReadOnlyDictionary<string, TimeSpan>>> exchangeSignsOfLife, CancellationToken leaving)
+    ReplicatedValue text, Func<string?, Task<IReadOnlyDictionary<string, TimeSpan>>> exchangeSignsOfLife, SiloAddress here,
+    ClusterMembershipOptions orleans, TimeProvider clock, CancellationToken leaving)
     : IMembershipTable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
@@ -30,11 +35,12 @@ internal sealed class DecidedMembership(
     public async Task<MembershipTableData> ReadAll()
     {
         var signs = exchangeSignsOfLife(null);
-        var (table, ages, now) = (await ReadAsync(), await signs, DateTime.UtcNow);
-        var tag = TagOf(table);
+        var (table, ages, now) = (await ReadAsync(), await signs, clock.GetUtcNow().UtcDateTime);
+        var (tag, rows) = (TagOf(table), RowsOf(table));
+        var entries = rows.Select(row => row.WithOneSuspicion(rows, here.ToParsableString())
+            .ToEntry(ages.TryGetValue(row.Silo, out var age) ? now - age : null));
         return new MembershipTableData(
-            [.. RowsOf(table).Select(row => Tuple.Create(row.ToEntry(ages.TryGetValue(row.Silo, out var age) ? now - age : null), tag))],
-            new TableVersion(checked((int)table.Number), tag));
+            [.. entries.Select(entry => Tuple.Create(entry, tag))], new TableVersion(checked((int)table.Number), tag));
     }
 
     public async Task<MembershipTableData> ReadRow(SiloAddress key)
@@ -77,7 +83,14 @@ internal sealed class DecidedMembership(
     private Task<TextVersion> ReadAsync() => WithMajorityAsync(() => text.ReadAsync(CancellationToken.None), () => text.Known);
 
     private Task<bool> ReplaceAsync(TextVersion table, Row[] rows) => WithMajorityAsync(
-        () => text.TryReplaceAsync(table, JsonSerializer.Serialize(rows, MachineJson.Options), CancellationToken.None), () => true);
+        () => text.TryReplaceAsync(table, JsonSerializer.Serialize(rows, MachineJson.Options), CancellationToken.None), Pretend);
+
+    // Orleans would retry a failed write for minutes. It must not gossip this one: the others would take a version that was never decided.
+    private bool Pretend()
+    {
+        orleans.UseLivenessGossip = false;
+        return true;
+    }
 
     private async Task<T> WithMajorityAsync<T>(Func<Task<T>> ask, Func<T> whenLeaving)
     {
@@ -108,6 +121,14 @@ internal sealed class DecidedMembership(
             entry.IAmAliveTime, [.. (entry.SuspectTimes ?? []).Select(vote => new Suspicion(vote.Item1.ToParsableString(), vote.Item2))]);
 
         public DateTime NewestTime() => Suspicions.Select(suspicion => suspicion.At).Append(Start).Append(Alive).Max();
+
+        // Orleans adds the reader's own suspicion, and two are a verdict. That of a dead silo must not count: it was the one cut off. And
+        // Orleans ends a silo that reads two fresh ones without a verdict, which happens when clocks differ.
+        public Row WithOneSuspicion(Row[] all, string reader) => Status == SiloStatus.Dead ? this : this with
+        {
+            Suspicions = [.. Suspicions
+                .Where(one => one.By != reader && all.Any(row => row.Silo == one.By && row.Status != SiloStatus.Dead)).TakeLast(1)],
+        };
 
         public MembershipEntry ToEntry(DateTime? heard) => new()
         {

@@ -54,6 +54,9 @@ public sealed record SiloOptions(IReadOnlyList<string> Stores, string Key, strin
     /// <summary>True to encrypt the traffic of Orleans' client apps, with <see cref="ServiceOptions.Certificate"/>.</summary>
     public bool HasGatewayTls { get; init; }
 
+    /// <summary>A silo that answers no heartbeat for so long is demoted.</summary>
+    public TimeSpan FailoverAfter { get; init; } = FailoverLimit.Default;
+
     /// <summary>The hash of the first key, for a service that has never had one; null for none.</summary>
     public string? FirstKey { get; init; }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using System.Net;
 using Synod.Storage.Machines;
 
@@ -66,18 +67,22 @@ public static class SiloSettings
     private static readonly Option<bool> GatewayTls = Make.Flag(
         "--gateway-tls", "Encrypt the traffic of Orleans' client apps; they see the certificate of --certificate.");
 
+    private static readonly Option<string?> FailoverAfter = Make.Text(
+        "--failover-after", "The seconds of silence after which other silos lead this one's shards, from 0.1 to 5; 0.5 by default. The "
+            + "same on all silos.");
+
     /// <summary>All options.</summary>
     public static IReadOnlyList<Option> All { get; } =
     [
         Stores, Machines, MachinePort, Key, Data, Urls, Acceptors, Origin, ServiceId, Cluster, ClusterId, SiloPort, GatewayPort, Advertise,
-        SiloTls, GatewayTls, IsAlone, FirstKey, .. Service.All,
+        SiloTls, GatewayTls, IsAlone, FirstKey, FailoverAfter, .. Service.All,
     ];
 
     /// <summary>The options that say which machine of a store this is.</summary>
     public static IReadOnlyList<Option> OfMachine { get; } = [Machines, MachinePort, Advertise];
 
     /// <summary>The options that a silo on machines has beyond those of a single server.</summary>
-    public static IReadOnlyList<Option> BeyondServer { get; } = [.. OfMachine, SiloPort, GatewayPort, FirstKey];
+    public static IReadOnlyList<Option> BeyondServer { get; } = [.. OfMachine, SiloPort, GatewayPort, FirstKey, FailoverAfter];
 
     /// <summary>The environment variable of an option.</summary>
     public static string VariableOf(Option option)
@@ -123,6 +128,7 @@ public static class SiloSettings
         SiloPort = PortOf(parsed, SiloPort),
         GatewayPort = PortOf(parsed, GatewayPort),
         FirstKey = parsed.GetValue(FirstKey) is { } first ? HashOf(first) : null,
+        FailoverAfter = parsed.GetValue(FailoverAfter) is { } seconds ? LimitOf(seconds) : FailoverLimit.Default,
     };
 
     /// <summary>Adds the values of <see cref="OfMachine"/> to other options.</summary>
@@ -160,6 +166,12 @@ public static class SiloSettings
     private static IPEndPoint AddressOf(string text) => IPEndPoint.TryParse(text, out var address)
         ? address
         : throw new SiloStartException($"{Advertise.Name} is an IP address, which '{text}' is not.");
+
+    private static TimeSpan LimitOf(string text) =>
+        double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
+        && FailoverLimit.IsValid(seconds)
+            ? TimeSpan.FromSeconds(seconds)
+            : throw new SiloStartException($"{FailoverAfter.Name} is {FailoverLimit.Range}, written like 1.5, which '{text}' is not.");
 
     private static string HashOf(string text) => AccessKey.IsHash(text)
         ? text

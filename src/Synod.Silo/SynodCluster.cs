@@ -1,4 +1,5 @@
 using System.Net;
+using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Synod.Grains;
 using Synod.Orleans;
@@ -10,12 +11,12 @@ namespace Synod.Silo;
 /// <summary>Configures the program's own silo: the ledger, and the settings that <c>AddSynodLedger</c> leaves to a silo's owner.</summary>
 internal static class SynodCluster
 {
-    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(0.8);
-
     public static void AddSynod(
         this ISiloBuilder silo, SiloOptions options, SiloStore store, AccessControl access, CertificateFile? certificate)
     {
-        Join(silo, options, store);
+        var clock = new SteadyTime();
+        Join(silo, options, store, clock);
+        silo.CloseSilentConnections();
         if (options.HasSiloTls)
         {
             silo.UseTlsBetweenSilos(store.Signer);
@@ -35,16 +36,18 @@ internal static class SynodCluster
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, UnlikeSilos>();
         WatchdogLog.AddTo(silo.Services);
 
-        // A lost silo must be noticed within seconds, since its shards answer again only once another silo leads them. A silo that is
-        // merely slow is then deposed and restarts, which costs a leader recovery but is safe. A silo is suspected after three missed
-        // probes, if it also sent no other message for three maximum probe times. With Orleans' default maximum that would be 12 s. With
-        // three silos, two must suspect it, so indirect probes are not needed.
+        // Heartbeats move the shards of a lost silo. Orleans' verdict of death ends a process, so it waits for ten seconds of silence. With
+        // three silos, two must suspect one, so indirect probes are not needed.
+        silo.Configure<SynodSiloOptions>(ledger => ledger.FailoverAfter = options.FailoverAfter);
+        silo.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.Membership, clock);
         silo.Configure<ClusterMembershipOptions>(membership =>
         {
-            membership.ProbeTimeout = ProbeTimeout;
-            membership.MaxProbeTimeout = ProbeTimeout;
-            membership.NumMissedProbesLimit = 3;
+            membership.ProbeTimeout = membership.MinProbeTimeout = membership.MaxProbeTimeout = ProbeTimeoutOf(options);
+            membership.NumMissedProbesLimit = 5;
             membership.EnableIndirectProbes = false;
+
+            // That eviction compares the clocks of two silos. Probes find a silo that has ended while it joined.
+            membership.EvictWhenMaxJoinAttemptTimeExceeded = false;
 
             // How soon a silo that reaches only its storage learns that it was declared dead. The default is a minute.
             membership.TableRefreshTimeout = TimeSpan.FromSeconds(5);
@@ -62,7 +65,9 @@ internal static class SynodCluster
             ? MachineList.ListeningAddress(address)
             : IPAddress.Any;
 
-    private static void Join(ISiloBuilder silo, SiloOptions options, SiloStore store)
+    private static TimeSpan ProbeTimeoutOf(SiloOptions options) => FailoverLimit.Scale(options.FailoverAfter, seconds: 2);
+
+    private static void Join(ISiloBuilder silo, SiloOptions options, SiloStore store, TimeProvider clock)
     {
         if (options.IsAlone)
         {
@@ -72,7 +77,7 @@ internal static class SynodCluster
 
         if (store is MachinesSiloStore { Machines: var machines })
         {
-            UseDecidedMembership(silo, machines);
+            UseDecidedMembership(silo, machines, ProbeTimeoutOf(options), clock);
         }
         else
         {
@@ -98,18 +103,31 @@ internal static class SynodCluster
         }
     }
 
-    private static void UseDecidedMembership(ISiloBuilder silo, MachinesStore machines)
+    private static void UseDecidedMembership(ISiloBuilder silo, MachinesStore machines, TimeSpan probeTimeout, TimeProvider clock)
     {
         silo.Services.AddSingleton<IMembershipTable>(services => new DecidedMembership(
             machines.Acceptors.TextOf(ReplicatedValue.Silos), machines.ExchangeSignsOfLifeAsync,
+            services.GetRequiredService<ILocalSiloDetails>().SiloAddress,
+            services.GetRequiredService<IOptions<ClusterMembershipOptions>>().Value, clock,
             services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
         silo.Configure<ClusterMembershipOptions>(membership =>
         {
+            // A silo repeats its suspicion with each failed probe. One that outlived a cut link would count against a sound silo.
+            membership.DeathVoteExpirationTimeout = 3 * probeTimeout;
+
             // After all silos have crashed, a joining silo waits for the old ones until their last sign of life is three such periods old.
             membership.IAmAliveTablePublishTimeout = TimeSpan.FromSeconds(5);
 
             // Every change writes all rows.
             membership.DefunctSiloExpiration = TimeSpan.FromHours(1);
         });
+    }
+
+    // Orleans' timers wait for a time of day, and so would sleep through a step back of the wall clock.
+    private sealed class SteadyTime : TimeProvider
+    {
+        private readonly DateTimeOffset _origin = System.GetUtcNow() - System.GetElapsedTime(0);
+
+        public override DateTimeOffset GetUtcNow() => _origin + GetElapsedTime(0);
     }
 }

@@ -16,7 +16,7 @@ public sealed class SynodSilo : IAsyncDisposable
 {
     private const string Name = "synod-silo";
 
-    // A flush of this machine's votes blocks a thread. The pool adds one only after half a second, which is most of a probe's time.
+    // A flush of this machine's votes blocks a thread. The pool adds one only after half a second, which is the time of a failover.
     private const int LeastThreadsOfMachine = 8;
 
     private readonly IHost _silo;
@@ -117,6 +117,7 @@ public sealed class SynodSilo : IAsyncDisposable
             {
                 Origin = options.Origin,
                 Connect = KeyVaultKeys.Connect,
+                FailoverAfter = options.FailoverAfter,
             };
     }
 
@@ -198,6 +199,9 @@ public sealed class SynodSilo : IAsyncDisposable
             // At any level, this category makes an unused activity and logging scope for each request.
             ["Microsoft.AspNetCore.Hosting.Diagnostics"] = LogLevel.None,
             ["Orleans"] = LogLevel.Warning,
+
+            // A silent silo would cause dozens of time-outs a second. Its demotion is logged instead.
+            ["Orleans.Runtime.CallbackData"] = LogLevel.Error,
             ["Polly"] = LogLevel.Warning,
             ["Synod"] = LogLevel.Warning,
             ["Synod.Grains"] = LogLevel.Information,

@@ -19,8 +19,8 @@ public class LayerTests
         ],
         ["Synod.Runtime"] =
         [
-            "Ports", "Answers", "Acceptors", "Chain", "Shards", "Machines", "Mending", "Changes", "Ledgers", "Questions", "Access",
-            "Followers",
+            "Ports", "Answers", "Acceptors", "Chain", "Shards", "Failover", "Machines", "Mending", "Changes", "Ledgers", "Questions",
+            "Access", "Followers",
         ],
         ["Synod.Import"] = [".", "Words", "Reading", "Mapping", "Running", "Suggesting", "Previewing"],
         ["Synod.Gateway"] =

@@ -11,9 +11,14 @@ namespace Synod.Client;
 /// </summary>
 internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses, SynodClientOptions options)
 {
-    // With several addresses: how long an answer may take before the machine is probed, and how long the probe may take.
-    private static readonly TimeSpan BeforeProbe = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(1);
+    // With several addresses, a machine that has not answered is probed: a few times soon, and then less often.
+    private const int EarlyProbes = 3;
+    private static readonly TimeSpan BeforeEarlyProbe = TimeSpan.FromSeconds(0.6);
+    private static readonly TimeSpan BeforeLaterProbe = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(0.5);
+
+    // While all machines are slow, leaving one only adds work.
+    private static readonly TimeSpan ProbeTimeOfBusyService = TimeSpan.FromSeconds(4);
 
     private readonly RetryPolicy _policy = options.Retry;
     private readonly TimeProvider _clock = options.Clock;
@@ -86,15 +91,19 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
         var exchange = ExchangeAsync(server, request, limit, watch.Token);
         try
         {
-            // A machine that is cut off from the others still passes the liveness check, so later probes check readiness.
-            for (var path = "health/live";
-                await Task.WhenAny(exchange, Task.Delay(BeforeProbe, _clock, watch.Token)) != exchange;
-                path = "health/ready")
+            for (var probes = 0; await IsLateAsync(probes < EarlyProbes ? BeforeEarlyProbe : BeforeLaterProbe); probes++)
             {
-                var probe = ExchangeAsync(server, ApiRequest.Get(path), ProbeTime, watch.Token);
-                if (await Task.WhenAny(exchange, probe) == probe && (await probe).IsFaultOfMachine)
+                // Readiness, since a machine that is cut off from the others is still live.
+                var time = addresses.AreAllSlow(_clock) ? ProbeTimeOfBusyService : ProbeTime;
+                var probe = ExchangeAsync(server, ApiRequest.Get("health/ready"), time, watch.Token);
+                if (await Task.WhenAny(exchange, probe) == probe && await probe is { IsFaultOfMachine: true } failed)
                 {
-                    return new Attempt(null, new TimeoutException($"no answer, and a probe of /{path} failed"));
+                    if (failed.Failure is TimeoutException)
+                    {
+                        addresses.NoteSlow(server, _clock);
+                    }
+
+                    return new Attempt(null, new TimeoutException("no answer, and a probe of /health/ready failed"));
                 }
             }
 
@@ -104,6 +113,8 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
         {
             await watch.CancelAsync();
         }
+
+        async Task<bool> IsLateAsync(TimeSpan wait) => await Task.WhenAny(exchange, Task.Delay(wait, _clock, watch.Token)) != exchange;
     }
 
     private async Task<Attempt> ExchangeAsync(Uri server, ApiRequest request, TimeSpan limit, CancellationToken cancellationToken)

@@ -1,9 +1,18 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+
 namespace Synod.Client;
 
 /// <summary>The addresses of one service, and the one that is in use. Many threads may share it.</summary>
 internal sealed class ServiceAddresses
 {
+    // The time in which a client tries one machine and leaves it, and the time for which a service then counts as busy.
+    private static readonly TimeSpan OneTry = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan BusyFor = TimeSpan.FromSeconds(30);
+
     private readonly Uri[] _all;
+    private readonly ConcurrentDictionary<Uri, long> _slowAt = new();
+    private volatile StrongBox<long>? _busyAt;
     private int _current;
 
     /// <param name="addresses">At least one absolute address.</param>
@@ -32,6 +41,19 @@ internal sealed class ServiceAddresses
     }
 
     public static bool IsOfService(Uri address) => address is { IsAbsoluteUri: true, Scheme: "http" or "https" };
+
+    /// <summary>Notes that a machine has not answered a probe in time.</summary>
+    public void NoteSlow(Uri address, TimeProvider clock)
+    {
+        _slowAt[address] = clock.GetTimestamp();
+        if (_slowAt.Values.Count(at => clock.GetElapsedTime(at) < _all.Length * OneTry) == _all.Length)
+        {
+            _busyAt = new(clock.GetTimestamp());
+        }
+    }
+
+    /// <summary>True for half a minute after all machines were slow, one right after the other.</summary>
+    public bool AreAllSlow(TimeProvider clock) => _busyAt is { } at && clock.GetElapsedTime(at.Value) < BusyFor;
 
     /// <summary>Goes on to the next address. Calls that fail at the same address together move on only once.</summary>
     public void Leave(Uri failed)

@@ -13,6 +13,12 @@ internal static class HealthEndpoints
 {
     private const string Tag = "Health";
 
+    private static readonly ProblemType[] Problems =
+    [
+        ProblemType.NoQuorum, ProblemType.Fenced, ProblemType.Standby, ProblemType.Starting, ProblemType.Draining, ProblemType.Stopped,
+        ProblemType.Clock,
+    ];
+
     public static void Map(IEndpointRouteBuilder routes)
     {
         routes.MapGet("/health/live", Live).Produces<HealthBody>().Document(new()
@@ -28,21 +34,31 @@ internal static class HealthEndpoints
             Tag = Tag,
             Summary = "Says whether the service answers requests, and a ledger takes writes",
             IsLocal = true,
-            Problems =
-            [
-                ProblemType.NoQuorum, ProblemType.Fenced, ProblemType.Standby, ProblemType.Starting, ProblemType.Draining,
-                ProblemType.Stopped, ProblemType.Clock,
-            ],
+            Problems = Problems,
+        });
+        routes.MapGet("/health/whole", WholeAsync).Produces<HealthBody>().Document(new()
+        {
+            Id = "GetWhole",
+            Tag = Tag,
+            Summary = "Says whether the service is ready, and no silo, acceptor or vote is missing",
+            IsLocal = true,
+            Problems = Problems,
         });
     }
 
     public static IResult Live() => Answers.Json(new HealthBody("live"));
 
-    private static async Task<IResult> ReadyAsync(ILedgerService ledgers, AccessControl access, HttpContext http)
+    private static async Task<IResult> ReadyAsync(ILedgerService ledgers, AccessControl access, HttpContext http) =>
+        Answer(await ledgers.CheckAsync(http.RequestAborted), ledgers, access, http);
+
+    private static async Task<IResult> WholeAsync(ILedgerService ledgers, AccessControl access, HttpContext http) =>
+        Answer(await ledgers.CheckWholeAsync(http.RequestAborted), ledgers, access, http);
+
+    private static IResult Answer(UnavailableException? unavailable, ILedgerService ledgers, AccessControl access, HttpContext http)
     {
         // Reasons and warnings may name ledgers and files, and this endpoint is open to all.
         var mayKnowWhy = access is { IsWaiting: false, Keys: null } || http.Features.Get<Caller>()?.May(Right.Read, null) == true;
-        if (await ledgers.CheckAsync(http.RequestAborted) is { } unavailable)
+        if (unavailable is not null)
         {
             var problem = Outcomes.StateOf(unavailable);
 

@@ -9,7 +9,7 @@ internal sealed class ClusterLedgers(
     : LedgerService
 {
     private readonly ConcurrentDictionary<LedgerName, LedgerShards> _open = new();
-    private readonly GrainShard _directory = new(grains, ShardKey.Directory, options, ClusterPorts.SiloTime);
+    private readonly GrainShard _directory = new(grains, places, ShardKey.Directory, options);
 
     public override UnavailableException? Unavailable => readiness.Unavailable;
 
@@ -21,6 +21,9 @@ internal sealed class ClusterLedgers(
 
     public override async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
         await report.CheckAsync(cancellationToken) ?? await writes.CheckAsync(cancellationToken);
+
+    public override async ValueTask<UnavailableException?> CheckWholeAsync(CancellationToken cancellationToken) =>
+        await CheckAsync(cancellationToken) ?? await report.FindGapAsync(cancellationToken);
 
     public override ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) => cluster.ReadAsync(cancellationToken);
 
@@ -51,5 +54,5 @@ internal sealed class ClusterLedgers(
     }
 
     private Func<int, GrainShard> NewShard(LedgerInfo info) =>
-        number => new GrainShard(grains, new ShardKey(info.Name, number), options, ClusterPorts.SiloTime);
+        number => new GrainShard(grains, places, new ShardKey(info.Name, number), options);
 }

@@ -87,36 +87,44 @@ internal interface ISiloGrain : IGrainWithStringKey
     /// <summary>The shards that it leads. That takes no time, since it asks no acceptor.</summary>
     [Alias("led")]
     Task<LedShard[]> LedAsync();
+
+    /// <summary>Answers a heartbeat with the silo's own.</summary>
+    [Alias("beat")]
+    Task<Heartbeat> BeatAsync(Heartbeat beat, CancellationToken cancellationToken);
 }
 
 /// <summary>Returns the report of its own silo. <see cref="ComputedDirectory"/> places it on the silo that its key names.</summary>
 [GrainType(GrainTypeName)]
 [GrainDirectory(ComputedDirectory.Name)]
 [Reentrant]
-internal sealed class SiloGrain(SiloReport report, SiloShards shards) : Grain, ISiloGrain
+internal sealed class SiloGrain(SiloReport report, SiloShards shards, SiloHeartbeats heartbeats) : Grain, ISiloGrain
 {
     public const string GrainTypeName = "synod.silo";
 
     public Task<ProcessStatus> ReportAsync(CancellationToken cancellationToken) => report.ReadAsync(cancellationToken).AsTask();
 
     public Task<LedShard[]> LedAsync() => Task.FromResult(shards.LedStatus);
+
+    public Task<Heartbeat> BeatAsync(Heartbeat beat, CancellationToken cancellationToken) => Task.FromResult(heartbeats.Answer(beat));
 }
 
 /// <summary>The report of this silo for load balancers and operators.</summary>
 internal sealed class SiloReport(
-    SiloShards shards, SiloReadiness readiness, SiloMending mending, ShardLocations places, ClusterPorts ports, ShardOptions options)
+    SiloShards shards, SiloReadiness readiness, SiloMending mending, SiloHeartbeats heartbeats, ShardLocations places, ClusterPorts ports,
+    ShardOptions options)
     : IDisposable
 {
     private readonly TroubleGauge _gauge = new(() => TroublesOf(ports, mending, shards));
     private readonly AcceptorCheck _quorum = new(
         ports.Acceptors, options.AcceptorTimeout, ports.Time, number => mending.Mending?.Lost.GetValueOrDefault(number));
 
-    /// <summary>Warnings about the silo's storage, for operators.</summary>
+    /// <summary>Warnings about the silo's storage and about demoted silos, for operators.</summary>
     public IReadOnlyList<string> Warnings =>
     [
         .. ports.Warnings().Union(Troubles.Select(trouble => trouble.Text)),
         .. shards.LedHere.SelectMany(shard => shard.Damage).Select(damage => $"{damage}"),
         .. WebhookTrouble.WarningsOf(shards.LedHere),
+        .. heartbeats.Warnings,
     ];
 
     /// <summary>The silo's work in the background that fails now.</summary>
@@ -125,8 +133,16 @@ internal sealed class SiloReport(
     /// <summary>Why the silo does not answer requests; null if it does.</summary>
     public async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
         readiness.Unavailable
+        ?? (places.IsActive ? null : new UnavailableException(UnavailableReason.Draining, "The other silos have given this one up."))
+        ?? heartbeats.Unavailable
         ?? shards.LedHere.Select(shard => shard.Unavailable).FirstOrDefault(why => why is { Reason: UnavailableReason.NoQuorum })
         ?? await _quorum.FindProblemAsync(cancellationToken);
+
+    /// <summary>Why the cluster is not whole; null if no silo is demoted, and no acceptor or vote is missing.</summary>
+    public async ValueTask<UnavailableException?> FindGapAsync(CancellationToken cancellationToken) =>
+        (heartbeats.Warnings.FirstOrDefault() ?? await FindSilentAcceptorAsync(cancellationToken)) is { } gap
+            ? new UnavailableException(UnavailableReason.NoQuorum, gap)
+            : mending.Mending?.WhyNotWhole;
 
     public async ValueTask<ProcessStatus> ReadAsync(CancellationToken cancellationToken) =>
         new(places.Here.Endpoint.ToString(), await CheckAsync(cancellationToken))
@@ -144,4 +160,8 @@ internal sealed class SiloReport(
     private static IReadOnlyList<Trouble> TroublesOf(ClusterPorts ports, SiloMending mending, SiloShards shards) => ProcessTroubles.Of(
         ports.Acceptors, mending.Mending,
         [.. shards.LedHere.SelectMany(shard => shard.Troubles), .. shards.FollowedHere.SelectMany(follower => follower.Troubles)]);
+
+    private async ValueTask<string?> FindSilentAcceptorAsync(CancellationToken cancellationToken) =>
+        (await _quorum.ReadAsync(cancellationToken)).Acceptors.Where(one => one.Problem is not null)
+            .Select(one => $"Acceptor {one.Number} does not answer. {one.Problem}").FirstOrDefault();
 }

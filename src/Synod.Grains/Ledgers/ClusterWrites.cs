@@ -29,7 +29,7 @@ internal sealed class ClusterWrites
 
     private async Task<UnavailableException?> FindProblemAsync()
     {
-        var led = await Task.WhenAll(_silos.Active.Where(silo => !silo.Equals(_places.Here)).Select(LedByAsync));
+        var led = await Task.WhenAll(_silos.Active.Except([_places.Here, .. _places.Demoted]).Select(LedByAsync));
         LedShard[] all = [.. led.SelectMany(shards => shards), .. _shards.LedStatus];
 
         // A shard without a leader gets one at its next request.

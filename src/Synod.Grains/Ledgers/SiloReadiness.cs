@@ -14,7 +14,7 @@ internal sealed partial class SiloReadiness : IDisposable
 {
     private static readonly TimeSpan Beat = TimeSpan.FromSeconds(1);
 
-    /// <summary>Shorter than the time that other silos take to declare a silo dead.</summary>
+    /// <summary>Shorter than the time that other silos may take to declare a silo dead.</summary>
     private static readonly TimeSpan LongestStandstill = TimeSpan.FromSeconds(2.5);
 
     private readonly IClusterMembershipService _members;

@@ -25,6 +25,8 @@ internal sealed class ComputedDirectory(ShardLocations places) : IGrainDirectory
     private static readonly GrainType Shards = GrainType.Create(ShardGrain.GrainTypeName);
     private static readonly GrainType Followers = GrainType.Create(FollowerGrain.GrainTypeName);
     private static readonly GrainType Silos = GrainType.Create(SiloGrain.GrainTypeName);
+    private static readonly GrainType[] Fronts = [GrainType.Create(FrontClasses.LedgerType), GrainType.Create(FrontClasses.DirectoryType)];
+    private static readonly TimeSpan ListDelay = TimeSpan.FromMilliseconds(100);
 
     /// <summary>True for the grains of this directory.</summary>
     public static bool Has(GrainId grain) => grain.Type == Slots || grain.Type == Shards || grain.Type == Followers || grain.Type == Silos;
@@ -39,13 +41,28 @@ internal sealed class ComputedDirectory(ShardLocations places) : IGrainDirectory
         return silo is null ? null : new GrainAddress { GrainId = grain, SiloAddress = silo };
     }
 
+    /// <summary>The place of a front, which is this silo while it is active; null for other grains.</summary>
+    /// <remarks>Orleans would ask its own directory before the first call, and wait there for a silo that is cut off.</remarks>
+    public GrainAddress? FindFront(GrainId grain) =>
+        Fronts.Contains(grain.Type) && places.IsActive ? new GrainAddress { GrainId = grain, SiloAddress = places.Here } : null;
+
     public Task<GrainAddress?> Lookup(GrainId grainId) => Task.FromResult(Find(grainId));
 
-    public Task<GrainAddress?> Register(GrainAddress address)
+    public async Task<GrainAddress?> Register(GrainAddress address)
     {
         ArgumentNullException.ThrowIfNull(address);
-        var place = Find(address.GrainId);
-        return Task.FromResult<GrainAddress?>(place?.SiloAddress is { } silo && !silo.Equals(address.SiloAddress) ? place : address);
+        var moved = places.Moved;
+        if (address.GrainId.Type == Shards && Elsewhere() is not null)
+        {
+            // The caller may know of a demotion a moment earlier. A call that is forwarded to a silent silo would be lost.
+            await Task.WhenAny(moved, Task.Delay(ListDelay, ClusterPorts.SiloTime));
+        }
+
+        return Elsewhere() ?? address;
+
+        GrainAddress? Elsewhere() => Find(address.GrainId) is { SiloAddress: { } silo } place && !silo.Equals(address.SiloAddress)
+            ? place
+            : null;
     }
 
     public Task Unregister(GrainAddress address) => Task.CompletedTask;

@@ -35,6 +35,10 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
         }
     }
 
+    /// <summary>True if a silo may still answer: it is active or leaving, and no later one has its address.</summary>
+    public bool IsListed(SiloAddress silo) =>
+        Active.Contains(silo) || members.CurrentSnapshot.GetSiloStatus(silo) is SiloStatus.ShuttingDown or SiloStatus.Stopping;
+
     private View Current
     {
         get

@@ -32,13 +32,9 @@ internal sealed class LocationCache(ComputedDirectory ours, [FromKeyedServices(C
 
     public bool LookUp(GrainId key, [NotNullWhen(true)] out GrainAddress? result, out int version)
     {
-        if (!ComputedDirectory.Has(key))
-        {
-            return others.LookUp(key, out result, out version);
-        }
-
-        (result, version) = (ours.Find(key), 0);
-        return result is not null;
+        var isOurs = ComputedDirectory.Has(key);
+        (result, version) = (isOurs ? ours.Find(key) : ours.FindFront(key), 0);
+        return result is not null || (!isOurs && others.LookUp(key, out result, out version));
     }
 
     public void AddOrUpdate(GrainAddress value, int version)

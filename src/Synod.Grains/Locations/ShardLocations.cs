@@ -7,7 +7,7 @@ namespace Synod.Grains;
 
 /// <summary>
 /// Which silos a shard belongs to: rendezvous hashing (Thaler and Ravishankar 1998) over the active ones that have the ledger. The first
-/// leads it, the second follows. When a silo goes, only its own shards move, each to the silo that has followed it.
+/// that is not demoted leads it, and the first two hold it. When a silo goes, only its own shards move, each to its follower.
 /// </summary>
 /// <remarks>
 /// Every silo computes it from its own view of the cluster. Two views differ for moments; then a shard has two leaders, which slows it down
@@ -15,25 +15,76 @@ namespace Synod.Grains;
 /// </remarks>
 internal sealed class ShardLocations(LedgerSilos silos)
 {
+    private readonly ConcurrentDictionary<SiloAddress, CancellationTokenSource> _calls = new();
     private volatile View _view = new([], new());
+    private volatile SiloAddress[] _demoted = [];
+    private volatile SiloAddress[] _unreachable = [];
+    private TaskCompletionSource _moved = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The silos that lead no shard for now.</summary>
+    public IReadOnlyList<SiloAddress> Demoted => _demoted;
+
+    /// <summary>Completes at the next change of <see cref="Demoted"/>.</summary>
+    public Task Moved => Volatile.Read(ref _moved).Task;
 
     /// <summary>This silo.</summary>
     public SiloAddress Here => silos.Here;
 
     /// <summary>The silo that leads a shard; null while the cluster has no active silo.</summary>
     /// <param name="shard">The key of its grain.</param>
-    public SiloAddress? LeaderOf(string shard) => RanksOf(shard) is [var first, ..] ? first : null;
+    public SiloAddress? LeaderOf(string shard) => RanksOf(shard) is [var first, ..] ranks
+        ? _demoted is [_, ..] demoted ? ranks.Except(demoted).FirstOrDefault(first) : first
+        : null;
 
     /// <summary>The silo that follows a shard; null if there is only one.</summary>
     /// <param name="shard">The key of its grain.</param>
-    public SiloAddress? FollowerOf(string shard) => RanksOf(shard) is [_, var second, ..] ? second : null;
+    public SiloAddress? FollowerOf(string shard) =>
+        RanksOf(shard) is [var first, var second, ..] ? second.Equals(LeaderOf(shard)) ? first : second : null;
 
     /// <summary>True if this silo leads a shard or follows it, or will as soon as it is active.</summary>
     /// <param name="shard">The key of its grain.</param>
     public bool IsHeldHere(string shard)
     {
         var own = ScoreOf(Here, shard);
-        return RanksOf(shard).Count(silo => ScoreOf(silo, shard) > own) < 2;
+        return RanksOf(shard).Count(silo => ScoreOf(silo, shard) > own) < 2 || Here.Equals(LeaderOf(shard));
+    }
+
+    /// <summary>The refusal of a silo that does not reach a leader.</summary>
+    public static UnavailableException NotReached(SiloAddress leader) =>
+        new(UnavailableReason.NoQuorum, $"This silo does not reach {leader.Endpoint}, which leads shards.");
+
+    /// <summary>Prepares a call to a shard's leader.</summary>
+    /// <param name="shard">The key of its grain.</param>
+    /// <param name="abandoned">Is cancelled when the caller should stop waiting, and send again.</param>
+    /// <returns>Why the call is refused; null if it is not.</returns>
+    public UnavailableException? BeginCall(string shard, out CancellationToken abandoned)
+    {
+        // The token first: a change of the lists that this call misses then cancels it.
+        var leader = LeaderOf(shard);
+        abandoned = leader is null ? default : _calls.GetOrAdd(leader, _ => new()).Token;
+        return leader is not null && _unreachable.Contains(leader) ? NotReached(leader) : null;
+    }
+
+    /// <summary>Makes the callers of some silos stop waiting.</summary>
+    public void AbandonCalls(Func<SiloAddress, bool> isLost)
+    {
+        foreach (var silo in _calls.Keys.Where(isLost))
+        {
+            // Callers continue on other threads. The source has no timer, so it needs no disposal.
+            _ = _calls.TryRemove(silo, out var calls) ? calls.CancelAsync() : null;
+        }
+    }
+
+    /// <summary>Takes the result of the <see cref="FailoverRule"/>. Calls must not overlap.</summary>
+    public void Avoid(SiloAddress[] demoted, SiloAddress[] unreachable)
+    {
+        var hasMoved = !demoted.SequenceEqual(_demoted);
+        (_demoted, _unreachable) = (demoted, unreachable);
+        AbandonCalls(silo => demoted.Contains(silo) || unreachable.Contains(silo) || !silos.IsListed(silo));
+        if (hasMoved)
+        {
+            Interlocked.Exchange(ref _moved, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+        }
     }
 
     /// <summary>True if there are other silos that can take over this one's shards.</summary>

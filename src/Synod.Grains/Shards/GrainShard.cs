@@ -5,17 +5,19 @@ namespace Synod.Grains;
 /// and fail only if that takes too long. Questions change nothing; <see cref="CommandSender"/> has the rules for a command's second copy.
 /// </summary>
 /// <remarks>The grain of shard 0 also has the ledger's register of ids.</remarks>
-internal sealed class GrainShard(IGrainFactory grains, ShardKey key, ShardOptions options, TimeProvider time) : IShard, IIdRegister
+internal sealed class GrainShard(IGrainFactory grains, ShardLocations places, ShardKey key, ShardOptions options) : IShard, IIdRegister
 {
+    private static readonly TimeProvider Time = ClusterPorts.SiloTime;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private readonly ConfirmedHeight _confirmed = new();
+    private readonly string _name = key.ToString();
 
     public ShardKey Key => key;
 
-    private IShardGrain Grain => grains.GetGrain<IShardGrain>(key.ToString());
+    private IShardGrain Grain => grains.GetGrain<IShardGrain>(_name);
 
-    private CommandSender Sender => field ??= new CommandSender(this, SendAsync, options, time);
+    private CommandSender Sender => field ??= new CommandSender(this, SendAsync, options, Time);
 
     public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken) =>
@@ -91,11 +93,16 @@ internal sealed class GrainShard(IGrainFactory grains, ShardKey key, ShardOption
     private async Task<IReadOnlyList<CommandResult>?> SendAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
+        if (places.BeginCall(_name, out var abandoned) is { } refusal)
+        {
+            return [.. commands.Select(_ => new CommandResult.Failed(refusal))];
+        }
+
         // Columns travel as bulk transactions, which have no formulas. An array is the other form that silos of every version read.
         var sent = commands is TransactionBatch { HasFormulas: true } ? commands.ToArray() : commands;
         try
         {
-            return (await Grain.SubmitAsync(sent, validity, cancellationToken)).Value;
+            return (await Grain.SubmitAsync(sent, validity, cancellationToken).WaitAsync(abandoned)).Value;
         }
         catch (Exception e) when ((IsMoving(e) || e is UnavailableException) && !cancellationToken.IsCancellationRequested)
         {
@@ -106,28 +113,28 @@ internal sealed class GrainShard(IGrainFactory grains, ShardKey key, ShardOption
     private async ValueTask<T> AskAsync<T>(Func<IShardGrain, Task<T>> ask, CancellationToken cancellationToken)
     {
         _confirmed.Send();
-        var start = time.GetTimestamp();
+        var start = Time.GetTimestamp();
         while (true)
         {
             try
             {
-                return await ask(Grain);
+                return places.BeginCall(_name, out var abandoned) is { } refusal ? throw refusal : await ask(Grain).WaitAsync(abandoned);
             }
             catch (Exception e) when (IsMoving(e) && !cancellationToken.IsCancellationRequested)
             {
-                if (time.GetElapsedTime(start) > options.SubmitTimeout)
+                if (Time.GetElapsedTime(start) > options.SubmitTimeout)
                 {
                     throw new UnavailableException(
                         UnavailableReason.Starting, $"Shard {key} has no silo that answers for it yet. {e.Message}", e);
                 }
             }
 
-            await Task.Delay(Pause, time, cancellationToken);
+            await Task.Delay(Pause, Time, cancellationToken);
         }
     }
 
-    // The shard's silo was lost or is shutting down, or the message was lost: another activation will answer. Orleans also cancels messages
-    // that wait too long to be sent.
+    // The shard's silo was lost, is demoted or is shutting down, or the message was lost: another activation will answer. Orleans also
+    // cancels messages that wait too long to be sent.
     private static bool IsMoving(Exception e) =>
         e is UnavailableException { Reason: UnavailableReason.Draining } or OrleansException or TimeoutException
             or OperationCanceledException;

@@ -36,6 +36,7 @@ internal sealed partial class ShardGrain(
     private readonly ILogger<ShardGrain> _log = logs.CreateLogger<ShardGrain>();
     private readonly CancellationTokenSource _end = new();
     private readonly CancellationTokenSource _leaving = new();
+    private ShardKey? _taken;
     private Shard? _shard;
 
     // Only shard 0 of a ledger of several has one.
@@ -52,6 +53,7 @@ internal sealed partial class ShardGrain(
         var info = key == ShardKey.Directory ? new LedgerInfo(key.Ledger, 1, default)
             : silo.Find(key.Ledger) ?? await AskLedgerAsync(key.Ledger, cancellationToken);
         var (shards, together) = info.Layout;
+        _taken = key;
         var follower = await silo.TakeAsync(key, GrainContext);
         _shard = new Shard(
             key,
@@ -102,12 +104,13 @@ internal sealed partial class ShardGrain(
             await _end.CancelAsync();
         }
 
-        silo.Return(ParseKey(this.GetPrimaryKeyString()), GrainContext);
+        Return();
     }
 
     public void Dispose()
     {
-        // A silo that is killed deactivates nothing.
+        // A silo that is killed deactivates nothing, nor does an activation that ends before it is complete.
+        Return();
         _leaving.Cancel();
         _end.Cancel();
         _leaving.Dispose();
@@ -119,6 +122,14 @@ internal sealed partial class ShardGrain(
         text.Split('/') is [var ledger, var number]
             ? new ShardKey(LedgerName.Parse(ledger), int.Parse(number, NumberStyles.None, CultureInfo.InvariantCulture))
             : throw new FormatException($"'{text}' is not ledger/shard.");
+
+    private void Return()
+    {
+        if (_taken is { } key)
+        {
+            silo.Return(key, GrainContext);
+        }
+    }
 
     private AcceptorView Acceptors(ShardKey key)
     {
@@ -133,7 +144,7 @@ internal sealed partial class ShardGrain(
     // Looks up a ledger that was created a moment ago. Leadership is confirmed first, since a deposed leader may not know the ledger.
     private async Task<LedgerInfo> AskLedgerAsync(LedgerName ledger, CancellationToken cancellationToken)
     {
-        var directory = new GrainShard(GrainFactory, ShardKey.Directory, options, ClusterPorts.SiloTime);
+        var directory = new GrainShard(GrainFactory, places, ShardKey.Directory, options);
         await directory.ConfirmAsync(cancellationToken);
         var ledgers = await directory.LedgersAsync(cancellationToken);
         return ledgers.SingleOrDefault(l => l.Name == ledger) ?? throw new LedgerNotFoundException(ledger.Value);
@@ -144,7 +155,7 @@ internal sealed partial class ShardGrain(
     [
         .. Enumerable.Range(0, shards).Select(number => number == shard.Key.Number
             ? (IShard)shard
-            : new GrainShard(GrainFactory, new ShardKey(shard.Key.Ledger, number), options, ClusterPorts.SiloTime)),
+            : new GrainShard(GrainFactory, places, new ShardKey(shard.Key.Ledger, number), options)),
     ];
 
     private async Task ReportAsync(Shard shard)

@@ -49,7 +49,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     {
         (_grains, _ports, _options, _places, _readiness, _host, _logs) = (grains, ports, options, places, readiness, host, logs);
         _log = logs.CreateLogger<SiloShards>();
-        _gauges = new ShardGauges(() => LedHere, () => FollowedHere);
+        _gauges = new ShardGauges(() => LedHere, () => FollowedHere, () => places.Demoted.Contains(places.Here));
     }
 
     /// <summary>The shards that are led here.</summary>
@@ -60,6 +60,19 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
 
     /// <summary>The shards that are followed here.</summary>
     public IReadOnlyList<ShardFollower> FollowedHere => Held(() => _followed.Values.Select(followed => followed.Follower));
+
+    /// <summary>The state of the shards, for the <see cref="FailoverRule"/>.</summary>
+    public ShardsHealth Health
+    {
+        get
+        {
+            var led = LedHere;
+            return new ShardsHealth(
+                led.Select(shard => shard.Failure).FirstOrDefault(why => why is not null),
+                led.Select(shard => shard.TurnTime).DefaultIfEmpty().Max(),
+                FollowedHere.All(follower => !follower.IsBehind) && !led.Any(shard => IsElsewhere(shard.Key)));
+        }
+    }
 
     /// <summary>The largest offset of a local shard's time from this machine's clock.</summary>
     public TimeSpan AheadOfClock => LedHere.Select(shard => shard.AheadOfClock).DefaultIfEmpty().MaxBy(ahead => ahead.Duration());
@@ -180,9 +193,10 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
             {
                 while (!_stopping.IsCancellationRequested)
                 {
+                    var moved = _places.Moved;
                     await TryLookAsync();
-                    await Task.Delay(LookPeriod, ClusterPorts.SiloTime, _stopping.Token).ContinueWith(
-                        static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+                    await moved.WaitAsync(LookPeriod, ClusterPorts.SiloTime, _stopping.Token)
+                        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 }
             },
             CancellationToken.None);
@@ -226,8 +240,8 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>
-    /// Makes the silo leave if the index can no longer be written to its disk. That is safe: no vote depends on that disk, and other silos
-    /// have their own.
+    /// Makes the silo leave if it cannot write the index of a shard that it leads, and is not demoted for that. Leaving is safe: no vote
+    /// depends on that disk, and other silos have their own.
     /// </summary>
     private void LookAtDisk()
     {
@@ -236,7 +250,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         {
             // Only a failing store counts. A lost majority has another inner exception, and a damaged record needs an operator.
             failed = _led.Values.Select(led => led.Shard).FirstOrDefault(
-                shard => shard?.Unavailable?.InnerException is StoreException and not CorruptRecordException);
+                shard => shard?.Unavailable?.InnerException is StoreException and not CorruptRecordException && !IsElsewhere(shard.Key));
         }
 
         _failures = failed is null ? 0 : _failures + 1;
@@ -255,10 +269,11 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
             ledger => Enumerable.Range(0, ledger.Value.Shards).Select(number => new ShardKey(ledger.Key, number)));
         var held = all.Where(key => _places.IsHeldHere(key.ToString())).Append(ShardKey.Directory).ToHashSet();
         FollowedShard[] left;
-        IGrainContext[] moved;
+        Led[] moved;
         lock (_lock)
         {
-            moved = [.. _led.Where(led => IsElsewhere(led.Key)).Select(led => led.Value.Leader)];
+            // An activation that is not complete is ended by a later check.
+            moved = [.. _led.Where(led => led.Value.Shard is not null && IsElsewhere(led.Key)).Select(led => led.Value)];
             var foreign = _followed.Keys.Where(key => !held.Contains(key)).ToArray();
             left = [.. foreign.Select(key => _followed[key])];
             Array.ForEach(foreign, key => _followed.Remove(key));
@@ -269,9 +284,11 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
             Follow(key);
         }
 
-        foreach (var leader in moved)
+        foreach (var led in moved)
         {
-            leader.Deactivate(new DeactivationReason(DeactivationReasonCode.ApplicationRequested, "Another silo leads the shard now."));
+            // Orleans ends a grain only after its running calls. Until then the shard would compete with its new leader.
+            led.Shard?.Drain();
+            led.Leader.Deactivate(new DeactivationReason(DeactivationReasonCode.ApplicationRequested, "Another silo leads the shard."));
         }
 
         await Task.WhenAll(left.Select(followed => followed.EndAsync()));

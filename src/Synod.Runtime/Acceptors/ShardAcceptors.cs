@@ -17,7 +17,8 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
     private volatile Sets? _sets;
 
     public ShardAcceptors(ShardKey shard, ShardPorts ports, ShardOptions options)
-        : this(shard, ports.Store, options.AcceptorTimeout, ports.Time) => FirstSet = ports.FirstSet;
+        : this(shard, ports.Store, options.AcceptorTimeout, ports.Time) =>
+        (FirstSet, YieldsAtOnce) = (ports.FirstSet, options.WhenDeposed == WhenDeposed.WalkAgain);
 
     public IStoreAcceptors Store => store;
 

@@ -47,7 +47,7 @@ internal sealed class ShardChain(
         }
     }
 
-    /// <summary>Completes when the shard's tree has more entries than this.</summary>
+    /// <summary>Completes when the shard's tree has more entries than this, or when the chain ends.</summary>
     /// <exception cref="TimeoutException">It has not in time.</exception>
     public async Task GrowthAsync(ulong size, TimeSpan wait, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -232,10 +232,7 @@ internal sealed class ShardChain(
         lock (_lock)
         {
             _state.Commit(draft);
-            foreach (var waiter in _waiters)
-            {
-                waiter.TrySetResult();
-            }
+            WakeReaders();
         }
 
         var interval = Math.Max(options.SnapshotEveryEntries, _state.AccountCount / AccountsPerEntry);
@@ -273,12 +270,25 @@ internal sealed class ShardChain(
         }
     }
 
-    /// <summary>Waits until all writes have ended, and ignores their failures.</summary>
+    /// <summary>Ends the waits of readers. Then it waits until all writes have ended, and ignores their failures.</summary>
     public async ValueTask EndAsync()
     {
+        lock (_lock)
+        {
+            WakeReaders();
+        }
+
         // A snapshot waits for the index.
         await _snapshots.EndAsync();
         await Index.EndAsync();
+    }
+
+    private void WakeReaders()
+    {
+        foreach (var waiter in _waiters)
+        {
+            waiter.TrySetResult();
+        }
     }
 
     // A state from an earlier life of the store must not stand in for lost votes, for example after an acceptor's file was restored or

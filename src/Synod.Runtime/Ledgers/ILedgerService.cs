@@ -29,6 +29,11 @@ public partial interface ILedgerService
     /// </summary>
     ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) => new(Unavailable);
 
+    /// <summary>
+    /// As <see cref="CheckAsync"/>. A silo also reports a demoted silo, a silent acceptor and missing votes: none should be stopped then.
+    /// </summary>
+    ValueTask<UnavailableException?> CheckWholeAsync(CancellationToken cancellationToken) => CheckAsync(cancellationToken);
+
     /// <summary>The status of the service, for operators. It is available in every state.</summary>
     ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) =>
         new(new ServiceStatus([new ProcessStatus(ProcessStatus.Server, Unavailable) { Warnings = Warnings }]));

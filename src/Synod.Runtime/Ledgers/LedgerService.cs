@@ -25,6 +25,9 @@ public abstract class LedgerService : ILedgerService
     public virtual ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) => new(Unavailable);
 
     /// <inheritdoc/>
+    public virtual ValueTask<UnavailableException?> CheckWholeAsync(CancellationToken cancellationToken) => CheckAsync(cancellationToken);
+
+    /// <inheritdoc/>
     public virtual ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) => new(new ServiceStatus(Unavailable));
 
     /// <inheritdoc/>

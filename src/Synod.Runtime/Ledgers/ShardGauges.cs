@@ -11,8 +11,14 @@ public sealed class ShardGauges : IDisposable
     /// <summary>Reports the shards' gauges until it is disposed of.</summary>
     /// <param name="led">The shards that this process leads now.</param>
     /// <param name="followed">The shards that it follows.</param>
-    public ShardGauges(Func<IEnumerable<Shard>> led, Func<IEnumerable<ShardFollower>> followed)
+    /// <param name="isDemoted">Whether it is a demoted silo now; null for a process that is no silo.</param>
+    public ShardGauges(Func<IEnumerable<Shard>> led, Func<IEnumerable<ShardFollower>> followed, Func<bool>? isDemoted = null)
     {
+        if (isDemoted is not null)
+        {
+            _meter.CreateObservableGauge("synod.silo.demoted", () => isDemoted() ? 1.0 : 0, "1", "1 while the silo is demoted, else 0.");
+        }
+
         Add("synod.shard.available", "1", "1 while the shard answers, else 0.", shard => shard.Unavailable is null ? 1 : 0);
         Add("synod.shard.writable", "1", "1 while the shard takes writes, else 0.", shard => shard.Status.Unavailable is null ? 1 : 0);
         Add("synod.shard.height", "{block}", "The newest block.", shard => shard.Read(state => state.Height));

@@ -13,10 +13,17 @@ public sealed partial class MachineNode
     private volatile string? _mendingFailure;
     private volatile string? _notesFailure;
     private volatile string? _defect;
+    private volatile bool _hearsAll;
+    private volatile UnavailableException? _notWhole =
+        new(UnavailableReason.Starting, "The machine has not compared its votes with those of all others yet.");
+
     private long _fetched;
 
     /// <summary>What the last round found missing, for operators: other machines, and votes of this one.</summary>
     public IReadOnlyList<string> Missing => [.. _silent, .. new[] { MissingVotes, _notesFailure }.OfType<string>()];
+
+    /// <summary>Why this machine's acceptor may lack votes; null if the newest round left none missing, or if it has no acceptor.</summary>
+    public UnavailableException? WhyNotWhole => IsInBase ? _notWhole : null;
 
     /// <summary>The failures of the rounds, for operators; null for each kind that does not fail.</summary>
     internal string?[] Failures => [_mendingFailure is null ? null : MissingVotes, _notesFailure, _defect];
@@ -76,6 +83,7 @@ public sealed partial class MachineNode
         {
             var answers = await MachineCalls.AskEachAsync(Others, AskProgressAsync, time, stop);
             _silent = [.. answers.Missing().Select(machine => machine.Why)];
+            _hearsAll = _silent.Length == 0;
 
             // A machine that does not answer may have been replaced.
             if (_silent.Length > 0)
@@ -106,11 +114,17 @@ public sealed partial class MachineNode
         while (true)
         {
             // The marks are used one round later: by then the votes that were on their way here have arrived.
+            var areOfAll = _hearsAll;
             var marks = Others.SelectMany(number => Heard(number).Marks).Where(mark => mark.Key != MachineAcceptors.Plans).ToArray();
             await Task.Delay(RoundPause, time, stop);
             if (Plan is { Stage: not ChangeStage.Binding } plan && IsInBase)
             {
                 _mendingFailure = await MendAsync(plan, marks, stop);
+                if (areOfAll || _notWhole is not { Reason: UnavailableReason.Starting })
+                {
+                    var why = MissingVotes ?? (areOfAll ? null : "The machine could not compare its votes with those of all others.");
+                    _notWhole = why is null ? null : new(UnavailableReason.NoQuorum, why);
+                }
             }
         }
     }

@@ -50,6 +50,9 @@ public sealed partial class Mending(MendingPorts ports, Func<IEnumerable<Shard>>
     /// <summary>The acceptors that still answer and that damage has made useless, each with its warning.</summary>
     public IReadOnlyDictionary<int, string> Lost => _lost;
 
+    /// <inheritdoc cref="MachineNode.WhyNotWhole"/>
+    public UnavailableException? WhyNotWhole => ports.Machine?.WhyNotWhole;
+
     private IEnumerable<MendedAcceptor> Own => _acceptors.Where(acceptor => acceptor is { IsOwn: true, Votes: not null });
 
     /// <summary>Makes rounds until it is stopped, and then writes the notes. The stores must stay open until it has ended.</summary>

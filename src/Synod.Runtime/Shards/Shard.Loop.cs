@@ -113,6 +113,7 @@ public sealed partial class Shard
         {
             if (_prepared is null)
             {
+                Volatile.Write(ref _turnStart, NoTurn);
                 await WaitAsync(cancellationToken);
                 if (IsSignerDue)
                 {
@@ -125,6 +126,7 @@ public sealed partial class Shard
                 }
             }
 
+            Volatile.Write(ref _turnStart, _ports.Time.GetTimestamp());
             if (await LeadOnceAsync(cancellationToken))
             {
                 // Only completed work shows that the acceptors are healthy: a full disk may still store a promise.
@@ -201,6 +203,12 @@ public sealed partial class Shard
 
     private async ValueTask PauseAsync(Exception why, CancellationToken cancellationToken)
     {
+        if (why is DeposedException)
+        {
+            // The acceptors answer. Catching up with the other leader may take long, and is no fault of this process.
+            Volatile.Write(ref _turnStart, NoTurn);
+        }
+
         // The recovery after a first failure often succeeds, so waiting callers are not failed yet.
         var mayClearUp = _failures == 1 && _hasLed;
         if (!mayClearUp)
@@ -256,6 +264,7 @@ public sealed partial class Shard
     private void End(UnavailableException why, UnavailableException? inDoubt = null)
     {
         _unavailable = why;
+        Volatile.Write(ref _turnStart, NoTurn);
         _mailbox.Close(why);
         _mailbox.FailAll(why, inDoubt ?? Unknown(why.Message).Why);
         _recovered.TrySetException(why);

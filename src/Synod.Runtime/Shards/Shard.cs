@@ -14,6 +14,8 @@ namespace Synod.Runtime;
 /// </remarks>
 public sealed partial class Shard : IShard, ILeadership
 {
+    private const long NoTurn = long.MinValue;
+
     private readonly ShardPorts _ports;
     private readonly ShardOptions _options;
     private readonly ShardIdentity _identity;
@@ -52,6 +54,9 @@ public sealed partial class Shard : IShard, ILeadership
     private int _failures;
 
     private volatile bool _draining;
+
+    // Written by the loop, read by any thread: the timestamp at which its turn began.
+    private long _turnStart = NoTurn;
 
     /// <summary>A shard that does nothing until <see cref="RunAsync"/> is called.</summary>
     public Shard(ShardKey key, ShardIdentity identity, ShardPorts ports, ShardOptions options, ILogger log)
@@ -94,6 +99,16 @@ public sealed partial class Shard : IShard, ILeadership
 
     /// <summary>Null while the shard answers; otherwise why it does not.</summary>
     public UnavailableException? Unavailable => _unavailable;
+
+    /// <summary>The failure that keeps the shard from answering, if another process may not have it; otherwise null.</summary>
+    public string? Failure =>
+        _unavailable is { InnerException: NoQuorumException or (StoreException and not CorruptRecordException) } why
+            ? $"{Key} failed there: {why.Message}"
+            : null;
+
+    /// <summary>For how long the loop has worked on its current block or confirmation; zero while it waits for work.</summary>
+    public TimeSpan TurnTime =>
+        Volatile.Read(ref _turnStart) is not NoTurn and var start ? _ports.Time.GetElapsedTime(start) : TimeSpan.Zero;
 
     /// <summary>How many commands are not answered yet.</summary>
     internal int Waiting => _mailbox.Waiting;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
@@ -40,6 +41,10 @@ public sealed class ShardFollower
     private bool _isBroken;
     private volatile string? _trouble;
 
+    // Written by the loop, read by any thread: the timestamp at which it last caught up; null before that, and after a failure.
+    private volatile StrongBox<long>? _caughtUp;
+    private volatile bool _hasEnded;
+
     /// <summary>A follower that has read nothing yet.</summary>
     public ShardFollower(ShardKey key, ShardPorts ports, ShardOptions options, ILogger log)
     {
@@ -59,6 +64,9 @@ public sealed class ShardFollower
 
     /// <summary>The ledgers that the shard lists, if it is the directory's.</summary>
     public IReadOnlyList<LedgerInfo> Ledgers => Chain.Read(LedgerInfo.ListedIn);
+
+    /// <summary>True while it cannot read the votes or write its index, or is far behind. One that has ended for good is not.</summary>
+    public bool IsBehind => !_hasEnded && (_caughtUp is not { } at || _time.GetElapsedTime(at.Value) > 1.5 * LongestPause);
 
     /// <summary>True if a leader can continue from the chain; false if it must be loaded again.</summary>
     internal bool IsSound => _isLoaded && !_isBroken;
@@ -130,11 +138,17 @@ public sealed class ShardFollower
             try
             {
                 pause = await CatchUpAsync(stop) ? ShortestPause : Longer(pause);
-                _trouble = null;
+                if (pause > ShortestPause)
+                {
+                    // Without new blocks, nothing else would show that an append has failed.
+                    await Chain.Index.DrainAsync();
+                }
+
+                (_trouble, _caughtUp) = (null, new(_time.GetTimestamp()));
             }
             catch (Exception e) when (IsPassing(e))
             {
-                pause = LongestPause;
+                (pause, _caughtUp) = (LongestPause, null);
                 Forget();
                 _trouble = $"{Key} cannot be followed now, so taking it over would be slow. {e.Message}";
                 _log.LogWarning("{Shard} cannot be followed now: {Reason}", Key, e.Message);
@@ -142,6 +156,7 @@ public sealed class ShardFollower
             catch (Exception e)
             {
                 // The follower's chain is abandoned. The next leader loads its own, and finds the same fault if it is permanent.
+                _hasEnded = true;
                 _trouble = $"{Key} is not followed any more, so taking it over would be slow. {e.Message}";
                 _log.LogError(e, "{Shard} is not followed any more: {Reason}", Key, e.Message);
                 return;

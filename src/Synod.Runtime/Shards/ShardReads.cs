@@ -54,12 +54,15 @@ internal sealed partial class ShardReads(
         try
         {
             await _chain.GrowthAsync(size, wait, _time, cancellationToken);
-            return true;
         }
         catch (TimeoutException)
         {
             return false;
         }
+
+        // The wait also ends with the shard, whose callers then ask its next leader.
+        _leadership.ThrowIfUnavailable();
+        return true;
     }
 
     /// <summary>

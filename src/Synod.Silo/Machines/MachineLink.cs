@@ -12,7 +12,8 @@ namespace Synod.Storage.Machines;
 /// <summary>The connection to the port of one machine: HTTP/2 over TLS, on which both ends prove that they have the signing key.</summary>
 /// <param name="address">The machine, as <c>HOST:PORT</c>.</param>
 /// <param name="certificates">The proofs.</param>
-internal sealed class MachineLink(string address, PeerCertificates certificates) : IMachinePeer, IDisposable
+/// <param name="longestSilence">A connection that is silent for so long is closed.</param>
+internal sealed class MachineLink(string address, PeerCertificates certificates, TimeSpan longestSilence) : IMachinePeer, IDisposable
 {
     private readonly Uri _base = new($"https://{address}/");
 
@@ -24,10 +25,10 @@ internal sealed class MachineLink(string address, PeerCertificates certificates)
         ActivityHeadersPropagator = null,
         InitialHttp2StreamWindowSize = MachineWire.WindowBytes,
 
-        // Shards have shorter time-outs of their own. These close a connection whose peer is gone, and keep an audit from waiting for ever.
-        ConnectTimeout = TimeSpan.FromSeconds(10),
-        KeepAlivePingDelay = TimeSpan.FromSeconds(2),
-        KeepAlivePingTimeout = TimeSpan.FromSeconds(10),
+        // After a long cut, TCP waits up to two minutes before it sends again, and a new connection does not.
+        ConnectTimeout = longestSilence,
+        KeepAlivePingDelay = longestSilence / 3,
+        KeepAlivePingTimeout = longestSilence * 2 / 3,
         SslOptions = new SslClientAuthenticationOptions
         {
             LocalCertificateSelectionCallback = (_, _, _, _, _) => certificates.Create(),

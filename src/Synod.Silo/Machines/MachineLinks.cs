@@ -4,12 +4,13 @@ namespace Synod.Storage.Machines;
 
 /// <summary>The connections to all machines that were asked so far.</summary>
 /// <param name="signer">The signing key, which admits this process to their ports.</param>
-internal sealed class MachineLinks(PemCheckpointSigner signer) : IMachinePeers, IDisposable
+/// <param name="longestSilence">A connection that is silent for so long is closed; null for twelve seconds.</param>
+internal sealed class MachineLinks(PemCheckpointSigner signer, TimeSpan? longestSilence = null) : IMachinePeers, IDisposable
 {
     private readonly ConcurrentDictionary<string, Lazy<MachineLink>> _links = [];
 
-    public MachineLink this[string address] =>
-        _links.GetOrAdd(address, _ => new(() => new MachineLink(address, new PeerCertificates(signer)))).Value;
+    public MachineLink this[string address] => _links.GetOrAdd(
+        address, _ => new(() => new MachineLink(address, new PeerCertificates(signer), longestSilence ?? TimeSpan.FromSeconds(12)))).Value;
 
     public IMachinePeer At(string address) => this[address];
 

@@ -18,6 +18,9 @@ public sealed record MachineLocation(MachineList Machines, IPEndPoint Own, strin
 
     /// <summary>Returns the signer for a key at a remote address; null if this host does not support remote keys.</summary>
     public Func<Uri, RemoteSigning>? Connect { get; init; }
+
+    /// <summary>The limit of its silo, with which the time-outs of its connections grow.</summary>
+    public TimeSpan FailoverAfter { get; init; } = FailoverLimit.Default;
 }
 
 /// <summary>A store on several machines, as one of them has it open: its directory, its port, and its connections to the others.</summary>
@@ -42,10 +45,10 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
     // A majority is known to have this format.
     private volatile int _format = FirstFormat;
 
-    private MachinesStore(PemCheckpointSigner signer, MachineDirectory directory)
+    private MachinesStore(PemCheckpointSigner signer, MachineDirectory directory, TimeSpan failoverAfter)
     {
         (_signer, _directory) = (signer, directory);
-        _links = new MachineLinks(signer);
+        _links = new MachineLinks(signer, FailoverLimit.Scale(failoverAfter, seconds: 3));
         _dangers = [.. new[] { SigningKeyFile.Warning(directory.Opened.Key), NetworkShare.Warning(Root) }.OfType<string>()];
         _node = new MachineNode(directory.Opened, directory, _links, new CryptographicEntropy(), TimeProvider.System);
     }
@@ -185,7 +188,7 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
         MachinesStore? store = null;
         try
         {
-            store = new MachinesStore(OpenKey(location, isNew: directory.Opened.Store is null), directory);
+            store = new MachinesStore(OpenKey(location, isNew: directory.Opened.Store is null), directory, location.FailoverAfter);
             store._port = await MachinePort.ListenAsync(
                 location.Own, new PeerCertificates(store._signer), new MachineRoutes(store._node, store._signs));
             return store;

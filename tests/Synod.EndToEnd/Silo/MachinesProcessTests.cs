@@ -31,6 +31,7 @@ public sealed class MachinesProcessTests
         await machines[1].KillAsync();
         await PayAsync(machines, app, "killed");
         await machines.RecoverAsync();
+        await Eventually.ReadAsync(() => http.GetAsync("/health/whole"), whole => whole.StatusCode == HttpStatusCode.OK);
 
         machines[2].Suspend();
         await PayAsync(machines, app, "frozen");
@@ -40,6 +41,7 @@ public sealed class MachinesProcessTests
         await PayAsync(machines, app, "wiped");
 
         Assert.Contains("Acceptor 2 of 3 is lost", (await RunAsync(machines, "status")).Out, StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await http.GetAsync("/health/whole")).StatusCode);
         app.EndInput();
         Assert.Equal(0, await app.EndAsync().WaitAsync(Timeout));
         var till = (await RunAsync(machines, "account show till --ledger bank --json")).Json.GetProperty("balance").GetString();
@@ -120,6 +122,9 @@ public sealed class MachinesProcessTests
     [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2 --key k", "3, 5 or 7 machines")]
     [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --key k", "--machine-port")]
     [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --key k --acceptors 3", "--acceptors does not go with --machines")]
+    [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --key k --failover-after 0,5", "from 0.1 to 5 seconds, written like")]
+    [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --key k --failover-after 500", "from 0.1 to 5 seconds")]
+    [InlineData("serve --failover-after 1", "--failover-after is for --machines")]
     [InlineData("serve --silo-port 1", "--silo-port is for --machines")]
     [InlineData("restore folder --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --data d --key k", "--machines needs --replace")]
     public async Task Options_that_cannot_be_meant_are_refused(string line, string why)

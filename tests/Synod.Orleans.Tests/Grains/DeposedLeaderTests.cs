@@ -1,4 +1,5 @@
 using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
 using Synod.Ledger;
 using Synod.Runtime;
 
@@ -36,7 +37,8 @@ public class DeposedLeaderTests
         var paid = await newer.Ledger.SubmitAsync([LedgerCluster.Pay("t", "world", "a", 1)], default);
         Assert.IsType<CommandResult.Done>(paid[0]);
         var grains = DispatchProxy.Create<IGrainFactory, Switch>();
-        var shard = new GrainShard(grains, new ShardKey(LedgerCluster.Bank, 0), new ShardOptions(), TimeProvider.System);
+        var places = newer.Silos[0].ServiceProvider.GetRequiredService<ShardLocations>();
+        var shard = new GrainShard(grains, places, new ShardKey(LedgerCluster.Bank, 0), new ShardOptions());
 
         ((Switch)grains).To = newer.Client;
         await shard.ConfirmAsync(default);

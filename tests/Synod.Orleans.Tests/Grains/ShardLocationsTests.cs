@@ -68,6 +68,34 @@ public class ShardPlacesTests
     }
 
     [Fact]
+    public void The_two_silos_of_a_shard_change_places_while_its_first_is_demoted()
+    {
+        var places = new Members(Silo(1), Silo(2), Silo(3)).SeenFrom(Silo(1));
+        var before = Keys.Select(key => (Leader: places.LeaderOf(key), Follower: places.FollowerOf(key))).ToArray();
+        var moved = places.Moved;
+        places.BeginCall(Keys.First(key => Silo(2).Equals(places.LeaderOf(key))), out var toDemoted);
+        places.BeginCall(Keys.First(key => Silo(3).Equals(places.LeaderOf(key))), out var toOther);
+
+        places.Avoid([Silo(2)], []);
+
+        Assert.Equal(
+            before.Select(both => Silo(2).Equals(both.Leader) ? (both.Follower, both.Leader) : both),
+            Keys.Select(key => (places.LeaderOf(key), places.FollowerOf(key))));
+        Assert.Equal((true, true, false), (moved.IsCompleted, toDemoted.IsCancellationRequested, toOther.IsCancellationRequested));
+    }
+
+    [Fact]
+    public void A_third_silo_holds_and_leads_a_shard_whose_two_silos_are_demoted()
+    {
+        var places = new Members([.. Enumerable.Range(1, 5).Select(number => Silo(number))]).SeenFrom(Silo(1));
+        var foreign = Keys.Where(key => !places.IsHeldHere(key)).ToArray();
+
+        places.Avoid([Silo(2), Silo(3)], []);
+
+        Assert.Contains(foreign, key => places.IsHeldHere(key) && Silo(1).Equals(places.LeaderOf(key)));
+    }
+
+    [Fact]
     public void A_cluster_without_an_active_silo_has_no_leaders() =>
         Assert.Null(new Members().SeenFrom(Silo(1)).LeaderOf("bank/0"));
 

@@ -1,9 +1,6 @@
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Orleans.TestingHost;
 using Synod.Ledger;
 using Synod.Runtime;
-using Synod.Storage.Memory;
 
 namespace Synod.Grains.Tests;
 
@@ -37,29 +34,6 @@ public class SiloTests
         var running = load.RunAsync(clients: 4, () => load.Acknowledged.Count >= 300);
 
         await cluster.StopAsync(Assert.IsType<InProcessSiloHandle>(cluster.LeaderOfBank()));
-        await running;
-
-        await Audit.AssertHoldsAsync(cluster, disks, load);
-    }
-
-    [Theory]
-    [Trait("Tier", "Thorough")]
-    [OnEachStore]
-    public async Task A_silo_whose_disk_takes_no_index_any_more_leaves_and_others_go_on(StoreKind store)
-    {
-        await using var disks = await ClusterStore.OpenAsync(store);
-        await using var cluster = await LedgerCluster.StartAsync(disks);
-        await cluster.OpenBankAsync();
-        var leader = Assert.IsType<InProcessSiloHandle>(cluster.LeaderOfBank());
-        var leaves = new TaskCompletionSource();
-        leader.ServiceProvider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(leaves.SetResult);
-        var index = (FaultyShardIndex)leader.ServiceProvider.GetRequiredService<ClusterPorts>().Index;
-        index.BeforeAppend = () => throw new StoreException("The disk is full.");
-
-        var load = new Load(cluster, "t");
-        var running = load.RunAsync(clients: 2, () => load.Acknowledged.Count >= 40);
-        await leaves.Task;
-        await cluster.StopAsync(leader);
         await running;
 
         await Audit.AssertHoldsAsync(cluster, disks, load);

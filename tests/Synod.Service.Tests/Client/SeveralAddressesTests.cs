@@ -22,10 +22,7 @@ public sealed class SeveralAddressesTests : IDisposable
         var client = NewClient();
         var call = client.ListLedgersAsync();
         await _machines.NextAsync("a/v1/ledgers");
-        await PassAsync(TimeSpan.FromSeconds(2));
-        await _machines.NextAsync("a/health/live");
-        _clock.Advance(TimeSpan.FromSeconds(1));
-        await PassAsync(TimeSpan.FromMilliseconds(100));
+        await StandStillAsync("a", pause: 100);
         (await _machines.NextAsync("b/v1/ledgers")).SetResult(Answer(200, Ledgers));
         await call;
 
@@ -39,21 +36,43 @@ public sealed class SeveralAddressesTests : IDisposable
     {
         var call = NewClient().ListLedgersAsync();
         var slow = await _machines.NextAsync("a/v1/ledgers");
-        await ProbeAsync("live", 200);
-        await ProbeAsync("ready", 200);
-        await ProbeAsync("ready", 200);
+        foreach (var seconds in new[] { 0.6, 0.6, 0.6, 2, 2 })
+        {
+            await ProbeAsync(seconds, 200);
+        }
+
         slow.SetResult(Answer(200, Ledgers));
 
         Assert.Empty(await call);
     }
 
     [Fact]
-    public async Task A_machine_that_is_live_and_not_ready_is_left_at_the_second_probe()
+    public async Task After_all_machines_were_slow_a_probe_may_take_longer()
+    {
+        var call = NewClient().ListLedgersAsync();
+        foreach (var (machine, pause) in new[] { ("a", 100), ("b", 200), ("c", 400) })
+        {
+            await _machines.NextAsync($"{machine}/v1/ledgers");
+            await StandStillAsync(machine, pause);
+        }
+
+        var slow = await _machines.NextAsync("a/v1/ledgers");
+        await PassAsync(TimeSpan.FromSeconds(0.6));
+        var probe = await _machines.NextAsync("a/health/ready");
+        _clock.Advance(TimeSpan.FromSeconds(3));
+        probe.SetResult(Answer(200, "{}"));
+        await ProbeAsync(0.6, 200);
+        slow.SetResult(Answer(200, Ledgers));
+
+        Assert.Empty(await call);
+    }
+
+    [Fact]
+    public async Task A_machine_that_is_not_ready_is_left()
     {
         var call = NewClient().ListLedgersAsync();
         await _machines.NextAsync("a/v1/ledgers");
-        await ProbeAsync("live", 200);
-        await ProbeAsync("ready", 503);
+        await ProbeAsync(0.6, 503);
         await PassAsync(TimeSpan.FromMilliseconds(100));
         (await _machines.NextAsync("b/v1/ledgers")).SetResult(Answer(200, Ledgers));
 
@@ -109,10 +128,19 @@ public sealed class SeveralAddressesTests : IDisposable
         new HttpClient(_machines),
         new SynodClientOptions { Addresses = [new("http://a"), new("http://b"), new("http://c")], Clock = _clock, Jitter = () => 1 });
 
-    private async Task ProbeAsync(string check, int status)
+    private async Task ProbeAsync(double afterSeconds, int status)
     {
-        await PassAsync(TimeSpan.FromSeconds(2));
-        (await _machines.NextAsync($"a/health/{check}")).SetResult(Answer(status, "{}"));
+        await PassAsync(TimeSpan.FromSeconds(afterSeconds));
+        (await _machines.NextAsync("a/health/ready")).SetResult(Answer(status, "{}"));
+    }
+
+    // The machine answers no probe, and the client pauses for so many milliseconds before its next attempt.
+    private async Task StandStillAsync(string machine, int pause)
+    {
+        await PassAsync(TimeSpan.FromSeconds(0.6));
+        await _machines.NextAsync($"{machine}/health/ready");
+        _clock.Advance(TimeSpan.FromSeconds(0.5));
+        await PassAsync(TimeSpan.FromMilliseconds(pause));
     }
 
     // Lets the next wait of this length pass, once it has begun.

@@ -73,7 +73,7 @@ public sealed partial class MetricNamesTests : IDisposable
         await using var server = await SynodServer.StartAsync(
             new ServerOptions(_data, "http://127.0.0.1:0"), TextWriter.Null, CancellationToken.None);
         using var tokens = new TroubleGauge(BackgroundWork.Tokens, () => null);
-        using var gauges = new ShardGauges(() => [], () => [follower]);
+        using var gauges = new ShardGauges(() => [], () => [follower], () => false);
         using var http = new HttpClient { BaseAddress = new Uri(server.Addresses.Single()) };
         await new SynodClient(http).CreateLedgerAsync(bank);
         await http.GetStringAsync("/v1/ledgers/bank/events?wait=0");

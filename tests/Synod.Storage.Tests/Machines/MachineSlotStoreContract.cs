@@ -111,7 +111,7 @@ public sealed class MachineSlotStoreContract : SlotStoreContract
 
     private MachineLink NewLink()
     {
-        _links.Add(new MachineLink($"{_own}", new PeerCertificates(_signer)));
+        _links.Add(new MachineLink($"{_own}", new PeerCertificates(_signer), TimeSpan.FromSeconds(30)));
         return _links[^1];
     }
 }

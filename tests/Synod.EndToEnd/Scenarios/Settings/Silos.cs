@@ -34,11 +34,12 @@ public abstract class Silos : Setting
     }
 
     // By design, a silo that stood still for seconds is not ready until its next beat, and the status lacks the shards of a silo that
-    // reports late. Busy processors cause both.
+    // reports late. Busy processors cause both. A machine is whole only after it has compared its votes.
     internal override Task<Answer> SendAsync(Request request) => request.Path.Split('/') switch
     {
         [_, "v1", "ledgers", var ledger, ..] => SendAsync(_urlOfLedger.GetValueOrDefault(ledger, Url), request, Key),
         [_, "health", "ready"] => Eventually.ReadAsync(() => SendAsync(Url, request, Key), ready => ready.Problem != "503 starting"),
+        [_, "health", "whole"] => Eventually.ReadAsync(() => SendAsync(Url, request, Key), whole => whole.Status != 503),
         [_, "v1", "status"] => Eventually.ReadAsync(() => SendAsync(Url, request, Key), status => status.Status != 200 || AreReady(status)),
         _ => SendAsync(Url, request, Key),
     };
@@ -52,6 +53,7 @@ public abstract class Silos : Setting
         {
             Advertise = IPAddress.Loopback,
             AllowsPrivateWebhooks = true,
+            FailoverAfter = Runtime.FailoverLimit.Longest,
             FirstKey = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Key))),
         };
         Cluster = await Task.WhenAll(Enumerable.Range(0, count).Select(async number =>

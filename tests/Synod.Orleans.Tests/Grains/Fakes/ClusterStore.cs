@@ -77,8 +77,8 @@ internal sealed class MachineDisks(Scratch scratch, MachinesStore[] machines) : 
         var own = Enumerable.Range(0, 3).Select(_ => IPEndPoint.Parse("127.0.0.1:" + Ports.Free())).ToArray();
         var list = MachineList.Parse(string.Join<IPEndPoint>(',', own));
         Hosting.PemCheckpointSigner.Create(scratch["signing.key"]).Dispose();
-        var opening = own.Select(
-            (address, i) => MachinesStore.OpenAsync(new(list, address, scratch[$"{i}"], scratch["signing.key"]), _ => { }, default));
+        var opening = own.Select((address, i) => MachinesStore.OpenAsync(
+            new(list, address, scratch[$"{i}"], scratch["signing.key"]) { FailoverAfter = FailoverLimit.Longest }, _ => { }, default));
         return new MachineDisks(scratch, await Task.WhenAll(opening).WaitAsync(TimeSpan.FromMinutes(2)));
     }
 

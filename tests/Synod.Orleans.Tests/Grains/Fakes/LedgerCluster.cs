@@ -57,7 +57,9 @@ internal sealed class LedgerCluster : IAsyncDisposable
             // Orleans finds every grain of this assembly. Those of TheirGrains.cs have the names of ours, on purpose.
             silo.Services.PostConfigure<GrainTypeOptions>(
                 grains => grains.Classes.RemoveWhere(grain => grain.Assembly == typeof(LedgerCluster).Assembly));
-            silo.AddSynodGrains(_ => disks.NewPorts() with { Access = access }, options);
+
+            // The longest limit: a busy machine must not cause a failover.
+            silo.AddSynodGrains(_ => disks.NewPorts() with { Access = access, FailoverAfter = FailoverLimit.Longest }, options);
             configure?.Invoke(silo);
         });
         var cluster = builder.Build();

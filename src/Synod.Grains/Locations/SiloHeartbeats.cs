@@ -1,0 +1,177 @@
+using Microsoft.Extensions.Logging;
+
+namespace Synod.Grains;
+
+/// <summary>Sends heartbeats, runs the <see cref="FailoverRule"/>, and gives its result to <see cref="ShardLocations"/>.</summary>
+internal sealed partial class SiloHeartbeats : SiloLoop
+{
+    private static readonly TimeProvider Time = ClusterPorts.SiloTime;
+
+    private readonly IGrainFactory _grains;
+    private readonly LedgerSilos _silos;
+    private readonly ShardLocations _places;
+    private readonly SiloShards _shards;
+    private readonly SiloReadiness _readiness;
+    private readonly ILogger _log;
+    private readonly TimeSpan _tick;
+    private readonly Lock _lock = new();
+
+    // All guarded by _lock.
+    private readonly FailoverRule _rule;
+    private Demotions _applied;
+    private string[] _others = [];
+
+    public SiloHeartbeats(
+        IGrainFactory grains, LedgerSilos silos, ShardLocations places, SiloShards shards, SiloReadiness readiness, ClusterPorts ports,
+        ILogger<SiloHeartbeats> log)
+    {
+        (_grains, _silos, _places, _shards, _readiness, _log) = (grains, silos, places, shards, readiness, log);
+        _tick = ports.FailoverAfter / FailoverRule.ShortestLimit;
+        _rule = new FailoverRule(silos.Here.ToParsableString(), _tick);
+        _applied = _rule.Newest;
+    }
+
+    /// <summary>Why a load balancer should avoid this silo; null if there is no reason.</summary>
+    public UnavailableException? Unavailable => Read(rule => rule switch
+    {
+        { Silent: [var silent, ..] } => ShardLocations.NotReached(SiloAddress.FromParsableString(silent)),
+        { IsDemoted: true, IsSlow: true } => new(UnavailableReason.Starting, "The process stands still most of the time."),
+        _ => null,
+    });
+
+    /// <summary>A sentence for each demoted silo.</summary>
+    public IEnumerable<string> Warnings => Read(rule => rule.Demoted).Select(Describe);
+
+    /// <summary>The silence after which a silo is demoted now. It grows while this silo is starved.</summary>
+    public TimeSpan Limit => Read(rule => rule.Limit) * _tick;
+
+    /// <summary>Answers another silo's heartbeat.</summary>
+    public Heartbeat Answer(Heartbeat beat)
+    {
+        Change(rule => rule.Adopt(beat.List));
+        return Read(rule => rule.Beat(Time.GetUtcNow()));
+    }
+
+    protected override async Task RunAsync(CancellationToken stop)
+    {
+        for (var last = Time.GetTimestamp(); !stop.IsCancellationRequested;)
+        {
+            var now = Time.GetTimestamp();
+            try
+            {
+                // A silo that leaves keeps its last result for the requests that it still answers.
+                if (_readiness.NotJoined is null && _silos.IsActive)
+                {
+                    Tick(Time.GetElapsedTime(last, now));
+                }
+            }
+            catch (Exception e)
+            {
+                // This loop has no caller that could restart it.
+                LogCannotTick(e);
+            }
+
+            last = now;
+            await Task.Delay(_tick, Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private static string Describe(Demotion demotion) =>
+        $"{SiloAddress.FromParsableString(demotion.Silo).Endpoint} is demoted, and leads no shard. {demotion.Reason}";
+
+    private T Read<T>(Func<FailoverRule, T> read)
+    {
+        lock (_lock)
+        {
+            return read(_rule);
+        }
+    }
+
+    private void Tick(TimeSpan sinceLast)
+    {
+        string[] others = [.. _silos.Active.Where(silo => !silo.Equals(_silos.Here)).Select(silo => silo.ToParsableString())];
+        var health = _shards.Health;
+        lock (_lock)
+        {
+            _others = others;
+            _rule.Tick(others, health, sinceLast);
+            Apply();
+        }
+    }
+
+    private void Change(Action<FailoverRule> change)
+    {
+        lock (_lock)
+        {
+            change(_rule);
+            if (!ReferenceEquals(_applied, _rule.Newest))
+            {
+                Apply();
+            }
+        }
+    }
+
+    private void Apply()
+    {
+        // A new list is sent before any call that follows it.
+        var beat = _rule.Beat(Time.GetUtcNow());
+        Array.ForEach(_others, silo => _ = SendAsync(silo, beat));
+        _places.Avoid(
+            [.. _rule.Demoted.Select(one => SiloAddress.FromParsableString(one.Silo))],
+            [.. _rule.Unreachable.Select(SiloAddress.FromParsableString)]);
+        foreach (var demotion in beat.List.Silos.Where(one => !_applied.Has(one.Silo)))
+        {
+            LogDemoted(Describe(demotion), (_rule.Limit * _tick).TotalSeconds);
+        }
+
+        foreach (var demotion in _applied.Silos.Where(one => !beat.List.Has(one.Silo)))
+        {
+            LogReturned(demotion.Silo);
+        }
+
+        _applied = beat.List;
+    }
+
+    private async Task SendAsync(string silo, Heartbeat beat)
+    {
+        using var late = new CancellationTokenSource(4 * FailoverRule.ShortestLimit * _tick, Time);
+        var start = Time.GetTimestamp();
+
+        // Yields even for a call that fails at once, since the caller holds the lock.
+        var call = _grains.GetGrain<ISiloGrain>(silo).BeatAsync(beat, late.Token);
+        await ((Task)call).ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.SuppressThrowing);
+        if (call.IsCompletedSuccessfully)
+        {
+            var answer = await call;
+            Change(rule => rule.Answered(silo, answer, Time.GetElapsedTime(start), Time.GetUtcNow()));
+        }
+        else if (!late.IsCancellationRequested)
+        {
+            Change(rule => rule.Failed(silo));
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Demotion} The limit here is {Seconds:0.0} s.")]
+    private partial void LogDemoted(string demotion, double seconds);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "{Silo} is off the list of demoted silos.")]
+    private partial void LogReturned(string silo);
+
+    [LoggerMessage(Level = LogLevel.Critical, Message = "The silo could not send its heartbeats, and tries again.")]
+    private partial void LogCannotTick(Exception e);
+}
+
+[GenerateSerializer, Alias("synod.Heartbeat")]
+internal readonly record struct HeartbeatSurrogate(long Version, string[] Silos, string[] Reasons, bool CanTakeOver, DateTimeOffset Clock);
+
+[RegisterConverter]
+internal sealed class HeartbeatConverter : IConverter<Heartbeat, HeartbeatSurrogate>
+{
+    public Heartbeat ConvertFromSurrogate(in HeartbeatSurrogate surrogate) => new(
+        new Demotions(surrogate.Version, [.. surrogate.Silos.Zip(surrogate.Reasons, (silo, reason) => new Demotion(silo, reason))]),
+        surrogate.CanTakeOver, surrogate.Clock);
+
+    public HeartbeatSurrogate ConvertToSurrogate(in Heartbeat value) => new(
+        value.List.Version, [.. value.List.Silos.Select(one => one.Silo)], [.. value.List.Silos.Select(one => one.Reason)],
+        value.CanTakeOver, value.Clock);
+}

@@ -1,0 +1,245 @@
+namespace Synod.Runtime;
+
+/// <summary>Decides for one silo which silos are demoted (docs/cluster.md, "Failover"). Not thread-safe.</summary>
+/// <remarks>
+/// It counts silence in its own ticks, so a pause of this silo accuses no other one. Safety never depends on it: two silos with different
+/// lists are two proposers.
+/// </remarks>
+/// <param name="self">This silo's address.</param>
+/// <param name="tick">The time between two ticks of a silo that is not late.</param>
+public sealed class FailoverRule(string self, TimeSpan tick)
+{
+    /// <summary>The ticks of silence after which a silo is demoted, unless this one is strained.</summary>
+    public const int ShortestLimit = 5;
+
+    /// <summary>The ticks for which a demoted silo must be well before it returns, unless it keeps failing.</summary>
+    public const int ShortestRest = 100;
+
+    /// <summary>For so many ticks after it has joined, a silo still compiles its code, and has four limits.</summary>
+    public const int ColdTicks = 100;
+
+    private const int LongestLimit = 50;
+    private const int LongestRest = 32 * ShortestRest;
+    private const int PaceTicks = 10;
+    private const double StrainFactor = 8;
+    private const double Decay = 0.98;
+
+    private readonly SortedDictionary<string, Peer> _peers = new(StringComparer.Ordinal);
+    private readonly Queue<double> _gaps = [];
+    private double _lateness;
+    private bool _isWell;
+    private long _ticks;
+    private long? _returnedAt;
+    private int _rest = ShortestRest;
+    private int _ticksWell;
+
+    /// <summary>The newest list that this silo has made or seen.</summary>
+    public Demotions Newest { get; private set; } = new(0, []);
+
+    /// <summary>The active silos of that list. None if they are more than half, as after the loss of others.</summary>
+    public Demotion[] Demoted =>
+        Newest.Silos.Where(one => one.Silo == self || _peers.ContainsKey(one.Silo)).ToArray() is var all && all.Length <= MostDemoted
+            ? all
+            : [];
+
+    /// <summary>True if this silo is demoted.</summary>
+    public bool IsDemoted => Demoted.Any(one => one.Silo == self);
+
+    /// <summary>The silos that lead and do not answer this one. An exchange in a full list waits four limits.</summary>
+    public string[] Silent => SilentFor(IsFull && !IsDemoted ? 4 : 1);
+
+    /// <summary>Those of <see cref="Silent"/> for which no call waits, since this silo cannot demote them.</summary>
+    public string[] Unreachable => IsDemoted ? Silent : [.. Silent.Where(silo => _peers[silo].Missed > Limits(4))];
+
+    /// <summary>True if the last ten ticks took over twice their time. The longest is left out, since one pause is no slowness.</summary>
+    public bool IsSlow => _gaps.Count == PaceTicks && _gaps.Sum() - _gaps.Max() > 2 * PaceTicks;
+
+    /// <summary>The ticks of silence after which a silo is demoted now.</summary>
+    public int Limit => Limits(1);
+
+    // In ticks: the recent peak of this silo's lateness, or of its round trips to all others.
+    private double Strain => Math.Max(_lateness, _peers.Values.Select(peer => peer.RoundTrip).DefaultIfEmpty().Min());
+
+    private int MostDemoted => (_peers.Count + 1) / 2;
+
+    private bool IsFull => Demoted.Length >= MostDemoted;
+
+    private bool HearsHalf => 2 * (1 + _peers.Values.Count(peer => peer.IsHeard)) >= _peers.Count + 1;
+
+    // With one other silo, either clock may be the wrong one.
+    private bool HasWrongClock => _peers.Count > 1 && _peers.Values.All(peer => peer.Skew > ShardClock.Tolerance);
+
+    private IEnumerable<KeyValuePair<string, Peer>> OtherLeaders => _peers.ExceptBy(Demoted.Select(one => one.Silo), peer => peer.Key);
+
+    /// <summary>This silo's heartbeat.</summary>
+    /// <param name="now">Its time of day.</param>
+    public Heartbeat Beat(DateTimeOffset now) => new(Newest, _isWell && Limit < 4 * ShortestLimit, now);
+
+    /// <summary>Notes the answer to a heartbeat.</summary>
+    /// <param name="silo">The silo that has answered.</param>
+    /// <param name="answer">Its answer.</param>
+    /// <param name="roundTrip">How long the answer took.</param>
+    /// <param name="now">This silo's time of day.</param>
+    public void Answered(string silo, Heartbeat answer, TimeSpan roundTrip, DateTimeOffset now)
+    {
+        ArgumentNullException.ThrowIfNull(answer);
+        if (_peers.TryGetValue(silo, out var peer))
+        {
+            _peers[silo] = new Peer
+            {
+                Since = peer.Since,
+                HasAnswered = true,
+                CanTakeOver = answer.CanTakeOver,
+                Skew = (answer.Clock - now).Duration() - roundTrip,
+                RoundTrip = Peak(peer.RoundTrip, roundTrip / tick),
+            };
+        }
+
+        Adopt(answer.List);
+    }
+
+    /// <summary>Notes that a heartbeat has failed, as it does at once on a refused connection. One failure counts in each tick.</summary>
+    public void Failed(string silo)
+    {
+        if (_peers.TryGetValue(silo, out var peer) && peer.FailedAt != _ticks)
+        {
+            (peer.Failures, peer.FailedAt) = (peer.Failures + 1, _ticks);
+        }
+    }
+
+    /// <summary>Takes a list if it is newer.</summary>
+    public void Adopt(Demotions list)
+    {
+        ArgumentNullException.ThrowIfNull(list);
+        if (!list.IsNewerThan(Newest))
+        {
+            return;
+        }
+
+        if (list.Has(self) && !Newest.Has(self))
+        {
+            var hasRelapsed = _ticks - _returnedAt < 3 * ShortestRest;
+            (_ticksWell, _rest) = (0, hasRelapsed ? Math.Min(2 * _rest, LongestRest) : ShortestRest);
+        }
+        else if (Newest.Has(self) && !list.Has(self))
+        {
+            _returnedAt = _ticks;
+        }
+
+        Newest = list;
+    }
+
+    /// <summary>One tick, which may make a new list.</summary>
+    /// <param name="others">The other active silos.</param>
+    /// <param name="shards">The state of this silo's shards.</param>
+    /// <param name="sinceLast">The time since the last tick.</param>
+    public void Tick(IReadOnlyCollection<string> others, ShardsHealth shards, TimeSpan sinceLast)
+    {
+        ArgumentNullException.ThrowIfNull(others);
+        Count(others, sinceLast / tick);
+        var longestTurn = Limits(IsFull || _ticks < ColdTicks ? 4 : 2) * tick;
+        var stuck = shards.Failure ?? (shards.LongestTurn > longestTurn ? "One of its shards was stuck in a block." : null);
+        var unfit = IsSlow ? "It stood still most of the time." : HasWrongClock ? "Its clock was far from those of the others." : null;
+        _isWell = (stuck ?? unfit) is null && shards.FollowsAll;
+        if (IsDemoted)
+        {
+            Rest();
+        }
+        else if (!HearsHalf)
+        {
+            // This silo is the one that is cut off.
+        }
+        else if (Silent is [var silent, ..])
+        {
+            Demote(new(silent, $"It did not answer {self}."), mayReturn: peer => peer.IsHeard);
+        }
+        else if ((stuck ?? unfit) is { } why && OtherLeaders.All(leader => leader.Value.IsSuccessor))
+        {
+            // A shard may fail on every silo. So a silo that has just returned does not hand it back at once.
+            var mayExchange = stuck is not null && !(_ticks - _returnedAt < _rest);
+            Demote(new(self, why), mayReturn: peer => mayExchange && peer.IsSuccessor);
+        }
+    }
+
+    private static double Peak(double peak, double sample) => Math.Max(peak, Math.Min(sample, LongestLimit / StrainFactor));
+
+    // A starved silo waits longer: the others are probably starved too, and a failover would only add work.
+    private int Limits(int count) => (int)Math.Min(count * Math.Max(ShortestLimit, StrainFactor * Strain), LongestLimit);
+
+    private string[] SilentFor(int limits) =>
+    [
+        .. OtherLeaders
+            .Where(one => one.Value.Failures >= 2 || one.Value.Missed > Limits(_ticks - one.Value.Since < ColdTicks ? 4 : limits))
+            .Select(one => one.Key),
+    ];
+
+    private void Count(IReadOnlyCollection<string> others, double gap)
+    {
+        (_ticks, _lateness) = (_ticks + 1, Peak(Decay * _lateness, gap - 1));
+        _gaps.Enqueue(gap);
+        if (_gaps.Count > PaceTicks)
+        {
+            _gaps.Dequeue();
+        }
+
+        Array.ForEach([.. _peers.Keys.Except(others)], gone => _peers.Remove(gone));
+        foreach (var silo in others)
+        {
+            var peer = _peers.GetValueOrDefault(silo) ?? (_peers[silo] = new Peer { Since = _ticks });
+            peer.Missed += 1;
+            peer.RoundTrip *= Decay;
+        }
+    }
+
+    private void Rest()
+    {
+        _ticksWell = _isWell && SilentFor(limits: 1).Length == 0 ? _ticksWell + 1 : 0;
+        if (_ticksWell >= _rest)
+        {
+            Publish(Demoted.Where(one => one.Silo != self));
+        }
+    }
+
+    // A full list takes a silo only in exchange for another one.
+    private void Demote(Demotion demotion, Func<Peer, bool> mayReturn)
+    {
+        if (!IsFull)
+        {
+            Publish([.. Demoted, demotion]);
+        }
+        else if (Demoted.FirstOrDefault(one => mayReturn(_peers[one.Silo])) is { } returning)
+        {
+            Publish([.. Demoted.Except([returning]), demotion]);
+        }
+    }
+
+    private void Publish(IEnumerable<Demotion> silos) =>
+        Adopt(new Demotions(Newest.Version + 1, [.. silos.OrderBy(one => one.Silo, StringComparer.Ordinal)]));
+
+    /// <summary>Another silo, by its last answer and the ticks since.</summary>
+    private sealed class Peer
+    {
+        /// <summary>The tick at which it was first seen.</summary>
+        public long Since { get; init; }
+
+        public bool HasAnswered { get; init; }
+
+        public bool CanTakeOver { get; init; }
+
+        /// <summary>The least distance between its clock and this silo's.</summary>
+        public TimeSpan Skew { get; init; }
+
+        /// <summary>In ticks, the recent peak.</summary>
+        public double RoundTrip { get; set; }
+
+        public int Missed { get; set; }
+
+        public int Failures { get; set; }
+
+        public long FailedAt { get; set; }
+
+        public bool IsHeard => HasAnswered && Missed <= 2 && Failures == 0;
+
+        public bool IsSuccessor => IsHeard && CanTakeOver;
+    }
+}

@@ -1,0 +1,36 @@
+namespace Synod.Runtime;
+
+/// <summary>A message that each silo sends to every other one at each tick, and the answer to it.</summary>
+/// <param name="List">The newest list that the sender knows.</param>
+/// <param name="CanTakeOver">True if the sender is well, and is not starved.</param>
+/// <param name="Clock">The sender's time of day.</param>
+public sealed record Heartbeat(Demotions List, bool CanTakeOver, DateTimeOffset Clock);
+
+/// <summary>A silo that leads no shard for now.</summary>
+/// <param name="Silo">Its address.</param>
+/// <param name="Reason">Why, in sentences for an operator.</param>
+public sealed record Demotion(string Silo, string Reason);
+
+/// <summary>A list of demoted silos. Every silo keeps the newest one that it has seen, in memory only.</summary>
+/// <param name="Version">One more than that of the list that it replaces.</param>
+/// <param name="Silos">The silos, sorted by address.</param>
+public sealed record Demotions(long Version, IReadOnlyList<Demotion> Silos)
+{
+    private string Addresses => string.Join(' ', Silos.Select(demotion => demotion.Silo));
+
+    /// <summary>True if a silo is on the list.</summary>
+    public bool Has(string silo) => Silos.Any(demotion => demotion.Silo == silo);
+
+    /// <summary>True if it replaces another list. Of two lists with the same version, all silos choose the same one.</summary>
+    public bool IsNewerThan(Demotions other)
+    {
+        ArgumentNullException.ThrowIfNull(other);
+        return Version != other.Version ? Version > other.Version : string.CompareOrdinal(Addresses, other.Addresses) > 0;
+    }
+}
+
+/// <summary>The state of the shards that a silo holds.</summary>
+/// <param name="Failure">Why a shard that it leads has failed; null if none has.</param>
+/// <param name="LongestTurn">For how long the slowest loop of those shards has been in its current turn.</param>
+/// <param name="FollowsAll">True if the shards that it follows are current.</param>
+public readonly record struct ShardsHealth(string? Failure, TimeSpan LongestTurn, bool FollowsAll);

@@ -1,0 +1,90 @@
+using System.IO.Pipelines;
+using System.Net;
+using Microsoft.AspNetCore.Connections;
+using Orleans.Configuration;
+using Synod.Grains;
+
+namespace Synod.Silo;
+
+/// <summary>
+/// Closes a connection between silos that has become silent. After a long cut, TCP waits up to two minutes before it sends again, and a new
+/// connection does not.
+/// </summary>
+internal static class SilentConnections
+{
+    private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(0.5);
+
+    public static void CloseSilentConnections(this ISiloBuilder silo) => silo.Configure<SiloConnectionOptions>(connections =>
+    {
+        connections.ConfigureSiloInboundConnection(Watch);
+        connections.ConfigureSiloOutboundConnection(Watch);
+    });
+
+    private static void Watch(IConnectionBuilder builder) => builder.Use(next => async connection =>
+    {
+        var silo = builder.ApplicationServices.GetRequiredService<SiloConnections>();
+        var (remote, pipe) = ((IPEndPoint)connection.RemoteEndPoint!, new CountingPipe(connection.Transport));
+        connection.Transport = pipe;
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed);
+        var watching = WatchAsync(ended.Token);
+        try
+        {
+            await next(connection);
+        }
+        finally
+        {
+            await ended.CancelAsync();
+            await watching;
+        }
+
+        // Checks are counted, so that a pause of this process is no silence of the other one.
+        async Task WatchAsync(CancellationToken end)
+        {
+            for (var (reads, silence) = (0L, TimeSpan.Zero); !end.IsCancellationRequested; silence += CheckPeriod)
+            {
+                (reads, silence) = (pipe.Reads, pipe.Reads == reads ? silence : TimeSpan.Zero);
+                if (silence >= silo.LongestSilence)
+                {
+                    connection.Abort(new ConnectionAbortedException("The other silo is silent."));
+                    break;
+                }
+
+                await Task.Delay(CheckPeriod, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            // A probe of the port has one read, which finds the end, and carries no calls.
+            if (pipe.Reads > 1)
+            {
+                silo.NoteClosed(remote.Address);
+            }
+        }
+    });
+
+    private sealed class CountingPipe(IDuplexPipe pipe) : PipeReader, IDuplexPipe
+    {
+        private long _reads;
+
+        public long Reads => Volatile.Read(ref _reads);
+
+        public PipeReader Input => this;
+
+        public PipeWriter Output => pipe.Output;
+
+        public override void AdvanceTo(SequencePosition consumed) => AdvanceTo(consumed, consumed);
+
+        public override void AdvanceTo(SequencePosition consumed, SequencePosition examined)
+        {
+            Interlocked.Increment(ref _reads);
+            pipe.Input.AdvanceTo(consumed, examined);
+        }
+
+        public override void CancelPendingRead() => pipe.Input.CancelPendingRead();
+
+        public override void Complete(Exception? exception = null) => pipe.Input.Complete(exception);
+
+        public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default) =>
+            pipe.Input.ReadAsync(cancellationToken);
+
+        public override bool TryRead(out ReadResult result) => pipe.Input.TryRead(out result);
+    }
+}

@@ -1,0 +1,214 @@
+using System.Net;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Orleans.Runtime.GrainDirectory;
+using Orleans.TestingHost;
+using Synod.Ledger;
+using Synod.Runtime;
+using Synod.Storage.Memory;
+
+namespace Synod.Grains.Tests;
+
+/// <summary>Silos that are demoted while they stay in the cluster.</summary>
+[Trait("Tier", "Thorough")]
+public sealed class FailoverTests : IAsyncLifetime, IDisposable
+{
+    // Only a failing test waits this long.
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
+    private static readonly ShardKey Key = new(LedgerCluster.Bank, 0);
+
+    private readonly Disks _disks = new();
+    private readonly SiloLinks _links = new();
+    private LedgerCluster _cluster = null!;
+    private InProcessSiloHandle _leader = null!;
+    private InProcessSiloHandle _follower = null!;
+    private InProcessSiloHandle _third = null!;
+
+    public async Task InitializeAsync()
+    {
+        _cluster = await LedgerCluster.StartAsync(_disks, configure: _links.AddTo);
+        await _cluster.OpenBankAsync();
+        var places = Get<ShardLocations>(_cluster.Silos[0]);
+        _leader = _cluster.Silos.Single(silo => silo.SiloAddress.Equals(places.LeaderOf($"{Key}")));
+        _follower = _cluster.Silos.Single(silo => silo.SiloAddress.Equals(places.FollowerOf($"{Key}")));
+        _third = _cluster.Silos.Except([_leader, _follower]).Single();
+        await UntilFollowsAsync(_follower);
+    }
+
+    public async Task DisposeAsync()
+    {
+        _links.Dispose();
+        await _cluster.DisposeAsync();
+        await _disks.DisposeAsync();
+    }
+
+    public void Dispose() => _links.Dispose();
+
+    [Fact]
+    public async Task One_end_of_a_cut_link_is_demoted_and_the_cluster_is_not_whole()
+    {
+        SiloAddress[] ends = [_leader.SiloAddress, _follower.SiloAddress];
+        await using var gateway = await SiloGateway.StartAsync(_third);
+        using var http = new HttpClient { BaseAddress = new Uri(gateway.Url) };
+        await Eventually.ReadAsync(() => http.GetAsync("/health/whole"), answer => answer.StatusCode == HttpStatusCode.OK);
+
+        _links.Lose((_, from, to) => !from.Equals(to) && ends.Contains(from) && ends.Contains(to));
+
+        // The demoted end does not reach the other one, which leads.
+        await Eventually.TrueAsync(() => Get<ShardLocations>(_third).Demoted is [var end] && ends.Contains(end)
+            && _cluster.Silos.All(silo => Get<ShardLocations>(silo).Demoted.SequenceEqual([end])
+                && Get<SiloHeartbeats>(silo).Unavailable is null != silo.SiloAddress.Equals(end)));
+        var demoted = _cluster.Silos.Single(silo => Get<ShardLocations>(_third).Demoted.Contains(silo.SiloAddress));
+        foreach (var silo in _cluster.Silos.Except([demoted]))
+        {
+            await PayAsync(silo, $"t-{silo.Name}");
+        }
+
+        var refused = await Assert.ThrowsAsync<UnavailableException>(() => ShardSeenFrom(demoted).ConfirmAsync(default).AsTask());
+        Assert.Equal(UnavailableReason.NoQuorum, refused.Reason);
+        var warning = $"{demoted.SiloAddress.Endpoint} is demoted";
+        Assert.Contains(Get<ILedgerService>(_third).Warnings, text => text.StartsWith(warning, StringComparison.Ordinal));
+        var whole = await Eventually.ReadAsync(
+            async () => await (await http.GetAsync("/health/whole")).Content.ReadAsStringAsync(),
+            text => text.Contains(warning, StringComparison.Ordinal));
+        Assert.Contains("urn:synod:problem:no-quorum", whole, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_silo_whose_index_fails_is_demoted_and_one_that_cannot_be_demoted_leaves()
+    {
+        var load = new Load(_cluster, "t");
+        await load.RunThroughAsync(each: 10, () => FillDiskAsync(_leader));
+        Assert.Equal([_leader.SiloAddress], Get<ShardLocations>(_follower).Demoted);
+        await Eventually.TrueAsync(() => Follows(_leader) && !Get<SiloShards>(_leader).Health.FollowsAll);
+
+        await load.RunThroughAsync(each: 10, async () =>
+        {
+            await FillDiskAsync(_follower);
+            await Eventually.TrueAsync(() => IsStopping(_follower));
+            await _cluster.StopAsync(_follower);
+        });
+
+        Assert.False(IsStopping(_leader));
+        await Audit.AssertHoldsAsync(_cluster, _disks, load);
+    }
+
+    [Fact]
+    public async Task A_follower_that_has_ended_for_good_does_not_keep_a_failing_silo_from_being_demoted()
+    {
+        IndexOf(_follower).BeforeAppend = () => throw new InvalidOperationException("A bug.");
+        await PayAsync(_third, "t-1");
+        await Eventually.TrueAsync(() => Get<ILedgerService>(_follower).Warnings.Any(
+            warning => warning.Contains("is not followed any more", StringComparison.Ordinal)));
+        IndexOf(_follower).BeforeAppend = () => Task.CompletedTask;
+
+        await new Load(_cluster, "u").RunThroughAsync(each: 10, () => FillDiskAsync(_leader)).WaitAsync(Timeout);
+
+        Assert.Equal([_leader.SiloAddress], Get<ShardLocations>(_follower).Demoted);
+    }
+
+    [Fact]
+    public async Task A_silo_that_is_demoted_during_an_activation_follows_the_shard_again()
+    {
+        var (reached, goesOn) = (new TaskCompletionSource(), new TaskCompletionSource());
+        IndexOf(_follower).BeforeAppend = () =>
+        {
+            reached.TrySetResult();
+            return goesOn.Task;
+        };
+        foreach (var number in Enumerable.Range(1, 5))
+        {
+            await PayAsync(_third, $"t-{number}");
+        }
+
+        // The activation waits for the follower, which waits for its index.
+        await reached.Task.WaitAsync(Timeout);
+        Demote(_leader, version: 1);
+        await Eventually.TrueAsync(() => !Follows(_follower));
+        Demote(_follower, version: 2);
+        await PayAsync(_third, "during");
+        goesOn.SetResult();
+
+        await UntilFollowsAsync(_follower);
+        await PayAsync(_follower, "after");
+    }
+
+    [Fact]
+    public async Task A_long_poll_goes_on_at_the_next_leader()
+    {
+        var polled = new TaskCompletionSource();
+        _links.Lose((method, _, _) =>
+        {
+            _ = method == nameof(IShardGrain.AskAsync) && polled.TrySetResult();
+            return false;
+        });
+        var from = (await ShardSeenFrom(_third).HeadAsync(default)).Seen.Height + 1;
+        var poll = Get<ILedgerService>(_third).AskAsync(LedgerCluster.Bank, new ReadBlocks(0, from, TimeSpan.FromMinutes(1)), default);
+        await polled.Task.WaitAsync(Timeout);
+
+        Demote(_leader, version: 1);
+        await UntilFollowsAsync(_leader);
+        await PayAsync(_third, "t-1");
+
+        Assert.False((await poll.AsTask().WaitAsync(Timeout))!.Value.IsEmpty);
+    }
+
+    [Fact]
+    public async Task A_call_on_a_connection_that_closes_is_sent_again()
+    {
+        var lost = new TaskCompletionSource();
+        _links.Lose((method, _, _) => method == nameof(IShardGrain.SubmitAsync) && lost.TrySetResult());
+        var paying = PayAsync(_third, "t-1");
+        await lost.Task.WaitAsync(Timeout);
+
+        Get<SiloConnections>(_third).NoteClosed(_leader.SiloAddress.Endpoint.Address);
+
+        await paying;
+    }
+
+    [Fact]
+    public void A_silo_asks_no_other_one_where_a_front_is()
+    {
+        var front = _cluster.Client.GetGrain<ILedgerGrain>("never-called").GetGrainId();
+
+        Assert.True(Get<IGrainDirectoryCache>(_third).LookUp(front, out var place, out _));
+        Assert.Equal(_third.SiloAddress, place.SiloAddress);
+    }
+
+    private static T Get<T>(InProcessSiloHandle silo)
+        where T : notnull => silo.ServiceProvider.GetRequiredService<T>();
+
+    private static FaultyShardIndex IndexOf(InProcessSiloHandle silo) => (FaultyShardIndex)Get<ClusterPorts>(silo).Index;
+
+    private static bool IsStopping(InProcessSiloHandle silo) =>
+        Get<IHostApplicationLifetime>(silo).ApplicationStopping.IsCancellationRequested;
+
+    private static bool Follows(InProcessSiloHandle silo) => Get<SiloShards>(silo).FollowedHere.Any(follower => follower.Key == Key);
+
+    private static Task UntilFollowsAsync(InProcessSiloHandle silo) =>
+        Eventually.TrueAsync(() => Follows(silo) && Get<SiloShards>(silo).Health.FollowsAll);
+
+    private static GrainShard ShardSeenFrom(InProcessSiloHandle silo) =>
+        new(Get<IGrainFactory>(silo), Get<ShardLocations>(silo), Key, new ShardOptions());
+
+    private static Task FillDiskAsync(InProcessSiloHandle silo)
+    {
+        IndexOf(silo).BeforeAppend = () => throw new StoreException("The disk is full.");
+        return Task.CompletedTask;
+    }
+
+    // As a client does, it repeats the payment while the shard moves.
+    private static Task<IReadOnlyList<CommandResult>> PayAsync(InProcessSiloHandle silo, string id) => Eventually.ReadAsync(
+        () => Get<ILedgerService>(silo).SubmitAsync(LedgerCluster.Bank, [LedgerCluster.Pay(id, "world", "a", 1)], default).AsTask()
+            .WaitAsync(Timeout),
+        results => results is [CommandResult.Done]);
+
+    private void Demote(InProcessSiloHandle silo, int version)
+    {
+        var list = new Demotions(version, [new(silo.SiloAddress.ToParsableString(), "A test.")]);
+        foreach (var one in _cluster.Silos)
+        {
+            Get<SiloHeartbeats>(one).Answer(new Heartbeat(list, CanTakeOver: true, default));
+        }
+    }
+}

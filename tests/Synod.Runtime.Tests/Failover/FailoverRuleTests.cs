@@ -1,0 +1,136 @@
+namespace Synod.Runtime.Tests;
+
+/// <summary>The decisions of silo "a", tick by tick. The simulator runs the rule on whole clusters.</summary>
+public class FailoverRuleTests
+{
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
+    private static readonly ShardsHealth Sound = new(null, default, FollowsAll: true);
+    private static readonly ShardsHealth Failing = Sound with { Failure = "The disk is full." };
+
+    private readonly FailoverRule _rule = new("a", Tick);
+
+    public FailoverRuleTests() => Pass(FailoverRule.ColdTicks, "bc");
+
+    private string Demoted => string.Concat(_rule.Demoted.Select(one => one.Silo));
+
+    [Fact]
+    public void A_silo_is_demoted_after_five_silent_ticks()
+    {
+        Pass(5, "b");
+        Assert.Equal("", Demoted);
+
+        Pass(1, "b");
+        Assert.Equal(new Demotion("c", "It did not answer a."), Assert.Single(_rule.Demoted));
+    }
+
+    [Fact]
+    public void A_silo_that_has_just_joined_has_four_limits()
+    {
+        _rule.Tick(["b"], Sound, Tick);
+        Pass(1, "bc");
+        Pass(20, "b");
+        Assert.Equal("", Demoted);
+
+        Pass(1, "b");
+        Assert.Equal("c", Demoted);
+    }
+
+    [Fact]
+    public void Heartbeats_that_fail_in_two_ticks_demote_at_once_and_those_of_one_tick_do_not()
+    {
+        _rule.Failed("c");
+        _rule.Failed("c");
+        Pass(1, "b");
+        Assert.Equal("", Demoted);
+
+        _rule.Failed("c");
+        Pass(1, "b");
+        Assert.Equal("c", Demoted);
+    }
+
+    [Fact]
+    public void A_full_list_exchanges_a_silo_after_four_limits()
+    {
+        Demote("b");
+        Pass(20, "b");
+        Assert.Equal("b", Demoted);
+
+        Pass(1, "b");
+        Assert.Equal("c", Demoted);
+    }
+
+    [Fact]
+    public void A_demoted_silo_refuses_calls_to_a_silent_leader_and_stays_demoted()
+    {
+        Demote("a");
+        Pass(3 * FailoverRule.ShortestRest, "b");
+
+        Assert.Equal("a", Demoted);
+        Assert.Equal(["c"], _rule.Unreachable);
+    }
+
+    [Fact]
+    public void A_silo_whose_shard_fails_stays_until_the_others_can_take_over()
+    {
+        Pass(1, "bc", canTakeOver: false);
+        Pass(10, "bc", Failing, canTakeOver: false);
+        Assert.Equal("", Demoted);
+
+        Pass(2, "bc", Failing);
+        Assert.Equal(new Demotion("a", "The disk is full."), Assert.Single(_rule.Demoted));
+    }
+
+    [Fact]
+    public void A_shard_that_fails_on_every_silo_is_handed_back_only_after_a_rest()
+    {
+        Demote("a");
+        Demote("b");
+        Pass(FailoverRule.ShortestRest - 1, "bc", Failing);
+        Assert.Equal("b", Demoted);
+
+        Pass(1, "bc", Failing);
+        Assert.Equal("a", Demoted);
+    }
+
+    [Fact]
+    public void A_late_answer_is_no_sign_of_a_wrong_clock()
+    {
+        var (answer, minute) = (new Heartbeat(_rule.Newest, CanTakeOver: true, DateTimeOffset.UnixEpoch), TimeSpan.FromMinutes(1));
+        foreach (var (roundTrip, demoted) in new[] { (minute, ""), (TimeSpan.Zero, "a") })
+        {
+            _rule.Answered("b", answer, roundTrip, answer.Clock + minute);
+            _rule.Answered("c", answer, roundTrip, answer.Clock + minute);
+            _rule.Tick(["b", "c"], Sound, Tick);
+            Assert.Equal(demoted, Demoted);
+        }
+    }
+
+    [Fact]
+    public void A_starved_silo_waits_longer_and_takes_over_nothing()
+    {
+        Assert.True(_rule.Beat(default).CanTakeOver);
+
+        _rule.Tick(["b", "c"], Sound, 100 * Tick);
+
+        Assert.Equal(50, _rule.Limit);
+        Assert.False(_rule.Beat(default).CanTakeOver);
+    }
+
+    private void Demote(string silo) => _rule.Adopt(new Demotions(_rule.Newest.Version + 1, [new(silo, "A test.")]));
+
+    /// <param name="ticks">How many ticks.</param>
+    /// <param name="answering">A letter for each silo that answers after each tick.</param>
+    /// <param name="shards">The state of this silo's shards; null for sound ones.</param>
+    /// <param name="canTakeOver">The answer of the others.</param>
+    private void Pass(int ticks, string answering, ShardsHealth? shards = null, bool canTakeOver = true)
+    {
+        for (var i = 0; i < ticks; i++)
+        {
+            _rule.Tick(["b", "c"], shards ?? Sound, Tick);
+            foreach (var silo in answering)
+            {
+                _rule.Answered($"{silo}", new Heartbeat(_rule.Newest, canTakeOver, default), TimeSpan.Zero, default);
+            }
+        }
+    }
+}
