@@ -12,6 +12,7 @@ public static class BugCatalog
         .. LeadershipBugs.All,
         .. ChainBugs.All,
         .. FollowerBugs.All,
+        .. FailoverBugs.All,
         .. MachineBugs.All,
         .. SetBugs.All,
         .. AnswerBugs.All,

@@ -54,6 +54,15 @@ public static class Checkers
     /// <summary>Once faults have ended, commands are answered.</summary>
     public const string Progress = "progress";
 
+    /// <summary>Soon after one fault, all silos agree on one demoted silo, and all leaders hear each other.</summary>
+    public const string FailsOver = "fails over";
+
+    /// <summary>The list of demoted silos stays under one lasting fault, and changes ever less often under a recurring one.</summary>
+    public const string DoesNotFlap = "does not flap";
+
+    /// <summary>At most half of the silos are demoted, and never one without a fault.</summary>
+    public const string DemotesFew = "demotes few";
+
     /// <summary>The code throws no unexpected exception, and no shard stops.</summary>
     public const string NoCrash = "no crash of the code";
 
@@ -66,6 +75,6 @@ public static class Checkers
         OneValueASlot, VotesNeverGoBack, AnswersAreDurable, OneValueABallot, SlotsFollowEachOther, ChosenPrefix, PastIsFinal,
         IndexFollowsTheChain, ChainAudits,
         BooksBalance, AcknowledgedOnce, ReceiptsVerify, Linearizable, PastAddsUp, HoldsEndInTime, MemoryEqualsDisk,
-        Progress, NoCrash, Deterministic,
+        Progress, FailsOver, DoesNotFlap, DemotesFew, NoCrash, Deterministic,
     ];
 }

@@ -45,6 +45,9 @@ public sealed record SeededBug
     /// <summary>True if it is sought in the runs of a ledger whose acceptors change.</summary>
     public bool IsOfSets { get; init; }
 
+    /// <summary>True if it is sought in the runs of the rule that demotes silos.</summary>
+    public bool IsOfFailover { get; init; }
+
     /// <summary>What goes wrong, a sentence.</summary>
     public required string Harm { get; init; }
 

@@ -17,6 +17,7 @@ public static class BuggyCampaign
             // Checking determinism takes two runs of a seed.
             var check = bug.IsOfMachines ? nameof(CheckerOfMachines)
                 : bug.IsOfFollowers ? nameof(CheckerOfFollowers)
+                : bug.IsOfFailover ? nameof(CheckerOfFailover)
                 : bug.IsOfSets ? nameof(CheckerOfSets)
                 : bug.Checker == Checkers.Deterministic ? nameof(CheckerOfTwo)
                 : nameof(CheckerOf);
@@ -47,6 +48,10 @@ public static class BuggyCampaign
     /// <summary>Runs a seed with a follower, and returns the checker that fails. Called in the bug's world.</summary>
     /// <returns>The checker; null for nothing.</returns>
     public static string? CheckerOfFollowers(ulong seed) => Simulation.Run(new RunOptions(seed) { IsOfFollowers = true }).Failure?.Checker;
+
+    /// <summary>Runs a seed of the rule that demotes silos, and returns the checker that fails. Called in the bug's world.</summary>
+    /// <returns>The checker; null for nothing.</returns>
+    public static string? CheckerOfFailover(ulong seed) => Simulation.Run(new RunOptions(seed) { IsOfFailover = true }).Failure?.Checker;
 
     /// <summary>Runs a seed with changing acceptors, and returns the checker that fails. Called in the bug's world.</summary>
     /// <returns>The checker; null for nothing.</returns>

@@ -16,6 +16,7 @@ var clients = new Option<int?>("--clients") { Description = "At most so many cli
 var operations = new Option<int?>("--operations") { Description = "At most so many operations a client." };
 var machines = new Option<bool>("--machines") { Description = "Three machines without a ledger: first starts, texts, lost disks." };
 var followers = new Option<bool>("--followers") { Description = "A follower of two sources, of which one is a fork of the other." };
+var failover = new Option<bool>("--failover") { Description = "Three or five silos with nothing but the rule that demotes them." };
 var sets = new Option<bool>("--sets") { Description = "The acceptors change: those of a ledger, or of the three machines." };
 var members = new Option<bool>("--members") { Description = "The members of a consortium, with as many faulty as their protocol bears." };
 var tooManyFaulty = new Option<bool>("--too-many-faulty") { Description = "With --members: f + 1 are faulty. A fork must convict them." };
@@ -28,7 +29,8 @@ var bug = new Option<string?>("--bug")
 
 var command = new RootCommand("Simulates whole deployments under faults, one seed a run.")
 {
-    seed, runs, minutes, threads, without, clients, operations, machines, followers, sets, members, tooManyFaulty, transcript, quiet, bug,
+    seed, runs, minutes, threads, without, clients, operations, machines, followers, failover, sets, members, tooManyFaulty, transcript,
+    quiet, bug,
 };
 command.SetAction(parsed =>
 {
@@ -52,6 +54,7 @@ command.SetAction(parsed =>
         {
             IsOfMachines = parsed.GetValue(machines),
             IsOfFollowers = parsed.GetValue(followers),
+            IsOfFailover = parsed.GetValue(failover),
             ChangesSets = parsed.GetValue(sets),
             Without = parsed.GetValue(without) ?? [],
             MaxClients = parsed.GetValue(clients),

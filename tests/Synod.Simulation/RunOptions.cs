@@ -10,6 +10,9 @@ public sealed record RunOptions(ulong Seed)
     /// <summary>True for a follower of two sources, of which one is a fork of the other.</summary>
     public bool IsOfFollowers { get; init; }
 
+    /// <summary>True for silos that have nothing but the rule that demotes them.</summary>
+    public bool IsOfFailover { get; init; }
+
     /// <summary>True if the acceptors change while the run goes on.</summary>
     public bool ChangesSets { get; init; }
 
@@ -28,6 +31,7 @@ public sealed record RunOptions(ulong Seed)
         Seed.ToString(System.Globalization.CultureInfo.InvariantCulture),
         IsOfMachines ? " --machines" : "",
         IsOfFollowers ? " --followers" : "",
+        IsOfFailover ? " --failover" : "",
         ChangesSets ? " --sets" : "",
         string.Concat(Without.Select(name => $" --without {name}")),
         MaxClients is { } clients ? $" --clients {clients}" : "",

@@ -67,6 +67,11 @@ public sealed class Simulation : IDisposable
             return FollowersSimulation.Run(options);
         }
 
+        if (options.IsOfFailover)
+        {
+            return FailoverSimulation.Run(options);
+        }
+
         if (options.ChangesSets && OneSlotSimulation.Takes(options.Seed))
         {
             return OneSlotSimulation.Run(options);

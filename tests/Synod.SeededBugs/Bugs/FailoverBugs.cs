@@ -1,0 +1,37 @@
+using static Synod.SeededBugs.Checkers;
+
+namespace Synod.SeededBugs;
+
+/// <summary>Synod.Runtime: the rule that demotes silos.</summary>
+internal static class FailoverBugs
+{
+    private const string Rule = "src/Synod.Runtime/Failover/FailoverRule.cs";
+
+    public static IReadOnlyList<SeededBug> All { get; } =
+    [
+        Bug(
+            "demoted-silo-accuses", FailsOver, "Both ends of a cut link are demoted, or take turns.",
+            new(Rule, "else if (!HearsHalf)", "if (!HearsHalf)")),
+        Bug(
+            "cut-off-silo-accuses", DemotesFew, "A silo that is cut off demotes sound ones, and its list wins when it is back.",
+            new(Rule, "else if (!HearsHalf)", "else if (!HearsHalf && _peers.Count == 0)")),
+        Bug(
+            "tied-lists-stay", FailsOver, "Each end of a cut link keeps the list that demotes the other.",
+            new("src/Synod.Runtime/Failover/Heartbeat.cs", "string.CompareOrdinal(Addresses, other.Addresses) > 0", "Addresses is null")),
+        Bug(
+            "silence-by-the-clock", DemotesFew, "A silo that stood still takes its own pause for the silence of another.",
+            new(Rule, "peer.Missed += 1;", "peer.Missed += Math.Max(1, (int)gap);")),
+        Bug(
+            "list-without-maximum", DemotesFew, "Most silos are demoted, and one leads all shards.",
+            new(Rule, "=> (_peers.Count + 1) / 2;", "=> _peers.Count + 1;")),
+        Bug(
+            "rest-never-doubles", DoesNotFlap, "A fault that keeps coming back causes a failover each time.",
+            new(Rule, "Math.Min(2 * _rest, LongestRest)", "Math.Min(_rest, LongestRest)")),
+        Bug(
+            "limit-ignores-strain", DemotesFew, "Silos that are only busy demote each other.",
+            new(Rule, "Math.Max(ShortestLimit, StrainFactor * Strain)", "Math.Max(ShortestLimit, 0 * Strain)")),
+    ];
+
+    private static SeededBug Bug(string name, string checker, string harm, SourceEdit edit) =>
+        new() { Name = name, Checker = checker, MaxSeeds = 500, IsOfFailover = true, Harm = harm, Edits = [edit] };
+}

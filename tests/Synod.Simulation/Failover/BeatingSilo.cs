@@ -1,0 +1,108 @@
+using Synod.Runtime;
+
+namespace Synod.Simulation;
+
+/// <summary>A silo that has nothing but its <see cref="FailoverRule"/>, its heartbeats, and the faults that the rule reacts to.</summary>
+internal sealed class BeatingSilo
+{
+    public static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
+
+    private readonly World _world;
+    private readonly SimRandom _random;
+    private readonly IReadOnlyList<BeatingSilo> _all;
+    private readonly SimProcess _process;
+    private Demotions _sent;
+    private TimeSpan _lastTick;
+
+    public BeatingSilo(World world, string name, IReadOnlyList<BeatingSilo> all)
+    {
+        (_world, _random, _all, _process) = (world, world.Random.Fork(), all, new SimProcess(world, name, 1));
+        Rule = new FailoverRule(name, Tick);
+        _sent = Rule.Newest;
+        world.Schedule(Tick * _random.Fraction(), _process, OnTick);
+    }
+
+    public string Name => _process.Name;
+
+    public FailoverRule Rule { get; }
+
+    /// <summary>The silos whose messages do not arrive here.</summary>
+    public HashSet<BeatingSilo> DeafTo { get; } = [];
+
+    /// <summary>True while connections to it are refused, as if it were killed. It does not tick then.</summary>
+    public bool IsDown { get; set; }
+
+    public bool HasFullDisk { get; set; }
+
+    /// <summary>Since when it reaches no acceptor; null while it does.</summary>
+    public TimeSpan? VotesCutAt { get; set; }
+
+    public TimeSpan ClockError { get; set; }
+
+    /// <summary>By how many ticks each of its steps is late at most.</summary>
+    public double Starvation { get; set; }
+
+    private DateTimeOffset Clock => DateTimeOffset.UnixEpoch + _world.Now + ClockError;
+
+    private IEnumerable<BeatingSilo> Others => _all.Where(silo => silo != this);
+
+    public void StandStill(TimeSpan time) => _process.PausedUntil = _world.Now + time;
+
+    public override string ToString() => Name;
+
+    private TimeSpan Delay() => Tick * Starvation * (0.5 + (_random.Fraction() / 2));
+
+    private void OnTick()
+    {
+        if (!IsDown)
+        {
+            // A demoted silo leads nothing, so only its followers show a fault. A turn has several steps.
+            var turn = Rule.IsDemoted ? default : (_world.Now - VotesCutAt) ?? 5 * Delay();
+            var failure = HasFullDisk && !Rule.IsDemoted ? "The disk is full." : null;
+            var health = new ShardsHealth(failure, turn, FollowsAll: !Rule.IsDemoted || (!HasFullDisk && VotesCutAt is null));
+            Rule.Tick([.. Others.Select(silo => silo.Name)], health, _world.Now - _lastTick);
+            Beat();
+        }
+
+        _lastTick = _world.Now;
+        _world.Schedule(Tick + Delay(), _process, OnTick);
+    }
+
+    private void Beat()
+    {
+        if (!ReferenceEquals(_sent, Rule.Newest))
+        {
+            _sent = Rule.Newest;
+            _world.Log($"{Name} has list {_sent.Version}: {string.Join(' ', _sent.Silos.Select(one => $"{one.Silo} ({one.Reason})"))}");
+        }
+
+        var (beat, start) = (Rule.Beat(Clock), _world.Now);
+        foreach (var other in Others)
+        {
+            if (other.IsDown)
+            {
+                Rule.Failed(other.Name);
+                continue;
+            }
+
+            other.Receive(this, () =>
+            {
+                other.Rule.Adopt(beat.List);
+                var answer = other.Rule.Beat(other.Clock);
+                Receive(other, () => Rule.Answered(other.Name, answer, _world.Now - start, Clock));
+            });
+        }
+    }
+
+    private void Receive(BeatingSilo from, Action handle) => _world.Schedule((Tick * _random.Fraction() / 4) + Delay(), _process, () =>
+    {
+        if (!IsDown && !DeafTo.Contains(from))
+        {
+            handle();
+            if (!ReferenceEquals(_sent, Rule.Newest))
+            {
+                Beat();
+            }
+        }
+    });
+}
