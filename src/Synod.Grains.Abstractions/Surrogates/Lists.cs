@@ -18,6 +18,9 @@ internal record struct ListedAccountSurrogate(int Shard, Account Account, Hold[]
 [GenerateSerializer, Immutable, Alias("synod.AccountSum")]
 internal record struct AccountSumSurrogate(string Group, Asset Asset, long Accounts, byte[] Debits, byte[] Credits, byte[]? Opening);
 
+[GenerateSerializer, Immutable, Alias("synod.ShardSize")]
+internal record struct ShardSizeSurrogate(ulong Entries, ulong Pause);
+
 [GenerateSerializer, Immutable, Alias("synod.ShardSums")]
 internal record struct ShardSumsSurrogate(ulong Size, AccountSum[] Sums);
 
@@ -96,6 +99,14 @@ internal sealed class AccountSumConverter : IConverter<AccountSum, AccountSumSur
 
     public AccountSumSurrogate ConvertToSurrogate(in AccountSum value) =>
         new(value.Group, value.Asset, value.Accounts, value.Debits.ToByteArray(), value.Credits.ToByteArray(), value.Opening.ToByteArray());
+}
+
+[RegisterConverter]
+internal sealed class ShardSizeConverter : IConverter<ShardSize, ShardSizeSurrogate>
+{
+    public ShardSize ConvertFromSurrogate(in ShardSizeSurrogate surrogate) => new(surrogate.Entries, surrogate.Pause);
+
+    public ShardSizeSurrogate ConvertToSurrogate(in ShardSize value) => new(value.Entries, value.Pause);
 }
 
 [RegisterConverter]

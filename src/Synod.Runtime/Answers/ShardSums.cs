@@ -25,6 +25,11 @@ public sealed record SumFilter(string Prefix = "", int Parts = 0, Timestamp? At 
     public int? MostSums { get; init; }
 }
 
+/// <summary>A shard's answer to the first step of sums of one instant.</summary>
+/// <param name="Entries">How many entries the shard's tree had.</param>
+/// <param name="Pause">The number of the pause that the step has begun; 0 for none.</param>
+public sealed record ShardSize(ulong Entries, ulong Pause);
+
 /// <summary>Accounts of one shard, added up after one of its blocks.</summary>
 /// <param name="Size">How many entries the shard's tree had then.</param>
 /// <param name="Sums">The sums.</param>

@@ -16,6 +16,15 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     /// <summary>Asks homes about holds.</summary>
     public HoldResolver Resolver { get; } = new(shards, options.HoldTimeout);
 
+    /// <summary>Limits the pauses that readers of sums ask of the shards.</summary>
+    public PauseBudget Pauses { get; } = new(time);
+
+    /// <summary>How long a read is repeated while writes invalidate it.</summary>
+    public TimeSpan Patience => options.SubmitTimeout;
+
+    /// <summary>The failure of a read that was repeated for <see cref="Patience"/>.</summary>
+    public static UnavailableException TooBusy => new(UnavailableReason.Overloaded, "The accounts change faster than they can be read.");
+
     /// <summary>For a command that may be refused because of holds.</summary>
     public Contention NewContention() => new(Resolver, options.SubmitTimeout, time);
 
@@ -76,9 +85,9 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
                 return (answer, reserved);
             }
 
-            if (time.GetElapsedTime(start) > options.SubmitTimeout)
+            if (time.GetElapsedTime(start) > Patience)
             {
-                throw new UnavailableException(UnavailableReason.Overloaded, "The accounts change faster than they can be read.");
+                throw TooBusy;
             }
         }
     }

@@ -5,8 +5,8 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// The sums of the posted totals of accounts. Each transaction counts on all shards or on none, so that the balances of all accounts come
-/// to zero. It counts if its home had decided it when the home was added up (docs/cross-shard.md, "Sums"). A future date is refused, unless
-/// it belongs to a period.
+/// to zero. The sums are those of one instant during the call, except as of a time or on a follower (docs/cross-shard.md, "Sums"). A future
+/// date is refused, unless it belongs to a period.
 /// </summary>
 /// <param name="Filter">Which accounts, and which of their postings.</param>
 public sealed record SumAccounts(SumFilter Filter) : ShardQuestion<ShardSums>, ILedgerQuestion<IReadOnlyList<AccountSum>>
@@ -19,6 +19,9 @@ public sealed record SumAccounts(SumFilter Filter) : ShardQuestion<ShardSums>, I
 
     /// <summary>The most prefixes in <see cref="SumFilter.Under"/>.</summary>
     public const int MaxUnder = 100;
+
+    private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(400);
 
     /// <inheritdoc/>
     public string Kind => "sum-accounts";
@@ -51,8 +54,7 @@ public sealed record SumAccounts(SumFilter Filter) : ShardQuestion<ShardSums>, I
             await ledger.AskEachAsync(this, cancellationToken);
         }
 
-        var before = Filter.At is null && shards.Count > 1 ? await ledger.Across.SizesAsync(cancellationToken) : null;
-        var sums = await ledger.AskEachAsync(this, cancellationToken);
+        var (sums, before) = await SumShardsAsync(ledger, cancellationToken);
         var all = sums.SelectMany(shard => shard.Sums);
         if (shards.Count == 1 || sums.Any(shard => shard.Sums.Count > Filter.MostSums))
         {
@@ -72,6 +74,51 @@ public sealed record SumAccounts(SumFilter Filter) : ShardQuestion<ShardSums>, I
 
     internal override ValueTask<ShardSums> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
         shard.SumAccountsAsync(Filter, cancellationToken);
+
+    /// <returns>The sums of each shard, and the position from which its legs may need a correction; null for around the cut.</returns>
+    private async Task<(ShardSums[] Sums, ulong[]? From)> SumShardsAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    {
+        if (ledger.Shards.Count == 1 || Filter.At is not null)
+        {
+            return (await ledger.AskEachAsync(this, cancellationToken), null);
+        }
+
+        // A follower can neither confirm nor pause the shards that it copies.
+        if (ledger.Shards[0] is Shard { IsCopy: true })
+        {
+            var before = await ledger.Across.SizesAsync(cancellationToken);
+            return (await ledger.AskEachAsync(this, cancellationToken), before);
+        }
+
+        var sums = await SumAtOneInstantAsync(ledger, cancellationToken);
+        return (sums, Array.ConvertAll(sums, shard => shard.Size));
+    }
+
+    /// <exception cref="UnavailableException">Some shard has grown during every attempt, or does not answer.</exception>
+    private async Task<ShardSums[]> SumAtOneInstantAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    {
+        var start = ledger.Time.GetTimestamp();
+        var sums = await TrySumAsync(ledger, pause: TimeSpan.Zero, cancellationToken);
+        for (var pause = ShortestPause; sums is null; pause = 2 * pause < LongestPause ? 2 * pause : LongestPause)
+        {
+            var left = ledger.Across.Patience - ledger.Time.GetElapsedTime(start);
+            sums = left > TimeSpan.Zero
+                ? await ledger.Across.Pauses.RunAsync(() => TrySumAsync(ledger, pause, cancellationToken), pause, left, cancellationToken)
+                : throw CrossShardLedger.TooBusy;
+        }
+
+        return sums;
+    }
+
+    /// <summary>One attempt. If no shard grows between its two steps, all chains had these sizes when the first step ended.</summary>
+    /// <returns>The sums of each shard; null if one has grown.</returns>
+    private async Task<ShardSums[]?> TrySumAsync(LedgerShards ledger, TimeSpan pause, CancellationToken cancellationToken)
+    {
+        var sizes = await ledger.AskEachAsync(new MeasureShard(pause), cancellationToken);
+        var sums = await Task.WhenAll(ledger.Shards.Zip(
+            sizes, (shard, size) => shard.AskAsync(new SumIfUnchanged(Filter, size), cancellationToken).AsTask()));
+        return sums.Any(shard => shard is null) ? null : [.. sums.OfType<ShardSums>()];
+    }
 
     /// <summary>
     /// The correction for a leg: added if its shard was summed before it posted the leg, subtracted if the home was summed before it
@@ -118,6 +165,26 @@ public sealed record SumAccounts(SumFilter Filter) : ShardQuestion<ShardSums>, I
             }
         }
     }
+}
+
+/// <summary>Asks a shard for its size, which is step 1 of sums of one instant.</summary>
+/// <param name="Pause">The longest time for which the shard then begins no block; zero for no pause.</param>
+internal sealed record MeasureShard(TimeSpan Pause) : ShardQuestion<ShardSize>
+{
+    internal override ValueTask<ShardSize> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
+        shard.MeasureAsync(Pause, cancellationToken);
+}
+
+/// <summary>Asks a shard for its sums, which is step 2 of sums of one instant. The answer is null if the shard has grown.</summary>
+/// <param name="Filter">Which accounts, and which of their postings.</param>
+/// <param name="Size">The shard's answer to step 1.</param>
+internal sealed record SumIfUnchanged(SumFilter Filter, ShardSize Size) : ShardQuestion<ShardSums?>
+{
+    /// <inheritdoc/>
+    public override bool IsLong => true;
+
+    internal override ValueTask<ShardSums?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
+        shard.SumIfUnchangedAsync(Filter, Size, cancellationToken);
 }
 
 /// <summary>Selects the given transactions that are pending in a shard, their home, and have no posted part.</summary>

@@ -121,6 +121,17 @@ internal sealed class Mailbox(int maxCommands)
         }
     }
 
+    /// <summary>Takes the reads that need no block after one of this time.</summary>
+    public List<Confirmation> TakeConfirmationsUpTo(Timestamp time)
+    {
+        lock (_lock)
+        {
+            var taken = _confirmations.FindAll(c => c.Time <= time);
+            _confirmations.RemoveAll(c => c.Time <= time);
+            return taken;
+        }
+    }
+
     /// <summary>Puts confirmations back that could not be given.</summary>
     public void PutBack(List<Confirmation> confirmations)
     {

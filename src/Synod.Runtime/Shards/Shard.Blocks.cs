@@ -189,7 +189,7 @@ public sealed partial class Shard
 
         // Yield once, so that on a single thread the current block is sent to the acceptors first.
         await Task.Yield();
-        if (!IsSignerDue && !IsMoveDue(_chain.State) && ahead.TryBegin())
+        if (!IsSignerDue && !IsMoveDue(_chain.State) && !_pauses.IsPaused && ahead.TryBegin())
         {
             try
             {

@@ -115,6 +115,7 @@ public sealed partial class Shard
             {
                 Volatile.Write(ref _turnStart, NoTurn);
                 await WaitAsync(cancellationToken);
+                await SitOutPausesAsync(cancellationToken);
                 if (IsSignerDue)
                 {
                     await ChangeSignerAsync(cancellationToken);

@@ -88,7 +88,8 @@ public sealed partial class Shard : IShard, ILeadership
         _proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain);
         _blocks = new ChosenBlocks(key, _acceptors, _chain.Index);
         _earlier = new EarlierTransactions(key, _chain.Index, _blocks);
-        _reads = new ShardReads(key, _chain, _blocks, _earlier, this, ports.Time);
+        _pauses = new ShardPauses(ports.Time);
+        _reads = new ShardReads(key, _chain, _blocks, _earlier, this, _pauses, ports.Time);
     }
 
     /// <inheritdoc/>
@@ -181,6 +182,7 @@ public sealed partial class Shard : IShard, ILeadership
         try
         {
             var confirmed = _mailbox.AddConfirmation(time);
+            _pauses.Wake();
             _context?.Inbox.Wake();
             await confirmed.WaitAsync(_options.SubmitTimeout, _ports.Time, cancellationToken);
         }
@@ -199,6 +201,7 @@ public sealed partial class Shard : IShard, ILeadership
         // The flag first: closing wakes the loop, and it must then see that it is to end.
         _draining = true;
         _mailbox.Close(Draining);
+        _pauses.Wake();
         _context?.Inbox.Wake();
     }
 

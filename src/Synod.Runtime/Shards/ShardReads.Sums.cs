@@ -19,27 +19,84 @@ internal sealed partial class ShardReads
     {
         ArgumentNullException.ThrowIfNull(filter);
         await ReadyAsync(ReadConsistency.Strong, cancellationToken);
-        return filter switch
-        {
-            { EffectiveFrom: { } from } => await SumPeriodAsync(filter with { EffectiveFrom = null }, from, cancellationToken),
-            { At: null, EffectiveBefore: null } => (await SumNewestAsync(filter, cancellationToken)).Sums,
-            _ => await SumPastAsync(filter, moment: null, cancellationToken),
-        };
+        return filter is { EffectiveFrom: not null } or { At: null, EffectiveBefore: null }
+            ? await SumAsync(filter, await CutAsync(filter, expected: null, cancellationToken), cancellationToken)
+            : await SumPastAsync(filter, moment: null, cancellationToken);
     }
+
+    /// <summary>Step 1 of sums of one instant: the shard's size after the blocks that are under way.</summary>
+    /// <param name="pause">The longest time for which the shard begins no block; zero for no pause.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    public async ValueTask<ShardSize> MeasureAsync(TimeSpan pause, CancellationToken cancellationToken)
+    {
+        _leadership.ThrowIfUnavailable();
+        var number = pause > TimeSpan.Zero ? _pauses.Begin(pause) : ShardPauses.None;
+        await _leadership.ConfirmAsync(cancellationToken);
+        return new ShardSize(_chain.Read(s => s.TreeSize), number);
+    }
+
+    /// <summary>Step 2 of sums of one instant: ends the pause of step 1, and adds up accounts. Null if the shard has grown since.</summary>
+    public async ValueTask<ShardSums?> SumIfUnchangedAsync(SumFilter filter, ShardSize size, CancellationToken cancellationToken)
+    {
+        await ReadyAsync(ReadConsistency.Strong, cancellationToken);
+        var cut = await CutAsync(filter, size, cancellationToken);
+        return cut.Moment.Size == size.Entries ? await SumAsync(filter, cut, cancellationToken) : null;
+    }
+
+    /// <summary>Selects the newest block, and adds up the totals in memory if the filter can use them.</summary>
+    /// <param name="filter">The question.</param>
+    /// <param name="expected">Totals are added up only at this size; null for any. Its pause ends as soon as they are copied.</param>
+    /// <param name="cancellationToken">Stops the wait for other readers.</param>
+    private async ValueTask<Cut> CutAsync(SumFilter filter, ShardSize? expected, CancellationToken cancellationToken)
+    {
+        var (_, time, accounts) = _chain.Read(Moment.Of);
+        var usesTotals = filter.EffectiveBefore is not { } end || (filter.EffectiveFrom is not null && time < end);
+        if (!usesTotals || accounts.CountOf(filter.Prefix) <= AccountsAtOnce)
+        {
+            return CutNow();
+        }
+
+        await _copying.WaitAsync(cancellationToken);
+        try
+        {
+            return CutNow();
+        }
+        finally
+        {
+            _copying.Release();
+        }
+
+        Cut CutNow()
+        {
+            var byId = usesTotals ? accounts.ById() : null;
+            var (moment, copy) = _chain.Read(s => (
+                Moment.Of(s),
+                byId is not null && (expected is null || expected.Entries == s.TreeSize) ? new TotalsCopy(s, byId, filter.Prefix) : null));
+            _pauses.End(expected?.Pause ?? ShardPauses.None);
+            if (copy is null)
+            {
+                return new Cut(moment, Newest: null);
+            }
+
+            var sums = NewSums(filter);
+            copy.AddTo(sums);
+            return new Cut(moment, new ShardSums(moment.Size, sums.ToList()));
+        }
+    }
+
+    private async ValueTask<ShardSums> SumAsync(SumFilter filter, Cut cut, CancellationToken cancellationToken) =>
+        filter.EffectiveFrom is { } from
+            ? await SumPeriodAsync(filter with { EffectiveFrom = null }, from, cut, cancellationToken)
+            : cut.Newest ?? await SumPastAsync(filter, cut.Moment, cancellationToken);
 
     /// <summary>
     /// The difference of the sums before a period's end and before its beginning, both after the same block. Each is kept by itself, so the
     /// closing of a month serves as the opening of the next.
     /// </summary>
-    private async ValueTask<ShardSums> SumPeriodAsync(SumFilter filter, Timestamp from, CancellationToken cancellationToken)
+    private async ValueTask<ShardSums> SumPeriodAsync(SumFilter filter, Timestamp from, Cut cut, CancellationToken cancellationToken)
     {
-        var (end, moment, newest) = (filter.EffectiveBefore ?? Timestamp.Max, _chain.Read(Moment.Of), default(ShardSums));
-        if (moment.Time < end)
-        {
-            (newest, moment) = await SumNewestAsync(filter, cancellationToken);
-        }
-
-        var closing = await BeforeAsync(end);
+        var (moment, newest) = cut;
+        var closing = await BeforeAsync(filter.EffectiveBefore ?? Timestamp.Max);
         if (closing.Sums.Count > filter.MostSums)
         {
             return closing;
@@ -56,34 +113,6 @@ internal sealed partial class ShardReads
                 == await DatedBeforeAsync(Timestamp.Max, moment.Size, cancellationToken)
                 ? newest
                 : await SumPastAsync(filter with { EffectiveBefore = date }, moment, cancellationToken);
-    }
-
-    private async ValueTask<(ShardSums Sums, Moment Moment)> SumNewestAsync(SumFilter filter, CancellationToken cancellationToken)
-    {
-        var accounts = _chain.Read(s => s.AccountNames);
-        if (accounts.CountOf(filter.Prefix) <= AccountsAtOnce)
-        {
-            return Sum();
-        }
-
-        await _copying.WaitAsync(cancellationToken);
-        try
-        {
-            return Sum();
-        }
-        finally
-        {
-            _copying.Release();
-        }
-
-        (ShardSums, Moment) Sum()
-        {
-            var byId = accounts.ById();
-            var (moment, copy) = _chain.Read(s => (Moment.Of(s), new TotalsCopy(s, byId, filter.Prefix)));
-            var sums = NewSums(filter);
-            copy.AddTo(sums);
-            return (new ShardSums(moment.Size, sums.ToList()), moment);
-        }
     }
 
     // If moment is null, the sum is taken at the block that is the newest when the look-up starts.
@@ -268,6 +297,11 @@ internal sealed partial class ShardReads
             }
         }
     }
+
+    /// <summary>The block after which a question is answered.</summary>
+    /// <param name="Moment">The shard after that block.</param>
+    /// <param name="Newest">The sums of all postings up to it; null if they were not added up.</param>
+    private readonly record struct Cut(Moment Moment, ShardSums? Newest);
 
     /// <summary>The shard after one of its blocks.</summary>
     /// <param name="Size">How many entries the tree has.</param>

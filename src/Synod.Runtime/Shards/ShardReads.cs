@@ -8,7 +8,8 @@ namespace Synod.Runtime;
 /// </summary>
 [SuppressMessage("Reliability", "CA1001", Justification = "As long as the shard lives; no wait handle of the semaphores is used.")]
 internal sealed partial class ShardReads(
-    ShardKey key, ShardChain chain, ChosenBlocks blocks, EarlierTransactions known, ILeadership leadership, TimeProvider time)
+    ShardKey key, ShardChain chain, ChosenBlocks blocks, EarlierTransactions known, ILeadership leadership, ShardPauses pauses,
+    TimeProvider time)
 {
     /// <summary>The most accounts or entries that one request looks at; the next page goes on from there.</summary>
     public const int MostLookedAt = 10_000;
@@ -17,6 +18,7 @@ internal sealed partial class ShardReads(
     private readonly ChosenBlocks _blocks = blocks;
     private readonly EarlierTransactions _earlier = known;
     private readonly ILeadership _leadership = leadership;
+    private readonly ShardPauses _pauses = pauses;
     private readonly TimeProvider _time = time;
 
     /// <summary>Which shard.</summary>

@@ -205,6 +205,7 @@ public class SurrogateTests
 
         var sums = Travelled(new ShardSums(7, [new AccountSum("", Account.Asset, 1, 2, 3)]));
         Assert.Equal((7ul, 3), (sums.Size, Assert.Single(sums.Sums).Credits));
+        Assert.Equal(new ShardSize(7, 2), Travelled(new ShardSize(7, 2)));
 
         var erasure = Travelled(new MetadataErasure(7, [1, 3]));
         Assert.Equal((7, 1, 3), (erasure.Entries, erasure.MissingAcceptors[0], erasure.MissingAcceptors[1]));
@@ -310,7 +311,7 @@ public class SurrogateTests
         Type[] elsewhere =
         [
             typeof(SubmitTransaction), typeof(TransactionBatch), typeof(CommandResults), typeof(ResultRun),
-            typeof(StepBatch), typeof(StepFacts),
+            typeof(StepBatch), typeof(StepFacts), typeof(ShardSize),
             typeof(StatementPage), typeof(LedgerView), typeof(CommandResult.Failed), typeof(AccountList),
             typeof(Past), typeof(PastAccounts), typeof(ShardSums), typeof(TransactionList), typeof(EventPage), typeof(ShardEvents),
             typeof(UnavailableException), typeof(OutcomeUnknownException), typeof(LedgerNotFoundException),

@@ -19,7 +19,7 @@ public class QuestionCodecTests
         AccountId.Parse("a"), new[] { AccountId.Parse("a") }, TransactionId.Parse("t"), new[] { TransactionId.Parse("t") },
         new ChainPlace(default, 1, 2), new DateRange(null, new Timestamp(5)), new Past(new Timestamp(5), [new ShardCut(1, 2, 3)]),
         new AccountFilter("a:", null), new SumFilter("a:", 1), new EventFilter("a:", EventKinds.Posted),
-        new TransactionFilter { Status = TransactionStatus.Voided }, new Timestamp(5), "Europe/Prague",
+        new TransactionFilter { Status = TransactionStatus.Voided }, new Timestamp(5), "Europe/Prague", new ShardSize(8, 2),
         BulkTransactions.ToBatch([new SubmitTransaction(
             TransactionId.Parse("t"), [new Transfer(AccountId.Parse("a"), AccountId.Parse("b"), new(1))], null, Metadata.None, default)]),
     ];

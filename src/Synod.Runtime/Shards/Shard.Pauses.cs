@@ -1,0 +1,32 @@
+namespace Synod.Runtime;
+
+/// <content>The loop during the <see cref="ShardPauses"/>.</content>
+public sealed partial class Shard
+{
+    private readonly ShardPauses _pauses;
+
+    /// <summary>Waits until no pause lasts. Meanwhile it confirms leadership for the reads that need no new block.</summary>
+    private async ValueTask SitOutPausesAsync(CancellationToken cancellationToken)
+    {
+        while (_pauses.IsPaused && !_draining)
+        {
+            if (_mailbox.TakeConfirmationsUpTo(_chain.State.HeadTimestamp) is not [_, ..] confirmations)
+            {
+                await _pauses.WaitAsync(cancellationToken);
+                continue;
+            }
+
+            try
+            {
+                await _proposer.ConfirmAsync(cancellationToken);
+            }
+            catch
+            {
+                _mailbox.PutBack(confirmations);
+                throw;
+            }
+
+            confirmations.ForEach(c => c.Done.TrySetResult());
+        }
+    }
+}
