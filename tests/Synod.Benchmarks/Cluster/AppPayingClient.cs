@@ -9,13 +9,12 @@ internal sealed class AppPayingClient : PayingClient
     /// <summary>Starts payments in a ledger that is there and has no accounts yet.</summary>
     /// <param name="store">The cluster, as the app takes it.</param>
     /// <param name="ledger">The ledger.</param>
-    /// <param name="pace">The least time from one payment to the next; null for none.</param>
-    public AppPayingClient(string store, string ledger, TimeSpan? pace = null)
+    public AppPayingClient(string store, string ledger)
     {
         Ledger = ledger;
         _app = ChildProgram.Start(
             ChildProgram.PathOf("tests/Synod.ClientApp", "Synod.ClientApp.dll"),
-            pace is { } least ? [store, ledger, "-", $"{least.TotalMilliseconds}"] : [store, ledger, "-"],
+            [store, ledger, "-"],
             line =>
             {
                 if (line.StartsWith("Paid ", StringComparison.Ordinal))

@@ -94,7 +94,7 @@ internal sealed class FaultBench(ClusterPlan plan, TextWriter output)
         Task.WhenAll(clients.Select(client => client.PayMoreAsync(Some))).WaitAsync(cancellationToken);
 
     /// <summary>The longest wait of the clients of a kind since it was last taken, in seconds.</summary>
-    public static double LongestOf<T>(List<PayingClient> clients)
+    private static double LongestOf<T>(List<PayingClient> clients)
         where T : PayingClient =>
         clients.OfType<T>().Max(client => client.TakeLongest().TotalSeconds);
 
@@ -143,7 +143,7 @@ internal sealed class FaultBench(ClusterPlan plan, TextWriter output)
     /// <param name="output">Gets the result.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>
     /// <exception cref="BenchmarkException">A payment was lost or counted twice, or the audit found a fault.</exception>
-    public static async Task CheckAsync(
+    private static async Task CheckAsync(
         List<PayingClient> clients, ServerAddress asked, string[] store, TextWriter output, CancellationToken cancellationToken)
     {
         var all = 0L;

@@ -1,81 +1,59 @@
 using System.Net;
-using System.Runtime.InteropServices;
-using Synod.Client;
 using Synod.Hosting;
 
 namespace Synod.Benchmarks;
 
-/// <summary>Three machines of <c>synod serve --machines</c> in child processes, each with its own loopback address and directory.</summary>
-internal sealed partial class BenchMachines : IAsyncDisposable
+/// <summary>Machines of <c>synod serve --machines</c> in child processes, each with its own address and directory.</summary>
+internal sealed class BenchMachines : IAsyncDisposable
 {
-    public const int Count = 3;
-
-    // Below the ports that the system hands out. The addresses are drawn at random, so that two runs do not meet.
+    // Below the ports that the system hands out.
+    public const int VotesPort = 21_081;
+    public const int SiloPort = 21_082;
+    public const int GatewayPort = 21_083;
     private const int ApiPort = 21_080;
-    private const int VotesPort = 21_081;
-    private const int SiloPort = 21_082;
-    private const int GatewayPort = 21_083;
-    private const int ProxyOffset = 10;
 
-    // Linux's values of SIGXFSZ, RLIMIT_FSIZE and SIG_IGN.
-    private const int FileSizeSignal = 25;
-    private const int FileSizeLimit = 1;
-    private const nint IgnoreSignal = 1;
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
+    private readonly MachinesPlan _plan;
     private readonly BenchDirectory _directory;
-    private readonly IPAddress[] _addresses;
-    private readonly ChildProgram?[] _programs = new ChildProgram?[Count];
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
-    private readonly CutProxy? _proxy;
+    private readonly ChildProgram?[] _programs;
 
-    private BenchMachines(string? parent, bool canFail)
+    private BenchMachines(MachinesPlan plan)
     {
-        _directory = BenchDirectory.Create(parent);
-        var (second, third) = ((byte)Random.Shared.Next(1, 255), (byte)Random.Shared.Next(256));
-        _addresses = [.. Enumerable.Range(1, Count).Select(last => new IPAddress([127, second, third, (byte)last]))];
+        (_plan, _directory, _programs) = (plan, BenchDirectory.Create(plan.Parent), new ChildProgram?[plan.Addresses.Count]);
+        Urls = [.. plan.Addresses.Select(address => new Uri($"http://{address}:{ApiPort}"))];
+        Health = new MachineHealth(Urls);
         PemCheckpointSigner.Create(KeyFile).Dispose();
-        if (canFail)
-        {
-            // Child processes inherit both settings. With the signal ignored, a write past the file size limit fails as on a full disk.
-            // With W^X off, the runtime maps no code through a file, which the limit would break.
-            SetSignal(FileSizeSignal, IgnoreSignal);
-            Environment.SetEnvironmentVariable("DOTNET_EnableWriteXorExecute", "0");
-            _proxy = new CutProxy(() => [.. _programs.Select(program => program is { HasEnded: false } ? program.Id : 0)]);
-            foreach (var (machine, address) in _addresses.Index())
-            {
-                _proxy.Forward(machine, new IPEndPoint(address, VotesPort + ProxyOffset), new IPEndPoint(address, VotesPort));
-                _proxy.Forward(machine, new IPEndPoint(address, SiloPort + ProxyOffset), new IPEndPoint(address, SiloPort));
-            }
-        }
     }
 
     /// <summary>The program that the solution's build makes.</summary>
     public static string Synod => ChildProgram.PathOf("src/Synod.Cli", "synod.dll");
 
+    public int Count => _programs.Length;
+
     /// <summary>The newest process of each machine.</summary>
     public IReadOnlyList<ChildProgram> Programs => [.. _programs.OfType<ChildProgram>()];
 
     /// <summary>The address of each machine's HTTP API.</summary>
-    public IReadOnlyList<Uri> Urls => [.. _addresses.Select(address => new Uri($"http://{address}:{ApiPort}"))];
+    public IReadOnlyList<Uri> Urls { get; }
 
-    /// <summary>The machines as <c>tests/Synod.ClientApp</c> takes them.</summary>
-    public string Gateways => string.Join(',', Urls.Select(url => $"{url}{GatewayPort}"));
+    public MachineHealth Health { get; }
 
-    /// <summary>Carries all connections between the machines.</summary>
-    public CutProxy Proxy => _proxy ?? throw new InvalidOperationException("These machines are connected directly.");
+    /// <summary>A machine that is not started again if it ends; null for none.</summary>
+    public int? KeptDown { get; set; }
+
+    /// <summary>How many processes were started in the place of one that had ended.</summary>
+    public int Restarts { get; private set; }
 
     private string KeyFile => Path.Combine(_directory.Root, "signing.key");
 
-    /// <summary>Starts the machines, and waits until all are ready.</summary>
-    /// <param name="parent">The parent of their directories; null for the system's place.</param>
-    /// <param name="canFail">True if connections are to be cut and disks to be filled.</param>
-    /// <param name="cancellationToken">Stops the waiting.</param>
-    public static async Task<BenchMachines> StartAsync(string? parent, bool canFail, CancellationToken cancellationToken)
+    /// <summary>Starts the machines, and waits until they are whole.</summary>
+    public static async Task<BenchMachines> StartAsync(MachinesPlan plan, CancellationToken cancellationToken)
     {
-        var machines = new BenchMachines(parent, canFail);
+        var machines = new BenchMachines(plan);
         try
         {
-            await machines.RecoverAsync(0, cancellationToken);
+            await machines.RecoverAsync(cancellationToken);
             return machines;
         }
         catch
@@ -85,47 +63,57 @@ internal sealed partial class BenchMachines : IAsyncDisposable
         }
     }
 
-    public string DataOf(int machine) => Path.Combine(_directory.Root, $"machine-{machine + 1}");
+    public IPEndPoint GatewayOf(int machine) => new(_plan.Addresses[machine], GatewayPort);
 
-    /// <summary>Makes every write of a machine's process to a file fail, or lets them succeed again.</summary>
-    public void SetDiskFull(int machine, bool isFull)
+    /// <summary>Waits until the machines are whole.</summary>
+    /// <exception cref="BenchmarkException">That takes more than three minutes.</exception>
+    public Task RecoverAsync(CancellationToken cancellationToken) => ExpectAsync(
+        Pause.UntilAsync(() => Health.AreWholeAsync(cancellationToken), cancellationToken), "The machines are not whole",
+        cancellationToken);
+
+    /// <summary>As <see cref="SuperviseAsync"/>, for three minutes at most.</summary>
+    /// <param name="task">The task.</param>
+    /// <param name="failure">The beginning of the error's message.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <exception cref="BenchmarkException">The time is over.</exception>
+    public async Task ExpectAsync(Task task, string failure, CancellationToken cancellationToken)
     {
-        if (_programs[machine] is { HasEnded: false } program)
+        try
         {
-            _ = SetLimit(program.Id, FileSizeLimit, [isFull ? 0 : ulong.MaxValue, ulong.MaxValue], 0);
+            await SuperviseAsync(task.WaitAsync(Patience, cancellationToken));
+        }
+        catch (TimeoutException)
+        {
+            var lines = Programs.Select(program => program.LastLines).Prepend($"{failure} after {Patience.TotalMinutes} minutes.");
+            throw new BenchmarkException(string.Join("\n\n", lines));
         }
     }
 
-    /// <summary>Restarts machines that end, as systemd would, until the witness reports all three ready and no acceptor warning.</summary>
-    /// <exception cref="BenchmarkException">That takes more than three minutes.</exception>
-    public async Task RecoverAsync(int witness, CancellationToken cancellationToken)
+    /// <summary>Waits for a task, and meanwhile starts machines that do not run, as systemd would. One call at a time.</summary>
+    public async Task SuperviseAsync(Task task)
     {
-        var client = new SynodClient(_http, new SynodClientOptions { Addresses = [Urls[witness]] });
-        using var looks = new PeriodicTimer(TimeSpan.FromMilliseconds(500));
-        for (var start = TimeProvider.System.GetTimestamp(); !await AreWholeAsync(client, cancellationToken);)
+        do
         {
-            if (TimeProvider.System.GetElapsedTime(start) > TimeSpan.FromMinutes(3))
-            {
-                throw Failure("The machines do not recover.");
-            }
-
             for (var machine = 0; machine < Count; machine++)
             {
-                if (_programs[machine] is null or { HasEnded: true })
+                if (machine != KeptDown && _programs[machine] is null or { HasEnded: true })
                 {
-                    var ended = _programs[machine];
-                    _programs[machine] = ChildProgram.Start(Synod, ArgumentsOf(machine));
-                    await (ended?.DisposeAsync() ?? default);
+                    await StartAsync(machine);
                 }
             }
-
-            await looks.WaitForNextTickAsync(cancellationToken);
         }
+        while (await Task.WhenAny(task, Pause.ForAsync(TimeSpan.FromMilliseconds(100), CancellationToken.None)) != task);
+
+        await task;
     }
 
-    /// <summary>An error with the last lines of each machine.</summary>
-    public BenchmarkException Failure(string message) =>
-        new(string.Join("\n\n", Programs.Select(program => program.LastLines).Prepend(message)));
+    /// <summary>Runs <c>synod audit</c> on the running machines.</summary>
+    /// <returns>Its output if it fails, and otherwise null.</returns>
+    public async Task<string?> AuditAsync(CancellationToken cancellationToken)
+    {
+        await using var audit = ChildProgram.Start(_plan.Program, ["audit", DataOf(0)]);
+        return await audit.WaitForExitAsync(cancellationToken) == 0 ? null : audit.LastLines;
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -134,40 +122,27 @@ internal sealed partial class BenchMachines : IAsyncDisposable
             await program.DisposeAsync();
         }
 
-        _proxy?.Dispose();
-        _http.Dispose();
+        Health.Dispose();
         _directory.Dispose();
     }
 
-    [LibraryImport("libc", EntryPoint = "signal")]
-    private static partial nint SetSignal(int signal, nint handler);
+    private string DataOf(int machine) => Path.Combine(_directory.Root, $"machine-{machine + 1}");
 
-    [LibraryImport("libc", EntryPoint = "prlimit")]
-    private static partial int SetLimit(int process, int resource, [In] ulong[] softAndHard, nint before);
-
-    private static async Task<bool> AreWholeAsync(SynodClient client, CancellationToken cancellationToken)
+    private async Task StartAsync(int machine)
     {
-        try
+        if (_programs[machine] is { } ended)
         {
-            var status = await client.ReadStatusAsync(cancellationToken);
-            return status.Processes.Count(process => process.Status == "ready" && process.Acceptors.All(one => one.Answers)) == Count
-                && !status.Warnings.Any(warning => warning.Contains("Acceptor", StringComparison.Ordinal));
+            Restarts++;
+            await ended.DisposeAsync();
         }
-        catch (SynodException)
-        {
-            return false;
-        }
-    }
 
-    private string[] ArgumentsOf(int machine)
-    {
-        var offset = _proxy is null ? 0 : ProxyOffset;
-        return
+        string[] arguments =
         [
-            "serve", "--machines", string.Join(',', _addresses.Select(address => $"{address}:{VotesPort + offset}")),
-            "--data", DataOf(machine), "--key", KeyFile, "--urls", $"http://{_addresses[machine]}:{ApiPort}",
-            "--advertise", $"{_addresses[machine]}:{SiloPort + offset}", "--machine-port", $"{VotesPort}", "--silo-port", $"{SiloPort}",
-            "--gateway-port", $"{GatewayPort}",
+            "serve", "--machines", string.Join(',', _plan.Addresses.Select(address => $"{address}:{VotesPort}")),
+            "--data", DataOf(machine), "--key", KeyFile, "--urls", $"http://{_plan.Addresses[machine]}:{ApiPort}",
+            "--advertise", $"{_plan.Addresses[machine]}", "--silo-port", $"{SiloPort}", "--gateway-port", $"{GatewayPort}",
         ];
+        _programs[machine] = ChildProgram.Start(
+            _plan.Program, arguments, line => _plan.Log?.Invoke($"machine {machine + 1}: {line}"), _plan.Launcher(machine));
     }
 }

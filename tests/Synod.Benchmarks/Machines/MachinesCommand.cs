@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Synod.Benchmarks;
 
-/// <summary><c>machines</c>: the throughput of three machines beside other deployments, and the waits while one of them fails.</summary>
+/// <summary><c>machines</c>: the throughput of three machines beside other deployments.</summary>
 internal static class MachinesCommand
 {
     private enum Deployment
@@ -36,42 +36,13 @@ internal static class MachinesCommand
             }
             else
             {
-                await using var machines = await BenchMachines.StartAsync(parent, canFail: false, stop);
+                var plan = new MachinesPlan(parent, BenchMachines.Synod, MachinesPlan.Loopback(3));
+                await using var machines = await BenchMachines.StartAsync(plan, stop);
                 await MeasureAsync(machines.Programs, () => UsageOf(machines.Programs), duration, output, stop);
             }
         });
-        command.Subcommands.Add(BuildFaults(directory));
+        command.Subcommands.Add(new FaultsCommand(directory).Build());
         return command;
-    }
-
-    private static Command BuildFaults(Option<string?> directory)
-    {
-        var rounds = LoadOptions.Of("--rounds", "How often each kind of failure happens.", 25);
-        var kinds = LoadOptions.Of("--kinds", "The kinds of failures.", Enum.GetValues<MachineFault>());
-        var json = LoadOptions.Of<string?>("--json", "A file for the result.", null);
-        var command = new Command("faults", "Eight clients of three machines while one after the other fails: counts, an audit, waits.")
-        {
-            directory, rounds, kinds, json,
-        };
-        command.SetAction(async (parsed, stop) =>
-        {
-            var output = parsed.InvocationConfiguration.Output;
-            await using var machines = await BenchMachines.StartAsync(parsed.GetValue(directory), canFail: true, stop);
-            var faults = Enumerable.Repeat(parsed.GetRequiredValue(kinds), parsed.GetValue(rounds)).SelectMany(round => round).ToArray();
-            var waits = await new MachineFaultBench(machines, output).RunAsync(faults, stop);
-            await output.WriteLineAsync("failure   times  median and longest wait in seconds: HTTP, gateway, at the return");
-            foreach (var kind in waits.GroupBy(wait => wait.Fault))
-            {
-                await output.WriteLineAsync(
-                    $"{kind.Key,-9} {kind.Count(),5}  {Both(kind.Select(w => w.HttpSeconds))}  {Both(kind.Select(w => w.GatewaySeconds))}  "
-                    + Both(kind.Select(w => w.ReturnSeconds)));
-            }
-
-            await JsonFile.WriteAsync(parsed.GetValue(json), waits, stop);
-        });
-        return command;
-
-        static string Both(IEnumerable<double> seconds) => $"{seconds.Order().ElementAt(seconds.Count() / 2),5:0.0} {seconds.Max(),5:0.0}";
     }
 
     private static ResourceUsage UsageOf(IReadOnlyList<ChildProgram> programs) => programs.Select(program => program.Usage()).Aggregate(

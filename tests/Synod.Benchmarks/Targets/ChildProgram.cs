@@ -30,12 +30,13 @@ internal sealed partial class ChildProgram : IAsyncDisposable
     private readonly TaskCompletionSource<ServerAddress> _listens = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _disposed;
 
-    private ChildProgram(string program, IEnumerable<string> arguments, Action<string>? read)
+    private ChildProgram(string program, IEnumerable<string> arguments, Action<string>? read, string[] launcher)
     {
         _read = read;
+        string[] words = [.. launcher, "dotnet", program, .. arguments];
         _process = new Process
         {
-            StartInfo = new ProcessStartInfo("dotnet", [program, .. arguments])
+            StartInfo = new ProcessStartInfo(words[0], words[1..])
             {
                 RedirectStandardInput = true,
                 RedirectStandardOutput = true,
@@ -76,14 +77,16 @@ internal sealed partial class ChildProgram : IAsyncDisposable
     /// <param name="program">Its path.</param>
     /// <param name="arguments">Its arguments.</param>
     /// <param name="read">Gets every line that it prints.</param>
-    public static ChildProgram Start(string program, IEnumerable<string> arguments, Action<string>? read = null) =>
-        new(program, arguments, read);
+    /// <param name="launcher">The words before <c>dotnet</c>: programs that replace themselves by it, such as <c>env</c>.</param>
+    public static ChildProgram Start(
+        string program, IEnumerable<string> arguments, Action<string>? read = null, string[]? launcher = null) =>
+        new(program, arguments, read, launcher ?? []);
 
     /// <summary>Starts a server and waits until it listens.</summary>
     public static async Task<ChildProgram> StartServerAsync(
         string program, IEnumerable<string> arguments, CancellationToken cancellationToken)
     {
-        var server = new ChildProgram(program, arguments, read: null);
+        var server = new ChildProgram(program, arguments, read: null, launcher: []);
         try
         {
             await server._listens.Task.WaitAsync(cancellationToken);
@@ -111,6 +114,20 @@ internal sealed partial class ChildProgram : IAsyncDisposable
 
     /// <summary>Sends a signal to any process; false if there is none.</summary>
     public static bool TrySend(int process, ProcessSignal signal) => SendSignal(process, (int)signal) == 0;
+
+    /// <summary>Writes a line to its standard input.</summary>
+    /// <exception cref="BenchmarkException">The process has ended.</exception>
+    public void WriteLine(string line)
+    {
+        try
+        {
+            _process.StandardInput.WriteLine(line);
+        }
+        catch (IOException)
+        {
+            throw Ended();
+        }
+    }
 
     /// <summary>Ends its standard input.</summary>
     public void EndInput() => _process.StandardInput.Close();
