@@ -1,4 +1,5 @@
 using System.Net;
+using Orleans.Configuration;
 using Synod.Hosting;
 using Synod.Runtime;
 using Synod.Storage.Memory;
@@ -12,6 +13,7 @@ public sealed class DecidedMembershipTests
 
     private readonly ISlotStore?[] _votes = [new MemorySlotStore(), new MemorySlotStore(), new MemorySlotStore()];
     private readonly Dictionary<string, TimeSpan> _ages = [];
+    private readonly ClusterMembershipOptions _orleans = new();
 
     [Fact]
     public async Task A_row_is_read_by_another_silo_as_it_was_written_and_each_write_is_one_version()
@@ -90,7 +92,24 @@ public sealed class DecidedMembershipTests
     }
 
     [Fact]
-    public async Task Without_a_majority_a_call_waits_until_its_silo_leaves()
+    public async Task A_silo_reads_only_the_newest_suspicion_of_another_living_silo()
+    {
+        var table = NewTable();
+        MembershipEntry[] entries = [.. Enumerable.Range(1, 5).Select(Entry)];
+        entries[3].Status = SiloStatus.Dead;
+        Array.ForEach([1, 2, 3, 0], by => entries[4].AddSuspector(entries[by].SiloAddress, Noon));
+        foreach (var entry in entries)
+        {
+            await table.InsertRow(entry, (await table.ReadAll()).Version.Next());
+        }
+
+        var suspected = (await table.ReadRow(entries[4].SiloAddress)).Members[0].Item1;
+
+        Assert.Equal(entries[2].SiloAddress, Assert.Single(suspected.SuspectTimes!).Item1);
+    }
+
+    [Fact]
+    public async Task Without_a_majority_a_call_waits_until_its_silo_leaves_and_then_nothing_is_gossiped()
     {
         (_votes[0], _votes[1]) = (null, null);
         using var leaving = new CancellationTokenSource();
@@ -100,6 +119,7 @@ public sealed class DecidedMembershipTests
         await leaving.CancelAsync();
 
         Assert.True(await insert.WaitAsync(TimeSpan.FromMinutes(1)));
+        Assert.False(_orleans.UseLivenessGossip);
     }
 
     private static MembershipEntry Entry(int number) => new()
@@ -125,5 +145,5 @@ public sealed class DecidedMembershipTests
 
             return Task.FromResult<IReadOnlyDictionary<string, TimeSpan>>(_ages);
         },
-        leaving);
+        Entry(1).SiloAddress, _orleans, TimeProvider.System, leaving);
 }
