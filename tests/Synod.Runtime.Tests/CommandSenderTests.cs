@@ -46,6 +46,21 @@ public class CommandSenderTests
     }
 
     [Fact]
+    public async Task A_lost_copy_whose_term_is_over_is_not_waited_for()
+    {
+        await using var bank = await StartAsync();
+        Assert.IsType<CommandResult.Done>(await bank.SubmitAsync(Pay("in-term-1", null, (On(0, 0), On(0, 2), 1))));
+        Assert.IsType<CommandResult.Done>(await bank.SubmitAsync(Pay("in-term-2", null, (On(0, 0), On(0, 2), 1)), bank.NewLedger()));
+        var link = new Link(bank, loses: 1);
+
+        var result = Assert.Single(await PassAsync(bank, link.Sender.SubmitAsync([Covered], new Validity(1), default)));
+
+        Assert.IsType<OutcomeUnknownException>(Assert.IsType<CommandResult.Failed>(result).Why);
+        Assert.True((await bank.Shards[0].HeadAsync(default)).Timestamp < link.Sent[0].NotAfter);
+        Assert.IsType<CommandResult.Failed>(Assert.Single(await bank.Shards[0].SubmitAsync([Covered], link.Sent[0], default)));
+    }
+
+    [Fact]
     public async Task A_shard_that_only_says_that_it_moves_has_executed_nothing()
     {
         await using var bank = await StartAsync();

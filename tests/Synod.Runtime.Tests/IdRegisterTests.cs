@@ -79,7 +79,7 @@ public class IdRegisterTests
 
         var result = Assert.Single(await bank.Shards[1].SubmitAsync([Local("u", 1)], default, default));
 
-        Assert.True(ClaimedIds.IsTermOver(result));
+        Assert.True(CommandSender.IsTermOver(result));
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public class IdRegisterTests
 
         Assert.Equal(UnavailableReason.Overloaded, Assert.IsType<UnavailableException>(kept.Why).Reason);
         Assert.IsType<CommandResult.Done>(await bank.SubmitAsync(Local("t", 2)));
-        Assert.True(ClaimedIds.IsTermOver(Assert.Single(await bank.Shards[1].SubmitAsync([Local("t", 1)], new Validity(1), default))));
+        Assert.True(CommandSender.IsTermOver(Assert.Single(await bank.Shards[1].SubmitAsync([Local("t", 1)], new Validity(1), default))));
     }
 
     [Fact]

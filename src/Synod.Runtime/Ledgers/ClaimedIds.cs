@@ -12,10 +12,6 @@ internal sealed class ClaimedIds(IIdRegister register, IdClaim claim, IReadOnlyL
     /// <summary>Goes to the homes with the commands.</summary>
     public Validity Validity => new(claim.Term);
 
-    /// <summary>True if a home has not executed a command, since its id was claimed in an older term.</summary>
-    public static bool IsTermOver(CommandResult result) =>
-        result is CommandResult.Failed { Why: UnavailableException { Reason: UnavailableReason.TermOver } };
-
     /// <summary>Releases the ids when no command was sent.</summary>
     public Task ReleaseUnusedAsync() =>
         SendAsync(new IdRelease(claim.Term, claim.Number, new ulong[claim.Heights.Count], [], IsTermOver: false));
@@ -37,7 +33,7 @@ internal sealed class ClaimedIds(IIdRegister register, IdClaim claim, IReadOnlyL
             }
 
             areDone = false;
-            isTermOver |= IsTermOver(results[command]);
+            isTermOver |= CommandSender.IsTermOver(results[command]);
             if (results[command] is CommandResult.Failed { Why: OutcomeUnknownException })
             {
                 unknown.Add(row);

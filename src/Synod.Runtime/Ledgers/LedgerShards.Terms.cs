@@ -45,7 +45,7 @@ public sealed partial class LedgerShards
         for (var i = 0; i < results.Count; i++)
         {
             if (CommandResults.AnswerOf(results, i).From is CommandResult result
-                && (ClaimedIds.IsTermOver(result) || (left is not null && result is CommandResult.Refused)))
+                && (CommandSender.IsTermOver(result) || (left is not null && result is CommandResult.Refused)))
             {
                 (left ??= []).Add(i);
             }

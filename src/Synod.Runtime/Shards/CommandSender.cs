@@ -5,7 +5,8 @@ namespace Synod.Runtime;
 /// </summary>
 /// <remarks>
 /// A lost copy may still be on its way. So a refusal of a later copy is no refusal of the command: its outcome is unknown. Each copy has a
-/// time after which the shard does not execute it, and "unknown" is answered only after that time. A repeat then gets a final answer.
+/// time after which the shard does not execute it, and "unknown" is answered only after that time, or after the copy's term. A repeat
+/// then gets a final answer.
 /// </remarks>
 /// <param name="shard">The shard, which is asked for its time.</param>
 /// <param name="send">Sends one copy. The result is null if the copy or its answer was lost.</param>
@@ -34,7 +35,12 @@ public sealed class CommandSender(
             return results;
         }
 
-        await OutliveAsync(lost, cancellationToken);
+        // The lost copy has the same term. If that is over, the copy cannot take effect any more.
+        if (!results.All(IsTermOver))
+        {
+            await OutliveAsync(lost, cancellationToken);
+        }
+
         var unknown = new CommandResult.Failed(new OutcomeUnknownException(
             $"An answer of shard {shard.Key} was lost, and the command may have taken effect: repeat it with the same id to learn."));
         return [.. commands.Zip(results, (command, result) => result is CommandResult.Done || IsFinal(command, result) ? result : unknown)];
@@ -90,6 +96,10 @@ public sealed class CommandSender(
             await Task.Delay(Pause, time, cancellationToken);
         }
     }
+
+    /// <summary>True if a home has not executed a command, since its id was claimed in an older term.</summary>
+    internal static bool IsTermOver(CommandResult result) =>
+        result is CommandResult.Failed { Why: UnavailableException { Reason: UnavailableReason.TermOver } };
 
     private static bool IsWorthAnotherCopy(CommandResult result) =>
         result is CommandResult.Failed { Why: UnavailableException { Reason: UnavailableReason.Draining or UnavailableReason.TooLate } };
