@@ -34,7 +34,7 @@ public abstract record Answer
     }
 
     /// <summary>The state of several accounts at the same moment.</summary>
-    /// <param name="Accounts">The totals of each; null for an unknown account.</param>
+    /// <param name="Accounts">The totals of each; null for an unknown account. Sums have only the posted totals.</param>
     public sealed record OfAccounts(IReadOnlyList<Totals?> Accounts) : Answer
     {
         /// <inheritdoc/>

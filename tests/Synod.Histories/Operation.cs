@@ -33,6 +33,14 @@ public abstract record Operation
         public override string ToString() => $"read accounts {string.Join(", ", Ids)}";
     }
 
+    /// <summary>A read of the sums, with a group for each account.</summary>
+    /// <param name="Ids">All accounts that the sums can have.</param>
+    public sealed record ReadSums(IReadOnlyList<AccountId> Ids) : Operation
+    {
+        /// <inheritdoc/>
+        public override string ToString() => $"add up {string.Join(", ", Ids)}";
+    }
+
     /// <summary>A strong read of a transaction.</summary>
     /// <param name="Id">The transaction.</param>
     public sealed record ReadTransaction(TransactionId Id) : Operation

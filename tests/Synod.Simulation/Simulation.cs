@@ -134,6 +134,8 @@ public sealed class Simulation : IDisposable
             {
                 StrayOnOneSilo(client => client.RunSteps(transfers: 64, _deployment.ServerNames[0]));
             }
+
+            SumWhilePaying();
         }
     }
 
@@ -193,6 +195,12 @@ public sealed class Simulation : IDisposable
         {
             clients = [.. clients, NewClient()];
             clients[^1].RunSale(_deployment.Erasures);
+        }
+        else if (_options.Seed % 16 == 10)
+        {
+            var others = clients;
+            clients = [.. clients, NewClient()];
+            clients[^1].RunSums(() => others.All(c => c.IsDone), Client.Leisure);
         }
 
         _world.RunUntil(() => clients.All(c => c.IsDone), _world.Now + SafetyLimit);
@@ -289,6 +297,38 @@ public sealed class Simulation : IDisposable
             _world.RunUntil(() => client.IsDone, _world.Now + SafetyLimit);
             Require(() => _deployment.Ledger.FindLeftover() is null, "A part of a reservation does not reach the other shard.");
         }
+    }
+
+    // A phase of its own, with a history of its own: under all faults, few payments overlap with a sum.
+    private void SumWhilePaying()
+    {
+        if (_topology is not { Shards: > 1, ChangesSets: false } || _options.Seed % 2 == 0 || _world.Failure is not null)
+        {
+            return;
+        }
+
+        var random = _world.Random.Fork();
+        var group = new AccountGroup(_groups.Count + 1, _topology.Layout, random, hasExpiries: false);
+        var calls = new List<RecordedCall>();
+        var (opener, payer, reader, last) = (NewClientOfGroup(), NewClientOfGroup(), NewClientOfGroup(), NewClientOfGroup());
+        opener.RunOpenings(group);
+        Require(() => opener.IsDone, "Accounts are not opened although all is well.");
+
+        _deployment.Afflict(FaultMix.None with { LongDelay = _faults.LongDelay, SlowStore = _faults.SlowStore });
+        payer.RunRing(group, payments: 16, random.Pick(_deployment.ServerNames));
+        reader.RunSums(() => payer.IsDone, Client.Hurry, random.Pick(_deployment.ServerNames));
+        _world.RunUntil(() => reader.IsDone, _world.Now + SafetyLimit);
+        _deployment.Afflict(FaultMix.None);
+        Require(() => reader.IsDone, "Payments beside a reader of sums do not end although all is well.");
+
+        last.RunLastSums(group);
+        Require(() => last.IsDone, "Payments or sums are not answered although all is well.");
+        if (_world.Failure is null)
+        {
+            new HistoryChecker(calls, _deployment).CheckLinearizability();
+        }
+
+        Client NewClientOfGroup() => new(_world, _deployment, ++_clients, [group], calls, _receipts);
     }
 
     private void Rest(string when)

@@ -26,6 +26,7 @@ internal sealed record Evidence(IReadOnlyList<Fact> Shown, IReadOnlyList<Fact> D
     {
         (Operation.ReadAccount read, Answer.OfAccount seen) => When(seen.Totals is not null, Opened(read.Id)),
         (Operation.ReadAccounts read, Answer.OfAccounts seen) => OfReads(read.Ids, seen.Accounts),
+        (Operation.ReadSums read, Answer.OfAccounts seen) => OfReads(read.Ids, seen.Accounts),
         (Operation.ReadTransaction read, Answer.OfTransaction seen) => OfRead(read.Id, seen.Facts),
 
         // A change that sets the current values creates no revision, so a repeat proves only that the account is open.

@@ -57,6 +57,7 @@ public sealed class LedgerModel : IModel<LedgerState, Operation, Answer>
         {
             Operation.ReadAccount read => (new Answer.OfAccount(Find(state, read.Id)?.Totals), state),
             Operation.ReadAccounts read => (new Answer.OfAccounts([.. read.Ids.Select(id => Find(state, id)?.Totals)]), state),
+            Operation.ReadSums read => (new Answer.OfAccounts([.. read.Ids.Select(id => PostedOf(Find(state, id)))]), state),
             Operation.ReadTransaction read => (new Answer.OfTransaction(Find(state, read.Id)?.Facts), state),
             Operation.Do { Command: OpenAccount open } => Open(state, open),
             Operation.Do { Command: ChangeAccount change } => Change(state, change),
@@ -79,6 +80,8 @@ public sealed class LedgerModel : IModel<LedgerState, Operation, Answer>
             (Operation.ReadAccount read, Answer.OfAccount seen) => HasPassed(state, read.Id, seen.Totals),
             (Operation.ReadAccounts read, Answer.OfAccounts seen) =>
                 read.Ids.Zip(seen.Accounts).Any(pair => HasPassed(state, pair.First, pair.Second)),
+            (Operation.ReadSums read, Answer.OfAccounts seen) =>
+                read.Ids.Zip(seen.Accounts).Any(pair => HasPassed(state, pair.First, pair.Second)),
             (Operation.ReadTransaction read, Answer.OfTransaction { Facts: var seen }) => Find(state, read.Id) is { Facts: var facts }
                 && (seen is null || HasEnded(facts, seen) || (facts.ReversedBy is not null && seen.ReversedBy is null)),
             (Operation.Do { Command: var command }, Answer.Done { IsRepeat: false }) => HasHappened(state, command),
@@ -89,6 +92,9 @@ public sealed class LedgerModel : IModel<LedgerState, Operation, Answer>
     }
 
     private static (Answer Answer, LedgerState Next) Refuse(LedgerState state, RefusalCode code) => (Refusals[(int)code], state);
+
+    private static Totals? PostedOf(KnownAccount? account) =>
+        account is null ? null : account.Totals with { DebitsPending = Amount.Zero, CreditsPending = Amount.Zero };
 
     private KnownAccount? Find(LedgerState state, AccountId id) => state.Accounts[_accounts[id]];
 

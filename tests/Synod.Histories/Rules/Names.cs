@@ -9,6 +9,7 @@ internal static class Names
     {
         Operation.ReadAccount read => [read.Id],
         Operation.ReadAccounts read => read.Ids,
+        Operation.ReadSums read => read.Ids,
         Operation.Do { Command: OpenAccount open } => [open.Id],
         Operation.Do { Command: ChangeAccount change } => [change.Id],
         Operation.Do { Command: SubmitTransaction submit } => submit.Transfers.SelectMany(t => new[] { t.Debit, t.Credit }),

@@ -124,6 +124,14 @@ internal static class RegisterBugs
         },
         new()
         {
+            Name = "lost-copy-not-waited-for",
+            Checker = AcknowledgedOnce,
+            MaxSeeds = 200,
+            Harm = "After any failure \"unknown\" is answered at once, and the lost copy takes effect when a repeat may have been refused.",
+            Edits = [new(Sender, "!results.All(IsTermOver)", "!results.All(r => r is CommandResult.Failed)")],
+        },
+        new()
+        {
             Name = "copy-outlives-its-time",
             Checker = AcknowledgedOnce,
             MaxSeeds = 500,

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Synod.Ledger;
 using Synod.Runtime;
@@ -6,7 +7,7 @@ namespace Synod.Simulation;
 
 /// <summary>
 /// A shard as the front of a silo sees it. Commands go through a <see cref="CommandSender"/>, and a copy may be given up as lost or unknown
-/// although it has arrived or arrives later. Questions go straight to the shard.
+/// although it has arrived or arrives later. The first step of sums may be delayed. Other questions go straight to the shard.
 /// </summary>
 public class DistantShard : DispatchProxy
 {
@@ -21,10 +22,13 @@ public class DistantShard : DispatchProxy
     }
 
     /// <inheritdoc/>
+    [SuppressMessage("Reliability", "CA2012", Justification = "The proxy's caller unboxes the ValueTask, and awaits it once.")]
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => (targetMethod!.Name, args) switch
     {
         (nameof(IShard.SubmitAsync), [IReadOnlyList<Command> commands, .., CancellationToken token]) =>
             new ValueTask<IReadOnlyList<CommandResult>>(_link.SubmitAsync(commands, args[1] as Validity? ?? default, token)),
+        (nameof(IShard.AskAsync), [ShardQuestion<ShardSize> question, CancellationToken token]) =>
+            new ValueTask<ShardSize>(_link.MeasureAsync(question, token)),
         _ => targetMethod.Invoke(_link.Shard, BindingFlags.DoNotWrapExceptions, null, args, null),
     };
 
@@ -34,6 +38,10 @@ public class DistantShard : DispatchProxy
 
         // The results of lost copies that have arrived, by the list that was sent.
         private readonly List<(IReadOnlyList<Command> Commands, Task<IReadOnlyList<CommandResult>> Results)> _arrived = [];
+
+        // When the sender answered, and what, by the list that was sent.
+        private readonly Dictionary<IReadOnlyList<Command>, (TimeSpan At, IReadOnlyList<CommandResult> Results)> _answers =
+            new(ReferenceEqualityComparer.Instance);
 
         // True after a lost copy: the next one often finds the shard overloaded.
         private bool _hasLost;
@@ -47,6 +55,7 @@ public class DistantShard : DispatchProxy
             IReadOnlyList<Command> commands, Validity validity, CancellationToken token)
         {
             var results = await Sender.SubmitAsync(commands, validity, token);
+            _answers[commands] = (world.Now, results);
             foreach (var copy in _arrived.FindAll(copy => ReferenceEquals(copy.Commands, commands)))
             {
                 results = [.. results.Zip(await copy.Results, (told, lost) =>
@@ -54,6 +63,16 @@ public class DistantShard : DispatchProxy
             }
 
             return results;
+        }
+
+        public async Task<ShardSize> MeasureAsync(ShardQuestion<ShardSize> question, CancellationToken token)
+        {
+            if (_random.Chance(2 * faults().LongDelay))
+            {
+                await process.PassAsync(TimeSpan.FromSeconds(_random.Fraction()));
+            }
+
+            return await shard.AskAsync(question, token);
         }
 
         private async Task<IReadOnlyList<CommandResult>?> SendAsync(
@@ -73,18 +92,38 @@ public class DistantShard : DispatchProxy
 
             var delay = _random.Chance(0.2) ? TimeSpan.Zero : 1.5 * options.CommandLifetime * _random.Fraction();
             world.Log($"{process} gives up a copy for {shard.Key}, which arrives after {delay.TotalSeconds:0.000} s");
+            var sent = world.Now;
+            var isLost = _hasLost = _random.Chance(0.7);
             process.Run(async () =>
             {
                 await process.PassAsync(delay);
+
+                // Only a lost copy binds the sender. The margin allows for timers, which round down.
+                var toldEarly = isLost && _answers.TryGetValue(commands, out var answer)
+                    && answer.At >= sent && answer.At < sent + (0.99 * options.CommandLifetime) ? answer.Results : [];
                 var results = shard.SubmitAsync(commands, validity, CancellationToken.None).AsTask();
                 _arrived.Add((commands, results));
-                if ((await results).OfType<CommandResult.Done>().Any(done => !done.IsRepeat && done.Place.Timestamp > validity.NotAfter))
-                {
-                    throw new SimulationFailedException(Checkers.AcknowledgedOnce, $"{shard.Key} has executed a copy after its time.");
-                }
+                CheckLateCopy(await results, validity, toldEarly);
             });
-            _hasLost = _random.Chance(0.7);
-            return _hasLost ? null : AllFailed(commands, new OutcomeUnknownException("The acceptors did not decide in time."));
+            return isLost ? null : AllFailed(commands, new OutcomeUnknownException("The acceptors did not decide in time."));
+        }
+
+        /// <param name="results">The copy's results.</param>
+        /// <param name="validity">Its conditions.</param>
+        /// <param name="toldEarly">The sender's answer, if that came before the copy arrived and before its time was over.</param>
+        private void CheckLateCopy(IReadOnlyList<CommandResult> results, Validity validity, IReadOnlyList<CommandResult> toldEarly)
+        {
+            if (results.OfType<CommandResult.Done>().Any(done => !done.IsRepeat && done.Place.Timestamp > validity.NotAfter))
+            {
+                throw new SimulationFailedException(Checkers.AcknowledgedOnce, $"{shard.Key} has executed a copy after its time.");
+            }
+
+            if (toldEarly.Zip(results).Any(pair =>
+                pair is (CommandResult.Failed { Why: OutcomeUnknownException }, CommandResult.Done { IsRepeat: false })))
+            {
+                throw new SimulationFailedException(
+                    Checkers.AcknowledgedOnce, $"{shard.Key} has executed a lost copy for which its sender did not wait.");
+            }
         }
 
         private static CommandResult[] AllFailed(IReadOnlyList<Command> commands, Exception why) =>

@@ -21,8 +21,9 @@ internal sealed class AccountGroup
 
         // With a second part, an account is mostly on another shard than it would be by its whole id.
         var rest = layout.Together is null ? "" : ":a";
+        Prefix = string.Create(CultureInfo.InvariantCulture, $"g{number}.");
         var names = Enumerable.Range(0, 1000)
-            .Select(i => AccountId.Parse(string.Create(CultureInfo.InvariantCulture, $"g{number}.{i}{rest}"))).ToArray();
+            .Select(i => AccountId.Parse(string.Create(CultureInfo.InvariantCulture, $"{Prefix}{i}{rest}"))).ToArray();
         Accounts =
         [
             .. Enumerable.Range(0, IsSpread ? 4 : 3).Select(account =>
@@ -39,6 +40,9 @@ internal sealed class AccountGroup
 
     /// <summary>True if reservations of it may expire. Time is not in the model of histories, so its history is not judged.</summary>
     public bool HasExpiries { get; }
+
+    /// <summary>The prefix of its accounts' ids, which no other account has.</summary>
+    public string Prefix { get; }
 
     public IReadOnlyList<AccountId> Accounts { get; }
 

@@ -1,0 +1,60 @@
+using static Synod.SeededBugs.Checkers;
+
+namespace Synod.SeededBugs;
+
+/// <summary>Synod.Runtime: sums of one instant over several shards.</summary>
+internal static class SumBugs
+{
+    private const string Reader = "src/Synod.Runtime/Questions/SumAccounts.cs";
+    private const string Reads = "src/Synod.Runtime/Shards/ShardReads.Sums.cs";
+    private const string Pauses = "src/Synod.Runtime/Shards/ShardPauses.cs";
+
+    public static IReadOnlyList<SeededBug> All { get; } =
+    [
+        new()
+        {
+            Name = "sizes-not-compared",
+            Checker = Linearizable,
+            MaxSeeds = 200,
+            FirstSeed = 27,
+            Harm = "A shard that has grown since step 1 is added up all the same, and a payment counts without the one before it.",
+            Edits =
+            [
+                new(Reads, "cut.Moment.Size == size.Entries", "cut.Moment.Size >= size.Entries"),
+                new(Reads, "expected.Entries == s.TreeSize", "expected.Entries <= s.TreeSize"),
+            ],
+        },
+        new()
+        {
+            Name = "second-step-not-confirmed",
+            Checker = Linearizable,
+            MaxSeeds = 500,
+            FirstSeed = 17,
+            Harm = "A deposed leader finds its size unchanged, though its successor has made blocks.",
+            Edits =
+            [
+                new(
+                    Reads,
+                    "await ReadyAsync(ReadConsistency.Strong, cancellationToken);\n        var cut",
+                    "await ReadyAsync(ReadConsistency.Local, cancellationToken);\n        var cut"),
+            ],
+        },
+        new()
+        {
+            Name = "holds-not-resolved-for-sums",
+            Checker = Linearizable,
+            MaxSeeds = 200,
+            Harm = "A decided transaction counts at its home, and not on the shard that still holds its leg.",
+            Edits = [new(Reader, "await Task.WhenAll(shards.Select(shard => ResolveAsync(ledger, shard, cancellationToken)));", "")],
+        },
+        new()
+        {
+            Name = "pause-never-ends",
+            Checker = Progress,
+            MaxSeeds = 500,
+            FirstSeed = 27,
+            Harm = "A reader fails between its two steps, and the shards that it has paused never make a block again.",
+            Edits = [new(Pauses, "pause.Length - time.GetElapsedTime(pause.Start)", "pause.Length")],
+        },
+    ];
+}
