@@ -11,13 +11,14 @@ internal static class LoadCommand
         var target = new TargetOptions();
         var url = LoadOptions.Of<string?>("--url", "The address of a running server, instead of starting one.", null);
         var restart = LoadOptions.Of("--restart", "Afterwards restarts the server on its store, and measures how long that takes.", false);
+        var sums = LoadOptions.Of("--sums", "One more reader asks for the sums of all accounts without end.", false);
         var json = LoadOptions.Of<string?>("--json", "A file for the result.", null);
-        var command = new Command("load", "Sends one load and measures it.") { url, restart, json };
+        var command = new Command("load", "Sends one load and measures it.") { url, restart, sums, json };
         target.AddTo(command);
         load.AddTo(command);
         command.SetAction(async (parsed, stop) =>
         {
-            var plan = load.Read(parsed);
+            var plan = load.Read(parsed) with { Sums = parsed.GetValue(sums) };
             await using var sink = parsed.GetValue(url) is { } address
                 ? target.At(parsed, plan, address)
                 : await target.StartAsync(parsed, plan, stop);

@@ -9,7 +9,7 @@ using System.Text.Json;
 namespace Synod.Benchmarks;
 
 /// <summary>A server over HTTP: one that this process starts with a fresh store, or one that runs already.</summary>
-internal sealed class HttpTarget : ILoadTarget
+internal sealed class HttpTarget : ISumsTarget
 {
     private const int AccountsInARead = 100;
     private readonly TransferMix _mix;
@@ -105,6 +105,12 @@ internal sealed class HttpTarget : ILoadTarget
     public ILoadConnection Connect() => new Connection(this);
 
     public ResourceUsage? Usage() => _server?.Usage() ?? _usage?.Invoke();
+
+    public async Task ReadSumsAsync(CancellationToken cancellationToken)
+    {
+        using var read = await _http.GetAsync(At("/balances"), cancellationToken);
+        await ThrowUnlessAsync(read, read.IsSuccessStatusCode, cancellationToken);
+    }
 
     public async Task<TotalsSum> SumTotalsAsync(CancellationToken cancellationToken)
     {

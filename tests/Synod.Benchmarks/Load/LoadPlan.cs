@@ -49,6 +49,9 @@ internal sealed record LoadPlan
     /// <summary>Transactions in a request.</summary>
     public int Batch { get; init; } = 1;
 
+    /// <summary>True if one more reader asks for sums without end.</summary>
+    public bool Sums { get; init; }
+
     public int Accounts { get; init; } = 10_000;
 
     public Distribution Distribution { get; init; }

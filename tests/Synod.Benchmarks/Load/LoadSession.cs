@@ -24,13 +24,16 @@ internal sealed class LoadSession(ILoadTarget target, LoadPlan plan) : IDisposab
         var (first, phase) = (Next, new LoadPhase(plan, _connections, Next, end, duration));
         var (usage, own) = (target.Usage(), Usage.Own());
         var started = Stopwatch.GetTimestamp();
-        await phase.RunAsync(cancellationToken);
+        var sending = phase.RunAsync(cancellationToken);
+        var summing = plan.Sums ? Task.Run(() => ReadSumsAsync(sending, cancellationToken), cancellationToken) : null;
+        await sending;
         var took = Stopwatch.GetElapsedTime(started);
         var (usageAfter, ownAfter) = (target.Usage(), Usage.Own());
         (Next, Tally) = (phase.Next, Tally + phase.Tally);
         return new LoadMeasurement(phase.Tally.Created, took, phase.Latencies)
         {
             CrossShard = CrossShardBelow(Next) - CrossShardBelow(first),
+            Sums = summing is null ? null : await summing,
             Cpu = usageAfter?.Cpu - usage?.Cpu,
             ClientCpu = ownAfter.Cpu - own.Cpu,
             Memory = usageAfter?.Memory,
@@ -63,6 +66,22 @@ internal sealed class LoadSession(ILoadTarget target, LoadPlan plan) : IDisposab
         {
             connection.Dispose();
         }
+    }
+
+    /// <summary>Asks for sums, one after the other, until the load is sent.</summary>
+    /// <returns>Their latencies.</returns>
+    private async Task<LatencyHistogram> ReadSumsAsync(Task sending, CancellationToken cancellationToken)
+    {
+        var source = target as ISumsTarget ?? throw new BenchmarkException($"The target {target.Name} has no sums.", ExitCode.Usage);
+        var latencies = new LatencyHistogram();
+        while (!sending.IsCompleted)
+        {
+            var started = Stopwatch.GetTimestamp();
+            await source.ReadSumsAsync(cancellationToken);
+            latencies.Add(Stopwatch.GetElapsedTime(started));
+        }
+
+        return latencies;
     }
 
     private long CrossShardBelow(long number) => (long)(number * plan.CrossShardPercent / 100);

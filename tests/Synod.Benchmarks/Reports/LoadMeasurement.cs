@@ -11,6 +11,9 @@ internal sealed record LoadMeasurement(long Transactions, TimeSpan Took, Latency
     /// <summary>How many of them were between shards.</summary>
     public long CrossShard { get; init; }
 
+    /// <summary>The latencies of the sums that were read meanwhile; null if there was no such reader.</summary>
+    public LatencyHistogram? Sums { get; init; }
+
     /// <summary>Processor time of the target; null if it is not known.</summary>
     public TimeSpan? Cpu { get; init; }
 
@@ -38,14 +41,20 @@ internal sealed record LoadMeasurement(long Transactions, TimeSpan Took, Latency
     public static LoadMeasurement Of(IReadOnlyList<LoadMeasurement> laps)
     {
         var latencies = new LatencyHistogram();
+        LatencyHistogram? sums = null;
         foreach (var lap in laps)
         {
             latencies.Add(lap.Latencies);
+            if (lap.Sums is not null)
+            {
+                (sums ??= new()).Add(lap.Sums);
+            }
         }
 
         return new(laps.Sum(lap => lap.Transactions), Sum(laps, lap => lap.Took)!.Value, latencies)
         {
             CrossShard = laps.Sum(lap => lap.CrossShard),
+            Sums = sums,
             Cpu = Sum(laps, lap => lap.Cpu),
             ClientCpu = Sum(laps, lap => lap.ClientCpu)!.Value,
             Memory = laps[^1].Memory,

@@ -8,7 +8,7 @@ internal sealed record LoadReport(
     MachineReport Machine, string Target, int? Acceptors, LoadPlan Plan, long Transactions, long CrossShardTransactions, double Seconds,
     double TransactionsPerSecond, LatencyReport LatencyMs, double? CpuSeconds, double? CpuMicrosecondsPerTransaction,
     double ClientCpuSeconds, double? PeakMemoryMiB, double? DiskBytesPerTransaction,
-    double? RestartSeconds, IReadOnlyList<LapReport> Laps)
+    double? RestartSeconds, IReadOnlyList<LapReport> Laps, LatencyReport? SumsMs = null)
 {
     public static LoadReport Of(MachineReport machine, string target, int? acceptors, LoadPlan plan, LoadMeasurement measured) => new(
         machine,
@@ -26,7 +26,8 @@ internal sealed record LoadReport(
         measured.PeakMemory / Math.Pow(1024, 2),
         measured.DiskBytesPerTransaction,
         measured.Restart?.TotalSeconds,
-        [.. measured.Laps.Select(LapReport.Of)]);
+        [.. measured.Laps.Select(LapReport.Of)],
+        measured.Sums is { } sums ? LatencyReport.Of(sums) : null);
 
     /// <summary>Prints it as a table.</summary>
     public void WriteTo(TextWriter output)
@@ -52,6 +53,13 @@ internal sealed record LoadReport(
         foreach (var (name, value) in rows)
         {
             output.WriteLine($"{name,-13} {value}");
+        }
+
+        if (SumsMs is { } sums)
+        {
+            output.WriteLine(
+                $"{"sums ms",-13} p50 {sums.P50:0.00}  p90 {sums.P90:0.00}  p99 {sums.P99:0.00}  max {sums.Max:0.00}  "
+                + $"({sums.Requests:N0} sums, {sums.Requests / Seconds:0.0} a second)");
         }
 
         if (Laps.Count > 1)

@@ -6,7 +6,7 @@ using Synod.Ledger;
 namespace Synod.Benchmarks;
 
 /// <summary>The ledger as a user's program embeds it: an injected client that takes batches of transactions as columns.</summary>
-internal sealed class EmbeddedTarget : ILoadTarget
+internal sealed class EmbeddedTarget : ISumsTarget
 {
     private static readonly LedgerName Ledger = LedgerName.Parse("bench");
     private readonly TransferMix _mix;
@@ -44,6 +44,9 @@ internal sealed class EmbeddedTarget : ILoadTarget
     public ILoadConnection Connect() => new Connection(this);
 
     public ResourceUsage? Usage() => Benchmarks.Usage.Own();
+
+    public async Task ReadSumsAsync(CancellationToken cancellationToken) =>
+        await _client.ReadBalancesAsync(Ledger, cancellationToken: cancellationToken).ToListAsync(cancellationToken);
 
     public async Task<TotalsSum> SumTotalsAsync(CancellationToken cancellationToken)
     {

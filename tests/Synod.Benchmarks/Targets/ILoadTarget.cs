@@ -23,6 +23,13 @@ internal interface ILoadTarget : IAsyncDisposable
     Task<long?> StopAsync();
 }
 
+/// <summary>A target that can add up its ledger.</summary>
+internal interface ISumsTarget : ILoadTarget
+{
+    /// <summary>Asks for the sums of all accounts, as <c>GET …/balances</c> does.</summary>
+    Task ReadSumsAsync(CancellationToken cancellationToken);
+}
+
 /// <summary>A connection to a target.</summary>
 internal interface ILoadConnection : IDisposable
 {

@@ -7,7 +7,7 @@ using Synod.Storage.Sqlite;
 namespace Synod.Benchmarks;
 
 /// <summary>The embedded ledgers in this process, put together as the server does it.</summary>
-internal sealed class ProcessTarget : ILoadTarget
+internal sealed class ProcessTarget : ISumsTarget
 {
     private const int AccountsInARead = 100;
     private static readonly LedgerName Ledger = LedgerName.Parse("bench");
@@ -66,6 +66,9 @@ internal sealed class ProcessTarget : ILoadTarget
     public ILoadConnection Connect() => new Connection(this);
 
     public ResourceUsage? Usage() => Benchmarks.Usage.Own();
+
+    public async Task ReadSumsAsync(CancellationToken cancellationToken) =>
+        await _ledgers.AskAsync(Ledger, new SumAccounts(new SumFilter()), cancellationToken);
 
     public async Task<TotalsSum> SumTotalsAsync(CancellationToken cancellationToken)
     {
