@@ -18,7 +18,9 @@ public sealed partial class Shard
 
             try
             {
+                Volatile.Write(ref _turnStart, _ports.Time.GetTimestamp());
                 await _proposer.ConfirmAsync(cancellationToken);
+                Volatile.Write(ref _turnStart, NoTurn);
             }
             catch
             {

@@ -30,7 +30,7 @@ internal static class SetBugs
                 """)),
         OfSets(
             "new-ledger-in-the-base-set", "A ledger that is created during a change begins with the old set, and is never moved.",
-            new(Sets, "=> FirstSet = ports.FirstSet;", "=> FirstSet = default;")),
+            new(Sets, "= (ports.FirstSet, options", "= (default, options")),
         SettledIf("settled-by-any-block", "A slot counts as settled when all have some block.", "all.All(v => v != null)"),
         SettledIf("settled-on-any-ballot", "A slot counts as settled when a majority has the block, on any ballot.", "all.Any(Has)"),
         SettledIf("settled-when-all-have-it", "A slot counts as settled when all have the block, on any ballots.", "all.All(Has)"),
