@@ -138,9 +138,9 @@ public sealed class ShardFollower
             try
             {
                 pause = await CatchUpAsync(stop) ? ShortestPause : Longer(pause);
-                if (pause > ShortestPause)
+                if (_caughtUp is null || pause > ShortestPause)
                 {
-                    // Without new blocks, nothing else would show that an append has failed.
+                    // Appends trail: only later blocks would show that one has failed, and the follower would seem current until then.
                     await Chain.Index.DrainAsync();
                 }
 
