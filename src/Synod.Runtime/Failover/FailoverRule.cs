@@ -73,7 +73,9 @@ public sealed class FailoverRule(string self, TimeSpan tick)
 
     /// <summary>This silo's heartbeat.</summary>
     /// <param name="now">Its time of day.</param>
-    public Heartbeat Beat(DateTimeOffset now) => new(Newest, _isWell && Limit < 4 * ShortestLimit, now);
+    /// <remarks>A demoted silo seems well for a moment between leading a shard and following it, so it must be well for longer.</remarks>
+    public Heartbeat Beat(DateTimeOffset now) =>
+        new(Newest, _isWell && Limit < 4 * ShortestLimit && (!IsDemoted || _ticksWell >= 4 * ShortestLimit), now);
 
     /// <summary>Notes the answer to a heartbeat.</summary>
     /// <param name="silo">The silo that has answered.</param>

@@ -136,7 +136,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_long_poll_goes_on_at_the_next_leader()
     {
-        var polled = new TaskCompletionSource();
+        var polled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _links.Lose((method, _, _) =>
         {
             _ = method == nameof(IShardGrain.AskAsync) && polled.TrySetResult();

@@ -93,6 +93,17 @@ public class FailoverRuleTests
     }
 
     [Fact]
+    public void A_demoted_silo_offers_to_take_over_after_it_was_well_for_four_limits()
+    {
+        Demote("a");
+        Pass(19, "bc");
+        Assert.False(_rule.Beat(default).CanTakeOver);
+
+        Pass(1, "bc");
+        Assert.True(_rule.Beat(default).CanTakeOver);
+    }
+
+    [Fact]
     public void A_late_answer_is_no_sign_of_a_wrong_clock()
     {
         var (answer, minute) = (new Heartbeat(_rule.Newest, CanTakeOver: true, DateTimeOffset.UnixEpoch), TimeSpan.FromMinutes(1));

@@ -37,7 +37,7 @@ internal sealed class SiloLinks : IDisposable
         // Orleans' own calls pass, so it declares no silo dead.
         public Task Invoke(IIncomingGrainCallContext context) =>
             context.InterfaceMethod.DeclaringType?.Assembly == typeof(IShardGrain).Assembly
-            && RequestContext.Get(Sender) is SiloAddress sender && links._isLost(context.MethodName, sender, here)
+            && RequestContext.Get(Sender) is SiloAddress sender && links._isLost(context.InterfaceMethod.Name, sender, here)
                 ? new TaskCompletionSource().Task.WaitAsync(links._end.Token)
                 : context.Invoke();
     }
