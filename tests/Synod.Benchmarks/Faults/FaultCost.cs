@@ -22,7 +22,7 @@ internal sealed record PayerWait(PayerKind Payer, double Seconds, bool IsUntilHe
     public override string ToString() => $"{Payer} {Seconds:0.00} s{(IsUntilHealed ? " (until healed)" : "")}";
 }
 
-/// <summary>What one fault has cost.</summary>
+/// <summary>The cost of one fault.</summary>
 /// <param name="Fault">Its name.</param>
 /// <param name="Machine">The victim, from 1.</param>
 /// <param name="Waits">The wait of each kind of payer.</param>
