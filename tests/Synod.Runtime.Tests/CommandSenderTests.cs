@@ -34,15 +34,39 @@ public class CommandSenderTests
         Assert.All(late, result => Assert.Equal(UnavailableReason.TooLate, ReasonOf(result)));
     }
 
-    [Fact]
-    public async Task Unavailable_of_a_second_copy_is_unknown()
+    [Theory]
+    [InlineData(UnavailableReason.Overloaded)]
+    [InlineData(UnavailableReason.NoQuorum)]
+    public async Task Unavailable_of_a_second_copy_is_unknown(UnavailableReason reason)
     {
         await using var bank = await StartAsync();
-        var link = new Link(bank, loses: 1) { Answer = UnavailableReason.Overloaded };
+        var link = new Link(bank, loses: 1) { Answer = reason };
 
         var result = Assert.Single(await PassAsync(bank, link.Sender.SubmitAsync([Covered], default, default)));
 
         Assert.IsType<OutcomeUnknownException>(Assert.IsType<CommandResult.Failed>(result).Why);
+    }
+
+    [Fact]
+    public async Task A_link_that_heals_while_a_lost_copy_is_valid_brings_the_answer()
+    {
+        await using var bank = await StartAsync();
+        var link = new Link(bank, loses: 1) { Answer = UnavailableReason.NoQuorum, HealsAfter = 3 };
+
+        var result = Assert.Single(await PassAsync(bank, link.Sender.SubmitAsync([Covered], default, default)));
+
+        Assert.IsType<CommandResult.Done>(result);
+    }
+
+    [Fact]
+    public async Task Without_a_lost_copy_no_quorum_is_passed_on_at_once()
+    {
+        await using var bank = await StartAsync();
+        var link = new Link(bank, loses: 0) { Answer = UnavailableReason.NoQuorum, HealsAfter = 1 };
+
+        var result = Assert.Single(await link.Sender.SubmitAsync([Covered], default, default));
+
+        Assert.Equal(UnavailableReason.NoQuorum, ReasonOf(result));
     }
 
     [Fact]
@@ -123,6 +147,9 @@ public class CommandSenderTests
         /// <summary>The answer to the other copies, in place of the shard's.</summary>
         public UnavailableReason? Answer { get; init; }
 
+        /// <summary>After so many copies the shard answers again.</summary>
+        public int HealsAfter { get; init; } = int.MaxValue;
+
         /// <summary>How long copies are sent. By default so long that it does not run out while an answer waits for a thread.</summary>
         public TimeSpan Patience { get; init; } = TimeSpan.FromDays(1);
 
@@ -135,7 +162,7 @@ public class CommandSenderTests
         {
             Sent.Add(validity);
             return Sent.Count <= loses ? null
-                : Answer is { } reason ? [new CommandResult.Failed(new UnavailableException(reason, "Not now."))]
+                : Answer is { } reason && Sent.Count <= HealsAfter ? [new CommandResult.Failed(new UnavailableException(reason, "Not now."))]
                 : await bank.Shards[0].SubmitAsync(commands, validity, cancellationToken);
         }
     }

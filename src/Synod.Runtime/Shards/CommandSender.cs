@@ -70,6 +70,11 @@ public sealed class CommandSender(
             {
                 copy = await NewCopyAsync(cancellationToken);
             }
+            catch (UnavailableException e) when (MayPass(e, lost))
+            {
+                await Task.Delay(Pause, time, cancellationToken);
+                continue;
+            }
             catch (UnavailableException e)
             {
                 return (AllFailed(commands, e), lost);
@@ -80,7 +85,7 @@ public sealed class CommandSender(
             {
                 lost = lost?.NotAfter > copy.NotAfter ? lost with { SentAt = copy.SentAt } : copy;
             }
-            else if (results.Count == 0 || !results.All(IsWorthAnotherCopy))
+            else if (results.Count == 0 || !results.All(result => IsWorthAnotherCopy(result, lost)))
             {
                 return (results, lost);
             }
@@ -101,8 +106,13 @@ public sealed class CommandSender(
     internal static bool IsTermOver(CommandResult result) =>
         result is CommandResult.Failed { Why: UnavailableException { Reason: UnavailableReason.TermOver } };
 
-    private static bool IsWorthAnotherCopy(CommandResult result) =>
-        result is CommandResult.Failed { Why: UnavailableException { Reason: UnavailableReason.Draining or UnavailableReason.TooLate } };
+    private bool IsWorthAnotherCopy(CommandResult result, Copy? lost) =>
+        result is CommandResult.Failed { Why: UnavailableException why }
+        && (why.Reason is UnavailableReason.Draining or UnavailableReason.TooLate || MayPass(why, lost));
+
+    // "Unknown" would have to wait for the lost copy anyway. A link that heals meanwhile brings a better answer.
+    private bool MayPass(UnavailableException why, Copy? lost) =>
+        why.Reason == UnavailableReason.NoQuorum && lost is not null && time.GetElapsedTime(lost.SentAt) < options.CommandLifetime;
 
     private static CommandResult[] AllFailed(IReadOnlyList<Command> commands, UnavailableException why) =>
         [.. Enumerable.Repeat(new CommandResult.Failed(why), commands.Count)];
