@@ -68,14 +68,14 @@ internal sealed class ReadyGateways(IReadOnlyList<SynodMachine> machines, HttpMe
     {
         var found = (await Task.WhenAll(machines.Select(FindAsync))).Where(machine => machine.Gateway is not null).ToArray();
 
-        // If none is ready, all are tried: their own answers then say why.
-        var isAnyReady = found.Any(machine => machine.IsReady);
-        return [.. found.Where(machine => machine.IsReady || !isAnyReady).Select(machine => machine.Gateway!)];
+        // During a failover none may be ready. Those that answer are then better than one that stands still.
+        var best = found.Select(machine => machine.State).DefaultIfEmpty().Max();
+        return [.. found.Where(machine => machine.State == best).Select(machine => machine.Gateway!)];
     }
 
     public void Dispose() => _http.Dispose();
 
-    private async Task<(Uri? Gateway, bool IsReady)> FindAsync(SynodMachine machine)
+    private async Task<(Uri? Gateway, State State)> FindAsync(SynodMachine machine)
     {
         Uri? gateway = null;
         try
@@ -85,11 +85,19 @@ internal sealed class ReadyGateways(IReadOnlyList<SynodMachine> machines, HttpMe
             var address = addresses.OrderBy(one => one.AddressFamily != AddressFamily.InterNetwork).First();
             gateway = new IPEndPoint(address, machine.GatewayPort).ToGatewayUri();
             using var answer = await _http.GetAsync(new Uri(machine.Api, "/health/ready"));
-            return (gateway, answer.StatusCode == HttpStatusCode.OK);
+            return (gateway, answer.StatusCode == HttpStatusCode.OK ? State.Ready : State.NotReady);
         }
         catch (Exception e) when (e is HttpRequestException or SocketException or OperationCanceledException)
         {
-            return (gateway, false);
+            return (gateway, State.Silent);
         }
+    }
+
+    // From the worst to the best.
+    private enum State
+    {
+        Silent,
+        NotReady,
+        Ready,
     }
 }

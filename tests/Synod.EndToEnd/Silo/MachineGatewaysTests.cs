@@ -12,8 +12,9 @@ public sealed class MachineGatewaysTests
     [Theory]
     [InlineData("200 503 0", "1")]
     [InlineData("200 0 200", "1 3")]
-    [InlineData("503 503 0", "1 2 3")]
-    public async Task They_are_those_of_the_machines_that_are_ready_or_all_if_none_is(string answers, string listed)
+    [InlineData("503 503 0", "1 2")]
+    [InlineData("0 0 0", "1 2 3")]
+    public async Task They_are_those_of_the_machines_that_are_ready_or_else_answer_or_else_all(string answers, string listed)
     {
         using var transport = new Health(answers.Split(' '));
         SynodMachine[] machines = [.. Enumerable.Range(1, 3).Select(n => new SynodMachine(new Uri($"http://127.0.0.{n}:5080"), 30000 + n))];
