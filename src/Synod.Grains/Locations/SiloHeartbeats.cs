@@ -119,7 +119,7 @@ internal sealed partial class SiloHeartbeats : SiloLoop
         _places.Avoid(
             [.. _rule.Demoted.Select(one => SiloAddress.FromParsableString(one.Silo))],
             [.. _rule.Unreachable.Select(SiloAddress.FromParsableString)]);
-        foreach (var demotion in beat.List.Silos.Where(one => !_applied.Has(one.Silo)))
+        foreach (var demotion in _rule.Demoted.Where(one => !_applied.Has(one.Silo)))
         {
             LogDemoted(Describe(demotion), (_rule.Limit * _tick).TotalSeconds);
         }
