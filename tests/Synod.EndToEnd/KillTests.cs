@@ -72,26 +72,13 @@ public class KillTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>Reads all accounts, and every transaction of unknown outcome.</summary>
     private static async Task ReadWhatIsUnknownAsync(HistoryRecorder recorder, MortalServer.Life life)
     {
-        var unknown = recorder.Calls.Where(call => call.Answer is null).SelectMany(call => TransactionsOf(call.Operation)).Distinct();
-        var reads = unknown.Select(id => (Operation)new Operation.ReadTransaction(id))
-            .Concat(Workload.Accounts.Select(id => new Operation.ReadAccount(id)));
-        foreach (var read in reads.ToArray())
+        foreach (var read in HistoryRecorder.ClosingReads(recorder.Calls))
         {
             Assert.Equal(CallEnd.Answered, await recorder.CallAsync(client: 0, read, life.Caller));
         }
     }
-
-    private static IEnumerable<TransactionId> TransactionsOf(Operation operation) => operation switch
-    {
-        Operation.Do { Command: SubmitTransaction submit } => [submit.Id],
-        Operation.Do { Command: PostPending post } => [post.Id],
-        Operation.Do { Command: VoidPending @void } => [@void.Id],
-        Operation.Do { Command: ReverseTransaction reverse } => [reverse.Id, reverse.Reverses],
-        _ => [],
-    };
 
     /// <summary>Asserts that debits equal credits in the final reads, which no write overlapped.</summary>
     private static void AssertBalanced(IReadOnlyList<Call> calls)

@@ -54,10 +54,7 @@ internal sealed class RecordedClients : IDisposable
     {
         _isOver = true;
         await _running;
-        var reads = Calls.Where(call => call.Answer is null).SelectMany(call => TransactionsOf(call.Operation)).Distinct()
-            .Select(Operation (id) => new Operation.ReadTransaction(id))
-            .Concat(Workload.Accounts.Select(id => new Operation.ReadAccount(id)));
-        foreach (var read in reads)
+        foreach (var read in HistoryRecorder.ClosingReads(Calls))
         {
             await Pause.UntilAsync(async () => await CallAsync(client: 0, read) == CallEnd.Answered, cancellationToken);
         }
@@ -79,15 +76,6 @@ internal sealed class RecordedClients : IDisposable
         _isOver = true;
         _http.Dispose();
     }
-
-    private static IEnumerable<TransactionId> TransactionsOf(Operation operation) => operation switch
-    {
-        Operation.Do { Command: SubmitTransaction submit } => [submit.Id],
-        Operation.Do { Command: PostPending post } => [post.Id],
-        Operation.Do { Command: VoidPending @void } => [@void.Id],
-        Operation.Do { Command: ReverseTransaction reverse } => [reverse.Id, reverse.Reverses],
-        _ => [],
-    };
 
     private async Task RunAsync(int client)
     {

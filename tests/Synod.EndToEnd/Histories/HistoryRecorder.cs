@@ -1,5 +1,6 @@
 using Synod.Client;
 using Synod.Histories;
+using Synod.Ledger;
 
 namespace Synod.EndToEnd;
 
@@ -41,6 +42,14 @@ internal sealed class HistoryRecorder
         }
     }
 
+    /// <summary>The reads that end a history: of every transaction whose outcome is unknown, and of all accounts.</summary>
+    public static Operation[] ClosingReads(IEnumerable<Call> calls) =>
+    [
+        .. calls.Where(call => call.Answer is null).SelectMany(call => TransactionsOf(call.Operation)).Distinct()
+            .Select(id => new Operation.ReadTransaction(id)),
+        .. Workload.Accounts.Select(id => new Operation.ReadAccount(id)),
+    ];
+
     /// <summary>Calls once, and writes it down.</summary>
     public async Task<CallEnd> CallAsync(int client, Operation operation, LedgerCaller caller)
     {
@@ -66,6 +75,15 @@ internal sealed class HistoryRecorder
 
     /// <summary>Completes when so many more calls have been answered. One waits at a time.</summary>
     public Task MoreAsync(int answers) => _answers.MoreAsync(answers);
+
+    private static IEnumerable<TransactionId> TransactionsOf(Operation operation) => operation switch
+    {
+        Operation.Do { Command: SubmitTransaction submit } => [submit.Id],
+        Operation.Do { Command: PostPending post } => [post.Id],
+        Operation.Do { Command: VoidPending @void } => [@void.Id],
+        Operation.Do { Command: ReverseTransaction reverse } => [reverse.Id, reverse.Reverses],
+        _ => [],
+    };
 
     private void Write(Call call)
     {
