@@ -95,7 +95,7 @@ internal sealed partial class SiloHeartbeats : SiloLoop
         {
             _others = others;
             _rule.Tick(others, health, sinceLast);
-            Apply();
+            Apply(_rule.IsBeatDue);
         }
     }
 
@@ -106,16 +106,20 @@ internal sealed partial class SiloHeartbeats : SiloLoop
             change(_rule);
             if (!ReferenceEquals(_applied, _rule.Newest))
             {
-                Apply();
+                Apply(isBeatDue: false);
             }
         }
     }
 
-    private void Apply()
+    private void Apply(bool isBeatDue)
     {
         // A new list is sent before any call that follows it.
         var beat = _rule.Beat(Time.GetUtcNow());
-        Array.ForEach(_others, silo => _ = SendAsync(silo, beat));
+        if (isBeatDue || !ReferenceEquals(_applied, beat.List))
+        {
+            Array.ForEach(_others, silo => _ = SendAsync(silo, beat, timeout: 4 * _rule.Limit * _tick));
+        }
+
         _places.Avoid(
             [.. _rule.Demoted.Select(one => SiloAddress.FromParsableString(one.Silo))],
             [.. _rule.Unreachable.Select(SiloAddress.FromParsableString)]);
@@ -132,9 +136,9 @@ internal sealed partial class SiloHeartbeats : SiloLoop
         _applied = beat.List;
     }
 
-    private async Task SendAsync(string silo, Heartbeat beat)
+    private async Task SendAsync(string silo, Heartbeat beat, TimeSpan timeout)
     {
-        using var late = new CancellationTokenSource(4 * FailoverRule.ShortestLimit * _tick, Time);
+        using var late = new CancellationTokenSource(timeout, Time);
         var start = Time.GetTimestamp();
 
         // Yields even for a call that fails at once, since the caller holds the lock.

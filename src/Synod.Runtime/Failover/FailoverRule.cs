@@ -29,6 +29,7 @@ public sealed class FailoverRule(string self, TimeSpan tick)
     private double _lateness;
     private bool _isWell;
     private long _ticks;
+    private double _sinceBeat;
     private long? _returnedAt;
     private int _rest = ShortestRest;
     private int _ticksWell;
@@ -57,6 +58,11 @@ public sealed class FailoverRule(string self, TimeSpan tick)
     /// <summary>The ticks of silence after which a silo is demoted now.</summary>
     public int Limit => Limits(1);
 
+    /// <summary>True if heartbeats are sent in this tick. A limit always has five, so a starved silo spends less on them.</summary>
+    public bool IsBeatDue => _sinceBeat == 0;
+
+    private int BeatPeriod => Limit / ShortestLimit;
+
     // In ticks: the recent peak of this silo's lateness, or of its round trips to all others.
     private double Strain => Math.Max(_lateness, _peers.Values.Select(peer => peer.RoundTrip).DefaultIfEmpty().Min());
 
@@ -64,7 +70,7 @@ public sealed class FailoverRule(string self, TimeSpan tick)
 
     private bool IsFull => Demoted.Length >= MostDemoted;
 
-    private bool HearsHalf => 2 * (1 + _peers.Values.Count(peer => peer.IsHeard)) >= _peers.Count + 1;
+    private bool HearsHalf => 2 * (1 + _peers.Values.Count(IsHeard)) >= _peers.Count + 1;
 
     // With one other silo, either clock may be the wrong one.
     private bool HasWrongClock => _peers.Count > 1 && _peers.Values.All(peer => peer.Skew > ShardClock.Tolerance);
@@ -153,7 +159,7 @@ public sealed class FailoverRule(string self, TimeSpan tick)
         }
         else if (Silent is [var silent, ..])
         {
-            Demote(new(silent, $"It did not answer {self}."), mayReturn: peer => peer.IsHeard);
+            Demote(new(silent, $"It did not answer {self}."), mayReturn: IsHeard);
         }
         else if ((stuck ?? unfit) is { } why && OtherLeaders.All(leader => leader.Value.IsSuccessor))
         {
@@ -168,12 +174,13 @@ public sealed class FailoverRule(string self, TimeSpan tick)
     // A starved silo waits longer: the others are probably starved too, and a failover would only add work.
     private int Limits(int count) => (int)Math.Min(count * Math.Max(ShortestLimit, StrainFactor * Strain), LongestLimit);
 
-    private string[] SilentFor(int limits) =>
-    [
-        .. OtherLeaders
-            .Where(one => one.Value.Failures >= 2 || one.Value.Missed > Limits(_ticks - one.Value.Since < ColdTicks ? 4 : limits))
-            .Select(one => one.Key),
-    ];
+    private bool IsHeard(Peer peer) => peer is { HasAnswered: true, Failures: 0 } && peer.Missed <= BeatPeriod + 1;
+
+    private string[] SilentFor(int limits) => [.. OtherLeaders.Where(one => IsSilent(one.Value, limits)).Select(one => one.Key)];
+
+    // A silo that has just joined, or was not fit at its last answer, is more likely busy than gone.
+    private bool IsSilent(Peer peer, int limits) =>
+        peer.Failures >= 2 || peer.Missed > Limits(_ticks - peer.Since < ColdTicks || !peer.CanTakeOver ? 4 : limits);
 
     private void Count(IReadOnlyCollection<string> others, double gap)
     {
@@ -190,6 +197,12 @@ public sealed class FailoverRule(string self, TimeSpan tick)
             var peer = _peers.GetValueOrDefault(silo) ?? (_peers[silo] = new Peer { Since = _ticks });
             peer.Missed += 1;
             peer.RoundTrip *= Decay;
+        }
+
+        _sinceBeat += Math.Max(1, gap);
+        if (_sinceBeat >= BeatPeriod || _peers.Values.Any(peer => peer.Failures == 1))
+        {
+            _sinceBeat = 0;
         }
     }
 
@@ -240,8 +253,7 @@ public sealed class FailoverRule(string self, TimeSpan tick)
 
         public long FailedAt { get; set; }
 
-        public bool IsHeard => HasAnswered && Missed <= 2 && Failures == 0;
-
-        public bool IsSuccessor => IsHeard && CanTakeOver;
+        /// <summary>Only a new answer counts: an older one may be from before a load that has hit all silos.</summary>
+        public bool IsSuccessor => CanTakeOver && Missed <= 2 && Failures == 0;
     }
 }

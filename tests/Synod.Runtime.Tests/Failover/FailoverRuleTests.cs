@@ -127,6 +127,33 @@ public class FailoverRuleTests
         Assert.False(_rule.Beat(default).CanTakeOver);
     }
 
+    [Fact]
+    public void A_starved_silo_sends_five_heartbeats_in_its_limit_and_repeats_a_failed_one_at_once()
+    {
+        Assert.True(_rule.IsBeatDue);
+
+        _rule.Tick(["b", "c"], Sound, 100 * Tick);
+        Pass(7, "bc");
+        Assert.False(_rule.IsBeatDue);
+        Pass(1, "bc");
+        Assert.True(_rule.IsBeatDue);
+
+        _rule.Failed("c");
+        Pass(1, "b");
+        Assert.True(_rule.IsBeatDue);
+    }
+
+    [Fact]
+    public void A_silo_that_was_starved_at_its_last_answer_has_four_limits()
+    {
+        Pass(1, "bc", canTakeOver: false);
+        Pass(20, "b");
+        Assert.Equal("", Demoted);
+
+        Pass(1, "b");
+        Assert.Equal("c", Demoted);
+    }
+
     private void Demote(string silo) => _rule.Adopt(new Demotions(_rule.Newest.Version + 1, [new(silo, "A test.")]));
 
     /// <param name="ticks">How many ticks.</param>

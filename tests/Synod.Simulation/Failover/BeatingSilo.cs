@@ -61,7 +61,10 @@ internal sealed class BeatingSilo
             var failure = HasFullDisk && !Rule.IsDemoted ? "The disk is full." : null;
             var health = new ShardsHealth(failure, turn, FollowsAll: !Rule.IsDemoted || (!HasFullDisk && VotesCutAt is null));
             Rule.Tick([.. Others.Select(silo => silo.Name)], health, _world.Now - _lastTick);
-            Beat();
+            if (Rule.IsBeatDue || !ReferenceEquals(_sent, Rule.Newest))
+            {
+                Beat();
+            }
         }
 
         _lastTick = _world.Now;
