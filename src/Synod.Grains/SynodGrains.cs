@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Orleans.Configuration;
 using Orleans.Metadata;
+using Orleans.Runtime.GrainDirectory;
 using Orleans.Runtime.Hosting;
 
 namespace Synod.Grains;
@@ -29,6 +30,7 @@ public static class SynodGrains
         silo.Services.AddSingleton<ShardLocations>();
         silo.Services.AddSingleton<ComputedDirectory>();
         silo.AddGrainDirectory(ComputedDirectory.Name, (services, _) => services.GetRequiredService<ComputedDirectory>());
+        silo.Services.AddSingleton<IGrainDirectoryResolver>(services => services.GetRequiredService<ComputedDirectory>());
         LocationCache.AddTo(silo.Services);
         silo.Services.AddSingleton<SiloShards>();
         silo.Services.AddSingleton<SiloReadiness>();

@@ -1,10 +1,13 @@
+using System.Diagnostics.CodeAnalysis;
 using Orleans.GrainDirectory;
+using Orleans.Metadata;
+using Orleans.Runtime.GrainDirectory;
 
 namespace Synod.Grains;
 
 /// <summary>
 /// A grain directory that computes locations, and neither stores them nor asks other silos. A slot is on the silo of the shard that calls
-/// it. A shard and its follower are where <see cref="ShardLocations"/> puts them.
+/// it, and a front on that of its caller. A shard and its follower are where <see cref="ShardLocations"/> puts them.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -16,7 +19,7 @@ namespace Synod.Grains;
 /// registers. An activation on the wrong silo then forwards its calls and ends.
 /// </para>
 /// </remarks>
-internal sealed class ComputedDirectory(ShardLocations places) : IGrainDirectory
+internal sealed class ComputedDirectory(ShardLocations places) : IGrainDirectory, IGrainDirectoryResolver
 {
     /// <summary>The name that grains refer to it by.</summary>
     public const string Name = "synod";
@@ -25,11 +28,13 @@ internal sealed class ComputedDirectory(ShardLocations places) : IGrainDirectory
     private static readonly GrainType Shards = GrainType.Create(ShardGrain.GrainTypeName);
     private static readonly GrainType Followers = GrainType.Create(FollowerGrain.GrainTypeName);
     private static readonly GrainType Silos = GrainType.Create(SiloGrain.GrainTypeName);
-    private static readonly GrainType[] Fronts = [GrainType.Create(FrontClasses.LedgerType), GrainType.Create(FrontClasses.DirectoryType)];
+    private static readonly GrainType LedgerFronts = GrainType.Create(FrontClasses.LedgerType);
+    private static readonly GrainType DirectoryFronts = GrainType.Create(FrontClasses.DirectoryType);
     private static readonly TimeSpan ListDelay = TimeSpan.FromMilliseconds(100);
 
     /// <summary>True for the grains of this directory.</summary>
-    public static bool Has(GrainId grain) => grain.Type == Slots || grain.Type == Shards || grain.Type == Followers || grain.Type == Silos;
+    public static bool Has(GrainId grain) =>
+        grain.Type == Slots || grain.Type == Shards || grain.Type == Followers || grain.Type == Silos || IsFront(grain.Type);
 
     /// <summary>The place of a grain of this directory; null while no silo is there for it.</summary>
     public GrainAddress? Find(GrainId grain)
@@ -37,14 +42,16 @@ internal sealed class ComputedDirectory(ShardLocations places) : IGrainDirectory
         var silo = grain.Type == Slots ? places.OfSlots
             : grain.Type == Followers ? places.FollowerOf(grain.Key.ToString()!)
             : grain.Type == Silos ? SiloAddress.FromParsableString(grain.Key.ToString()!)
+            : IsFront(grain.Type) ? places.IsActive ? places.Here : null
             : places.LeaderOf(grain.Key.ToString()!);
         return silo is null ? null : new GrainAddress { GrainId = grain, SiloAddress = silo };
     }
 
-    /// <summary>The place of a front, which is this silo while it is active; null for other grains.</summary>
-    /// <remarks>Orleans would ask its own directory before the first call, and wait there for a silo that is cut off.</remarks>
-    public GrainAddress? FindFront(GrainId grain) =>
-        Fronts.Contains(grain.Type) && places.IsActive ? new GrainAddress { GrainId = grain, SiloAddress = places.Here } : null;
+    /// <summary>Claims the fronts. Orleans would ask its own directory before the first call, and wait there for a silent silo.</summary>
+    /// <remarks>They have no attribute for it, since silos without the ledger call them too, and those lack this directory.</remarks>
+    public bool TryResolveGrainDirectory(
+        GrainType grainType, GrainProperties? properties, [NotNullWhen(true)] out IGrainDirectory? grainDirectory) =>
+        (grainDirectory = IsFront(grainType) ? this : null) is not null;
 
     public Task<GrainAddress?> Lookup(GrainId grainId) => Task.FromResult(Find(grainId));
 
@@ -68,4 +75,6 @@ internal sealed class ComputedDirectory(ShardLocations places) : IGrainDirectory
     public Task Unregister(GrainAddress address) => Task.CompletedTask;
 
     public Task UnregisterSilos(List<SiloAddress> siloAddresses) => Task.CompletedTask;
+
+    private static bool IsFront(GrainType type) => type == LedgerFronts || type == DirectoryFronts;
 }

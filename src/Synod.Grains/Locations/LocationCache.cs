@@ -32,9 +32,13 @@ internal sealed class LocationCache(ComputedDirectory ours, [FromKeyedServices(C
 
     public bool LookUp(GrainId key, [NotNullWhen(true)] out GrainAddress? result, out int version)
     {
-        var isOurs = ComputedDirectory.Has(key);
-        (result, version) = (isOurs ? ours.Find(key) : ours.FindFront(key), 0);
-        return result is not null || (!isOurs && others.LookUp(key, out result, out version));
+        if (!ComputedDirectory.Has(key))
+        {
+            return others.LookUp(key, out result, out version);
+        }
+
+        (result, version) = (ours.Find(key), 0);
+        return result is not null;
     }
 
     public void AddOrUpdate(GrainAddress value, int version)

@@ -171,8 +171,12 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
     {
         var front = _cluster.Client.GetGrain<ILedgerGrain>("never-called").GetGrainId();
 
-        Assert.True(Get<IGrainDirectoryCache>(_third).LookUp(front, out var place, out _));
-        Assert.Equal(_third.SiloAddress, place.SiloAddress);
+        // Orleans' own locator, which is internal: it decides whether a message waits for a directory.
+        var locator = typeof(IGrainDirectoryCache).Assembly.GetType("Orleans.Runtime.GrainDirectory.GrainLocator", throwOnError: true)!;
+        object?[] arguments = [front, null];
+        locator.GetMethod("TryLookupInCache")!.Invoke(_third.ServiceProvider.GetRequiredService(locator), arguments);
+
+        Assert.Equal(_third.SiloAddress, Assert.IsType<GrainAddress>(arguments[1]).SiloAddress);
     }
 
     private static T Get<T>(InProcessSiloHandle silo)
