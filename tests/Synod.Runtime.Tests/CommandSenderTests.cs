@@ -162,7 +162,7 @@ public class CommandSenderTests
         {
             Sent.Add(validity);
             return Sent.Count <= loses ? null
-                : Answer is { } reason && Sent.Count <= HealsAfter ? [new CommandResult.Failed(new UnavailableException(reason, "Not now."))]
+                : Answer is { } why && Sent.Count <= HealsAfter ? [new CommandResult.Failed(new UnavailableException(why, "Not now."))]
                 : await bank.Shards[0].SubmitAsync(commands, validity, cancellationToken);
         }
     }
