@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Microsoft.Extensions.Options;
+using Orleans.Configuration;
 using Synod.Grains;
 
 namespace Synod.Silo;
@@ -12,7 +14,8 @@ namespace Synod.Silo;
 /// Every silo with the ledger compares versions by its manifest. The program also does so by names: they are read without a connection,
 /// and the silos of version 1.1 look only at them.
 /// </remarks>
-internal sealed class UnlikeSilos(IClusterMembershipService members, ILocalSiloDetails local, ClusterPorts ports)
+internal sealed class UnlikeSilos(
+    IMembershipTable members, IOptions<ClusterMembershipOptions> orleans, ILocalSiloDetails local, ClusterPorts ports)
     : ILifecycleParticipant<ISiloLifecycle>
 {
     // Silos that read only format 1 do not check other silos' names. Raising the store to this format keeps them from joining.
@@ -21,25 +24,51 @@ internal sealed class UnlikeSilos(IClusterMembershipService members, ILocalSiloD
     // After the list of silos was read, and before this one is on it as joining.
     private const int Stage = (ServiceLifecycleStage.RuntimeGrainServices + ServiceLifecycleStage.AfterRuntimeGrainServices) / 2;
 
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(0.5);
+
+    // On machines a sign of life is an age, so two readings of the same one differ a little.
+    private static readonly TimeSpan Inexact = TimeSpan.FromSeconds(3);
+
     /// <inheritdoc/>
     public void Participate(ISiloLifecycle observer) =>
         observer.Subscribe(nameof(UnlikeSilos), Stage, LookAsync, _ => Task.CompletedTask);
 
+    // Silos that were killed, or all stopped at once, are still listed as active. So only a new sign of life counts.
     private async Task LookAsync(CancellationToken cancellationToken)
     {
-        var own = SiloName.Parse(local.Name);
-        foreach (var member in members.CurrentSnapshot.Members.Values.Where(member => member.Status == SiloStatus.Active))
+        var first = new Dictionary<SiloAddress, DateTime>();
+        while (await FindUnlikeAsync(cancellationToken) is [_, ..] unlike)
         {
-            if (own.WhyNotBeside(SiloName.Parse(member.Name), $"{member.SiloAddress.Endpoint}") is { } why)
+            foreach (var (silo, why) in unlike)
             {
-                throw new SiloStartException(why);
+                if (!first.TryAdd(silo.SiloAddress, silo.IAmAliveTime) && silo.IAmAliveTime > first[silo.SiloAddress] + Inexact)
+                {
+                    throw new SiloStartException(why);
+                }
             }
+
+            await Task.Delay(Pause, cancellationToken);
         }
 
         if (ports.Format is { } format)
         {
             await format.RaiseAsync(FormatOfNamedSilos, cancellationToken);
         }
+    }
+
+    // Without those that have missed so many signs of life that Orleans would join without them too.
+    private async Task<(MembershipEntry Silo, string Why)[]> FindUnlikeAsync(CancellationToken cancellationToken)
+    {
+        var (own, table) = (SiloName.Parse(local.Name), await members.ReadAllAsync(cancellationToken));
+        var oldest = DateTime.UtcNow - (orleans.Value.IAmAliveTablePublishTimeout * orleans.Value.NumMissedTableIAmAliveLimit);
+        return
+        [
+            .. from silo in table.Members.Select(row => row.Item1)
+               where silo.Status == SiloStatus.Active && silo.IAmAliveTime > oldest
+               let why = own.WhyNotBeside(SiloName.Parse(silo.SiloName), $"{silo.SiloAddress.Endpoint}")
+               where why is not null
+               select (silo, why),
+        ];
     }
 }
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using Azure.Data.Tables;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Orleans.Configuration;
 using Synod.Azurite;
@@ -179,6 +180,32 @@ public sealed class SiloProcessTests : IAsyncLifetime
     }
 
     [FactIf(Has.Azurite)]
+    public async Task A_killed_silo_of_another_version_keeps_no_silo_from_joining()
+    {
+        using var scratch = new Scratch();
+        using var other = BuildOther("unused");
+        var table = other.Services.GetRequiredService<IMembershipTable>();
+        await table.InitializeMembershipTableAsync(tryInitTableVersion: true, default);
+
+        // Its last sign of life is too old in ten seconds.
+        var alive = DateTime.UtcNow - TimeSpan.FromSeconds(80);
+        var killed = new MembershipEntry
+        {
+            SiloAddress = SiloAddress.New(IPAddress.Loopback, int.Parse(Ports.Free(), CultureInfo.InvariantCulture), 1),
+            SiloName = "synod-3-1.2.0-00000000000000000000000000000000",
+            HostName = "localhost",
+            Status = SiloStatus.Active,
+            StartTime = alive,
+            IAmAliveTime = alive,
+        };
+        Assert.True(await table.InsertRowAsync(killed, (await table.ReadAllAsync(default)).Version.Next(), default));
+
+        await using var silo = await StartSiloAsync(scratch);
+
+        Assert.Equal(2, await StoreFormatAsync());
+    }
+
+    [FactIf(Has.Azurite)]
     public async Task A_silo_that_has_joined_keeps_those_out_that_look_only_at_the_format_of_the_store()
     {
         using var scratch = new Scratch();
@@ -190,20 +217,23 @@ public sealed class SiloProcessTests : IAsyncLifetime
     /// <summary>Starts a silo that has nothing in common with ours but the list of silos.</summary>
     private async Task<IHost> StartOtherAsync(string name)
     {
-        var host = new HostBuilder().UseOrleans(silo => silo
-            .UseAzureStorageClustering(members =>
-            {
-                members.TableServiceClient = new TableServiceClient(_azurite.ConnectionString);
-                members.TableName = "SynodMembers";
-            })
-            .Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = ("synod", "synod"))
-            .Configure<global::Orleans.Configuration.SiloOptions>(options => options.SiloName = name)
-            .ConfigureEndpoints(
-                IPAddress.Loopback, int.Parse(Ports.Free(), CultureInfo.InvariantCulture),
-                int.Parse(Ports.Free(), CultureInfo.InvariantCulture))).Build();
+        var host = BuildOther(name);
         await host.StartAsync();
         return host;
     }
+
+    private IHost BuildOther(string name) => new HostBuilder().UseOrleans(silo => silo
+        .UseAzureStorageClustering(members =>
+        {
+            members.TableServiceClient = new TableServiceClient(_azurite.ConnectionString);
+            members.TableName = "SynodMembers";
+        })
+        .Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = ("synod", "synod"))
+        .Configure<ClusterMembershipOptions>(members => members.IAmAliveTablePublishTimeout = TimeSpan.FromSeconds(2))
+        .Configure<global::Orleans.Configuration.SiloOptions>(options => options.SiloName = name)
+        .ConfigureEndpoints(
+            IPAddress.Loopback, int.Parse(Ports.Free(), CultureInfo.InvariantCulture),
+            int.Parse(Ports.Free(), CultureInfo.InvariantCulture))).Build();
 
     private async Task<long> StoreFormatAsync() =>
         (await new TableClient(_azurite.ConnectionString, "SynodStore").GetEntityAsync<TableEntity>("store", "acceptor-1"))
