@@ -36,6 +36,9 @@ internal static class SynodCluster
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, UnlikeSilos>();
         WatchdogLog.AddTo(silo.Services);
 
+        // After a step back of the wall clock, Orleans' collector of idle grains would refuse every new activation.
+        silo.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.ActivationManagement, clock);
+
         // Heartbeats move the shards of a lost silo. Orleans' verdict of death ends a process, so it waits for ten seconds of silence. With
         // three silos, two must suspect one, so indirect probes are not needed.
         silo.Configure<SynodSiloOptions>(ledger => ledger.FailoverAfter = options.FailoverAfter);
