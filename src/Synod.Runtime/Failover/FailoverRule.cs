@@ -52,8 +52,8 @@ public sealed class FailoverRule(string self, TimeSpan tick)
     /// <summary>Those of <see cref="Silent"/> for which no call waits, since this silo cannot demote them.</summary>
     public string[] Unreachable => IsDemoted ? Silent : [.. Silent.Where(silo => _peers[silo].Missed > Limits(4))];
 
-    /// <summary>True if the last ten ticks took over twice their time. The longest is left out, since one pause is no slowness.</summary>
-    public bool IsSlow => _gaps.Count == PaceTicks && _gaps.Sum() - _gaps.Max() > 2 * PaceTicks;
+    /// <summary>True if the last ten ticks took over twice their time.</summary>
+    public bool IsSlow => Pace > 2;
 
     /// <summary>The ticks of silence after which a silo is demoted now.</summary>
     public int Limit => Limits(1);
@@ -65,6 +65,12 @@ public sealed class FailoverRule(string self, TimeSpan tick)
 
     // In ticks: the recent peak of this silo's lateness, or of its round trips to all others.
     private double Strain => Math.Max(_lateness, _peers.Values.Select(peer => peer.RoundTrip).DefaultIfEmpty().Min());
+
+    // The longest tick is left out, since one pause is no slowness.
+    private double Pace => _gaps.Count == PaceTicks ? (_gaps.Sum() - _gaps.Max()) / PaceTicks : 1;
+
+    // Well below slowness, so that of equally starved silos none seems fit when the first one is slow.
+    private bool IsStarved => Limit >= 4 * ShortestLimit || Pace > 1.4;
 
     private int MostDemoted => (_peers.Count + 1) / 2;
 
@@ -81,7 +87,7 @@ public sealed class FailoverRule(string self, TimeSpan tick)
     /// <param name="now">Its time of day.</param>
     /// <remarks>A demoted silo seems well for a moment between leading a shard and following it, so it must be well for longer.</remarks>
     public Heartbeat Beat(DateTimeOffset now) =>
-        new(Newest, _isWell && Limit < 4 * ShortestLimit && (!IsDemoted || _ticksWell >= 4 * ShortestLimit), now);
+        new(Newest, _isWell && !IsStarved && (!IsDemoted || _ticksWell >= 4 * ShortestLimit), now);
 
     /// <summary>Notes the answer to a heartbeat.</summary>
     /// <param name="silo">The silo that has answered.</param>

@@ -128,6 +128,17 @@ public class FailoverRuleTests
     }
 
     [Fact]
+    public void A_silo_that_is_nearly_slow_takes_over_nothing()
+    {
+        for (var tick = 0; tick < 10; tick++)
+        {
+            _rule.Tick([], Sound, 2 * Tick);
+        }
+
+        Assert.Equal((false, false), (_rule.IsSlow, _rule.Beat(default).CanTakeOver));
+    }
+
+    [Fact]
     public void A_starved_silo_sends_five_heartbeats_in_its_limit_and_repeats_a_failed_one_at_once()
     {
         Assert.True(_rule.IsBeatDue);

@@ -38,7 +38,7 @@ internal sealed class FailoverSimulation
         try
         {
             run.Pass(FailoverRule.ColdTicks + run._random.Between(2, 50));
-            run._random.Pick<Action>([run.OneFault, run.OneFault, run.OneFault, run.Starve, run.Recur, run.ManyFaults])();
+            run._random.Pick<Action>([run.OneFault, run.OneFault, run.OneFault, run.Starve, run.Stutter, run.Recur, run.ManyFaults])();
         }
         catch (SimulationFailedException failure)
         {
@@ -96,6 +96,20 @@ internal sealed class FailoverSimulation
         _world.Log($"all stand still for {pause} ticks");
         _silos.ForEach(silo => silo.StandStill(BeatingSilo.Tick * (pause + (3 * _random.Fraction()))));
         Pass(pause + 100);
+    }
+
+    // The silos pause in turn, longer each time, as when their garbage collections grow with the load.
+    private void Stutter()
+    {
+        foreach (var pause in Enumerable.Range(1, _random.Between(6, 9)))
+        {
+            foreach (var silo in _silos)
+            {
+                _world.Log($"{silo} stands still for {pause} ticks");
+                silo.StandStill(BeatingSilo.Tick * pause);
+                Pass(pause + _random.Between(1, 3));
+            }
+        }
     }
 
     // The fault comes again soon after each return. Rests of 100, 200, 400 and 800 ticks leave room for five failovers.
