@@ -56,6 +56,19 @@ public class HistoryRecorderTests
         Assert.Contains("First the transaction t exists", result.Text, StringComparison.Ordinal);
     }
 
+    [FactIf(Has.Linux)]
+    public async Task A_first_call_may_be_a_repeat_only_if_a_silo_had_the_time_to_send_it_twice()
+    {
+        using var scratch = new Scratch();
+        await using var server = await MortalServer.StartAsync(scratch.Data);
+        await CallAsync(new HistoryRecorder(), server, OpenWorld);
+        HistoryRecorder[] recorders = [new(), new() { ResendsAfter = TimeSpan.MaxValue }, new() { ResendsAfter = TimeSpan.Zero }];
+
+        await Task.WhenAll(recorders.Select(recorder => CallAsync(recorder, server, OpenWorld)));
+
+        Assert.Equal([false, false, true], recorders.Select(recorder => LedgerHistory.Check(recorder.Calls).IsLinearizable));
+    }
+
     [Theory]
     [InlineData(HttpStatusCode.ServiceUnavailable, CallEnd.Nothing)]
     [InlineData(HttpStatusCode.TooManyRequests, CallEnd.Nothing)]

@@ -15,11 +15,14 @@ internal sealed class RecordedClients : IDisposable
 
     private static readonly LedgerName Ledger = LedgerName.Parse("history");
 
+    // That of CommandSender, less what a timer may round off.
+    private static readonly TimeSpan SendersPause = TimeSpan.FromMilliseconds(90);
+
     // A retry inside the client would hide from the history that the first attempt may have had an effect.
     private static readonly RetryPolicy Once = new() { MaxAttempts = 1, AttemptTime = TimeSpan.FromSeconds(3) };
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Timeout.InfiniteTimeSpan };
-    private readonly HistoryRecorder _recorder = new();
+    private readonly HistoryRecorder _recorder = new() { ResendsAfter = SendersPause };
     private readonly ConcurrentQueue<Call> _serverErrors = new();
     private readonly Workload _workload = new();
     private readonly HashSet<TransactionId> _reversals = [];

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Synod.Client;
 using Synod.Histories;
 using Synod.Ledger;
@@ -30,6 +31,9 @@ internal sealed class HistoryRecorder
     // A logical clock: it ticks at each invocation and return, so no two of them have the same time.
     private long _time;
 
+    /// <summary>The least time after which a silo sends a command again whose answer it has lost; null if none does.</summary>
+    public TimeSpan? ResendsAfter { get; init; }
+
     /// <summary>The calls so far.</summary>
     public IReadOnlyList<Call> Calls
     {
@@ -53,11 +57,17 @@ internal sealed class HistoryRecorder
     /// <summary>Calls once, and writes it down.</summary>
     public async Task<CallEnd> CallAsync(int client, Operation operation, LedgerCaller caller)
     {
-        var invoked = Interlocked.Increment(ref _time);
+        var (invoked, start) = (Interlocked.Increment(ref _time), Stopwatch.GetTimestamp());
         try
         {
             var answer = await caller.CallAsync(operation);
             Write(new Call(client, invoked, Interlocked.Increment(ref _time), operation, answer));
+            if (answer is Answer.Done { IsRepeat: true } && Stopwatch.GetElapsedTime(start) >= ResendsAfter)
+            {
+                // The repeat may be that of the call's own first copy.
+                Write(new Call(client, invoked, null, operation, null));
+            }
+
             return CallEnd.Answered;
         }
         catch (SynodOutcomeUnknownException)

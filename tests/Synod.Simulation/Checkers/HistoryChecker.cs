@@ -23,7 +23,7 @@ internal sealed class HistoryChecker(IReadOnlyList<RecordedCall> calls, Deployme
             {
                 throw new SimulationFailedException(
                     Checkers.AcknowledgedOnce,
-                    $"Transaction {sent.Key} is in the chain {times} times: {string.Join("; ", sent.Select(c => c.ToCall()))}.");
+                    $"Transaction {sent.Key} is in the chain {times} times: {string.Join("; ", sent.SelectMany(c => c.ToCalls()))}.");
             }
         }
     }
@@ -31,7 +31,7 @@ internal sealed class HistoryChecker(IReadOnlyList<RecordedCall> calls, Deployme
     /// <summary>The histories of all account groups whose reservations do not expire.</summary>
     public void CheckLinearizability()
     {
-        var history = calls.Where(c => !c.Group.HasExpiries && !c.DidNotHappen).Select(c => c.ToCall()).ToArray();
+        var history = calls.Where(c => !c.Group.HasExpiries && !c.DidNotHappen).SelectMany(c => c.ToCalls()).ToArray();
         var result = LedgerHistory.Check(history);
 
         // An undecided result counts as a pass. Runs are so small that it is rare.

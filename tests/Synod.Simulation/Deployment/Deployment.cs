@@ -64,6 +64,9 @@ public sealed class Deployment : IDisposable
     /// <summary>What was erased.</summary>
     public ErasureChecker Erasures { get; } = new();
 
+    /// <summary>The entries that were answered as repeats to a silo whose own first copy may have made them.</summary>
+    public HashSet<EntryPlace> SentTwice { get; } = [];
+
     /// <summary>The faults at present.</summary>
     public FaultMix Faults { get; private set; } = FaultMix.None;
 
@@ -267,7 +270,7 @@ public sealed class Deployment : IDisposable
             new AcceptorView(ports.Store, OpenTelling),
             new AcceptorView(ports.Store, (n, key) => new CheckedAcceptor(n - 1, key, new VoteReader(key, stores[n - 1]), _slots, _world)),
             Topology.Options, new SimLogs(_world, process),
-            shard => DistantShard.Of(shard, _world, process, Topology.Options, () => Faults),
+            shard => DistantShard.Of(shard, _world, process, this),
             new DistantRegister(_world, Network, process, FindLeaderOfShardZero));
         var follows = TimeSpan.FromSeconds(5 * _random.Fraction());
         process.Run(async () =>

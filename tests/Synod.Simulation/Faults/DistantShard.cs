@@ -14,10 +14,11 @@ public class DistantShard : DispatchProxy
     private Link _link = null!;
 
     /// <summary>A shard of this process, behind such a link.</summary>
-    public static IShard Of(Shard shard, World world, SimProcess process, ShardOptions options, Func<FaultMix> faults)
+    public static IShard Of(Shard shard, World world, SimProcess process, Deployment deployment)
     {
         var distant = Create<IShard, DistantShard>();
-        ((DistantShard)distant)._link = new Link(shard, world, process, options, faults);
+        ((DistantShard)distant)._link = new Link(
+            shard, world, process, deployment.Topology.Options, () => deployment.Faults, deployment.SentTwice);
         return distant;
     }
 
@@ -32,7 +33,8 @@ public class DistantShard : DispatchProxy
         _ => targetMethod.Invoke(_link.Shard, BindingFlags.DoNotWrapExceptions, null, args, null),
     };
 
-    private sealed class Link(Shard shard, World world, SimProcess process, ShardOptions options, Func<FaultMix> faults)
+    private sealed class Link(
+        Shard shard, World world, SimProcess process, ShardOptions options, Func<FaultMix> faults, ISet<EntryPlace> sentTwice)
     {
         private readonly SimRandom _random = world.Random.Fork();
 
@@ -50,7 +52,6 @@ public class DistantShard : DispatchProxy
 
         private CommandSender Sender => field ??= new CommandSender(shard, SendAsync, options, process.Time);
 
-        // The shard answers a second copy as a repeat. Histories record calls, not copies, so the first copy's result replaces that answer.
         public async Task<IReadOnlyList<CommandResult>> SubmitAsync(
             IReadOnlyList<Command> commands, Validity validity, CancellationToken token)
         {
@@ -58,8 +59,7 @@ public class DistantShard : DispatchProxy
             _answers[commands] = (world.Now, results);
             foreach (var copy in _arrived.FindAll(copy => ReferenceEquals(copy.Commands, commands)))
             {
-                results = [.. results.Zip(await copy.Results, (told, lost) =>
-                    told is CommandResult.Done && lost is CommandResult.Done { IsRepeat: false } ? lost : told)];
+                results = [.. results.Zip(await copy.Results, Join)];
             }
 
             return results;
@@ -73,6 +73,18 @@ public class DistantShard : DispatchProxy
             }
 
             return await shard.AskAsync(question, token);
+        }
+
+        // The shard answers a second copy as a repeat. Histories record calls, not copies, so the first copy's result replaces that answer.
+        // If the first copy's outcome is unknown, the history gets it as a call of its own.
+        private CommandResult Join(CommandResult told, CommandResult lost)
+        {
+            if ((told, lost) is (CommandResult.Done { IsRepeat: true } done, CommandResult.Failed { Why: OutcomeUnknownException }))
+            {
+                sentTwice.Add(done.Place);
+            }
+
+            return told is CommandResult.Done && lost is CommandResult.Done { IsRepeat: false } ? lost : told;
         }
 
         private async Task<IReadOnlyList<CommandResult>?> SendAsync(

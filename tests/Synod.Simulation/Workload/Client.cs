@@ -346,6 +346,7 @@ internal sealed partial class Client
             {
                 case CommandResult.Done done:
                     End(call, new Answer.Done(done.IsRepeat));
+                    call.WasSentTwice = done.IsRepeat && _deployment.SentTwice.Contains(done.Place);
                     group.Heard(commands[i]);
                     _deployment.ChainOf(new ShardKey(Topology.Ledger, done.Place.Shard)).Acknowledged(commands[i], done.Place);
                     break;

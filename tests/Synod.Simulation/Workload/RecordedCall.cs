@@ -19,6 +19,9 @@ internal sealed record RecordedCall(int Client, AccountGroup Group, long Invoked
     /// <summary>True if the service said that nothing happened.</summary>
     public bool DidNotHappen { get; set; }
 
+    /// <summary>True if a silo has sent it twice, and the first copy's outcome is unknown.</summary>
+    public bool WasSentTwice { get; set; }
+
     /// <summary>The transaction that it is about; null for an account's opening or reading.</summary>
     public TransactionId? TransactionId => Operation switch
     {
@@ -31,5 +34,9 @@ internal sealed record RecordedCall(int Client, AccountGroup Group, long Invoked
         _ => null,
     };
 
-    public Call ToCall() => new(Client, Invoked, Answer is null ? null : Returned, Operation, Answer);
+    public Call[] ToCalls()
+    {
+        var call = new Call(Client, Invoked, Answer is null ? null : Returned, Operation, Answer);
+        return WasSentTwice ? [call with { Returned = null, Answer = null }, call] : [call];
+    }
 }
