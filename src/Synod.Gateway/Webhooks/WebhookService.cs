@@ -37,7 +37,7 @@ internal sealed partial class WebhookService(
             return;
         }
 
-        foreach (var ledger in await webhooks.LedgersSentHereAsync(stop))
+        foreach (var ledger in webhooks.LedgersSentHere)
         {
             // A ledger that does not answer holds up no other.
             await GuardAsync(ledger, () => StartNewAsync(webhooks, ledger, http, stop), stop);

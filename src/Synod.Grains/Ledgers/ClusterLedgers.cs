@@ -31,6 +31,8 @@ internal sealed class ClusterLedgers(
 
     protected override IShard Directory => _directory;
 
+    protected override IEnumerable<Shard> LedHere => shards.LedHere;
+
     protected override LedgerShards DirectoryShards =>
         new(new LedgerInfo(LedgerName.Directory, 1, default), [_directory], options, ports.Time);
 

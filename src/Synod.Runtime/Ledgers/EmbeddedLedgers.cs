@@ -100,6 +100,9 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     protected override IShard Directory => _directory;
 
     /// <inheritdoc/>
+    protected override IEnumerable<Shard> LedHere => _ledgers.SelectMany(ledger => ledger.Value.Shards);
+
+    /// <inheritdoc/>
     protected override LedgerShards DirectoryShards =>
         new(new LedgerInfo(LedgerName.Directory, 1, default), [_directory], _options, _ports.Time);
 

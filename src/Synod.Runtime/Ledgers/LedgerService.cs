@@ -42,6 +42,7 @@ public abstract class LedgerService : ILedgerService
             ThrowIfUnavailable();
             return Directory.LedgersAsync(cancellationToken);
         },
+        () => LedHere,
         Leads,
         Signer);
 
@@ -54,6 +55,9 @@ public abstract class LedgerService : ILedgerService
 
     /// <summary>The shard whose chain lists the ledgers.</summary>
     protected abstract IShard Directory { get; }
+
+    /// <summary>The ledgers' shards that this process leads, in any order.</summary>
+    protected virtual IEnumerable<Shard> LedHere => [];
 
     /// <summary>The directory as a ledger of one shard.</summary>
     protected abstract LedgerShards DirectoryShards { get; }

@@ -34,6 +34,10 @@ internal static class WebhookSettings
     /// <summary>The name of the setting for an event that a webhook's receiver refuses.</summary>
     public static string FailedOf(string webhook, string id) => Folder + webhook + Failed + id;
 
+    /// <summary>True for the setting that defines a webhook.</summary>
+    public static bool IsDefinition(string name) =>
+        name.StartsWith(Folder, StringComparison.Ordinal) && Webhook.IsName(name[Folder.Length..]);
+
     /// <summary>True for any setting of a webhook except its definition.</summary>
     public static bool IsPartOf(string webhook, string name) => name.StartsWith(Folder + webhook + "/", StringComparison.Ordinal);
 
@@ -65,7 +69,7 @@ internal static class WebhookSettings
     public static IReadOnlyList<WebhookState> Read(IReadOnlyList<Setting> settings) =>
     [
         .. from setting in settings
-           where setting.Name.StartsWith(Folder, StringComparison.Ordinal) && Webhook.IsName(setting.Name[Folder.Length..])
+           where IsDefinition(setting.Name)
            select Read(setting, settings),
     ];
 

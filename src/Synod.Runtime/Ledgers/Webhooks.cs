@@ -10,15 +10,26 @@ public sealed partial class Webhooks
 {
     private readonly Func<LedgerName, CancellationToken, ValueTask<LedgerShards>> _find;
     private readonly Func<CancellationToken, ValueTask<IReadOnlyList<LedgerInfo>>> _list;
+    private readonly Func<IEnumerable<Shard>> _ledHere;
     private readonly Func<ShardKey, bool> _leads;
     private readonly ICheckpointSigner _signer;
 
     internal Webhooks(
         Func<LedgerName, CancellationToken, ValueTask<LedgerShards>> find,
-        Func<CancellationToken, ValueTask<IReadOnlyList<LedgerInfo>>> list, Func<ShardKey, bool> leads, ICheckpointSigner signer) =>
-        (_find, _list, _leads, _signer) = (find, list, leads, signer);
+        Func<CancellationToken, ValueTask<IReadOnlyList<LedgerInfo>>> list, Func<IEnumerable<Shard>> ledHere, Func<ShardKey, bool> leads,
+        ICheckpointSigner signer) =>
+        (_find, _list, _ledHere, _leads, _signer) = (find, list, ledHere, leads, signer);
 
-    /// <summary>The ledgers whose events this process sends: those whose first shard it leads.</summary>
+    /// <summary>The ledgers that have a webhook, and whose first shard this process leads. It reads only this process's memory.</summary>
+    public IReadOnlyList<LedgerName> LedgersSentHere =>
+    [
+        .. from shard in _ledHere()
+           where shard.Key.Number == 0 && shard.Read(state => state.Settings).Keys.Any(WebhookSettings.IsDefinition)
+           where AreSentHere(shard.Key.Ledger)
+           select shard.Key.Ledger,
+    ];
+
+    /// <summary>The ledgers whose first shard this process leads, with or without a webhook. It asks the directory.</summary>
     public ValueTask<IReadOnlyList<LedgerName>> LedgersSentHereAsync(CancellationToken cancellationToken) =>
         ServiceAnswer.OfAsync<IReadOnlyList<LedgerName>>(async () =>
             [.. (await _list(cancellationToken)).Select(ledger => ledger.Name).Where(AreSentHere)]);

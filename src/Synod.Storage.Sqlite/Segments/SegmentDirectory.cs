@@ -14,6 +14,9 @@ internal sealed class SegmentDirectory(string path, SipKey key, SegmentOptions o
 {
     private long _reads;
 
+    // The names of the files that were there when the first shard was taken over, by their prefixes. Used by the index's writer only.
+    private Dictionary<string, string[]>? _inherited;
+
     public SipKey Key => key;
 
     /// <summary>Those of its files that are open now.</summary>
@@ -73,21 +76,22 @@ internal sealed class SegmentDirectory(string path, SipKey key, SegmentOptions o
         return true;
     });
 
-    /// <summary>Deletes all files of a shard except those named. Creates the directory if it is missing.</summary>
+    /// <summary>Deletes the files of a shard that earlier processes have left, except those named. Creates a missing directory.</summary>
+    /// <remarks>The directory is listed once for all shards. What another process leaves after that is deleted by the next one.</remarks>
     /// <exception cref="StoreException">The directory cannot be written.</exception>
     public void DeleteOthers(long shard, IEnumerable<SegmentName> named) => RunIo(null, () =>
     {
         DurableFile.CreateDirectory(path);
-        var kept = named.Select(name => name.FileName).ToHashSet(StringComparer.Ordinal);
-        foreach (var file in Directory.EnumerateFiles(path, SegmentName.Prefix(shard) + "*"))
+        _inherited ??= Directory.EnumerateFiles(path).Select(file => Path.GetFileName(file))
+            .GroupBy(name => name[..(name.IndexOf('-', StringComparison.Ordinal) + 1)])
+            .ToDictionary(names => names.Key, names => names.ToArray());
+        var prefix = SegmentName.Prefix(shard);
+        foreach (var name in _inherited.GetValueOrDefault(prefix, []).Except(named.Select(name => name.FileName)))
         {
-            if (!kept.Contains(Path.GetFileName(file)))
-            {
-                File.Delete(file);
-            }
+            File.Delete(Path.Combine(path, name));
         }
 
-        return true;
+        return _inherited.Remove(prefix);
     });
 
     /// <summary>Deletes a file. One that cannot be deleted is left for the next opening.</summary>

@@ -99,7 +99,7 @@ public class LedgerGrainTests(SharedClusters clusters)
             var webhooks = silo.ServiceProvider.GetRequiredService<ILedgerService>().Webhooks!;
             Assert.Equal([replayed], await webhooks.ListAsync(cluster.Name, default));
             Assert.Equal(created.Secret, "whsec_" + Convert.ToBase64String(webhooks.SecretsOf(cluster.Name, replayed)[0]));
-            senders.AddRange(await webhooks.LedgersSentHereAsync(default));
+            senders.AddRange(webhooks.LedgersSentHere.Intersect(await webhooks.LedgersSentHereAsync(default)));
         }
 
         Assert.Single(senders, cluster.Name);
@@ -109,6 +109,9 @@ public class LedgerGrainTests(SharedClusters clusters)
         Assert.Null(await cluster.Ledger.RetryFailedEventsAsync("others", null, default));
         Assert.Equal(replayed, await cluster.Ledger.DeleteWebhookAsync("orders", default));
         Assert.Empty(await cluster.Ledger.ListWebhooksAsync(default));
+        Assert.DoesNotContain(
+            cluster.Name,
+            cluster.Silos.SelectMany(silo => silo.ServiceProvider.GetRequiredService<ILedgerService>().Webhooks!.LedgersSentHere));
 
         await cluster.Ledger.CreateWebhookAsync(webhook, default);
         var renewed = (await cluster.Ledger.ChangeWebhookSecretAsync("orders", default))!;

@@ -23,6 +23,8 @@ internal sealed class SharedLedgers(EmbeddedLedgers ledgers, ICheckpointSigner s
 
     protected override IShard Directory => ledgers.Shards.First();
 
+    protected override IEnumerable<Shard> LedHere => ledgers.Shards;
+
     protected override LedgerShards DirectoryShards => throw new NotSupportedException();
 
     protected override LedgerShards? FindOpen(LedgerName name) => name == Silent
