@@ -34,7 +34,7 @@ internal sealed partial class SiloHeartbeats : SiloLoop
     /// <summary>Why a load balancer should avoid this silo; null if there is no reason.</summary>
     public UnavailableException? Unavailable => Read(rule => rule switch
     {
-        { Silent: [var silent, ..] } => ShardLocations.NotReached(SiloAddress.FromParsableString(silent)),
+        { Doubted: [var silent, ..] } => ShardLocations.NotReached(SiloAddress.FromParsableString(silent)),
         { IsDemoted: true, IsSlow: true } => new(UnavailableReason.Starting, "The process stands still most of the time."),
         _ => null,
     });

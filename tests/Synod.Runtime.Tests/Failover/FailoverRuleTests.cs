@@ -24,11 +24,17 @@ public class FailoverRuleTests
     }
 
     [Fact]
-    public void A_silo_that_has_just_joined_has_four_limits()
+    public void A_silo_that_has_just_joined_is_doubted_after_two_limits_and_demoted_after_four()
     {
         _rule.Tick(["b"], Sound, Tick);
         Pass(1, "bc");
-        Pass(20, "b");
+        Pass(10, "b");
+        Assert.Empty(_rule.Doubted);
+
+        Pass(1, "b");
+        Assert.Equal(["c"], _rule.Doubted);
+
+        Pass(9, "b");
         Assert.Equal("", Demoted);
 
         Pass(1, "b");
