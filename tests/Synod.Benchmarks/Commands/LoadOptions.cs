@@ -8,6 +8,8 @@ internal sealed class LoadOptions
     private readonly Option<int> _connections = Of("--connections", "Concurrent requests.", 1);
     private readonly Option<double?> _rate = Of<double?>("--rate", "Requests a second, in an open loop. Without it, a closed loop.", null);
     private readonly Option<int> _batch = Of("--batch", "Transactions in a request, 1 to 8000.", 1);
+    private readonly Option<bool> _real = Of("--real", "Real payments: each has a fee, a reference and metadata.", false);
+    private readonly Option<int> _ledgers = Of("--ledgers", "Ledgers that share the connections, over HTTP.", 1);
     private readonly Option<int> _accounts = Of("--accounts", "Accounts to move money between.", 10_000);
     private readonly Option<Distribution> _distribution = Of("--distribution", "uniform, zipf or hot.", Distribution.Uniform);
     private readonly Option<double> _exponent = Of("--exponent", "The exponent of zipf.", 0.99);
@@ -29,7 +31,7 @@ internal sealed class LoadOptions
         Option[] options =
         [
             _connections, _rate, _batch, _accounts, _distribution, _exponent, _transactions, _duration, _warmUp, _laps, _shards,
-            _crossShard, _seed,
+            _crossShard, _seed, _real, _ledgers,
         ];
         foreach (var option in options)
         {
@@ -46,6 +48,8 @@ internal sealed class LoadOptions
             Connections = parsed.GetValue(_connections),
             Rate = parsed.GetValue(_rate),
             Batch = parsed.GetValue(_batch),
+            IsReal = parsed.GetValue(_real),
+            Ledgers = parsed.GetValue(_ledgers),
             Accounts = parsed.GetValue(_accounts),
             Distribution = parsed.GetValue(_distribution),
             Exponent = parsed.GetValue(_exponent),

@@ -51,6 +51,7 @@ internal sealed class TargetOptions
         var (parent, acceptors) = (parsed.GetValue(Directory), Acceptors(parsed));
         return parsed.GetValue(_target) switch
         {
+            not TargetKind.Http when plan.Ledgers > 1 => throw new BenchmarkException("--ledgers is for --target http.", ExitCode.Usage),
             TargetKind.Process => await ProcessTarget.StartAsync(plan.Mix(), parent, acceptors, cancellationToken),
             TargetKind.Embedded => EmbeddedTarget.Create(plan.Mix(), parent, acceptors),
             _ => await HttpTarget.StartAsync(

@@ -15,9 +15,10 @@ internal sealed class BodyParts
         Kind = kind;
         Debits = [.. mix.Accounts.Names.Select(name => Around(name, "\",\"transfers\":[{\"debit\":\"", "\",\"credit\":\""))];
         Credits = [.. mix.Accounts.Names.Select(name => Around(name, "", "\",\"amount\":\""))];
+        Fees = mix.IsReal ? [.. Enumerable.Range(0, Debits.Length).Select(FeeOf)] : [];
 
-        // Adds room for the id, the longest amount and separators.
-        MaxSize = Debits.Max(d => d.Length) + Credits.Max(c => c.Length) + 64;
+        // Adds room for the id, the longest amount and separators, and for a real payment's reference and metadata.
+        MaxSize = Debits.Max(d => d.Length) + Credits.Max(c => c.Length) + 64 + (mix.IsReal ? Fees.Max(f => f.Length) + 128 : 0);
     }
 
     /// <summary>The transfers.</summary>
@@ -32,8 +33,23 @@ internal sealed class BodyParts
     /// <summary>For each account, the part of a body that credits it.</summary>
     public byte[][] Credits { get; }
 
+    /// <summary>For each account, the part of a real payment between its first amount and its reference.</summary>
+    public byte[][] Fees { get; }
+
     /// <summary>The most bytes that a transaction takes.</summary>
     public int MaxSize { get; }
+
+    private byte[] FeeOf(int payer)
+    {
+        var collector = Mix.FeeAccountOf(payer);
+        return Kind == BodyKind.Binary
+            ? [.. Debits[payer], .. Credits[collector], 1, (byte)TransferMix.Fee, 0, 0, TransferMix.IdLength]
+            :
+            [
+                .. Around(Mix.Accounts.Names[payer], "\"},{\"debit\":\"", "\",\"credit\":\""), .. Credits[collector],
+                .. Encoding.ASCII.GetBytes($"{TransferMix.Fee}\"}}],\"reference\":\""),
+            ];
+    }
 
     private byte[] Around(AccountId name, string before, string after) => Kind == BodyKind.Binary
         ? [(byte)name.Value.Length, .. Encoding.ASCII.GetBytes(name.Value)]

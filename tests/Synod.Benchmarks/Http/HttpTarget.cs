@@ -24,7 +24,8 @@ internal sealed class HttpTarget : ISumsTarget
     private TotalsSum? _sums;
     private int _acceptors;
     private bool _overSocket;
-    private readonly string _ledger;
+    private int _connections;
+    private readonly string[] _ledgers;
 
     private HttpTarget(
         TransferMix mix, BodyKind kind, ServerAddress address, string ledger, BenchDirectory? directory, ChildProgram? server,
@@ -37,7 +38,7 @@ internal sealed class HttpTarget : ISumsTarget
         _server = server;
         _usage = usage;
         _address = address;
-        _ledger = "/v1/ledgers/" + ledger;
+        _ledgers = [.. Enumerable.Range(0, mix.Ledgers).Select(number => $"/v1/ledgers/{ledger}{(number == 0 ? "" : $"-{number}")}")];
 
         // Only for requests that are not measured: the load has its own connections.
         var handler = new SocketsHttpHandler
@@ -92,17 +93,20 @@ internal sealed class HttpTarget : ISumsTarget
 
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {
-        using var created = await _http.PutAsJsonAsync(At(""), new { shards = _mix.Accounts.Shards }, cancellationToken);
-        await ThrowUnlessAsync(created, created.IsSuccessStatusCode, cancellationToken);
-        foreach (var names in _mix.Accounts.Names.Chunk(LoadPlan.MaxBatch))
+        for (var ledger = 0; ledger < _ledgers.Length; ledger++)
         {
-            var accounts = names.Select(name => new { id = name.Value, asset = BenchAccount.Asset, overdraft = "unlimited" });
-            using var opened = await _http.PostAsJsonAsync(At("/accounts"), accounts, cancellationToken);
-            await ThrowUnlessAsync(opened, opened.StatusCode == HttpStatusCode.Created, cancellationToken);
+            using var created = await _http.PutAsJsonAsync(At("", ledger), new { shards = _mix.Accounts.Shards }, cancellationToken);
+            await ThrowUnlessAsync(created, created.IsSuccessStatusCode, cancellationToken);
+            foreach (var names in _mix.Accounts.Names.Chunk(LoadPlan.MaxBatch))
+            {
+                var accounts = names.Select(name => new { id = name.Value, asset = BenchAccount.Asset, overdraft = "unlimited" });
+                using var opened = await _http.PostAsJsonAsync(At("/accounts", ledger), accounts, cancellationToken);
+                await ThrowUnlessAsync(opened, opened.StatusCode == HttpStatusCode.Created, cancellationToken);
+            }
         }
     }
 
-    public ILoadConnection Connect() => new Connection(this);
+    public ILoadConnection Connect() => new Connection(this, _ledgers[_connections++ % _ledgers.Length]);
 
     public ResourceUsage? Usage() => _server?.Usage() ?? _usage?.Invoke();
 
@@ -115,10 +119,11 @@ internal sealed class HttpTarget : ISumsTarget
     public async Task<TotalsSum> SumTotalsAsync(CancellationToken cancellationToken)
     {
         UInt128 debits = 0, credits = 0;
-        foreach (var names in _mix.Accounts.Names.Chunk(AccountsInARead))
+        var reads = _mix.Accounts.Names.Chunk(AccountsInARead);
+        foreach (var (ledger, names) in Enumerable.Range(0, _ledgers.Length).SelectMany(ledger => reads.Select(names => (ledger, names))))
         {
             var query = string.Join('&', names.Select(name => "id=" + name.Value));
-            var read = await _http.GetFromJsonAsync<JsonElement>(At("/accounts?" + query), cancellationToken);
+            var read = await _http.GetFromJsonAsync<JsonElement>(At("/accounts?" + query, ledger), cancellationToken);
             foreach (var account in read.GetProperty("accounts").EnumerateArray())
             {
                 debits += UInt128.Parse(account.GetProperty("debitsPosted").GetString()!, provider: null);
@@ -186,8 +191,8 @@ internal sealed class HttpTarget : ISumsTarget
         ],
         cancellationToken);
 
-    /// <summary>An address in the ledger.</summary>
-    public Uri At(string path) => new(_address.Url, _ledger + path);
+    /// <summary>An address in a ledger, by default in the first one.</summary>
+    public Uri At(string path, int ledger = 0) => new(_address.Url, _ledgers[ledger] + path);
 
     private static async Task ThrowUnlessAsync(HttpResponseMessage answer, bool isDone, CancellationToken cancellationToken)
     {
@@ -205,13 +210,12 @@ internal sealed class HttpTarget : ISumsTarget
         private readonly TransactionBodies _bodies;
         private readonly HttpConnection _http;
 
-        public Connection(HttpTarget target)
+        public Connection(HttpTarget target, string ledger)
         {
             _isJson = target._kind == BodyKind.Json;
             _isBinary = target._kind == BodyKind.Binary;
             _bodies = new TransactionBodies(target._parts);
-            _http = new HttpConnection(
-                target._answers, target._address, target._ledger + "/transactions", _bodies.ContentType, _bodies.Accept);
+            _http = new HttpConnection(target._answers, target._address, ledger + "/transactions", _bodies.ContentType, _bodies.Accept);
         }
 
         public void Make(long first, int count) => _bodies.Write(first, count);

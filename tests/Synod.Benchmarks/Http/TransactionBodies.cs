@@ -65,10 +65,10 @@ internal sealed class TransactionBodies
         for (var i = 0; i < count; i++)
         {
             var transfer = _mix.At(first + i);
-            _amounts[i] = transfer.Amount;
+            _amounts[i] = _mix.TotalOf(transfer);
             body[at++] = TransferMix.IdLength;
             at += WriteId(body[at..], first + i);
-            BinaryPrimitives.WriteUInt16BigEndian(body[at..], 1);
+            BinaryPrimitives.WriteUInt16BigEndian(body[at..], (ushort)(_mix.IsReal ? 2 : 1));
             at += 2;
             at += Copy(_parts.Debits[transfer.Debit], body[at..]);
             at += Copy(_parts.Credits[transfer.Credit], body[at..]);
@@ -77,9 +77,10 @@ internal sealed class TransactionBodies
             BinaryPrimitives.WriteUInt32BigEndian(body[at..], transfer.Amount << (8 * zeros));
             at += 4 - zeros;
 
-            // Posted at once, no reference, no metadata.
-            body.Slice(at, 5).Clear();
-            at += 5;
+            // A plain transfer is posted at once, and has no reference and no metadata.
+            at += _mix.IsReal
+                ? WriteReal(body[at..], first + i, transfer.Debit, "\0\x02\0\achannel\0\x03web\0\x05order\0\x20"u8, [])
+                : Copy([0, 0, 0, 0, 0], body[at..]);
         }
 
         return at;
@@ -92,14 +93,16 @@ internal sealed class TransactionBodies
         for (var i = 0; i < count; i++)
         {
             var transfer = _mix.At(first + i);
-            _amounts[i] = transfer.Amount;
+            _amounts[i] = _mix.TotalOf(transfer);
             at += Copy("{\"id\":\""u8, body[at..]);
             at += WriteId(body[at..], first + i);
             at += Copy(_parts.Debits[transfer.Debit], body[at..]);
             at += Copy(_parts.Credits[transfer.Credit], body[at..]);
             Utf8Formatter.TryFormat(transfer.Amount, body[at..], out var digits);
             at += digits;
-            at += Copy("\"}]}"u8, body[at..]);
+            at += _mix.IsReal
+                ? WriteReal(body[at..], first + i, transfer.Debit, "\",\"metadata\":{\"channel\":\"web\",\"order\":\""u8, "\"}}"u8)
+                : Copy("\"}]}"u8, body[at..]);
             if (_kind == BodyKind.NdJson)
             {
                 body[at++] = (byte)'\n';
@@ -111,6 +114,16 @@ internal sealed class TransactionBodies
         }
 
         return at;
+    }
+
+    // The fee, the reference and the metadata, whose last value is the id again.
+    private int WriteReal(Span<byte> body, long number, int payer, ReadOnlySpan<byte> metadata, ReadOnlySpan<byte> end)
+    {
+        var at = Copy(_parts.Fees[payer], body);
+        at += WriteId(body[at..], number);
+        at += Copy(metadata, body[at..]);
+        at += WriteId(body[at..], number);
+        return at + Copy(end, body[at..]);
     }
 
     private int WriteId(Span<byte> text, long number)

@@ -52,6 +52,12 @@ internal sealed record LoadPlan
     /// <summary>True if one more reader asks for sums without end.</summary>
     public bool Sums { get; init; }
 
+    /// <inheritdoc cref="TransferMix.IsReal"/>
+    public bool IsReal { get; init; }
+
+    /// <summary>The number of ledgers. Each has all the accounts, and the connections are dealt to them in turn.</summary>
+    public int Ledgers { get; init; } = 1;
+
     public int Accounts { get; init; } = 10_000;
 
     public Distribution Distribution { get; init; }
@@ -84,7 +90,8 @@ internal sealed record LoadPlan
             (Rate is <= 0 or > 1e6, "--rate is over 0 and at most 1,000,000 requests a second."),
             (Batch is < 1 or > MaxBatch, $"--batch is 1 to {MaxBatch}."),
             (Shards is < 1 or > ShardKey.MaxShards, $"--shards is 1 to {ShardKey.MaxShards}."),
-            (Accounts > MaxAccounts, $"--accounts is at most {MaxAccounts}."),
+            (Ledgers < 1 || Ledgers > Connections, "--ledgers is 1 to the number of --connections."),
+            ((long)Accounts * Ledgers > MaxAccounts, $"--accounts is at most {MaxAccounts}, in all ledgers together."),
             (Accounts < 2 * Shards, "--accounts is at least two for each shard."),
             (!(Exponent is >= 0 and <= MaxExponent), $"--exponent is 0 to {MaxExponent}."),
             ((Transactions is null) == (Duration is null), "Give either --transactions or --duration."),
@@ -100,5 +107,6 @@ internal sealed record LoadPlan
     }
 
     /// <summary>The load's transfers.</summary>
-    public TransferMix Mix() => new(new AccountSet(Accounts, Shards), Distribution, Exponent, CrossShardPercent, Seed);
+    public TransferMix Mix() =>
+        new(new AccountSet(Accounts, Shards), Distribution, Exponent, CrossShardPercent, Seed) { IsReal = IsReal, Ledgers = Ledgers };
 }

@@ -12,6 +12,12 @@ internal sealed class LoadRun(ILoadTarget target, LoadPlan plan)
     public async Task<LoadMeasurement> RunAsync(CancellationToken cancellationToken)
     {
         await target.PrepareAsync(cancellationToken);
+        return await MeasureAsync(cancellationToken);
+    }
+
+    /// <summary>The same for accounts that are open already.</summary>
+    public async Task<LoadMeasurement> MeasureAsync(CancellationToken cancellationToken)
+    {
         var (created, laps) = await SendAsync(cancellationToken);
         if (laps.Exists(lap => lap.Transactions == 0))
         {

@@ -17,6 +17,9 @@ internal sealed class TransferMix
     /// <summary>How many characters an id has.</summary>
     public const int IdLength = 32;
 
+    /// <summary>The fee of a real payment.</summary>
+    public const uint Fee = 50;
+
     private const uint MaxAmount = 9_999;
 
     // Ids have their own random numbers, independent of those for accounts and amounts.
@@ -43,6 +46,19 @@ internal sealed class TransferMix
 
     /// <summary>The accounts.</summary>
     public AccountSet Accounts { get; }
+
+    /// <summary>True for real payments: each also pays a fee, and has its id as a reference and in one of two pairs of metadata.</summary>
+    public bool IsReal { get; init; }
+
+    /// <inheritdoc cref="LoadPlan.Ledgers"/>
+    public int Ledgers { get; init; } = 1;
+
+    /// <summary>The account that gets a payer's fees. It is on the payer's shard, so fees do not change the share between shards.</summary>
+    public int FeeAccountOf(int payer) =>
+        Accounts.On(Accounts.ShardOf(payer)).Start.Value is var first && first == payer ? first + 1 : first;
+
+    /// <summary>All that the transaction of a transfer moves.</summary>
+    public uint TotalOf(PlannedTransfer transfer) => transfer.Amount + (IsReal ? Fee : 0);
 
     /// <summary>Transfer number <paramref name="n"/>, from 0.</summary>
     public PlannedTransfer At(long n)

@@ -48,32 +48,48 @@ internal static class MachinesCommand
     private static ResourceUsage UsageOf(IReadOnlyList<ChildProgram> programs) => programs.Select(program => program.Usage()).Aggregate(
         (sum, one) => new ResourceUsage(sum.Cpu + one.Cpu, sum.Memory + one.Memory, sum.PeakMemory + one.PeakMemory));
 
-    // Each load has a ledger of its own, and is sent to the process that leads it, unless its name says otherwise.
+    // With accounts that are drawn at random, three of four transfers on four shards are between two.
+    private static IEnumerable<(string Name, BodyKind Body, LoadPlan Plan, bool IsPassedOn)> Loads(TimeSpan duration)
+    {
+        var one = new LoadPlan { Duration = duration, WarmUpPercent = 50, Accounts = 1_000 };
+        var (batches, many) = (one with { Connections = 4, Batch = 1_000 }, one with { Connections = 64 });
+        (string Name, BodyKind Body, LoadPlan Plan, bool IsPassedOn)[] loads =
+        [
+            ("warm-up, while the code is compiled", BodyKind.Binary, batches, false),
+            ("batches of 8,000 in bytes", BodyKind.Binary, batches with { Batch = LoadPlan.MaxBatch }, false),
+            ("batches of 1,000", BodyKind.Json, batches, false),
+            ("batches of 1,000, four shards", BodyKind.Json, batches with { Shards = 4, CrossShardPercent = 75 }, false),
+            ("64 at a time", BodyKind.Json, many, false),
+            ("64 at a time, through another process", BodyKind.Json, many, true),
+            ("64 at a time, four shards", BodyKind.Json, many with { Shards = 4, CrossShardPercent = 75 }, false),
+            ("64 at a time, 64 ledgers", BodyKind.Json, many with { Ledgers = 64, Accounts = 30 }, false),
+            ("1 at a time", BodyKind.Json, one, false),
+        ];
+        return loads.SelectMany(load => new[]
+        {
+            load with { Name = $"{load.Name}, plain" },
+            load with { Name = $"{load.Name}, real", Plan = load.Plan with { IsReal = true } },
+        });
+    }
+
+    // Each load has ledgers of its own. It is sent to the process that leads its first shard, unless its name says otherwise.
     private static async Task MeasureAsync(
         IReadOnlyList<ChildProgram> programs, Func<ResourceUsage> usage, TimeSpan duration, TextWriter output, CancellationToken stop)
     {
-        var one = new LoadPlan { Duration = duration, WarmUpPercent = 50, Accounts = 1_000 };
-        var many = one with { Connections = 4, Batch = LoadPlan.MaxBatch };
-        (string Name, BodyKind Body, LoadPlan Plan, bool IsPassedOn)[] loads =
-        [
-            ("warm-up, while the code is compiled", BodyKind.Binary, many, false),
-            ("batches of 1,000 in bytes", BodyKind.Binary, many with { Batch = 1_000 }, false),
-            ("batches of 8,000 in bytes", BodyKind.Binary, many, false),
-            ("the same, through another process", BodyKind.Binary, many, true),
-            ("one by one, 1 at a time", BodyKind.Json, one, false),
-            ("one by one, 32 at a time", BodyKind.Json, one with { Connections = 32 }, false),
-            ("one by one, 64 at a time", BodyKind.Json, one with { Connections = 64 }, false),
-            ("the same, through another process", BodyKind.Json, one with { Connections = 64 }, true),
-        ];
-        foreach (var (number, (name, body, plan, isPassedOn)) in loads.Where(load => !load.IsPassedOn || programs.Count > 1).Index())
+        var loads = Loads(duration).Where(load => !load.IsPassedOn || programs.Count > 1);
+        foreach (var (number, (name, body, plan, isPassedOn)) in loads.Index())
         {
-            var ledger = $"bench-{number}";
-            await (await HttpPayingClient.StartAsync([programs[0].Address], ledger, stop)).DisposeAsync();
+            var ledger = $"bench{number}";
+            await using (var first = HttpTarget.At(plan.Mix(), body, programs[0].Address, ledger))
+            {
+                await first.PrepareAsync(stop);
+            }
+
             var leader = programs.Index().FirstOrDefault(
                 program => program.Item.Lines.Any(line => line.Contains($"Leads {ledger}/0 ", StringComparison.Ordinal))).Index;
             var asked = programs[(leader + (isPassedOn ? 1 : 0)) % programs.Count].Address;
             await using var target = HttpTarget.At(plan.Mix(), body, asked, ledger, usage);
-            await output.WriteLineAsync(ClusterSpeed.Of(name, await new LoadRun(target, plan).RunAsync(stop)).ToString());
+            await output.WriteLineAsync(ClusterSpeed.Of(name, await new LoadRun(target, plan).MeasureAsync(stop)).ToString());
         }
     }
 }

@@ -36,8 +36,8 @@ internal sealed record LoadReport(
         (string, string)[] rows =
         [
             ("machine", Machine.ToString()),
-            ("target", $"{Target}, {Plan.Shards} shard(s), {Acceptors?.ToString() ?? "?"} acceptor(s)"),
-            ("load", $"{loop} {Plan.Connections} at a time, batch {Plan.Batch}"),
+            ("target", $"{Target}, {Plan.Ledgers} ledger(s) of {Plan.Shards} shard(s), {Acceptors?.ToString() ?? "?"} acceptor(s)"),
+            ("load", $"{loop} {Plan.Connections} at a time, batch {Plan.Batch}, {(Plan.IsReal ? "real payments" : "plain transfers")}"),
             ("accounts", $"{Plan.Accounts}, {Plan.Distribution}"
                 + (Plan.Distribution == Distribution.Zipf ? $" {Plan.Exponent}" : "")),
             ("transactions", $"{Transactions:N0} in {Seconds:0.00} s, {CrossShardTransactions:N0} between shards"),

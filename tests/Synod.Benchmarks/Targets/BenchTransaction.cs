@@ -1,3 +1,4 @@
+using System.Text;
 using Synod.Ledger;
 
 namespace Synod.Benchmarks;
@@ -21,14 +22,22 @@ internal static class BenchTransaction
         {
             var transfer = mix.At(first + i);
             mix.WriteId(first + i, id);
-            amounts[i] = transfer.Amount;
+            amounts[i] = mix.TotalOf(transfer);
             if (!builder.TryAddTransfer(names[transfer.Debit].AsSpan(), names[transfer.Credit].AsSpan(), new Amount(transfer.Amount))
-                || !builder.TryAdd(id))
+                || !(mix.IsReal ? TryAddReal(builder, mix, transfer.Debit, id) : builder.TryAdd(id)))
             {
                 throw new BenchmarkException($"Transaction {first + i} of the load is malformed.");
             }
         }
 
         return builder.Build();
+    }
+
+    private static bool TryAddReal(TransactionBatchBuilder builder, TransferMix mix, int payer, ReadOnlySpan<byte> id)
+    {
+        var (names, order) = (mix.Accounts.Names, Encoding.ASCII.GetString(id));
+        return builder.TryAddTransfer(names[payer].AsSpan(), names[mix.FeeAccountOf(payer)].AsSpan(), new Amount(TransferMix.Fee))
+            && Metadata.TryCreate([new("channel", "web"), new("order", order)], out var metadata, out _)
+            && builder.TryAdd(id, Reference.Parse(order), new TransactionOptions(null, metadata));
     }
 }

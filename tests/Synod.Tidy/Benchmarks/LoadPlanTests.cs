@@ -21,6 +21,8 @@ public class LoadPlanTests
         { "--duration 5", "--duration" },
         { "--transactions 0", "--transactions" },
         { "--warm-up 91", "--warm-up" },
+        { "--ledgers 0", "--ledgers" },
+        { "--ledgers 2", "--ledgers" },
         { "--laps 0", "--laps" },
         { "--laps 1001", "--laps" },
         { "--cross-shard 101 --shards 2", "--cross-shard" },
