@@ -12,6 +12,7 @@ namespace Synod.Ledger;
 internal ref struct ByteWriter(Span<byte> start, HashedOutput? output = null)
 {
     // The length of an amount, and up to 64 bits of it.
+    private const int MostShort = 64;
     private const int MaxSmallAmount = 1 + sizeof(ulong);
 
     private Span<byte> _buffer = start;
@@ -70,9 +71,10 @@ internal ref struct ByteWriter(Span<byte> start, HashedOutput? output = null)
 
     public void Str16(string text)
     {
-        if (text.Length == 0)
+        // Most texts are short and ASCII, and need not be measured first.
+        if (text.Length <= MostShort && TryPutAscii(text, Room(sizeof(ushort) + text.Length)))
         {
-            U16(0);
+            Length += sizeof(ushort) + text.Length;
             return;
         }
 
@@ -208,6 +210,12 @@ internal ref struct ByteWriter(Span<byte> start, HashedOutput? output = null)
     }
 
     // Writes all 64 bits, with the significant bytes first. The next value overwrites the rest.
+    private static bool TryPutAscii(string text, Span<byte> room)
+    {
+        BinaryPrimitives.WriteUInt16BigEndian(room, (ushort)text.Length);
+        return Ascii.FromUtf16(text, room[sizeof(ushort)..], out _) == OperationStatus.Done;
+    }
+
     private static int PutAmount(Span<byte> room, ulong amount)
     {
         var digits = sizeof(ulong) - (BitOperations.LeadingZeroCount(amount) / 8);

@@ -33,7 +33,8 @@ public readonly record struct Reference : ITextValue<Reference>
             return true;
         }
 
-        if (!WellFormedText.IsValid(text) || text.Any(c => c < ' ' || c == '\x7f') || Encoding.UTF8.GetByteCount(text) > MaxBytes)
+        if (!WellFormedText.IsValid(text) || text.AsSpan().ContainsAnyInRange('\0', '\x1f') || text.Contains('\x7f')
+            || Encoding.UTF8.GetByteCount(text) > MaxBytes)
         {
             return false;
         }
