@@ -33,6 +33,9 @@ public sealed record ClusterPorts(
     /// <summary>The ports for mending the votes; null for a store that is not mended.</summary>
     public MendingPorts? Mending { get; init; }
 
+    /// <summary>Has a listener told of the votes of this silo's own acceptor, if it has one.</summary>
+    public Action<VoteListener> ListenToVotes { get; init; } = _ => { };
+
     /// <summary>Reads the warnings about the store, for operators.</summary>
     public Func<IReadOnlyList<string>> Warnings { get; init; } = () => [];
 

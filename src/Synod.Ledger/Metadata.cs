@@ -21,16 +21,23 @@ public sealed class Metadata : IEquatable<Metadata>
     /// <summary>The most bytes of all pairs together, in binary form.</summary>
     public const int MaxBytes = 4_096;
 
-    private Metadata(IReadOnlyList<KeyValuePair<string, string>> pairs) => Pairs = pairs;
+    private readonly KeyValuePair<string, string>[] _pairs;
+
+    private Metadata(KeyValuePair<string, string>[] pairs, int size) => (_pairs, Size) = (pairs, size);
 
     /// <summary>Metadata without pairs.</summary>
-    public static Metadata None { get; } = new([]);
+    public static Metadata None { get; } = new([], 0);
 
     /// <summary>The pairs, sorted by the bytes of their keys, each key once.</summary>
-    public IReadOnlyList<KeyValuePair<string, string>> Pairs { get; }
+    public IReadOnlyList<KeyValuePair<string, string>> Pairs => _pairs;
 
     /// <summary>True if there are no pairs.</summary>
-    public bool IsEmpty => Pairs.Count == 0 && Seal is null;
+    public bool IsEmpty => Size == 0 && Seal is null;
+
+    /// <summary>The length of the binary form; 0 for empty metadata.</summary>
+    internal int Size { get; }
+
+    internal ReadOnlySpan<KeyValuePair<string, string>> Span => _pairs;
 
     /// <summary>The commitment and the length of metadata whose pairs are not known, as in an order; null for all other metadata.</summary>
     internal (Hash256 Commitment, int Size)? Seal { get; private init; }
@@ -45,13 +52,13 @@ public sealed class Metadata : IEquatable<Metadata>
         metadata = null;
         var sorted = pairs.ToArray();
         Array.Sort(sorted, static (x, y) => CompareUtf8(x.Key, y.Key));
-        problem = Problem(sorted);
+        problem = Problem(sorted, out var size);
         if (problem.Length > 0)
         {
             return false;
         }
 
-        metadata = sorted.Length == 0 ? None : new Metadata(sorted);
+        metadata = sorted.Length == 0 ? None : new Metadata(sorted, size);
         return true;
     }
 
@@ -61,7 +68,7 @@ public sealed class Metadata : IEquatable<Metadata>
         ArgumentNullException.ThrowIfNull(keys);
         return keys.Count > MaxPairs
             ? $"There are at most {MaxPairs} keys."
-            : keys.Select(key => Problem([new(key ?? "", "")])).FirstOrDefault(problem => problem.Length > 0);
+            : keys.Select(key => Problem([new(key ?? "", "")], out _)).FirstOrDefault(problem => problem.Length > 0);
     }
 
     /// <summary>True if a pair has this key.</summary>
@@ -77,19 +84,19 @@ public sealed class Metadata : IEquatable<Metadata>
     public override int GetHashCode() => Pairs.Count == 0 ? 0 : HashCode.Combine(Pairs.Count, Pairs[0], Pairs[^1]);
 
     /// <summary>Metadata of which only the commitment and the length are known.</summary>
-    internal static Metadata Sealed(Hash256 commitment, int size) => new([]) { Seal = (commitment, size) };
+    internal static Metadata Sealed(Hash256 commitment, int size) => new([], size) { Seal = (commitment, size) };
 
     /// <summary>True if they are equal, or if one is sealed and the other is not empty.</summary>
     internal bool MayEqual(Metadata other) => (Seal ?? other.Seal) is null ? Equals(other) : !IsEmpty && !other.IsEmpty;
 
-    private static string Problem(KeyValuePair<string, string>[] sorted)
+    private static string Problem(KeyValuePair<string, string>[] sorted, out int bytes)
     {
+        bytes = sizeof(ushort);
         if (sorted.Length > MaxPairs)
         {
             return $"Metadata has at most {MaxPairs} pairs.";
         }
 
-        var bytes = 2;
         for (var i = 0; i < sorted.Length; i++)
         {
             var (key, value) = sorted[i];

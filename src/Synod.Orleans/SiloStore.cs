@@ -13,6 +13,11 @@ public abstract class SiloStore : Store
     /// <param name="services">The silo's services.</param>
     public virtual IReadOnlyDictionary<int, IGrainStorage> CreateSlotStorages(IServiceProvider services) =>
         new Dictionary<int, IGrainStorage>();
+
+    /// <summary>Has a listener told of the votes of an acceptor in this process. By default there is no such acceptor.</summary>
+    public virtual void ListenToVotes(VoteListener listener)
+    {
+    }
 }
 
 /// <summary>Opens the store of a silo, or creates it.</summary>

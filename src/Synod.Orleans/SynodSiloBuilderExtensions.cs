@@ -69,6 +69,7 @@ public static class SynodSiloBuilderExtensions
         Checkpoints = store.Checkpoints,
         Format = store.Format,
         Mending = store.Mending,
+        ListenToVotes = listener => (store as SiloStore)?.ListenToVotes(listener),
         Access = access,
         FailoverAfter = services.GetRequiredService<IOptions<SynodSiloOptions>>().Value.FailoverAfter,
         Warnings = () => [.. store.Warnings, .. store.PassingWarnings],

@@ -41,6 +41,14 @@ public readonly record struct Hash256 : ITextValue<Hash256>
         return new Hash256(digest);
     }
 
+    /// <summary>SHA-256 of each of many messages, in order: many times faster than one by one.</summary>
+    public static Hash256[] OfEach(ReadOnlySpan<ReadOnlyMemory<byte>> messages)
+    {
+        var hashes = new Hash256[messages.Length];
+        ManySha256.Hash(new Messages<ReadOnlyMemory<byte>, WholeForm>(messages), hashes);
+        return hashes;
+    }
+
     /// <summary>
     /// Reads 64 lower-case hex digits or 44 base64 characters in their only canonical form; false for anything else.
     /// </summary>

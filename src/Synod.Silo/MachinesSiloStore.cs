@@ -46,6 +46,8 @@ internal sealed class MachinesSiloStore(MachinesStore machines, Storage.Sqlite.S
         }
     }
 
+    public override void ListenToVotes(VoteListener listener) => machines.ListenToVotes(listener);
+
     public override async ValueTask DisposeAsync()
     {
         await index.DisposeAsync();

@@ -89,22 +89,28 @@ public sealed class MendingTests : IDisposable
     public async Task The_only_acceptor_is_mended_from_a_copy_that_has_missed_an_erasure(bool isServed)
     {
         await using var server = await StartAsync(acceptors: 1);
+        const int Gift = Large + 11;
+        await server.RunAsync("transfer --debit cash --credit customers:42 --amount 1 --id gift --metadata note=flowers");
         await OkAsync("backup", "--data", _scratch.Data, "-o", _scratch["backup"]);
         await OkAsync("restore", _scratch["backup"], "--data", _scratch["copy"]);
         await using var copy = await RunningServer.StartCopyAsync(_scratch["copy"]);
         Assert.Equal(ExitCode.Ok, (await server.RunAsync("erase account customers:42")).Code);
+        Assert.Equal(ExitCode.Ok, (await server.RunAsync("erase transaction gift")).Code);
+        await Rot.RowAsync(_scratch.Data, 1, Gift);
         Rot.Value(_scratch.Data, 1);
         await Rot.RowAsync(_scratch.Data, 1, Named);
         await Assert.ThrowsAsync<HttpRequestException>(() => ReadAsync(server, Named));
-        await Rot.UntilStatusSaysAsync(server.Url, "acceptor 1: 2 votes damaged, 2 not mended", "'synod mend'");
+        await Rot.UntilStatusSaysAsync(server.Url, "acceptor 1: 3 votes damaged, 3 not mended", "'synod mend'");
 
         var mend = await OkAsync("mend", "--data", _scratch.Data, "--from", isServed ? copy.Url : _scratch["backup"], "--json");
 
-        Assert.Equal(2, mend.Json.GetProperty("mended").GetInt32());
-        var status = await Rot.UntilStatusSaysAsync(server.Url, "acceptor 1: 2 votes damaged, mended");
+        Assert.Equal(3, mend.Json.GetProperty("mended").GetInt32());
+        var status = await Rot.UntilStatusSaysAsync(server.Url, "acceptor 1: 3 votes damaged, mended");
         Assert.DoesNotContain("warning", status, StringComparison.Ordinal);
         Assert.Contains("Ada", await ReadAsync(copy, Named), StringComparison.Ordinal);
         Assert.DoesNotContain("Ada", await ReadAsync(server, Named), StringComparison.Ordinal);
+        Assert.Contains("flowers", await ReadAsync(copy, Gift), StringComparison.Ordinal);
+        Assert.DoesNotContain("flowers", await ReadAsync(server, Gift), StringComparison.Ordinal);
         await PayAsync(server, 1, "after");
         await CliRun.AssertAuditAsync(_scratch.Data);
     }

@@ -29,6 +29,47 @@ public class CrossShardBatchTests
     }
 
     [Fact]
+    public async Task Payments_with_fees_and_metadata_take_their_steps_together_too()
+    {
+        await using var bank = await StartAsync();
+        await bank.SubmitAsync(Pay("begins-the-term", null, (On(0, 0), On(0, 3), 1)));
+        var (before, committed) = (await HeadsAsync(bank), Observe(bank, command => command is CommitHold, times: 400));
+        SubmitTransaction[] payments =
+        [
+            .. Enumerable.Range(0, 200).Select(i => Pay($"t{i}", null, (On(0, 0), On(2, 1), 95), (On(0, 0), On(1, 1), 5)) with
+            {
+                Metadata = Metadata.TryCreate([new("order", $"{i}")], out var metadata, out _) ? metadata : Metadata.None,
+            }),
+        ];
+
+        Assert.All(await SubmitAsync(bank, payments), result => Assert.Equal("new", Say(result)));
+        await committed;
+
+        Assert.Equal([1UL, 2, 2], (await HeadsAsync(bank)).Zip(before, (now, then) => now.Seen.Height - then.Seen.Height));
+        Assert.Equal(["1000", "19000"], await bank.BalancesAsync(On(1, 1), On(2, 1)));
+        var found = await bank.Shards[0].FindTransactionAsync(payments[7].Id, ReadConsistency.Local, default);
+        Assert.Equal(payments[7].Metadata, found!.Metadata);
+        Assert.Equal([1, 2], found.Creation.Agreement!.Votes.Select(vote => vote.Shard));
+        var again = await SubmitAsync(bank, payments[7], payments[8] with { Metadata = Metadata.None });
+        Assert.Equal(["repeat", "TransactionConflict"], again.Select(Say));
+    }
+
+    [Fact]
+    public async Task A_leg_that_is_refused_releases_the_other_legs_of_its_payment_and_of_no_other()
+    {
+        await using var bank = await StartAsync(TimeProvider.System);
+
+        var results = await SubmitAsync(
+            bank, Pay("poor", null, (On(0, 0), On(1, 1), 1), (On(2, 2), On(0, 1), 1)),
+            Pay("rich", null, (On(0, 0), On(1, 1), 10), (On(2, 0), On(0, 1), 10)));
+
+        Assert.Equal(["InsufficientFunds", "new"], results.Select(Say));
+        Assert.Equal(["10", "10"], await bank.BalancesAsync(On(1, 1), On(0, 1)));
+        await bank.AssertBalancedAsync();
+        Assert.Empty(await bank.HoldsAsync());
+    }
+
+    [Fact]
     public async Task Each_line_of_a_mixed_batch_is_answered_as_it_would_be_alone()
     {
         await using var bank = await StartAsync(TimeProvider.System);

@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Consensus;
 using Synod.Ledger;
@@ -165,6 +166,40 @@ public class ShardFollowerTests
     }
 
     [Fact]
+    public async Task An_idle_follower_asks_once_a_minute_stays_current_and_wakes_for_a_new_block()
+    {
+        await using var machine = new Machine();
+        var leader = await machine.StartWithBankAsync();
+        var (votes, timers) = (machine.Stores[0], Channel.CreateUnbounded<TimeSpan>());
+        var (time, minute) = (new ManualTime { WhenTimerIsSet = due => timers.Writer.TryWrite(due) }, TimeSpan.FromMinutes(1));
+        var follower = Follow(machine, [votes], time);
+        using var stop = new CancellationTokenSource();
+        var running = follower.RunAsync(stop.Token);
+        await PassPausesUntilAsync(pause => pause == minute);
+        var (reads, height) = (votes.Reads, follower.Height);
+
+        time.Advance(0.5 * minute);
+        follower.Hear(1, votes.Peek(BankShard, 1)!.Vote!.Value);
+        Assert.Equal((reads, false), (votes.Reads, follower.IsBehind));
+
+        await leader.SubmitOneAsync(Pay("t", "world", "a", 1));
+        follower.Hear(height + 1, votes.Peek(BankShard, height + 1)!.Vote!.Value);
+        await PassPausesUntilAsync(_ => follower.Height > height);
+        Assert.False(follower.IsBehind);
+        await stop.CancelAsync();
+        await running;
+
+        async Task PassPausesUntilAsync(Func<TimeSpan, bool> isReached)
+        {
+            while (await timers.Reader.ReadAsync().AsTask().WaitAsync(0.5 * minute) is var pause && !isReached(pause))
+            {
+                // Longer timers are the time-outs of its reads.
+                time.Advance(pause <= TimeSpan.FromSeconds(2) ? pause : TimeSpan.Zero);
+            }
+        }
+    }
+
+    [Fact]
     public async Task A_follower_whose_blocks_are_not_among_the_votes_makes_no_leader()
     {
         await using var machine = new Machine();
@@ -203,11 +238,11 @@ public class ShardFollowerTests
         await loop;
     }
 
-    private static ShardFollower Follow(Machine machine, ISlotStore[] votes) => new(
+    private static ShardFollower Follow(Machine machine, ISlotStore[] votes, TimeProvider? time = null) => new(
         BankShard,
         new ShardPorts(
             [.. votes.Select(store => new VoteReader(BankShard, store))], new MemoryShardIndex(), machine.Signer, new SeededEntropy(7),
-            machine.Time),
+            time ?? machine.Time),
         machine.Options,
         NullLogger.Instance);
 

@@ -20,6 +20,7 @@ public static class BugCatalog
         .. CrossShardBugs.All,
         .. StepBugs.All,
         .. RegisterBugs.All,
+        .. GatheringBugs.All,
         .. SumBugs.All,
         .. BookkeepingBugs.All,
         .. CopyBugs.All,

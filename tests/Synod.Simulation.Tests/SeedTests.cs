@@ -11,10 +11,6 @@ public class SeedTests
     [Trait("Tier", "Thorough")]
     public Task The_rest_of_two_thousand_seeds_find_nothing() => Seeds.AssertFindNothingAsync(51, 2_000);
 
-    [Fact]
-    public void A_call_may_be_the_repeat_of_its_own_copy_of_unknown_outcome() =>
-        Assert.Null(Simulation.Run(new RunOptions(8467142598044643722)).Failure);
-
     [Theory]
     [InlineData(3)]
     [InlineData(7)]

@@ -3,8 +3,14 @@ namespace Synod.Grains;
 /// <summary>A running follower.</summary>
 internal sealed class FollowedShard : IAsyncDisposable
 {
+    // A leader's push and its vote travel apart, so the push may be some blocks ahead.
+    private const int MostAhead = 4;
+
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
+
+    // The height of the last vote of this silo's acceptor; 0 for none.
+    private ulong _voted;
 
     public FollowedShard(ShardFollower follower, SemaphoreSlim replays)
     {
@@ -21,6 +27,20 @@ internal sealed class FollowedShard : IAsyncDisposable
 
     /// <summary>Completes when the first read of the chain has reached its end, or has failed.</summary>
     public Task FirstRead { get; }
+
+    /// <summary>Takes a block that this silo's acceptor has voted for.</summary>
+    public void HearAcceptor(ulong height, ReadOnlyMemory<byte> block)
+    {
+        Volatile.Write(ref _voted, height);
+        Follower.Hear(height, block);
+    }
+
+    /// <summary>Takes a block that the leader has pushed; true if this silo's acceptor gets the blocks too.</summary>
+    public bool HearLeader(ulong height, ReadOnlyMemory<byte> block)
+    {
+        Follower.Hear(height, block);
+        return Volatile.Read(ref _voted) is > 0 and var voted && voted + MostAhead >= height;
+    }
 
     /// <summary>Ends the reading. The follower keeps what it has read.</summary>
     public async ValueTask DisposeAsync()

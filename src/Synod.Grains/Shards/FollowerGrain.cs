@@ -9,8 +9,9 @@ namespace Synod.Grains;
 internal interface IFollowerGrain : IGrainWithStringKey
 {
     /// <summary>Receives a block that the shard's leader proposes, so that the follower need not read it from the acceptors.</summary>
+    /// <returns>True if the follower gets the blocks from its own acceptor, and needs no more of them.</returns>
     [Alias("hear")]
-    Task HearAsync(ulong height, [Immutable] ReadOnlyMemory<byte> block);
+    Task<bool> HearAsync(ulong height, [Immutable] ReadOnlyMemory<byte> block);
 }
 
 /// <summary>Passes the leader's blocks to the shard's follower. <see cref="ComputedDirectory"/> places it on the follower's silo.</summary>
@@ -21,11 +22,8 @@ internal sealed class FollowerGrain(SiloShards silo) : Grain, IFollowerGrain
 {
     public const string GrainTypeName = "synod.follower";
 
-    public Task HearAsync(ulong height, ReadOnlyMemory<byte> block)
-    {
-        silo.Hear(this.GetPrimaryKeyString(), height, block);
-        return Task.CompletedTask;
-    }
+    public Task<bool> HearAsync(ulong height, ReadOnlyMemory<byte> block) =>
+        Task.FromResult(silo.Hear(ShardGrain.ParseKey(this.GetPrimaryKeyString()), height, block));
 }
 
 /// <summary>
@@ -55,13 +53,20 @@ internal sealed class FollowerTeller(IGrainFactory grains, ShardLocations places
     // Further calls would only queue up, each holding its block in memory.
     private const int MaxUnderWay = 4;
 
+    // A follower that needs no pushes gets another one after this time, since its acceptor may have fallen out.
+    private static readonly TimeSpan Respite = TimeSpan.FromSeconds(1);
+
     private readonly string _key = shard.ToString();
+    private long? _declinedAt;
     private (Slot, Ballot) _told;
     private int _underWay;
 
+    private bool IsWanted =>
+        (_declinedAt is not { } since || ClusterPorts.SiloTime.GetElapsedTime(since) > Respite) && places.FollowerOf(_key) is not null;
+
     public void Tell(SlotRequest request)
     {
-        if (request is AcceptRequest accept && _told != (accept.Slot, accept.Ballot) && places.FollowerOf(_key) is not null)
+        if (request is AcceptRequest accept && _told != (accept.Slot, accept.Ballot) && IsWanted)
         {
             _told = (accept.Slot, accept.Ballot);
             _ = TellAsync(accept.Slot.Number, accept.Value);
@@ -74,7 +79,8 @@ internal sealed class FollowerTeller(IGrainFactory grains, ShardLocations places
         {
             if (Interlocked.Increment(ref _underWay) <= MaxUnderWay)
             {
-                await grains.GetGrain<IFollowerGrain>(_key).HearAsync(height, block);
+                var hasDeclined = await grains.GetGrain<IFollowerGrain>(_key).HearAsync(height, block);
+                _declinedAt = hasDeclined ? ClusterPorts.SiloTime.GetTimestamp() : null;
             }
         }
         catch (Exception)

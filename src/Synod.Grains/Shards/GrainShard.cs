@@ -15,7 +15,18 @@ internal sealed class GrainShard(IGrainFactory grains, ShardLocations places, Sh
 
     public ShardKey Key => key;
 
-    private IShardGrain Grain => grains.GetGrain<IShardGrain>(_name);
+    private IShardGrain Grain => field ??= grains.GetGrain<IShardGrain>(_name);
+
+    // Questions go apart from commands, whose message waits for a block. A race may make a second gathering, which is harmless.
+    private Gathering<ShardCall, CallOutcome> Commands => field ??= new(CallAllAsync, Time);
+
+    private Gathering<ShardCall, CallOutcome> Questions => field ??= new(
+        calls =>
+        {
+            _confirmed.Send();
+            return CallAllAsync(calls);
+        },
+        Time);
 
     private CommandSender Sender => field ??= new CommandSender(this, SendAsync, options, Time);
 
@@ -23,22 +34,19 @@ internal sealed class GrainShard(IGrainFactory grains, ShardLocations places, Sh
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken) =>
         Sender.SubmitAsync(commands, validity, cancellationToken);
 
-    public ValueTask<IdClaim> ClaimAsync(IdsAndHomes ids, CancellationToken cancellationToken) =>
-        AskAsync(shard => shard.ClaimAsync(ids, cancellationToken), cancellationToken);
+    public ValueTask<IdClaim> ClaimAsync(IdsAndHomes ids, CancellationToken cancellationToken) => ids.Homes.Length <= Gathering.Few
+        ? GatherAsync<IdClaim>(new ClaimCall(ids), cancellationToken)
+        : AskAsync(shard => shard.ClaimAsync(ids, cancellationToken), cancellationToken);
 
-    public async ValueTask ReleaseAsync(IdRelease release) => await AskAsync(
-        async shard =>
-        {
-            await shard.ReleaseAsync(release);
-            return true;
-        },
-        CancellationToken.None);
+    public async ValueTask ReleaseAsync(IdRelease release) => await GatherAsync<object?>(new ReleaseCall(release), CancellationToken.None);
 
     public async ValueTask ConfirmAsync(CancellationToken cancellationToken) =>
         _confirmed.Raise(await AskAsync(shard => shard.ConfirmAsync(cancellationToken), cancellationToken));
 
     public ValueTask<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) =>
-        AskAsync(shard => shard.AskAsync(question, cancellationToken), cancellationToken);
+        question is ShardQuestion<StepFacts> { IsSmall: true } facts
+            ? GatherAsync<T>(new FactsCall(facts), cancellationToken)
+            : AskAsync(shard => shard.AskAsync(question, cancellationToken), cancellationToken);
 
     public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) =>
         AskAsync(shard => shard.AcceptClockAsync(cancellationToken), cancellationToken);
@@ -54,8 +62,9 @@ internal sealed class GrainShard(IGrainFactory grains, ShardLocations places, Sh
         AskAsync(shard => shard.FindTransactionAsync(id, consistency, cancellationToken), cancellationToken);
 
     public ValueTask<IReadOnlyList<TransactionId>> KnownAmongAsync(
-        IReadOnlyList<TransactionId> ids, ulong height, CancellationToken cancellationToken) =>
-        AskAsync(shard => shard.KnownAmongAsync(ids, height, cancellationToken), cancellationToken);
+        IReadOnlyList<TransactionId> ids, ulong height, CancellationToken cancellationToken) => ids.Count <= Gathering.Few
+        ? GatherAsync<IReadOnlyList<TransactionId>>(new LookCall([.. ids], height), cancellationToken)
+        : AskAsync(shard => shard.KnownAmongAsync(ids, height, cancellationToken), cancellationToken);
 
     public ValueTask<IReadOnlyList<Asset?>> AssetsAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
         AskAsync(shard => shard.AssetsAsync(accounts, cancellationToken), cancellationToken);
@@ -102,7 +111,9 @@ internal sealed class GrainShard(IGrainFactory grains, ShardLocations places, Sh
         var sent = commands is TransactionBatch { HasFormulas: true } ? commands.ToArray() : commands;
         try
         {
-            return (await Grain.SubmitAsync(sent, validity, cancellationToken).WaitAsync(abandoned)).Value;
+            return MayShareMessage(sent)
+                ? (await Commands.CallAsync(SubmitCall.OfCaller(sent, validity), cancellationToken)).As<Submitted>().Results
+                : (await Grain.SubmitAsync(sent, validity, cancellationToken).WaitAsync(abandoned)).Value;
         }
         catch (Exception e) when ((IsMoving(e) || e is UnavailableException) && !cancellationToken.IsCancellationRequested)
         {
@@ -110,15 +121,32 @@ internal sealed class GrainShard(IGrainFactory grains, ShardLocations places, Sh
         }
     }
 
+    // A malformed command may have no serialized form, and would fail its whole message.
+    private static bool MayShareMessage(IReadOnlyList<Command> commands) => commands.Count is > 0 and <= Gathering.Few
+        && (commands is TransactionBatch or StepBatch || commands.All(command => CommandSyntax.Problem(command) is null));
+
+    private async Task<CallOutcome[]> CallAllAsync(ShardCall[] calls) => (await CallAsync(shard => shard.CallAllAsync(calls))).Value;
+
+    private ValueTask<T> GatherAsync<T>(ShardCall call, CancellationToken cancellationToken) =>
+        RetryAsync(async () => (await Questions.CallAsync(call, cancellationToken)).As<T>(), cancellationToken);
+
     private async ValueTask<T> AskAsync<T>(Func<IShardGrain, Task<T>> ask, CancellationToken cancellationToken)
     {
         _confirmed.Send();
+        return await RetryAsync(() => CallAsync(ask), cancellationToken);
+    }
+
+    private Task<T> CallAsync<T>(Func<IShardGrain, Task<T>> call) =>
+        places.BeginCall(_name, out var abandoned) is { } refusal ? throw refusal : call(Grain).WaitAsync(abandoned);
+
+    private async ValueTask<T> RetryAsync<T>(Func<Task<T>> ask, CancellationToken cancellationToken)
+    {
         var start = Time.GetTimestamp();
         while (true)
         {
             try
             {
-                return places.BeginCall(_name, out var abandoned) is { } refusal ? throw refusal : await ask(Grain).WaitAsync(abandoned);
+                return await ask();
             }
             catch (Exception e) when (IsMoving(e) && !cancellationToken.IsCancellationRequested)
             {

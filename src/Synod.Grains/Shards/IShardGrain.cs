@@ -14,6 +14,10 @@ internal interface IShardGrain : IGrainWithStringKey
     Task<Immutable<IReadOnlyList<CommandResult>>> SubmitAsync(
         [Immutable] IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken);
 
+    /// <summary>Begins the calls of several callers in their order. Each has its own outcome.</summary>
+    [Alias("call-all")]
+    Task<Immutable<CallOutcome[]>> CallAllAsync([Immutable] ShardCall[] calls);
+
     /// <summary>Asks the ledger's register of ids, which shard 0 has.</summary>
     [Alias("claim")]
     Task<IdClaim> ClaimAsync([Immutable] IdsAndHomes ids, CancellationToken cancellationToken);

@@ -14,6 +14,9 @@ internal sealed partial class ShardGrain
             : results);
     }
 
+    public async Task<Immutable<CallOutcome[]>> CallAllAsync(ShardCall[] calls) =>
+        new(await Task.WhenAll(Array.ConvertAll(calls, call => call.MakeAsync(this))));
+
     public Task<IdClaim> ClaimAsync(IdsAndHomes ids, CancellationToken cancellationToken) =>
         AnswerAsync(_ => _register!.ClaimAsync(ids, cancellationToken), cancellationToken);
 
@@ -93,6 +96,7 @@ internal sealed partial class ShardGrain
         PostPending post => post.Id,
         VoidPending cancel => cancel.Id,
         ReverseTransaction reverse => reverse.Id,
+        DecideTransaction decide => TransactionOf(decide.Transaction),
         _ => null,
     };
 

@@ -84,16 +84,8 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     public LedgerInfo? Find(LedgerName ledger) => _ledgers.GetValueOrDefault(ledger);
 
     /// <summary>Passes a leader's block to the shard's follower, if it is followed here.</summary>
-    public void Hear(string shard, ulong height, ReadOnlyMemory<byte> block)
-    {
-        FollowedShard? followed;
-        lock (_lock)
-        {
-            followed = _followed.GetValueOrDefault(ShardGrain.ParseKey(shard));
-        }
-
-        followed?.Follower.Hear(height, block);
-    }
+    /// <returns>True if the follower gets the blocks from this silo's acceptor anyway.</returns>
+    public bool Hear(ShardKey shard, ulong height, ReadOnlyMemory<byte> block) => FindFollowed(shard)?.HearLeader(height, block) == true;
 
     /// <summary>Stops following a shard that this silo is about to lead.</summary>
     /// <returns>Its follower, for the leader to start from; null if there was none.</returns>
@@ -141,6 +133,8 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
 
     public void Participate(ISiloLifecycle observer)
     {
+        _ports.ListenToVotes((shard, height, block) => FindFollowed(shard)?.HearAcceptor(height, block));
+
         // No shard is requested from a silo before it is active.
         observer.Subscribe(nameof(SiloShards), ServiceLifecycleStage.ApplicationServices, ReadAsync, EndAsync);
 
@@ -153,6 +147,14 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         _gauges.Dispose();
         _stopping.Dispose();
         _replays.Dispose();
+    }
+
+    private FollowedShard? FindFollowed(ShardKey shard)
+    {
+        lock (_lock)
+        {
+            return _followed.GetValueOrDefault(shard);
+        }
     }
 
     private T[] Held<T>(Func<IEnumerable<T>> read)

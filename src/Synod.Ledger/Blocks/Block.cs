@@ -22,9 +22,9 @@ public sealed record Block(
     public AuthorId AuthorOf(ulong index) =>
         Entries[^1] is AuthorsNamed named ? named.AuthorOf((int)(index + (ulong)Entries.Count - Header.TreeSize)) : AuthorId.None;
 
-    /// <summary>True if an entry does nothing but post a new transaction.</summary>
+    /// <summary>True if an entry does nothing but post a new transaction without metadata.</summary>
     /// <param name="position">The entry's position in the block, from 0.</param>
-    public bool IsPosting(int position) => Entries is BlockEntries entries && entries.IsPosting(position, out _);
+    public bool IsPosting(int position) => Entries is BlockEntries entries && entries.IsBarePosting(position);
 }
 
 /// <summary>The metadata of an entry, beside it so that it can be erased.</summary>

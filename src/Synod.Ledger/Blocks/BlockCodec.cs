@@ -38,12 +38,14 @@ public static class BlockCodec
         }
 
         writer.U32(block.Attachments.Count);
-        foreach (var attachment in block.Attachments)
+        Span<byte> saltBytes = stackalloc byte[MetadataSalt.Size];
+        foreach (var (position, salt, metadata) in block.Attachments)
         {
-            var metadata = MetadataCodec.Encode(attachment.Metadata);
-            writer.U32(attachment.Position);
-            writer.Bytes(attachment.Salt.ToArray());
-            writer.Bytes16(metadata);
+            salt.CopyTo(saltBytes);
+            writer.U32(position);
+            writer.Bytes(saltBytes);
+            writer.U16(metadata.IsEmpty ? throw new ArgumentException("An attachment is empty.", nameof(block)) : metadata.Size);
+            MetadataCodec.Write(ref writer, metadata);
         }
 
         return bytes;
@@ -145,7 +147,7 @@ public static class BlockCodec
 
         foreach (var attachment in block.Attachments)
         {
-            size = checked(size + BlockFrame.AttachmentOverhead + MetadataCodec.SizeOf(attachment.Metadata));
+            size = checked(size + BlockFrame.AttachmentOverhead + attachment.Metadata.Size);
         }
 
         return size;

@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace Synod.Ledger;
 
 /// <summary>
-/// The entries of a block: their bytes, and objects for all but the postings (<see cref="EntryCodec.IsPosting"/>) and the steps that were
+/// The entries of a block: their bytes, and objects for all but the postings (<see cref="EntryCodec.IsPosting"/>) and what was
 /// executed from columns. These are decoded from their bytes at each access. That happens rarely, and saves thousands of objects.
 /// </summary>
 /// <remarks>After the last entry is added, any thread may read them.</remarks>
@@ -53,6 +53,9 @@ internal sealed class BlockEntries : IReadOnlyList<Entry>
         return isPosting;
     }
 
+    /// <summary>True for a posting without metadata.</summary>
+    public bool IsBarePosting(int index) => IsPosting(index) && !EntryCodec.HasMetadata(_bytes[index].Span);
+
     /// <summary>Reads a step that has no object; false for any other entry.</summary>
     public bool IsPlainStep(int index, out PlainStep step)
     {
@@ -69,7 +72,7 @@ internal sealed class BlockEntries : IReadOnlyList<Entry>
     /// <summary>The reference of a posting; empty for none.</summary>
     public Reference ReferenceOfPosting(int index) => EntryCodec.ReferenceOfPosting(_bytes[index].Span);
 
-    /// <summary>The postings as columns over the bytes of the block, by their positions; null if there are none.</summary>
+    /// <summary>The postings without metadata as columns over the block's bytes, by their positions; null if there are none.</summary>
     public TransactionBatch? ToBatch()
     {
         var first = _entries.IndexOf(null);
@@ -81,7 +84,7 @@ internal sealed class BlockEntries : IReadOnlyList<Entry>
         var places = new BytesAt[Count];
         for (var i = first; i < places.Length; i++)
         {
-            places[i] = IsPosting(i) ? EntryCodec.PlaceOfPosting(_bytes[i], block.Array!) : default;
+            places[i] = IsBarePosting(i) ? EntryCodec.PlaceOfPosting(_bytes[i], block.Array!) : default;
         }
 
         return new TransactionBatch(block.Array!, places, places.Length);

@@ -89,7 +89,7 @@ public sealed class StoredBlock
     /// <exception cref="FormatException">It is unreadable.</exception>
     public Entry EntryAt(int position) => EntryCodec.Decode(BytesAt(position));
 
-    /// <summary>True if an entry does nothing but post a new transaction.</summary>
+    /// <summary>True if an entry does nothing but post a new transaction without metadata.</summary>
     /// <param name="position">The entry's position in the block, from 0.</param>
     public bool IsPosting(int position) => EntryCodec.IsPosting(BytesAt(position).Span);
 

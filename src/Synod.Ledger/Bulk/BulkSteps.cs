@@ -3,12 +3,13 @@ namespace Synod.Ledger;
 /// <summary>A <see cref="StepBatch"/> as bytes. They travel between silos, and are never hashed, signed or kept.</summary>
 /// <remarks>
 /// The kind of step and the size of the transactions come first, then the transactions as <see cref="BulkTransactions"/>. Each row follows
-/// with its terms, and with the vote and the decision if the kind has them.
+/// with its terms, and with the vote and the decision if the kind has them. A row for a home ends with its further votes, after their
+/// count.
 /// </remarks>
 public static class BulkSteps
 {
-    // Shard, attempt, the longest asset, vote, and decision with its time.
-    private const int MostRowSize = 4 + 4 + 16 + 40 + 40 + 8;
+    // Shard, attempt, the longest asset, vote, and decision with its time. One further vote takes less than a decision.
+    private const int UsualRowSize = 4 + 4 + 16 + 40 + 40 + 8;
 
     /// <summary>Writes steps.</summary>
     /// <exception cref="ArgumentException">The batch is empty.</exception>
@@ -16,7 +17,7 @@ public static class BulkSteps
     {
         ArgumentNullException.ThrowIfNull(steps);
         var transactions = BulkTransactions.Encode(steps.Transactions);
-        var bytes = GC.AllocateUninitializedArray<byte>(1 + sizeof(uint) + transactions.Length + (steps.Count * MostRowSize));
+        var bytes = GC.AllocateUninitializedArray<byte>(1 + sizeof(uint) + transactions.Length + (steps.Count * UsualRowSize));
         var writer = new ByteWriter(bytes);
         writer.U8((byte)steps.Kind);
         writer.U32(transactions.Length);
@@ -37,9 +38,19 @@ public static class BulkSteps
                 EntryCodec.Write(ref writer, steps.DecisionOf(i).Entry);
                 writer.Time(steps.DecisionOf(i).Time);
             }
+
+            if (steps.Kind == StepKind.Decide)
+            {
+                writer.U8((byte)steps.FurtherVotesOf(i).Length);
+                foreach (var (shard, prepared) in steps.FurtherVotesOf(i))
+                {
+                    writer.U32(shard);
+                    EntryCodec.Write(ref writer, prepared);
+                }
+            }
         }
 
-        return bytes.AsMemory(0, writer.Length);
+        return writer.Length <= bytes.Length ? bytes.AsMemory(0, writer.Length) : writer.Written.ToArray();
     }
 
     /// <summary>Reads steps.</summary>
@@ -57,12 +68,13 @@ public static class BulkSteps
         var terms = new StepTerms[transactions.Count];
         var votes = new EntryReference[kind == StepKind.Prepare ? 0 : terms.Length];
         var decisions = new StepDecision[kind == StepKind.Commit ? terms.Length : 0];
+        var further = kind == StepKind.Decide ? new LegVote[terms.Length][] : null;
         var asset = default(Asset);
         for (var i = 0; i < terms.Length; i++)
         {
-            if (!transactions.IsPlainTransfer(i))
+            if (!transactions.IsPosting(i))
             {
-                throw reader.Fault($"transaction {i} is no plain transfer");
+                throw reader.Fault($"transaction {i} is no posting");
             }
 
             terms[i] = new StepTerms(reader.Shards(least: 0), EntryCodec.ReadOrdinal(ref reader, "attempt"), asset = reader.Asset(asset));
@@ -75,9 +87,26 @@ public static class BulkSteps
             {
                 decisions[i] = new StepDecision(EntryCodec.ReadReference(ref reader), reader.Time());
             }
+
+            if (further is not null)
+            {
+                further[i] = ReadVotes(ref reader, after: terms[i].Other);
+            }
         }
 
         reader.End();
-        return new StepBatch(kind, transactions, terms, votes, decisions);
+        return new StepBatch(kind, transactions, terms, votes, decisions, further);
+    }
+
+    private static LegVote[] ReadVotes(ref ByteReader reader, int after)
+    {
+        var votes = reader.U8() is > 0 and var count ? new LegVote[count] : [];
+        for (var i = 0; i < votes.Length; i++)
+        {
+            votes[i] = new LegVote(reader.Shards(least: 0), EntryCodec.ReadReference(ref reader));
+            after = votes[i].Shard > after ? votes[i].Shard : throw reader.Fault("its votes are not in order");
+        }
+
+        return votes;
     }
 }

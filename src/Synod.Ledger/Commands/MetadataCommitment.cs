@@ -19,11 +19,9 @@ public static class MetadataCommitment
         }
 
         var writer = new ByteWriter(stackalloc byte[512]);
-        writer.U8(Domain);
         Span<byte> saltBytes = stackalloc byte[MetadataSalt.Size];
         salt.CopyTo(saltBytes);
-        writer.Bytes(saltBytes);
-        MetadataCodec.Write(ref writer, metadata);
+        WriteInput(ref writer, metadata, saltBytes);
         return Hash256.Of(writer.Written);
     }
 
@@ -46,6 +44,14 @@ public static class MetadataCommitment
         MetadataChanged changed => changed.MetadataCommitment,
         _ => null,
     };
+
+    /// <summary>Writes the bytes that a commitment hashes.</summary>
+    internal static void WriteInput(ref ByteWriter writer, Metadata metadata, scoped ReadOnlySpan<byte> salt)
+    {
+        writer.U8(Domain);
+        writer.Bytes(salt);
+        MetadataCodec.Write(ref writer, metadata);
+    }
 }
 
 /// <summary>

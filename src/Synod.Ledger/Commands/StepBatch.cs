@@ -3,8 +3,8 @@ using System.Collections;
 namespace Synod.Ledger;
 
 /// <summary>
-/// One step of many plain transfers between two shards, in columns (docs/cross-shard.md, "Batches"). A plain transfer is a transaction of
-/// one transfer without options. As a list, it creates a command at each access.
+/// One step of many postings across shards, in columns (docs/cross-shard.md, "Batches"). A home gets the whole transactions, and a
+/// participant its <see cref="TransactionBatch.LegsOn">legs</see>. As a list, it creates a command at each access.
 /// </summary>
 /// <remarks>The arrays are kept, so the caller must not change them.</remarks>
 public sealed class StepBatch : IReadOnlyList<Command>
@@ -13,22 +13,27 @@ public sealed class StepBatch : IReadOnlyList<Command>
     private readonly EntryReference[] _votes;
     private readonly StepDecision[] _decisions;
 
-    internal StepBatch(StepKind kind, TransactionBatch transactions, StepTerms[] terms, EntryReference[] votes, StepDecision[] decisions)
+    // Null if each row has one participant.
+    private readonly LegVote[][]? _furtherVotes;
+
+    internal StepBatch(
+        StepKind kind, TransactionBatch transactions, StepTerms[] terms, EntryReference[] votes, StepDecision[] decisions,
+        LegVote[][]? furtherVotes = null)
     {
         ArgumentNullException.ThrowIfNull(transactions);
-        (Kind, Transactions, _terms, _votes, _decisions) = (kind, transactions, terms, votes, decisions);
+        (Kind, Transactions, _terms, _votes, _decisions, _furtherVotes) = (kind, transactions, terms, votes, decisions, furtherVotes);
         if (terms.Length != Count || votes.Length != (kind == StepKind.Prepare ? 0 : Count)
-            || decisions.Length != (kind == StepKind.Commit ? Count : 0))
+            || decisions.Length != (kind == StepKind.Commit ? Count : 0) || (furtherVotes?.Length ?? Count) != Count)
         {
             throw new ArgumentException("Each column has one row for each transaction.", nameof(transactions));
         }
 
         for (var i = 0; i < Count; i++)
         {
-            if (!transactions.IsPlainTransfer(i) || terms[i] is not { Other: >= 0 and < ShardKey.MaxShards, Attempt: >= 1 }
-                || terms[i].Asset == default)
+            if (!transactions.IsPosting(i) || terms[i] is not { Other: >= 0 and < ShardKey.MaxShards, Attempt: >= 1 }
+                || terms[i].Asset == default || !AreInOrder(terms[i].Other, FurtherVotesOf(i)))
             {
-                throw new ArgumentException($"Step {i} lacks a plain transfer, a shard, an attempt or an asset.", nameof(transactions));
+                throw new ArgumentException($"Step {i} lacks a posting, its shards, an attempt or an asset.", nameof(transactions));
             }
         }
     }
@@ -48,12 +53,13 @@ public sealed class StepBatch : IReadOnlyList<Command>
         get
         {
             var (submit, (other, attempt, asset)) = (Transactions[index], _terms[index]);
-            var (transfers, assets) = (new TransferList(submit.Transfers), new ValueList<Asset>([asset]));
+            var transfers = submit.Transfers as TransferList ?? new TransferList(submit.Transfers);
+            var assets = new ValueList<Asset>([.. Enumerable.Repeat(asset, transfers.Count)]);
             return Kind switch
             {
                 StepKind.Prepare => new PrepareTransaction(submit.Id, other, attempt, IsPending: false, transfers, assets),
                 StepKind.Decide => new DecideTransaction(
-                    submit, new Agreement(attempt, assets, new ValueList<LegVote>([new LegVote(other, _votes[index])]))),
+                    submit, new Agreement(attempt, assets, new ValueList<LegVote>([new(other, _votes[index]), .. FurtherVotesOf(index)]))),
                 _ => new CommitHold(submit.Id, _votes[index].Position, _decisions[index].Entry, transfers)
                 {
                     EffectiveAt = EffectiveAt(index),
@@ -62,24 +68,33 @@ public sealed class StepBatch : IReadOnlyList<Command>
         }
     }
 
-    /// <summary>Asks a participant to hold the credits.</summary>
-    /// <exception cref="ArgumentException">A transaction is not a plain transfer, or a column does not fit.</exception>
+    /// <summary>Asks a participant to hold its legs.</summary>
+    /// <exception cref="ArgumentException">A transaction is no posting, or a column does not fit.</exception>
     public static StepBatch Prepare(TransactionBatch transactions, StepTerms[] terms) => new(StepKind.Prepare, transactions, terms, [], []);
 
     /// <summary>Asks a home to commit the transactions.</summary>
     /// <param name="transactions">The transactions.</param>
     /// <param name="terms">The terms of each.</param>
-    /// <param name="votes">The participant's entry that holds each credit.</param>
-    /// <exception cref="ArgumentException">A transaction is not a plain transfer, or a column does not fit.</exception>
+    /// <param name="votes">The participant's entry that holds each leg.</param>
+    /// <exception cref="ArgumentException">A transaction is no posting, or a column does not fit.</exception>
     public static StepBatch Decide(TransactionBatch transactions, StepTerms[] terms, EntryReference[] votes) =>
         new(StepKind.Decide, transactions, terms, votes, []);
 
-    /// <summary>Asks a participant to post the credits that it holds.</summary>
+    /// <summary>The same for transactions that may have several participants.</summary>
     /// <param name="transactions">The transactions.</param>
     /// <param name="terms">The terms of each.</param>
-    /// <param name="votes">The participant's entry that holds each credit.</param>
+    /// <param name="votes">The first participant's entry for each.</param>
+    /// <param name="furtherVotes">For each, the votes of its other participants, in the order of their numbers.</param>
+    /// <exception cref="ArgumentException">A transaction is no posting, or a column does not fit.</exception>
+    public static StepBatch Decide(TransactionBatch transactions, StepTerms[] terms, EntryReference[] votes, LegVote[][] furtherVotes) =>
+        new(StepKind.Decide, transactions, terms, votes, [], furtherVotes);
+
+    /// <summary>Asks a participant to post the legs that it holds.</summary>
+    /// <param name="transactions">The transactions.</param>
+    /// <param name="terms">The terms of each.</param>
+    /// <param name="votes">The participant's entry that holds each leg.</param>
     /// <param name="decisions">The home's decision for each.</param>
-    /// <exception cref="ArgumentException">A transaction is not a plain transfer, or a column does not fit.</exception>
+    /// <exception cref="ArgumentException">A transaction is no posting, or a column does not fit.</exception>
     public static StepBatch Commit(TransactionBatch transactions, StepTerms[] terms, EntryReference[] votes, StepDecision[] decisions) =>
         new(StepKind.Commit, transactions, terms, votes, decisions);
 
@@ -92,10 +107,18 @@ public sealed class StepBatch : IReadOnlyList<Command>
 
     internal ref readonly EntryReference VoteOf(int index) => ref _votes[index];
 
+    internal ReadOnlySpan<LegVote> FurtherVotesOf(int index) => _furtherVotes?[index];
+
+    /// <summary>True for a step of a plain transfer between two shards.</summary>
+    internal bool IsPlain(int index) => Transactions.IsPlainTransfer(index) && FurtherVotesOf(index).IsEmpty;
+
     internal ref readonly StepDecision DecisionOf(int index) => ref _decisions[index];
 
     /// <summary>The date of a committed leg: that of its transaction, or else the time of the decision.</summary>
     internal Timestamp EffectiveAt(int index) => Transactions.DateOf(index) ?? _decisions[index].Time;
+
+    private static bool AreInOrder(int first, ReadOnlySpan<LegVote> further) =>
+        further.IsEmpty || (further[0].Shard is var next and < ShardKey.MaxShards && next > first && AreInOrder(next, further[1..]));
 }
 
 /// <summary>The step that a <see cref="StepBatch"/> asks for.</summary>
@@ -112,9 +135,9 @@ public enum StepKind
 }
 
 /// <summary>The terms of a step, beside its transaction.</summary>
-/// <param name="Other">The transaction's other shard: the home for a participant, and the participant for the home.</param>
+/// <param name="Other">The transaction's other shard: the home for a participant, and the first participant for the home.</param>
 /// <param name="Attempt">The attempt, from 1.</param>
-/// <param name="Asset">The asset of both accounts.</param>
+/// <param name="Asset">The asset of all its accounts.</param>
 public readonly record struct StepTerms(int Other, int Attempt, Asset Asset);
 
 /// <summary>A home's decision to commit a transaction.</summary>

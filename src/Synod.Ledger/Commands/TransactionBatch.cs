@@ -22,6 +22,7 @@ public sealed class TransactionBatch : IReadOnlyList<SubmitTransaction>
 
     // An index of the transactions by the hashes of their ids, built at the first search.
     private RowHashes? _ids;
+    private bool? _arePostings;
 
     internal TransactionBatch(
         byte[] bytes, BytesAt[] places, int count, TransactionOptions?[]? options = null, Timestamp?[]? dates = null) =>
@@ -35,6 +36,9 @@ public sealed class TransactionBatch : IReadOnlyList<SubmitTransaction>
 
     /// <summary>True if any of the transactions has a computed amount.</summary>
     public bool HasFormulas => _options is not null && Array.Exists(_options, options => options?.Formulas is not null);
+
+    /// <summary>True if each of the transactions <see cref="IsPosting">is a posting</see>.</summary>
+    public bool ArePostings => _arePostings ??= _options is null || Enumerable.Range(0, Count).All(IsPosting);
 
     /// <summary>True if any of the transactions has a date.</summary>
     internal bool HasDates => _dates is not null && Array.Exists(_dates, date => date is not null);
@@ -77,13 +81,16 @@ public sealed class TransactionBatch : IReadOnlyList<SubmitTransaction>
     public Timestamp? DateOf(int index) => _dates?[index];
 
     /// <summary>True if a transaction is one transfer and has no options. It may have a reference and a date.</summary>
-    public bool IsPlainTransfer(int index) =>
-        OptionsOf(index) is null && BinaryPrimitives.ReadUInt16BigEndian(_bytes.AsSpan(TransfersAt(index))) == 1;
+    public bool IsPlainTransfer(int index) => OptionsOf(index) is null && TransfersOf(index).Count == 1;
+
+    /// <summary>True if a transaction has no option but metadata: it posts given amounts at once, and within the overdrafts.</summary>
+    public bool IsPosting(int index) =>
+        OptionsOf(index) is null or { Pending: null, PastOverdraft: false, Formulas: null, Metadata.Seal: null };
 
     /// <summary>A transaction's first transfer, whose names live as long as the batch.</summary>
     public Transfer TransferOf(int index)
     {
-        var at = TransfersAt(index) + sizeof(ushort);
+        var at = TransfersOf(index).At;
         return NextTransfer(ref at);
     }
 
@@ -144,6 +151,59 @@ public sealed class TransactionBatch : IReadOnlyList<SubmitTransaction>
     /// <summary>The same in a ledger without <see cref="ShardLayout.Together"/>.</summary>
     public (int Home, bool IsWhole) ShardOf(int index, int shards) => ShardOf(index, new ShardLayout(shards));
 
+    /// <summary>The numbers of the shards that have accounts of a transaction, in order, without its home.</summary>
+    /// <param name="index">Which transaction.</param>
+    /// <param name="layout">Where the ledger's accounts are.</param>
+    /// <param name="participants">Receives them, in place of its content.</param>
+    public void FindParticipants(int index, ShardLayout layout, List<int> participants)
+    {
+        ArgumentNullException.ThrowIfNull(participants);
+        participants.Clear();
+        var home = layout.ShardOf(TransferOf(index).Debit);
+        for (var (at, left) = TransfersOf(index); left > 0; left--)
+        {
+            var (debit, credit, _) = NextTransfer(ref at);
+            Add(layout.ShardOf(debit));
+            Add(layout.ShardOf(credit));
+        }
+
+        void Add(int shard)
+        {
+            if (shard != home && participants.BinarySearch(shard) is < 0 and var missing)
+            {
+                participants.Insert(~missing, shard);
+            }
+        }
+    }
+
+    /// <summary>The legs of some transactions on a shard: id, date and the transfers that touch it, without reference or options.</summary>
+    /// <param name="numbers">Which transactions, in their new order.</param>
+    /// <param name="layout">Where the ledger's accounts are.</param>
+    /// <param name="shard">The shard's number.</param>
+    /// <exception cref="ArgumentException">A transaction has no account on the shard.</exception>
+    public TransactionBatch LegsOn(ReadOnlySpan<int> numbers, ShardLayout layout, int shard)
+    {
+        var legs = new TransactionBatchBuilder(numbers.Length);
+        foreach (var number in numbers)
+        {
+            for (var (at, left) = TransfersOf(number); left > 0; left--)
+            {
+                var start = at;
+                if (Legs.Touches(NextTransfer(ref at), layout, shard))
+                {
+                    legs.AddTransfer(_bytes.AsSpan(start..at));
+                }
+            }
+
+            if (!legs.TryAdd(IdOf(number).AsSpan(), effectiveAt: DateOf(number)))
+            {
+                throw new ArgumentException($"Transaction {number} has no account on shard {shard}.", nameof(numbers));
+            }
+        }
+
+        return legs.Build();
+    }
+
     /// <inheritdoc/>
     public IEnumerator<SubmitTransaction> GetEnumerator()
     {
@@ -169,6 +229,8 @@ public sealed class TransactionBatch : IReadOnlyList<SubmitTransaction>
 
     /// <summary>False for an entry of a block that is not in the columns: see <see cref="BlockEntries.ToBatch"/>.</summary>
     internal bool Has(int index) => _places[index].End > 0;
+
+    internal Metadata MetadataOf(int index) => OptionsOf(index)?.Metadata ?? Metadata.None;
 
     /// <summary>The bytes of a transaction's id, transfers and reference.</summary>
     internal ReadOnlySpan<byte> BytesOf(int index) => BytesAt(_places[index]);
@@ -231,9 +293,7 @@ public sealed class TransactionBatch : IReadOnlyList<SubmitTransaction>
     /// <returns>How many there are.</returns>
     internal int ReadTransfers(int index, ref Transfer[] transfers)
     {
-        var at = TransfersAt(index);
-        int count = BinaryPrimitives.ReadUInt16BigEndian(_bytes.AsSpan(at));
-        at += sizeof(ushort);
+        var (at, count) = TransfersOf(index);
         if (count > transfers.Length)
         {
             transfers = new Transfer[count];
@@ -247,10 +307,15 @@ public sealed class TransactionBatch : IReadOnlyList<SubmitTransaction>
         return count;
     }
 
-    // The offset of a transaction's count of transfers.
-    private int TransfersAt(int index) => _places[index].Start + 1 + _bytes[_places[index].Start];
+    /// <summary>The offset of a transaction's first transfer, and how many it has.</summary>
+    internal (int At, int Count) TransfersOf(int index)
+    {
+        var count = _places[index].Start + 1 + _bytes[_places[index].Start];
+        return (count + sizeof(ushort), BinaryPrimitives.ReadUInt16BigEndian(_bytes.AsSpan(count)));
+    }
 
-    private Transfer NextTransfer(ref int at)
+    /// <summary>Reads the transfer at an offset, and moves on.</summary>
+    internal Transfer NextTransfer(ref int at)
     {
         var debit = AccountId.OfChecked(_bytes, at + 1, _bytes[at]);
         at += 1 + _bytes[at];

@@ -97,6 +97,13 @@ public sealed class TransactionBatchBuilder(int capacity)
     /// <summary>Returns the batch. Nothing may be added afterwards.</summary>
     public TransactionBatch Build() => new(_bytes, _places, Count, _options, _dates);
 
+    /// <summary>Adds a transfer whose bytes are well-formed to the current transaction.</summary>
+    internal void AddTransfer(ReadOnlySpan<byte> transfer)
+    {
+        transfer.CopyTo(Room(ref _transfers, _transfersLength, transfer.Length));
+        (_transfersLength, _transferCount) = (_transfersLength + transfer.Length, _transferCount + 1);
+    }
+
     /// <summary>Adds a transaction whose bytes are well-formed.</summary>
     /// <param name="transfers">Its id and its transfers.</param>
     /// <param name="reference">Its reference, with the length before it.</param>

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Synod.Ledger;
 
 /// <summary>The binary form of metadata (docs/formats.md, "Metadata"), which commitments hash.</summary>
@@ -61,27 +59,10 @@ public static class MetadataCodec
         return metadata;
     }
 
-    /// <summary>The length of the binary form; 0 for empty metadata.</summary>
-    internal static int SizeOf(Metadata metadata)
-    {
-        if (metadata.Pairs.Count == 0)
-        {
-            return metadata.Seal?.Size ?? 0;
-        }
-
-        var size = 2;
-        foreach (var (key, value) in metadata.Pairs)
-        {
-            size += 4 + Encoding.UTF8.GetByteCount(key) + Encoding.UTF8.GetByteCount(value);
-        }
-
-        return size;
-    }
-
     internal static void Write(ref ByteWriter writer, Metadata metadata)
     {
-        writer.U16(metadata.Pairs.Count);
-        foreach (var (key, value) in metadata.Pairs)
+        writer.U16(metadata.Span.Length);
+        foreach (var (key, value) in metadata.Span)
         {
             writer.Str16(key);
             writer.Str16(value);

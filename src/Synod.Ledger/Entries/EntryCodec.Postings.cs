@@ -3,9 +3,9 @@ using System.Runtime.InteropServices;
 
 namespace Synod.Ledger;
 
-/// <content> Postings, which are nearly all entries: a transaction on one shard that is posted at once, has no metadata and reverses
-/// nothing. Each consists of its bytes from a <see cref="TransactionBatch"/> between a head and a tail, and needs no object. The tail may
-/// have a date, as in imports. </content>
+/// <content> Postings, which are nearly all entries: a transaction on one shard that is posted at once and reverses nothing. Each consists
+/// of its bytes from a <see cref="TransactionBatch"/> between a head and a tail, and needs no object. The tail may have a commitment to
+/// metadata, and a date. </content>
 public static partial class EntryCodec
 {
     // Version, kind and time.
@@ -20,22 +20,32 @@ public static partial class EntryCodec
     /// <summary>The size of a posting.</summary>
     /// <param name="transaction">Id, transfers and reference.</param>
     /// <param name="isDated">True if it has a date.</param>
-    internal static int SizeOfPosting(ReadOnlySpan<byte> transaction, bool isDated) =>
-        HeadSize + transaction.Length + (isDated ? DatedTailSize : TailSize);
+    /// <param name="hasMetadata">True if it has a commitment.</param>
+    internal static int SizeOfPosting(ReadOnlySpan<byte> transaction, bool isDated, bool hasMetadata) =>
+        HeadSize + transaction.Length + (isDated ? DatedTailSize : TailSize) + (hasMetadata ? Hash256.Size : 0);
 
     /// <summary>Writes a posting.</summary>
     /// <param name="entry">The destination, of the length <see cref="SizeOfPosting"/>.</param>
     /// <param name="time">The time of its block.</param>
     /// <param name="transaction">Id, transfers and reference.</param>
     /// <param name="effectiveAt">Its date; null for none.</param>
-    internal static void WritePosting(Span<byte> entry, Timestamp time, ReadOnlySpan<byte> transaction, Timestamp? effectiveAt)
+    /// <param name="commitment">Its commitment to metadata; null for none.</param>
+    internal static void WritePosting(
+        Span<byte> entry, Timestamp time, ReadOnlySpan<byte> transaction, Timestamp? effectiveAt, in Hash256? commitment)
     {
         entry[0] = Version;
         entry[1] = (byte)EntryKind.TransactionPosted;
         BinaryPrimitives.WriteUInt64BigEndian(entry[2..], (ulong)time.Microseconds);
         transaction.CopyTo(entry[HeadSize..]);
         var tail = entry[(HeadSize + transaction.Length)..];
-        tail[..TailSize].Clear();
+        tail[0] = commitment.HasValue ? (byte)1 : (byte)0;
+        if (commitment is { } hash)
+        {
+            hash.CopyTo(tail[1..]);
+            tail = tail[Hash256.Size..];
+        }
+
+        tail[1] = 0;
         if (effectiveAt is { } date)
         {
             entry[0] = VersionWithAdditions;
@@ -44,7 +54,7 @@ public static partial class EntryCodec
         }
     }
 
-    /// <summary>True if an entry is a well-formed posting. Use <see cref="Decode"/> for other entries.</summary>
+    /// <summary>True if an entry is a well-formed posting without metadata. Use <see cref="Decode"/> for other entries.</summary>
     /// <exception cref="FormatException">It begins as a posting does, and is malformed.</exception>
     internal static bool IsPosting(ReadOnlySpan<byte> entry)
     {
@@ -85,22 +95,34 @@ public static partial class EntryCodec
     /// <summary>The reference of a posting; empty for none.</summary>
     internal static Reference ReferenceOfPosting(ReadOnlySpan<byte> entry)
     {
-        // The byte before the tail is the reference's last byte, which is never 0, or the length of an empty reference.
-        if (entry[^(TailSizeOf(entry) + 1)] == 0)
-        {
-            return default;
-        }
-
-        var reader = new ByteReader(entry[HeadSize..], "an entry");
-        reader.PassTransfers();
-        return reader.Reference();
+        var reference = FromReference(entry);
+        return BinaryPrimitives.ReadUInt16BigEndian(reference) == 0 ? default : new ByteReader(reference, "an entry").Reference();
     }
 
-    /// <summary>The location of a posting's transaction in this array; empty if the posting is in another array.</summary>
+    /// <summary>True if a posting has a commitment to metadata.</summary>
+    internal static bool HasMetadata(ReadOnlySpan<byte> posting)
+    {
+        var reference = FromReference(posting);
+        return reference[sizeof(ushort) + BinaryPrimitives.ReadUInt16BigEndian(reference)] != 0;
+    }
+
+    /// <summary>Where the transaction of a posting without metadata is in this array; empty if the posting is in another one.</summary>
     internal static BytesAt PlaceOfPosting(ReadOnlyMemory<byte> entry, byte[] array) =>
         MemoryMarshal.TryGetArray(entry, out var bytes) && bytes.Array == array
             ? new BytesAt(bytes.Offset + HeadSize, bytes.Offset + bytes.Count - TailSizeOf(entry.Span))
             : default;
+
+    private static ReadOnlySpan<byte> FromReference(ReadOnlySpan<byte> posting)
+    {
+        var at = HeadSize + 1 + posting[HeadSize];
+        var fields = 3 * BinaryPrimitives.ReadUInt16BigEndian(posting[at..]);
+        for (at += sizeof(ushort); fields > 0; fields--)
+        {
+            at += 1 + posting[at];
+        }
+
+        return posting[at..];
+    }
 
     private static int TailSizeOf(ReadOnlySpan<byte> entry) => HasAdditions(entry) ? DatedTailSize : TailSize;
 }

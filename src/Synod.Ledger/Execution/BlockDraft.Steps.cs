@@ -1,8 +1,8 @@
 namespace Synod.Ledger;
 
 /// <content>
-/// Steps in columns. The entry of a step that no rule can refuse is written from the bytes of its transaction. Any other step becomes a
-/// command, and the rules decide.
+/// Steps in columns. The entry of a plain transfer's step that no rule can refuse is written from the bytes of its transaction. Any other
+/// step becomes a command, and the rules decide.
 /// </content>
 public sealed partial class BlockDraft
 {
@@ -14,13 +14,27 @@ public sealed partial class BlockDraft
     /// <param name="other">The outcome if it has no new entry; otherwise null.</param>
     /// <returns>False if the block is full: the step belongs in the next block.</returns>
     /// <exception cref="InvalidOperationException">As for any command; nothing changed.</exception>
-    public bool TryExecute(StepBatch steps, int number, History history, out ulong index, out Outcome? other)
+    /// <exception cref="ArgumentException">The step has metadata, which needs salts.</exception>
+    public bool TryExecute(StepBatch steps, int number, History history, out ulong index, out Outcome? other) => TryExecuteWith(
+        new DrawnSalts(_ => throw new ArgumentException("A step with metadata needs salts.", nameof(steps))), steps, number, history,
+        out index, out other);
+
+    /// <summary>The same with the block's salts, for steps that may have metadata.</summary>
+    /// <exception cref="InvalidOperationException">As for any command; nothing changed.</exception>
+    public bool TryExecuteWith(DrawnSalts salts, StepBatch steps, int number, History history, out ulong index, out Outcome? other)
     {
+        ArgumentNullException.ThrowIfNull(salts);
         ArgumentNullException.ThrowIfNull(steps);
         ArgumentNullException.ThrowIfNull(history);
         RequireOpen();
         RequireDecided();
         RequireLedger();
+        if (!steps.IsPlain(number))
+        {
+            var salt = steps.Transactions.MetadataOf(number).IsEmpty ? default : salts.Of(steps.Transactions, number).Salt;
+            return TryExecuteWhole(steps[number], history, salt, out index, out other);
+        }
+
         (index, other) = (NextIndex, null);
         ref readonly var fetched = ref Fetch(steps.Transactions, number);
         var writer = new ByteWriter(stackalloc byte[EntryCodec.UsualSize]);
@@ -66,7 +80,7 @@ public sealed partial class BlockDraft
             return false;
         }
 
-        Commit(Store(writer.Written), Overlay.Accounts.Post(fetched.Debit, after));
+        Commit(Store(writer.Written), Overlay.Accounts.Post(fetched.Debit, after), Metadata.None);
         return true;
     }
 

@@ -26,40 +26,20 @@ public sealed partial class BlockDraft
         TransactionBatch transactions, int number, History history, MetadataSalt salt, out ulong index, out Outcome? other)
     {
         ArgumentNullException.ThrowIfNull(transactions);
-        ArgumentNullException.ThrowIfNull(history);
-        RequireOpen();
-        RequireLedger();
-        (index, other) = (NextIndex, null);
-        if (transactions.OptionsOf(number) is not null || !IsNew(transactions, number, history))
-        {
-            // Detecting a repeat needs the whole command, and the previous block must be decided first.
-            return _before is null && TryExecuteWhole(transactions[number], history, salt, out index, out other);
-        }
+        var metadata = transactions.MetadataOf(number);
+        var commitment = metadata.Pairs.Count == 0 ? default : MetadataCommitment.Of(metadata, salt);
+        return TryExecute(transactions, number, history, (salt, commitment), out index, out other);
+    }
 
-        var bytes = transactions.BytesOf(number);
-        var effectiveAt = transactions.DateOf(number);
-        var size = EntryCodec.SizeOfPosting(bytes, isDated: effectiveAt is not null);
-        if (!HasRoomFor(BlockFrame.EntryOverhead + size))
-        {
-            return false;
-        }
-
-        if (Post(transactions, number, effectiveAt, out var accounts) is { } refusal)
-        {
-            if (!_isNothingDue && _before is null && Overlay.Lacking is not null)
-            {
-                // Due reservations may hold the missing amount.
-                return TryExecuteWhole(transactions[number], history, salt, out index, out other);
-            }
-
-            other = new Outcome.Refused(refusal);
-            return true;
-        }
-
-        var entry = _arena.Take(size);
-        EntryCodec.WritePosting(entry, Timestamp, bytes, effectiveAt);
-        Commit(entry, accounts);
-        return true;
+    /// <summary>The same with the block's salts, which is faster for many transactions with metadata.</summary>
+    /// <exception cref="InvalidOperationException">As for any command; nothing changed.</exception>
+    public bool TryExecuteWith(
+        DrawnSalts salts, TransactionBatch transactions, int number, History history, out ulong index, out Outcome? other)
+    {
+        ArgumentNullException.ThrowIfNull(salts);
+        ArgumentNullException.ThrowIfNull(transactions);
+        var salted = transactions.MetadataOf(number).IsEmpty ? default : salts.Of(transactions, number);
+        return TryExecute(transactions, number, history, salted, out index, out other);
     }
 
     /// <summary>Call this when the previous block has become part of the state. From then on this is an ordinary draft.</summary>
@@ -88,7 +68,7 @@ public sealed partial class BlockDraft
             return false;
         }
 
-        Commit(entry, accounts);
+        Commit(entry, accounts, Metadata.None);
         return true;
     }
 
@@ -102,6 +82,52 @@ public sealed partial class BlockDraft
         }
 
         return isExecuted;
+    }
+
+    private bool TryExecute(
+        TransactionBatch transactions, int number, History history, in (MetadataSalt Salt, Hash256 Commitment) salted, out ulong index,
+        out Outcome? other)
+    {
+        ArgumentNullException.ThrowIfNull(history);
+        RequireOpen();
+        RequireLedger();
+        (index, other) = (NextIndex, null);
+        if (!transactions.IsPosting(number) || !IsNew(transactions, number, history))
+        {
+            // Detecting a repeat needs the whole command, and the previous block must be decided first.
+            return _before is null && TryExecuteWhole(transactions[number], history, salted.Salt, out index, out other);
+        }
+
+        var bytes = transactions.BytesOf(number);
+        var (effectiveAt, metadata) = (transactions.DateOf(number), transactions.MetadataOf(number));
+        var size = EntryCodec.SizeOfPosting(bytes, isDated: effectiveAt is not null, hasMetadata: !metadata.IsEmpty);
+        if (!HasRoomFor(BlockFrame.EntryOverhead + size + SizeOfAttachment(metadata)))
+        {
+            return false;
+        }
+
+        if (Post(transactions, number, effectiveAt, out var accounts) is { } refusal)
+        {
+            if (!_isNothingDue && _before is null && Overlay.Lacking is not null)
+            {
+                // Due reservations may hold the missing amount.
+                return TryExecuteWhole(transactions[number], history, salted.Salt, out index, out other);
+            }
+
+            other = new Outcome.Refused(refusal);
+            return true;
+        }
+
+        if (!metadata.IsEmpty)
+        {
+            _attachments.Add(new Attachment(EntryCount, salted.Salt, metadata));
+            Bytes += SizeOfAttachment(metadata);
+        }
+
+        var entry = _arena.Take(size);
+        EntryCodec.WritePosting(entry, Timestamp, bytes, effectiveAt, metadata.IsEmpty ? null : salted.Commitment);
+        Commit(entry, accounts, metadata);
+        return true;
     }
 
     // True if the id is not in the history, the state, this block or the previous one.
@@ -139,11 +165,11 @@ public sealed partial class BlockDraft
     private ref readonly FetchedTransaction Fetch(TransactionBatch transactions, int number) =>
         ref (_prefetch ??= new TransactionPrefetch(Overlay)).Of(transactions, number);
 
-    private void Commit(ReadOnlyMemory<byte> entry, ArraySegment<AccountTotals> accounts)
+    private void Commit(ReadOnlyMemory<byte> entry, ArraySegment<AccountTotals> accounts, Metadata metadata)
     {
         var index = NextIndex;
         AddWithoutObject(entry, accounts);
-        Overlay.CommitNew(EntryCodec.IdOfPosting(entry), index);
+        Overlay.CommitNew(EntryCodec.IdOfPosting(entry), index, metadata);
     }
 
     private void AddWithoutObject(ReadOnlyMemory<byte> entry, ArraySegment<AccountTotals> accounts)

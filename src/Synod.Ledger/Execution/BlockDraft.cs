@@ -243,12 +243,7 @@ public sealed partial class BlockDraft
         Entry entry, ReadOnlyMemory<byte> bytes, Metadata metadata, MetadataSalt salt, out ulong index)
     {
         index = NextIndex;
-        var size = BlockFrame.EntryOverhead + bytes.Length;
-        if (!metadata.IsEmpty)
-        {
-            size += BlockFrame.AttachmentOverhead + MetadataCodec.SizeOf(metadata);
-        }
-
+        var size = BlockFrame.EntryOverhead + bytes.Length + SizeOfAttachment(metadata);
         if (!HasRoomFor(size))
         {
             return false;
@@ -263,6 +258,8 @@ public sealed partial class BlockDraft
         Bytes += size;
         return true;
     }
+
+    private static int SizeOfAttachment(Metadata metadata) => metadata.IsEmpty ? 0 : BlockFrame.AttachmentOverhead + metadata.Size;
 
     private void Add(ReadOnlyMemory<byte> bytes, Entry? entry, ArraySegment<AccountTotals> accounts)
     {
@@ -362,7 +359,7 @@ public readonly record struct EntryEffect
     /// <summary>The effective date that was given for it; null for none.</summary>
     public Timestamp? Date => _entries.DateOf(_position);
 
-    /// <summary>True if it does nothing but post a new transaction. This check does not decode the entry.</summary>
+    /// <summary>True if it posts a new transaction, with or without metadata, and has no object. The entry is not decoded.</summary>
     /// <param name="id">The transaction's id, which lives as long as the block.</param>
     public bool IsPosting(out TransactionId id) => _entries.IsPosting(_position, out id);
 
@@ -370,6 +367,6 @@ public readonly record struct EntryEffect
     /// <param name="step">The step, whose names live as long as the block.</param>
     public bool IsPlainStep(out PlainStep step) => _entries.IsPlainStep(_position, out step);
 
-    /// <summary>The reference of a <see cref="IsPosting">posting</see>; empty for none, which is detected by reading one byte.</summary>
+    /// <summary>The reference of a <see cref="IsPosting">posting</see>; empty for none.</summary>
     public Reference ReferenceOfPosting() => _entries.ReferenceOfPosting(_position);
 }

@@ -228,11 +228,16 @@ internal sealed partial class BlockOverlay(
     /// <summary>Notes that an entry of the block gives a transaction its id.</summary>
     /// <param name="id">The id, as it stands in the entry.</param>
     /// <param name="index">Its entry's position in the tree.</param>
-    public void CommitNew(TransactionId id, ulong index)
+    /// <param name="metadata">Its metadata.</param>
+    public void CommitNew(TransactionId id, ulong index, Metadata metadata)
     {
         _ = FindInHand(id);
         _inHand.Position = (int)(index - firstIndex);
         _created.Add(_inHand.Hash, _inHand.Position);
+        if (!metadata.IsEmpty)
+        {
+            _createdMetadata.Add(_inHand.Position, metadata);
+        }
     }
 
     /// <summary>The facts of a transaction, including those of this block; null if it does not exist.</summary>
@@ -451,12 +456,7 @@ internal sealed partial class BlockOverlay(
 
     private void CommitTransaction(TransactionEntry entry, ulong index, Metadata metadata)
     {
-        CommitNew(entry.Id, index);
-        if (!metadata.IsEmpty)
-        {
-            _createdMetadata.Add(_inHand.Position, metadata);
-        }
-
+        CommitNew(entry.Id, index, metadata);
         if (entry is TransactionReserved reserved)
         {
             Pendings.Make(new Reservation(reserved.Id, reserved.Transfers, reserved.Expiry));

@@ -128,6 +128,27 @@ public sealed class ShardState
     /// <summary>An account's asset; null for an unknown account.</summary>
     public Asset? AssetOf(AccountId id) => PlaceOf(id) is >= 0 and var place ? AccountBook.OpeningTermsAt(place).Asset : null;
 
+    /// <summary>The asset of a transaction's accounts on this shard; the default value if one is missing, or if they differ.</summary>
+    /// <param name="transactions">Transactions.</param>
+    /// <param name="index">Which of them.</param>
+    public Asset CommonAssetOf(TransactionBatch transactions, int index)
+    {
+        ArgumentNullException.ThrowIfNull(transactions);
+        Asset? common = null;
+        for (var (at, left) = transactions.TransfersOf(index); left > 0; left--)
+        {
+            var (debit, credit, _) = transactions.NextTransfer(ref at);
+            if (!Fits(debit) || !Fits(credit))
+            {
+                return default;
+            }
+        }
+
+        return common ?? default;
+
+        bool Fits(AccountId id) => Layout.ShardOf(id) != Key.Number || (AssetOf(id) is { } asset && (common ??= asset) == asset);
+    }
+
     /// <summary>The account with a number in the order in which the shard's accounts were opened, from 0.</summary>
     public Account AccountAt(int place) => AccountBook[place];
 

@@ -62,6 +62,6 @@ public sealed class OrderMetadata
     {
         var commitment = MetadataCommitment.Of(metadata, salt);
         _items[commitment] = (salt, metadata);
-        return Metadata.Sealed(commitment, MetadataCodec.SizeOf(metadata));
+        return Metadata.Sealed(commitment, metadata.Size);
     }
 }

@@ -34,3 +34,13 @@ internal interface IMessageForm<TItem>
     /// <summary>Writes their message to a destination of its length.</summary>
     static abstract void Write(ReadOnlySpan<TItem> items, Span<byte> destination);
 }
+
+/// <summary>A message that is hashed as it is.</summary>
+internal readonly struct WholeForm : IMessageForm<ReadOnlyMemory<byte>>
+{
+    public static int Items => 1;
+
+    public static int LengthOf(ReadOnlySpan<ReadOnlyMemory<byte>> items) => items[0].Length;
+
+    public static void Write(ReadOnlySpan<ReadOnlyMemory<byte>> items, Span<byte> destination) => items[0].Span.CopyTo(destination);
+}

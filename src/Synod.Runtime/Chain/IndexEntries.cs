@@ -48,7 +48,17 @@ internal static class IndexEntries
 
         foreach (var (position, _, metadata) in draft.Block.Attachments)
         {
-            terms.AddRange(TermsOf(metadata, draft.Block.Entries[position], draft.FirstIndex + (ulong)position));
+            var effect = draft.Effects[position];
+            if (!effect.IsPosting(out _))
+            {
+                terms.AddRange(TermsOf(metadata, effect.Entry, effect.Index));
+                continue;
+            }
+
+            for (var i = 0; i < metadata.Pairs.Count; i++)
+            {
+                terms.Add(new TermFact(SearchTerm.Of(metadata.Pairs[i]), effect.Index));
+            }
         }
 
         return new IndexedBlock(row, facts, lines, draft.Tiles) { LookUp = lookUp, Terms = terms, Corrections = past.Corrections };

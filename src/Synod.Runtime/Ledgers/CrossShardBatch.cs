@@ -2,35 +2,45 @@ namespace Synod.Runtime;
 
 /// <summary>Drives the transactions of a batch whose accounts are on several shards (docs/cross-shard.md, "Batches").</summary>
 /// <remarks>
-/// Plain transfers take each step together, with one <see cref="StepBatch"/> for each shard. Every other transaction goes on alone, as a
-/// <see cref="CrossShardTransaction"/>, and so does a plain transfer after any refusal: a repeated step finds its hold again.
+/// Postings in one asset take each step together, with one <see cref="StepBatch"/> for each shard. Every other transaction goes on alone,
+/// as a <see cref="CrossShardTransaction"/>, and so does a posting after any refusal: a repeated step finds its hold again.
 /// </remarks>
 internal sealed class CrossShardBatch
 {
     private readonly CrossShardLedger _ledger;
     private readonly RoutedBatch _batch;
-    private readonly Validity _validity;
     private readonly CommandResults _results;
+    private readonly Task _facts;
 
-    // Shards answer at the same time, and each answer changes other rows or other fields.
+    // Shards answer at the same time, and each answer changes other rows or legs.
     private readonly Row[] _rows;
+    private readonly Leg[] _legs;
 
+    /// <summary>Asks for the facts at once, so that they are there when the ids are claimed.</summary>
     /// <param name="ledger">The shards.</param>
-    /// <param name="batch">The batch, whose ids are claimed.</param>
-    /// <param name="validity">The term of that claim.</param>
+    /// <param name="batch">The batch.</param>
     /// <param name="results">Receives the outcome of each transaction across shards.</param>
-    public CrossShardBatch(CrossShardLedger ledger, RoutedBatch batch, Validity validity, CommandResults results)
+    public CrossShardBatch(CrossShardLedger ledger, RoutedBatch batch, CommandResults results)
     {
-        (_ledger, _batch, _validity, _results) = (ledger, batch, validity, results);
-        _rows = Array.ConvertAll(batch.Across(), number => new Row
+        (_ledger, _batch, _results) = (ledger, batch, results);
+        var numbers = batch.Across();
+        var (legs, participants) = (new List<Leg>(numbers.Length), new List<int>());
+        _rows = new Row[numbers.Length];
+        foreach (var (row, number) in numbers.Index())
         {
-            Number = number,
-            Home = batch.ShardOf(number),
-            Participant = ledger.Layout.ShardOf(batch.Transactions.TransferOf(number).Credit),
+            var (home, first, isPosting) = (batch.ShardOf(number), legs.Count, batch.Transactions.IsPosting(number));
+            batch.Transactions.FindParticipants(number, ledger.Layout, participants);
+            foreach (var shard in participants)
+            {
+                legs.Add(new Leg { Row = row, Shard = shard });
+            }
 
-            // A repeat is answered by its home alone.
-            Next = batch.Transactions.IsPlainTransfer(number) && !batch.IsKnown(number) ? Step.Prepare : Step.Alone,
-        });
+            _rows[row] = new Row { Number = number, Home = home, Legs = first..legs.Count, Next = isPosting ? Step.Prepare : Step.Alone };
+        }
+
+        _legs = [.. legs];
+        var (decided, held) = (RowsByHome(Step.Prepare), LegsByShard(Step.Prepare));
+        _facts = Task.WhenAll(ledger.Shards.Select((shard, number) => FindFactsAsync(shard, decided[number], held[number])));
     }
 
     private enum Step : byte
@@ -43,15 +53,18 @@ internal sealed class CrossShardBatch
     }
 
     /// <summary>Completes when every transaction has its result. The commits follow in the background.</summary>
-    public async Task RunAsync()
+    /// <param name="validity">The term in which the ids were claimed.</param>
+    public async Task RunAsync(Validity validity)
     {
         try
         {
-            await FindFactsAsync();
-            await TakeAsync(Step.Prepare, PrepareAsync);
-            await TakeAsync(Step.Decide, DecideAsync);
-            CrossShardLedger.InBackground(() => TakeAsync(Step.Commit, CommitAsync));
-            await RunAloneAsync([.. Enumerable.Range(0, _rows.Length).Where(row => _rows[row].Next == Step.Alone)]);
+            await _facts;
+            Advance(Step.Prepare, AfterFacts);
+            await TakeAsync(LegsByShard(Step.Prepare), PrepareAsync);
+            Advance(Step.Prepare, AfterVotes);
+            await TakeAsync(RowsByHome(Step.Decide), (home, rows) => DecideAsync(home, rows, validity));
+            CrossShardLedger.InBackground(() => TakeAsync(LegsByShard(Step.Commit), CommitAsync));
+            await RunAloneAsync([.. Enumerable.Range(0, _rows.Length).Where(row => _rows[row].Next == Step.Alone)], validity);
         }
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
         {
@@ -61,67 +74,72 @@ internal sealed class CrossShardBatch
         }
     }
 
-    private async Task FindFactsAsync()
+    private async Task FindFactsAsync(IShard shard, int[] rows, int[] legs)
     {
-        var (byHome, byParticipant) = (ByShard(Step.Prepare, isHome: true), ByShard(Step.Prepare, isHome: false));
-        await Task.WhenAll(Enumerable.Range(0, byHome.Length).Select(shard => FindFactsAsync(shard, byHome[shard], byParticipant[shard])));
-        foreach (ref var row in _rows.AsSpan())
-        {
-            // On its own, the transaction confirms whether an account is really missing, and finds the right refusal.
-            if (row.Asset == default || row.Asset != row.CreditAsset)
-            {
-                row.Next = Step.Alone;
-            }
-        }
-    }
-
-    private async Task FindFactsAsync(int shard, int[] decided, int[] credited)
-    {
-        if (decided.Length + credited.Length == 0)
+        if (rows.Length + legs.Length == 0)
         {
             return;
         }
 
-        var question = new FindStepFacts(TransactionsOf([.. decided, .. credited]), decided.Length);
-        var facts = await _ledger.Shards[shard].AskAsync(question, CancellationToken.None);
-        for (var i = 0; i < decided.Length; i++)
-        {
-            (_rows[decided[i]].Asset, _rows[decided[i]].Attempt) = (facts.Assets[i], facts.LastAborts[i] + 1);
-        }
-
-        for (var i = 0; i < credited.Length; i++)
-        {
-            _rows[credited[i]].CreditAsset = facts.Assets[decided.Length + i];
-        }
-    }
-
-    private Task TakeAsync(Step step, Func<IShard, int[], Task> take) => Task.WhenAll(
-        ByShard(step, isHome: step == Step.Decide)
-            .Select((rows, shard) => rows.Length == 0 ? Task.CompletedTask : take(_ledger.Shards[shard], rows)));
-
-    private async Task PrepareAsync(IShard participant, int[] rows)
-    {
-        var steps = StepBatch.Prepare(TransactionsOf(rows), TermsOf(rows, isHome: false));
-        var answers = await participant.SubmitAsync(steps, CancellationToken.None);
+        var facts = await shard.AskAsync(new FindStepFacts(LegsOn(shard, [.. rows, .. RowsOf(legs)]), rows.Length), CancellationToken.None);
         for (var i = 0; i < rows.Length; i++)
         {
-            ref var row = ref _rows[rows[i]];
-            row.Vote = CommandResults.AnswerOf(answers, i);
-            row.Next = row.Vote.From switch
-            {
-                CommandResult.Refused => Step.Alone,
+            (_rows[rows[i]].Asset, _rows[rows[i]].Attempt) = (facts.Assets[i], facts.LastAborts[i] + 1);
+        }
 
-                // The home is not asked, so the transfer has no effect. A repeat reuses any hold, or HoldExpiry ends it.
-                CommandResult.Failed failed => End(row, new Answer(ServiceAnswer.NotExecuted(failed.Why))),
-                _ => Step.Decide,
-            };
+        for (var i = 0; i < legs.Length; i++)
+        {
+            _legs[legs[i]].Asset = facts.Assets[rows.Length + i];
         }
     }
 
-    private async Task DecideAsync(IShard home, int[] rows)
+    // A repeat is answered by its home alone. On its own, a transaction confirms whether an account is really missing, and finds the
+    // right refusal.
+    private Step AfterFacts(Row row)
     {
-        var steps = StepBatch.Decide(TransactionsOf(rows), TermsOf(rows, isHome: true), VotesOf(rows));
-        var answers = await home.SubmitAsync(steps, _validity, CancellationToken.None);
+        var fits = row.Asset != default && !_batch.IsKnown(row.Number);
+        foreach (ref readonly var leg in _legs.AsSpan(row.Legs))
+        {
+            fits &= leg.Asset == row.Asset;
+        }
+
+        return fits ? Step.Prepare : Step.Alone;
+    }
+
+    private async Task PrepareAsync(IShard participant, int[] legs)
+    {
+        var steps = StepBatch.Prepare(LegsOn(participant, RowsOf(legs)), TermsOf(legs));
+        var answers = await participant.SubmitAsync(steps, CancellationToken.None);
+        for (var i = 0; i < legs.Length; i++)
+        {
+            _legs[legs[i]].Vote = CommandResults.AnswerOf(answers, i);
+        }
+    }
+
+    private Step AfterVotes(Row row)
+    {
+        var next = Step.Decide;
+        foreach (ref readonly var leg in _legs.AsSpan(row.Legs))
+        {
+            if (leg.Vote.From is CommandResult.Failed failed)
+            {
+                // The home is not asked, so the transaction has no effect. A repeat reuses any hold, or HoldExpiry ends it.
+                return End(row, new Answer(ServiceAnswer.NotExecuted(failed.Why)));
+            }
+
+            next = leg.Vote.From is CommandResult.Refused ? Step.Alone : next;
+        }
+
+        return next;
+    }
+
+    private async Task DecideAsync(IShard home, int[] rows, Validity validity)
+    {
+        var first = Array.ConvertAll(rows, row => _rows[row].Legs.Start.Value);
+        var steps = StepBatch.Decide(
+            _batch.Transactions.Select(NumbersOf(rows)), Array.ConvertAll(first, leg => TermsOf(leg) with { Other = _legs[leg].Shard }),
+            VotesOf(first), Array.ConvertAll(rows, FurtherVotesOf));
+        var answers = await home.SubmitAsync(steps, validity, CancellationToken.None);
         for (var i = 0; i < rows.Length; i++)
         {
             ref var row = ref _rows[rows[i]];
@@ -133,22 +151,24 @@ internal sealed class CrossShardBatch
             }
             else if (answer.From is CommandResult.Done)
             {
-                // The earlier decision may name another vote: the home is asked about this hold.
-                var (participant, id) = (_ledger.Shards[row.Participant], _batch.Transactions.IdOf(row.Number));
-                CrossShardLedger.InBackground(() => _ledger.Resolver.ResolveAsync(participant, id));
+                // The earlier decision may name other votes: the home is asked about these holds.
+                var (id, legs) = (_batch.Transactions.IdOf(row.Number), _legs[row.Legs]);
+                CrossShardLedger.InBackground(
+                    () => Task.WhenAll(legs.Select(leg => _ledger.Resolver.ResolveAsync(_ledger.Shards[leg.Shard], id))));
             }
         }
     }
 
     // A participant that misses this asks the home later.
-    private async Task CommitAsync(IShard participant, int[] rows)
+    private async Task CommitAsync(IShard participant, int[] legs)
     {
+        var rows = RowsOf(legs);
         var decisions = Array.ConvertAll(rows, row => DecisionIn(CommandResults.AnswerOf(_results, _rows[row].Number)));
-        var steps = StepBatch.Commit(TransactionsOf(rows), TermsOf(rows, isHome: false), VotesOf(rows), decisions);
+        var steps = StepBatch.Commit(LegsOn(participant, rows), TermsOf(legs), VotesOf(legs), decisions);
         await participant.SubmitAsync(steps, CancellationToken.None);
     }
 
-    private async Task RunAloneAsync(int[] rows)
+    private async Task RunAloneAsync(int[] rows, Validity validity)
     {
         if (rows.Length == 0)
         {
@@ -165,7 +185,7 @@ internal sealed class CrossShardBatch
             var (row, command) = one;
             var before = new PriorFacts(_batch.IsKnown(row.Number), row.Attempt > 0 ? row.Attempt - 1 : lastAborts[command.Id], assets);
             var transaction = new CrossShardTransaction(
-                _ledger, command, command.Id, _ledger.Shards[row.Home], new TransferList(command.Transfers), before, _validity);
+                _ledger, command, command.Id, _ledger.Shards[row.Home], new TransferList(command.Transfers), before, validity);
             _results.TryAnswer(row.Number, new Answer(await transaction.RunAsync()));
         }));
     }
@@ -176,34 +196,52 @@ internal sealed class CrossShardBatch
         return Step.None;
     }
 
-    // The rows whose next step is this one, for each shard and in the order of the batch.
-    private int[][] ByShard(Step step, bool isHome)
+    private void Advance(Step from, Func<Row, Step> next)
     {
-        var counts = new int[_ledger.Shards.Count];
-        foreach (ref readonly var row in _rows.AsSpan())
+        foreach (ref var row in _rows.AsSpan())
         {
-            counts[row.ShardAs(isHome)] += row.Next == step ? 1 : 0;
+            row.Next = row.Next == from ? next(row) : row.Next;
         }
+    }
 
-        var rows = Array.ConvertAll(counts, count => count == 0 ? [] : new int[count]);
-        for (var row = _rows.Length - 1; row >= 0; row--)
+    private Task TakeAsync(int[][] byShard, Func<IShard, int[], Task> take) =>
+        Task.WhenAll(byShard.Select((some, shard) => some.Length == 0 ? Task.CompletedTask : take(_ledger.Shards[shard], some)));
+
+    private int[][] RowsByHome(Step next) => ByShard(_rows.Length, row => _rows[row].Next == next ? _rows[row].Home : -1);
+
+    private int[][] LegsByShard(Step next) => ByShard(_legs.Length, leg => _rows[_legs[leg].Row].Next == next ? _legs[leg].Shard : -1);
+
+    // The numbers below a count for each shard, in order. Those of the shard -1 are left out.
+    private int[][] ByShard(int count, Func<int, int> shardOf)
+    {
+        var lists = new List<int>?[_ledger.Shards.Count];
+        for (var i = 0; i < count; i++)
         {
-            if (_rows[row].Next == step)
+            if (shardOf(i) is >= 0 and var shard)
             {
-                var shard = _rows[row].ShardAs(isHome);
-                rows[shard][--counts[shard]] = row;
+                (lists[shard] ??= []).Add(i);
             }
         }
 
-        return rows;
+        return Array.ConvertAll(lists, list => list?.ToArray() ?? []);
     }
 
-    private TransactionBatch TransactionsOf(int[] rows) => _batch.Transactions.Select(Array.ConvertAll(rows, row => _rows[row].Number));
+    private int[] RowsOf(int[] legs) => Array.ConvertAll(legs, leg => _legs[leg].Row);
 
-    private StepTerms[] TermsOf(int[] rows, bool isHome) =>
-        Array.ConvertAll(rows, row => new StepTerms(_rows[row].ShardAs(!isHome), _rows[row].Attempt, _rows[row].Asset));
+    private int[] NumbersOf(int[] rows) => Array.ConvertAll(rows, row => _rows[row].Number);
 
-    private EntryReference[] VotesOf(int[] rows) => Array.ConvertAll(rows, row => _rows[row].Vote.Reference);
+    private TransactionBatch LegsOn(IShard shard, int[] rows) =>
+        _batch.Transactions.LegsOn(NumbersOf(rows), _ledger.Layout, shard.Key.Number);
+
+    private StepTerms TermsOf(int leg) => new(_rows[_legs[leg].Row].Home, _rows[_legs[leg].Row].Attempt, _legs[leg].Asset);
+
+    private StepTerms[] TermsOf(int[] legs) => Array.ConvertAll(legs, TermsOf);
+
+    private EntryReference[] VotesOf(int[] legs) => Array.ConvertAll(legs, leg => _legs[leg].Vote.Reference);
+
+    private LegVote[] FurtherVotesOf(int row) => _legs.AsSpan(_rows[row].Legs) is [_, .. { Length: > 0 } further]
+        ? Array.ConvertAll(further.ToArray(), leg => new LegVote(leg.Shard, leg.Vote.Reference))
+        : [];
 
     private static StepDecision DecisionIn(in Answer answer) => new(answer.Reference, answer.Place.Timestamp);
 
@@ -213,15 +251,20 @@ internal sealed class CrossShardBatch
         // Its number in the batch.
         public int Number;
         public int Home;
-        public int Participant;
+        public Range Legs;
         public Step Next;
 
         // 0 until its home was asked.
         public int Attempt;
         public Asset Asset;
-        public Asset CreditAsset;
-        public Answer Vote;
+    }
 
-        public readonly int ShardAs(bool isHome) => isHome ? Home : Participant;
+    /// <summary>A participant's part in a transaction. Those of one row are in the order of their shards.</summary>
+    private struct Leg
+    {
+        public int Row;
+        public int Shard;
+        public Asset Asset;
+        public Answer Vote;
     }
 }

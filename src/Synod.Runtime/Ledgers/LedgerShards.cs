@@ -76,13 +76,14 @@ public sealed partial class LedgerShards(
         TransactionBatch transactions, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        if (RoutedBatch.TryRoute(transactions, info.Layout) is not { } batch
-            || await _router.TryClaimAsync(batch, cancellationToken) is not { } ids)
+        var (batch, results) = (RoutedBatch.TryRoute(transactions, info.Layout), new CommandResults(transactions.Count));
+        var across = batch is { HasAcross: true } ? new CrossShardBatch(_across, batch, results) : null;
+        if (batch is null || await _router.TryClaimAsync(batch, cancellationToken) is not { } ids)
         {
             return await RouteAndSubmitAsync([.. transactions], cancellationToken);
         }
 
-        var results = await RunAsync(batch, ids).WaitAsync(cancellationToken);
+        await RunAsync(batch, across, ids, results).WaitAsync(cancellationToken);
         return batch.HasAcross && results.HasRefusals
             && BatchOrder.FindOvertaken(transactions, results, batch.IsAcross) is { Count: > 0 } overtaken
                 ? await RunOvertakenAsync(transactions, [.. results], overtaken, start, cancellationToken)
@@ -90,16 +91,14 @@ public sealed partial class LedgerShards(
     }
 
     // Without the caller's token: the claims must be settled even if the caller gives up.
-    private async Task<CommandResults> RunAsync(RoutedBatch batch, ClaimedIds ids)
+    private async Task RunAsync(RoutedBatch batch, CrossShardBatch? across, ClaimedIds ids, CommandResults results)
     {
-        var results = new CommandResults(batch.Transactions.Count);
         await Task.WhenAll(
         [
             .. batch.Parts().Select(part => SubmitToAsync(shards[part.Shard], batch, part.Numbers, ids.Validity, results)),
-            batch.HasAcross ? new CrossShardBatch(_across, batch, ids.Validity, results).RunAsync() : Task.CompletedTask,
+            across?.RunAsync(ids.Validity) ?? Task.CompletedTask,
         ]);
         await ids.ReleaseAsync(results);
-        return results;
     }
 
     private async Task SubmitToAsync(IShard shard, RoutedBatch batch, int[] numbers, Validity validity, CommandResults results)

@@ -7,6 +7,9 @@ public sealed partial class MachineNode
 {
     private readonly SemaphoreSlim _creating = new(1);
 
+    /// <summary>Called after this machine's acceptor has stored a vote.</summary>
+    public VoteListener? Voted { get; set; }
+
     /// <summary>Takes a decided plan into the description, and deletes the earlier acceptors that it has retired.</summary>
     /// <exception cref="StoreException">The request names another store, or the disk fails.</exception>
     public async Task KeepPlanAsync(string store, AcceptorPlan plan)
@@ -146,6 +149,7 @@ public sealed partial class MachineNode
                 if (state.Vote is not null && shard != MachineAcceptors.Plans)
                 {
                     gaps.Voted(shard, slot.Number);
+                    Voted?.Invoke(shard, slot.Number, state.Vote.Value);
                 }
             });
             _own = new OwnVotes(_description.Place, watched);

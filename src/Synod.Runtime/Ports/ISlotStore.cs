@@ -112,3 +112,9 @@ public sealed class CorruptRecordException(string message, Exception? inner = nu
     /// <summary>The damaged record of a slot; null if the damage is elsewhere, such as in the structure of a file.</summary>
     public DamagedRecord? Record { get; init; }
 }
+
+/// <summary>Is told of a vote that an acceptor has stored. It must return at once.</summary>
+/// <param name="shard">The chain.</param>
+/// <param name="slot">The slot's number.</param>
+/// <param name="value">The value, which may never be chosen.</param>
+public delegate void VoteListener(ShardKey shard, ulong slot, ReadOnlyMemory<byte> value);

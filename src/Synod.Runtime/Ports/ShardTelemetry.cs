@@ -18,6 +18,14 @@ public static class ShardTracing
     /// <summary>The caller's current activity; null if tracing is off.</summary>
     internal static Activity? Caller => Source.HasListeners() ? Activity.Current : null;
 
+    /// <summary>Starts the span of commands that came in a message of many callers; null if their caller is not traced.</summary>
+    /// <param name="caller">The id of the caller's activity; null for none.</param>
+    /// <param name="state">Its trace state.</param>
+    public static Activity? StartSubmission(string? caller, string? state) =>
+        ActivityContext.TryParse(caller, state, isRemote: true, out var parent)
+            ? Source.StartActivity("submit", ActivityKind.Server, parent)
+            : null;
+
     /// <summary>Starts the span for deciding a block; null if none of its callers is traced.</summary>
     internal static Activity? StartBlock(ShardKey shard, PendingBlock block)
     {

@@ -1,10 +1,12 @@
 namespace Synod.Runtime;
 
-/// <summary>The facts of one shard that plain transfers between two shards need before their first step.</summary>
-/// <param name="Transfers">The transfers: first those that the shard decides, then those whose credit account it has.</param>
+/// <summary>The facts of one shard that postings across shards need before their first step.</summary>
+/// <param name="Transfers">The shard's legs: first those of the transactions that it decides, then the others.</param>
 /// <param name="Decided">How many of them it decides.</param>
 internal sealed record FindStepFacts(TransactionBatch Transfers, int Decided) : ShardQuestion<StepFacts>
 {
+    public override bool IsSmall => Transfers.Count <= Gathering.Few;
+
     internal override async ValueTask<StepFacts> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
@@ -15,7 +17,7 @@ internal sealed record FindStepFacts(TransactionBatch Transfers, int Decided) : 
             ids[i] = Transfers.IdOf(i);
         }
 
-        return new StepFacts(assets, await shard.LastAbortsAsync(ids, cancellationToken));
+        return new StepFacts(assets, Decided == 0 ? [] : await shard.LastAbortsAsync(ids, cancellationToken));
     }
 
     private Asset[] AssetsIn(ShardState state)
@@ -23,15 +25,14 @@ internal sealed record FindStepFacts(TransactionBatch Transfers, int Decided) : 
         var assets = new Asset[Transfers.Count];
         for (var i = 0; i < assets.Length; i++)
         {
-            var (debit, credit, _) = Transfers.TransferOf(i);
-            assets[i] = state.AssetOf(i < Decided ? debit : credit) ?? default;
+            assets[i] = state.CommonAssetOf(Transfers, i);
         }
 
         return assets;
     }
 }
 
-/// <summary>A shard's facts about plain transfers, as far as its process knows them.</summary>
-/// <param name="Assets">For each transfer, the asset of its account on the shard; the default value if there is no such account.</param>
-/// <param name="LastAborts">For each transfer that the shard decides, the last aborted attempt; 0 for none.</param>
+/// <summary>A shard's facts about its legs, as far as its process knows them.</summary>
+/// <param name="Assets">For each leg, the asset of its accounts on the shard; the default value if one is missing, or they differ.</param>
+/// <param name="LastAborts">For each transaction that the shard decides, the last aborted attempt; 0 for none.</param>
 public sealed record StepFacts(IReadOnlyList<Asset> Assets, IReadOnlyList<int> LastAborts);

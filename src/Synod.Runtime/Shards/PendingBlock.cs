@@ -45,6 +45,7 @@ internal sealed class PendingBlock(BlockDraft draft, IReadOnlyList<TakenCommands
     {
         draft.EnsureCapacity(Count);
         _executed.EnsureCapacity(Count);
+        var salts = new DrawnSalts(entropy.Fill);
         for (var piece = 0; piece < taken.Count; piece++)
         {
             var (source, first, count) = taken[piece];
@@ -56,7 +57,7 @@ internal sealed class PendingBlock(BlockDraft draft, IReadOnlyList<TakenCommands
             draft.ActFor(source.Author);
             for (var i = first; i < first + count; i++)
             {
-                if (draft.EntryCount == Block.MaxEntries || !TryExecute(source, i, history, entropy, out var executed))
+                if (draft.EntryCount == Block.MaxEntries || !TryExecute(source, i, history, entropy, salts, out var executed))
                 {
                     source.PutBack(i);
                     break;
@@ -144,24 +145,23 @@ internal sealed class PendingBlock(BlockDraft draft, IReadOnlyList<TakenCommands
         }
     }
 
-    private bool TryExecute(WaitingCommands source, int number, History history, IEntropy entropy, out Executed executed)
+    private bool TryExecute(WaitingCommands source, int number, History history, IEntropy entropy, DrawnSalts salts, out Executed executed)
     {
-        // A salt is drawn only for metadata: few commands have any, and drawing one costs as much as executing a command.
         if (source.Transactions is { } transactions)
         {
-            var salt = transactions.OptionsOf(number) is { Metadata.IsEmpty: false } ? NewSalt(entropy) : default;
-            var isExecuted = draft.TryExecute(transactions, number, history, salt, out var index, out var other);
+            var isExecuted = draft.TryExecuteWith(salts, transactions, number, history, out var index, out var other);
             executed = new Executed(index, other);
             return isExecuted;
         }
         else if (source.Steps is { } steps)
         {
-            var isExecuted = draft.TryExecute(steps, number, history, out var index, out var other);
+            var isExecuted = draft.TryExecuteWith(salts, steps, number, history, out var index, out var other);
             executed = new Executed(index, other);
             return isExecuted;
         }
         else
         {
+            // Drawing a salt costs as much as executing a command.
             var command = source[number];
             var salt = MetadataSalt.IsNeededFor(command) ? NewSalt(entropy) : default;
             var isExecuted = draft.TryExecute(command, history, salt, out var outcome);

@@ -169,8 +169,8 @@ public sealed partial class Shard
     }
 
     /// <summary>
-    /// Looks up the commands for the next block while this one is decided. If they are many and have no options, executes them on top of
-    /// this block.
+    /// Looks up the commands for the next block while this one is decided. If they are many postings, executes them on top of this
+    /// block.
     /// </summary>
     private async Task PrepareAsync(PendingBlock pending, NextBlockPreparation ahead, CancellationToken cancellationToken)
     {
@@ -234,10 +234,10 @@ public sealed partial class Shard
         return _expectsNew = pending.LookUp is not null;
     }
 
-    // Transactions with options may be reservations, which must wait until the previous block is decided.
+    // Reservations and formulas must wait until the previous block is decided.
     private bool AreManyTransactions(List<TakenCommands> commands) =>
         commands.Sum(c => c.Count) >= _options.ManyCommands
-        && commands.TrueForAll(c => c.Source.Transactions is { HasOptions: false });
+        && commands.TrueForAll(c => c.Source.Transactions is { ArePostings: true });
 
     private async ValueTask AnswerInDoubtAsync(CancellationToken cancellationToken)
     {

@@ -26,6 +26,9 @@ public sealed class ShardFollower
     private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
 
+    // For a follower that has every block that it heard of. The next one wakes it.
+    private static readonly TimeSpan Rest = TimeSpan.FromMinutes(1);
+
     /// <summary>The most blocks that wait to be executed. Missing ones are read from the acceptors.</summary>
     private const int MaxHeard = 16;
 
@@ -36,6 +39,7 @@ public sealed class ShardFollower
     // Guarded by _lock: the pushed blocks by height, the height that the loop waits for, and the signal that wakes it.
     private readonly SortedDictionary<ulong, ReadOnlyMemory<byte>> _heard = [];
     private ulong _awaited;
+    private volatile bool _isResting;
     private TaskCompletionSource _news = new();
     private bool _isLoaded;
     private bool _isBroken;
@@ -66,7 +70,8 @@ public sealed class ShardFollower
     public IReadOnlyList<LedgerInfo> Ledgers => Chain.Read(LedgerInfo.ListedIn);
 
     /// <summary>True while it cannot read the votes or write its index, or is far behind. One that has ended for good is not.</summary>
-    public bool IsBehind => !_hasEnded && (_caughtUp is not { } at || _time.GetElapsedTime(at.Value) > 1.5 * LongestPause);
+    public bool IsBehind =>
+        !_hasEnded && !_isResting && (_caughtUp is not { } at || _time.GetElapsedTime(at.Value) > 1.5 * LongestPause);
 
     /// <summary>True if a leader can continue from the chain; false if it must be loaded again.</summary>
     internal bool IsSound => _isLoaded && !_isBroken;
@@ -79,12 +84,13 @@ public sealed class ShardFollower
     {
         lock (_lock)
         {
-            if (_heard.Count < MaxHeard)
+            // Mending and erasures write the votes of old blocks.
+            if (_heard.Count < MaxHeard && height >= _awaited)
             {
                 _heard[height] = block;
             }
 
-            if (HasHeard(_awaited))
+            if (HasHeard(_awaited) || (_isResting && height >= _awaited))
             {
                 _news.TrySetResult();
             }
@@ -244,6 +250,9 @@ public sealed class ShardFollower
 
             // The next block is here and its successor is likely to follow, so reading it from the acceptors would be wasted.
             pause = _heard.ContainsKey(next) ? LongestPause : pause;
+
+            // Every silo follows the directory, and only one of them hears of its blocks.
+            _isResting = pause == LongestPause && _caughtUp is not null && Key != ShardKey.Directory && _heard.Keys.All(old => old < next);
             _awaited = next;
             _news = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             news = _news.StayOnScheduler();
@@ -252,11 +261,17 @@ public sealed class ShardFollower
         try
         {
             // Awaited directly: after a cancellation, a continuation would run on the thread pool, not on the caller's scheduler.
-            await news.WaitAsync(pause, _time, stop);
+            await news.WaitAsync(_isResting ? Rest : pause, _time, stop);
         }
         catch (Exception e) when (e is TimeoutException or OperationCanceledException)
         {
             // No block was pushed, or the follower is stopping.
+        }
+
+        if (_isResting)
+        {
+            _caughtUp = new(_time.GetTimestamp());
+            _isResting = false;
         }
     }
 }

@@ -10,6 +10,9 @@ public abstract record ShardQuestion
 {
     /// <summary>True if the answer takes much processor time. A silo then computes it off the thread of the shard's loop.</summary>
     public virtual bool IsLong => false;
+
+    /// <summary>True if question and answer are small and quick, so that it may share a message (<see cref="Gathering"/>).</summary>
+    public virtual bool IsSmall => false;
 }
 
 /// <summary>A question to a shard.</summary>

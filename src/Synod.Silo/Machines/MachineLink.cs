@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
 using System.Net.Security;
@@ -16,6 +17,7 @@ namespace Synod.Storage.Machines;
 internal sealed class MachineLink(string address, PeerCertificates certificates, TimeSpan longestSilence) : IMachinePeer, IDisposable
 {
     private readonly Uri _base = new($"https://{address}/");
+    private readonly ConcurrentDictionary<(string Store, int Acceptor), MachineSlotStore> _votes = [];
 
     private readonly HttpClient _http = new(new SocketsHttpHandler
     {
@@ -46,7 +48,8 @@ internal sealed class MachineLink(string address, PeerCertificates certificates,
     public ValueTask<IReadOnlyDictionary<ShardKey, VoteMark>> HeardAsync(string store, int acceptor, CancellationToken cancellationToken) =>
         AskAsync<IReadOnlyDictionary<ShardKey, VoteMark>>(Request(HttpMethod.Get, $"{store}/heard/{acceptor}"), cancellationToken);
 
-    public ISlotStore VotesOf(string store, int acceptor) => new MachineSlotStore(this, store, acceptor);
+    public ISlotStore VotesOf(string store, int acceptor) =>
+        _votes.GetOrAdd((store, acceptor), static (key, link) => new MachineSlotStore(link, key.Store, key.Acceptor), this);
 
     public ValueTask KeepPlanAsync(string store, AcceptorPlan plan, CancellationToken cancellationToken) =>
         PostAsync($"{store}/plan", plan, cancellationToken);
@@ -99,8 +102,7 @@ internal sealed class MachineLink(string address, PeerCertificates certificates,
                 return read(new MachineReply(tag, body));
             }
 
-            var words = $"The machine {address}: {(body.Length > 0 ? Encoding.UTF8.GetString(body) : $"{response.StatusCode}.")}";
-            throw response.StatusCode == MachineWire.Damaged ? new CorruptRecordException(words) : new StoreException(words);
+            throw Failure(response.StatusCode, Encoding.UTF8.GetString(body));
         }
         catch (Exception e) when (
             e is HttpRequestException or IOException or SocketException or OperationCanceledException or ObjectDisposedException)
@@ -120,6 +122,13 @@ internal sealed class MachineLink(string address, PeerCertificates certificates,
         {
             request.Dispose();
         }
+    }
+
+    /// <summary>The exception for a status of an error, and its sentence.</summary>
+    public StoreException Failure(HttpStatusCode status, string sentence)
+    {
+        var words = $"The machine {address}: {(sentence.Length > 0 ? sentence : $"{status}.")}";
+        return status == MachineWire.Damaged ? new CorruptRecordException(words) : new StoreException(words);
     }
 
     public void Dispose() => _http.Dispose();

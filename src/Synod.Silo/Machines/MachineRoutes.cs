@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Numerics;
 using System.Text;
 using System.Text.Json;
@@ -22,15 +23,9 @@ internal sealed class MachineRoutes(MachineNode node, SignsOfLife signs)
         {
             body = await RouteAsync(http);
         }
-        catch (Exception e) when (e is StoreException or FormatException or JsonException or ArgumentOutOfRangeException)
+        catch (Exception e) when (StatusOf(e) is { } status)
         {
-            body = Encoding.UTF8.GetBytes(e.Message);
-            http.Response.StatusCode = e switch
-            {
-                CorruptRecordException => (int)MachineWire.Damaged,
-                StoreException => StatusCodes.Status503ServiceUnavailable,
-                _ => StatusCodes.Status400BadRequest,
-            };
+            (body, http.Response.StatusCode) = (Encoding.UTF8.GetBytes(e.Message), (int)status);
         }
 
         http.Response.ContentLength = body.Length;
@@ -39,6 +34,14 @@ internal sealed class MachineRoutes(MachineNode node, SignsOfLife signs)
             await http.Response.BodyWriter.WriteAsync(body);
         }
     }
+
+    private static HttpStatusCode? StatusOf(Exception e) => e switch
+    {
+        CorruptRecordException => MachineWire.Damaged,
+        StoreException => HttpStatusCode.ServiceUnavailable,
+        FormatException or JsonException or ArgumentOutOfRangeException => HttpStatusCode.BadRequest,
+        _ => null,
+    };
 
     private static byte[] Json<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, MachineJson.Options);
 
@@ -87,6 +90,33 @@ internal sealed class MachineRoutes(MachineNode node, SignsOfLife signs)
         return [];
     }
 
+    private static async Task<byte[]> WriteAllAsync(HttpContext http, ISlotStore votes)
+    {
+        var outcomes = await Task.WhenAll(MachineWire.Split(await BodyOfAsync(http)).Chunk(2).Select(vote => WriteOneAsync(votes, vote)));
+        return MachineWire.Join(Array.ConvertAll(outcomes, outcome => outcome.ToBytes()));
+    }
+
+    private static async Task<VoteOutcome> WriteOneAsync(ISlotStore votes, ReadOnlyMemory<byte>[] vote)
+    {
+        try
+        {
+            if (vote is not [var place, var record]
+                || Encoding.UTF8.GetString(place.Span).Split('/', 4) is not [var ledger, var shard, var slot, var version])
+            {
+                throw new FormatException("A vote has a ledger, a shard, a slot, a version and a record.");
+            }
+
+            var write = await votes.WriteAsync(
+                ShardOf(ledger, shard), new Slot(Number<ulong>(slot)), SlotRecord.Decode(record),
+                version.Length == 0 ? SlotVersion.None : new SlotVersion(version), CancellationToken.None);
+            return write.Written ? new(HttpStatusCode.OK, write.Version.Value!) : new(HttpStatusCode.PreconditionFailed, "");
+        }
+        catch (Exception e) when (StatusOf(e) is { } status)
+        {
+            return new VoteOutcome(status, e.Message);
+        }
+    }
+
     private static async Task<byte[]> ReadAsync(HttpContext http, ISlotStore votes, ShardKey shard, Slot first)
     {
         var slots = await votes.ReadRangeAsync(shard, first, Number<int>(http.Request.Query["limit"]), http.RequestAborted);
@@ -108,6 +138,8 @@ internal sealed class MachineRoutes(MachineNode node, SignsOfLife signs)
         {
             case ("PUT", ["", var store, var ledger, var shard, var slot]):
                 return await WriteAsync(http, VotesOf(store), ShardOf(ledger, shard), new Slot(Number<ulong>(slot)));
+            case ("POST", ["", var store, "votes"]):
+                return await WriteAllAsync(http, VotesOf(store));
             case ("GET", ["", var store, var ledger, var shard, var slot]):
                 return await ReadAsync(http, VotesOf(store), ShardOf(ledger, shard), new Slot(Number<ulong>(slot)));
             case ("GET", ["", var store, var ledger, var shard, var slot, "digests"]):

@@ -13,6 +13,8 @@ namespace Synod.Storage.Machines;
 /// <param name="acceptor">The acceptor's number.</param>
 internal sealed class MachineSlotStore(MachineLink link, string store, int acceptor) : ISlotStore
 {
+    private readonly GatheredVotes _gathered = new(link, store, acceptor);
+
     public async ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>
         await ReadRangeAsync(shard, slot, 1, cancellationToken) is [var only] ? only : null;
 
@@ -35,10 +37,16 @@ internal sealed class MachineSlotStore(MachineLink link, string store, int accep
     public ValueTask<SlotWrite> WriteAsync(
         ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken)
     {
+        var record = SlotRecord.Encode(state);
+        if (GatheredVotes.Takes(shard, record))
+        {
+            return _gathered.WriteAsync(shard, slot, record, expected, cancellationToken);
+        }
+
         var request = link.Request(HttpMethod.Put, $"{store}/{shard}/{slot}", acceptor);
         var (condition, tag) = expected == SlotVersion.None ? ("If-None-Match", "*") : ("If-Match", MachineWire.TagOf(expected));
         request.Headers.TryAddWithoutValidation(condition, tag);
-        request.Content = new ByteArrayContent(SlotRecord.Encode(state));
+        request.Content = new ByteArrayContent(record);
         return link.SendAsync(
             request, answer => answer.Tag is { } written ? new SlotWrite(true, MachineWire.VersionOf(written)) : SlotWrite.Conflict,
             cancellationToken);

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
+using System.Text;
 using Synod.Consensus;
 
 namespace Synod.Storage.Machines;
@@ -53,6 +54,19 @@ internal static class MachineWire
 
         return parts;
     }
+}
+
+/// <summary>What became of one vote of several.</summary>
+/// <param name="Status">The status that a request of its own would have had.</param>
+/// <param name="Text">The new version, or the sentence of an error.</param>
+internal readonly record struct VoteOutcome(HttpStatusCode Status, string Text)
+{
+    /// <exception cref="FormatException">The bytes have no status.</exception>
+    public static VoteOutcome Read(ReadOnlyMemory<byte> bytes) => BinaryPrimitives.TryReadUInt16BigEndian(bytes.Span, out var status)
+        ? new((HttpStatusCode)status, Encoding.UTF8.GetString(bytes.Span[sizeof(ushort)..]))
+        : throw new FormatException("The outcome of a vote has no status.");
+
+    public byte[] ToBytes() => [(byte)((int)Status >> 8), (byte)((int)Status & 0xFF), .. Encoding.UTF8.GetBytes(Text)];
 }
 
 /// <summary><see cref="ValueParts"/> in JSON.</summary>

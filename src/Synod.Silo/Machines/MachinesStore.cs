@@ -127,6 +127,9 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
     public MendingPorts Mending(SqliteShardIndex index) =>
         MendingPorts.Of(_node, new CheckNotesFile(index), new CryptographicEntropy(), TimeProvider.System);
 
+    /// <summary>Has a listener told of the votes of this machine's acceptor.</summary>
+    public void ListenToVotes(VoteListener listener) => _node.Voted += listener;
+
     /// <inheritdoc/>
     public async ValueTask RaiseAsync(int format, CancellationToken cancellationToken)
     {

@@ -40,13 +40,15 @@ public class AccessTests
         Send(keys["bank/write"]);
         Command[] payments = [.. "abcd".Select(to => LedgerCluster.Pay($"p-{to}", "world", $"{to}", 5))];
         Assert.All(await ledger.SubmitAsync(payments, default), result => Assert.IsType<CommandResult.Done>(result));
-        var author = access.Keys!.Keys.Single(key => key.Name == "key-1").Author;
-        foreach (var id in payments.Cast<SubmitTransaction>().Select(payment => payment.Id))
+        await AssertAuthorAsync(ledger, access.Keys!.Keys.Single(key => key.Name == "key-1").Author, "abcd".Select(to => $"p-{to}"));
+
+        // Calls with two keys at once, which share messages between the silos.
+        await Task.WhenAll(Enumerable.Range(0, 40).Select(async i =>
         {
-            var place = (await ledger.FindTransactionAsync(id, ReadConsistency.Strong, default))!.CreatedIn;
-            var block = BlockCodec.Decode((await ledger.FindBlockAsync(place.Shard, place.Height, default))!.Value);
-            Assert.Equal(author, block.AuthorOf(place.Index));
-        }
+            Send(keys[i % 2 == 0 ? "administer" : "bank/write"]);
+            await ledger.SubmitAsync([LedgerCluster.Pay($"s-{i}", "world", "c", 1)], default);
+            await AssertAuthorAsync(ledger, access.Keys.Keys.Single(key => key.Name == $"key-{i % 2}").Author, [$"s-{i}"]);
+        }));
 
         var debt = LedgerCluster.Pay("t-2", "a", "b", 50) with { PastOverdraft = true };
         await Assert.ThrowsAsync<UnauthorizedAccessException>(() => ledger.SubmitAsync([debt], default));
@@ -66,6 +68,16 @@ public class AccessTests
         Assert.NotEmpty(await management.GetHosts());
         Assert.IsType<CommandResult.Done>(Assert.Single(await ledger.SubmitAsync([debt], default)));
         Assert.IsType<CommandResult.Done>(await ledger.CloseBooksAsync(new Timestamp(1), default));
+    }
+
+    private static async Task AssertAuthorAsync(ILedgerGrain ledger, AuthorId author, IEnumerable<string> ids)
+    {
+        foreach (var id in ids)
+        {
+            var place = (await ledger.FindTransactionAsync(TransactionId.Parse(id), ReadConsistency.Strong, default))!.CreatedIn;
+            var block = BlockCodec.Decode((await ledger.FindBlockAsync(place.Shard, place.Height, default))!.Value);
+            Assert.Equal(author, block.AuthorOf(place.Index));
+        }
     }
 
     private static void Send(string? secret)

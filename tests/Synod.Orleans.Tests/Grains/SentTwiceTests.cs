@@ -41,8 +41,9 @@ public class SentTwiceTests
 
         public Task Invoke(IOutgoingGrainCallContext context)
         {
-            if (_deliver is not null || context.InterfaceMethod != typeof(IShardGrain).GetMethod(nameof(IShardGrain.SubmitAsync))
-                || context.Request.GetArgument(0) as IReadOnlyList<Command> is not [SubmitTransaction submit] || submit.Id != id)
+            if (_deliver is not null || context.InterfaceMethod != typeof(IShardGrain).GetMethod(nameof(IShardGrain.CallAllAsync))
+                || context.Request.GetArgument(0) as ShardCall[] is not [SubmitCall { Commands: [SubmitTransaction submit] }]
+                || submit.Id != id)
             {
                 return context.Invoke();
             }

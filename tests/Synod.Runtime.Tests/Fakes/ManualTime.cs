@@ -8,6 +8,9 @@ internal sealed class ManualTime() : FakeTimeProvider(new DateTimeOffset(2026, 1
     /// <summary>Called when the time of day is read.</summary>
     public Action WhenAsked { get; set; } = () => { };
 
+    /// <summary>Called with the due time of each new timer.</summary>
+    public Action<TimeSpan> WhenTimerIsSet { get; init; } = _ => { };
+
     /// <summary>How far the time of day is ahead of what it should be. The steady clock is never wrong.</summary>
     public TimeSpan Ahead { get; set; }
 
@@ -15,6 +18,13 @@ internal sealed class ManualTime() : FakeTimeProvider(new DateTimeOffset(2026, 1
     {
         WhenAsked();
         return base.GetUtcNow() + Ahead;
+    }
+
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+    {
+        var timer = base.CreateTimer(callback, state, dueTime, period);
+        WhenTimerIsSet(dueTime);
+        return timer;
     }
 
     // The timestamp ignores Ahead. The base class would derive it from the overridden time of day.

@@ -6,8 +6,9 @@ using Synod.Runtime;
 namespace Synod.Simulation;
 
 /// <summary>
-/// A shard as the front of a silo sees it. Commands go through a <see cref="CommandSender"/>, and a copy may be given up as lost or unknown
-/// although it has arrived or arrives later. The first step of sums may be delayed. Other questions go straight to the shard.
+/// A shard as the front of a silo sees it. Commands go through a <see cref="CommandSender"/> and a <see cref="Gathering"/>, and a message
+/// may be given up as lost or unknown although it has arrived or arrives later. Looks at ids are gathered too. They and the first step of
+/// sums may be delayed. Other questions go straight to the shard.
 /// </summary>
 public class DistantShard : DispatchProxy
 {
@@ -30,6 +31,8 @@ public class DistantShard : DispatchProxy
             new ValueTask<IReadOnlyList<CommandResult>>(_link.SubmitAsync(commands, args[1] as Validity? ?? default, token)),
         (nameof(IShard.AskAsync), [ShardQuestion<ShardSize> question, CancellationToken token]) =>
             new ValueTask<ShardSize>(_link.MeasureAsync(question, token)),
+        (nameof(IShard.KnownAmongAsync), [IReadOnlyList<TransactionId> ids, ulong height, CancellationToken token]) =>
+            new ValueTask<IReadOnlyList<TransactionId>>(_link.Looks.CallAsync((ids, height), token)),
         _ => targetMethod.Invoke(_link.Shard, BindingFlags.DoNotWrapExceptions, null, args, null),
     };
 
@@ -49,6 +52,12 @@ public class DistantShard : DispatchProxy
         private bool _hasLost;
 
         public Shard Shard => shard;
+
+        public Gathering<(IReadOnlyList<TransactionId> Ids, ulong Height), IReadOnlyList<TransactionId>> Looks =>
+            field ??= new(LookAsync, process.Time);
+
+        private Gathering<(IReadOnlyList<Command> Commands, Validity Validity, AuthorId Author), IReadOnlyList<CommandResult>> Copies =>
+            field ??= new(SendMessageAsync, process.Time);
 
         private CommandSender Sender => field ??= new CommandSender(shard, SendAsync, options, process.Time);
 
@@ -87,37 +96,71 @@ public class DistantShard : DispatchProxy
             return told is CommandResult.Done && lost is CommandResult.Done { IsRepeat: false } ? lost : told;
         }
 
+        private async Task<IReadOnlyList<TransactionId>[]> LookAsync((IReadOnlyList<TransactionId> Ids, ulong Height)[] looks)
+        {
+            var known = await Task.WhenAll(looks.Select(look => shard.KnownAmongAsync(look.Ids, look.Height, default).AsTask()));
+            if (_random.Chance(faults().LongDelay))
+            {
+                await process.PassAsync(TimeSpan.FromSeconds(0.1 * _random.Fraction()));
+            }
+
+            return known;
+        }
+
         private async Task<IReadOnlyList<CommandResult>?> SendAsync(
             IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
+        {
+            try
+            {
+                return await Copies.CallAsync((commands, validity, Authorship.Current), cancellationToken);
+            }
+            catch (TimeoutException)
+            {
+                return null;
+            }
+        }
+
+        private async Task<IReadOnlyList<CommandResult>[]> SendMessageAsync(
+            (IReadOnlyList<Command> Commands, Validity Validity, AuthorId Author)[] copies)
         {
             if (!_random.Chance(_hasLost ? 2 * faults().StrayCopies : faults().StrayCopies))
             {
                 _hasLost = false;
-                return await shard.SubmitAsync(commands, validity, cancellationToken);
+                return await Task.WhenAll(copies.Select(copy => ExecuteAsync(copy.Commands, copy.Validity, copy.Author)));
             }
 
+            Exception why = new UnavailableException(UnavailableReason.Overloaded, "Too many commands are waiting.");
             if (_hasLost)
             {
                 _hasLost = false;
-                return AllFailed(commands, new UnavailableException(UnavailableReason.Overloaded, "Too many commands are waiting."));
+                return Array.ConvertAll(copies, copy => AllFailed(copy.Commands, why));
             }
 
             var delay = _random.Chance(0.2) ? TimeSpan.Zero : 1.5 * options.CommandLifetime * _random.Fraction();
-            world.Log($"{process} gives up a copy for {shard.Key}, which arrives after {delay.TotalSeconds:0.000} s");
-            var sent = world.Now;
+            world.Log($"{process} gives up {copies.Length} copies for {shard.Key}, which arrive after {delay.TotalSeconds:0.000} s");
             var isLost = _hasLost = _random.Chance(0.7);
-            process.Run(async () =>
-            {
-                await process.PassAsync(delay);
+            Array.ForEach(copies, copy => process.Run(() => ArriveLateAsync(copy.Commands, copy.Validity, copy.Author, delay, isLost)));
+            why = new OutcomeUnknownException("The acceptors did not decide in time.");
+            return isLost ? throw new TimeoutException() : Array.ConvertAll(copies, copy => AllFailed(copy.Commands, why));
+        }
 
-                // Only a lost copy binds the sender. The margin allows for timers, which round down.
-                var toldEarly = isLost && _answers.TryGetValue(commands, out var answer)
-                    && answer.At >= sent && answer.At < sent + (0.99 * options.CommandLifetime) ? answer.Results : [];
-                var results = shard.SubmitAsync(commands, validity, CancellationToken.None).AsTask();
-                _arrived.Add((commands, results));
-                CheckLateCopy(await results, validity, toldEarly);
-            });
-            return isLost ? null : AllFailed(commands, new OutcomeUnknownException("The acceptors did not decide in time."));
+        private async Task<IReadOnlyList<CommandResult>> ExecuteAsync(IReadOnlyList<Command> commands, Validity validity, AuthorId author)
+        {
+            Authorship.Current = author;
+            return await shard.SubmitAsync(commands, validity, CancellationToken.None);
+        }
+
+        private async Task ArriveLateAsync(IReadOnlyList<Command> commands, Validity validity, AuthorId author, TimeSpan delay, bool isLost)
+        {
+            var sent = world.Now;
+            await process.PassAsync(delay);
+
+            // Only a lost copy binds the sender. The margin allows for timers, which round down.
+            var toldEarly = isLost && _answers.TryGetValue(commands, out var answer)
+                && answer.At >= sent && answer.At < sent + (0.99 * options.CommandLifetime) ? answer.Results : [];
+            var results = ExecuteAsync(commands, validity, author);
+            _arrived.Add((commands, results));
+            CheckLateCopy(await results, validity, toldEarly);
         }
 
         /// <param name="results">The copy's results.</param>
@@ -130,15 +173,14 @@ public class DistantShard : DispatchProxy
                 throw new SimulationFailedException(Checkers.AcknowledgedOnce, $"{shard.Key} has executed a copy after its time.");
             }
 
-            if (toldEarly.Zip(results).Any(pair =>
-                pair is (CommandResult.Failed { Why: OutcomeUnknownException }, CommandResult.Done { IsRepeat: false })))
+            if (toldEarly.Zip(results).Any(pair => pair is (not CommandResult.Done, CommandResult.Done { IsRepeat: false })))
             {
                 throw new SimulationFailedException(
                     Checkers.AcknowledgedOnce, $"{shard.Key} has executed a lost copy for which its sender did not wait.");
             }
         }
 
-        private static CommandResult[] AllFailed(IReadOnlyList<Command> commands, Exception why) =>
+        private static IReadOnlyList<CommandResult> AllFailed(IReadOnlyList<Command> commands, Exception why) =>
             [.. commands.Select(_ => new CommandResult.Failed(why))];
     }
 }

@@ -17,7 +17,7 @@ internal sealed partial class Client
             return NewTransfer(group.Accounts[from], group.Accounts[to]);
         });
         var id = NewId();
-        var transaction = new SubmitTransaction(id, [.. transfers], terms, Metadata.None, default)
+        var transaction = new SubmitTransaction(id, [.. transfers], terms, MetadataOf(id), default)
         {
             EffectiveAt = terms is null ? DateOf(id) : null,
         };
@@ -39,6 +39,10 @@ internal sealed partial class Client
         Transfers = [transaction.Transfers[0] with { Amount = Amount.Zero }, .. transaction.Transfers.Skip(1)],
         Formulas = new ValueList<Formula>([new Formula(0, 1, 2, transaction.Transfers[0].Debit, new Amount(30))]),
     };
+
+    // Half of the transactions get metadata. The id decides, as for the date.
+    private static Metadata MetadataOf(TransactionId id) =>
+        id.AsSpan()[^1] % 2 == 0 && Metadata.TryCreate([new("order", id.Value)], out var metadata, out _) ? metadata : Metadata.None;
 
     // About a third of the transactions get a date in the past. The id decides, for the same reason as in IsInColumns.
     private static Timestamp? DateOf(TransactionId id) => id.AsSpan()[^1] is var last && last % 3 == 0 ? new Timestamp(last) : null;

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text;
 using Microsoft.Data.Sqlite;
 using Synod.Consensus;
 using Synod.Hosting;
@@ -47,6 +48,23 @@ public sealed class MachineSlotStoreContract : SlotStoreContract
         Assert.Contains($"It has the store {store}", foreign.Message, StringComparison.Ordinal);
         Assert.Contains("was asked as machine 2", twice.Message, StringComparison.Ordinal);
         Assert.Null(await link.VotesOf(store, 1).ReadAsync(Sample.Shard, new Slot(1), default));
+    }
+
+    [Fact]
+    public async Task Each_vote_of_a_request_has_its_own_outcome()
+    {
+        var (link, store, record) = (NewLink(), _node.Description.Store!, SlotRecord.Encode(Sample.Voted(1)));
+        byte[] damaged = [.. record[..^1], (byte)~record[^1]];
+        (string Slot, byte[] Record)[] votes = [("1", record), ("2", damaged), ("x", record), ("1", record), ("3", record)];
+        var request = link.Request(HttpMethod.Post, $"{store}/votes", 1);
+        request.Content = new ByteArrayContent(MachineWire.Join(
+            [.. votes.SelectMany(vote => new[] { Encoding.UTF8.GetBytes($"{Sample.Shard}/{vote.Slot}/"), vote.Record })]));
+
+        var outcomes = MachineWire.Split((await link.SendAsync(request, answer => answer, default)).Body).Select(VoteOutcome.Read);
+
+        Assert.Equal([200, 400, 400, 412, 200], outcomes.Select(outcome => (int)outcome.Status));
+        Assert.Null(await link.VotesOf(store, 1).ReadAsync(Sample.Shard, new Slot(2), default));
+        Assert.NotNull(await link.VotesOf(store, 1).ReadAsync(Sample.Shard, new Slot(3), default));
     }
 
     [Theory]

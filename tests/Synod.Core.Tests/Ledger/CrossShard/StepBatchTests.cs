@@ -127,12 +127,32 @@ public class StepBatchTests
     }
 
     [Fact]
-    public void Only_plain_transfers_with_all_of_their_columns_are_steps()
+    public void A_decision_with_metadata_and_several_votes_travels_whole_and_is_the_entry_of_its_command()
+    {
+        var (commands, columns) = (NewShard(), NewShard());
+        var payment = Make.Post("t", Make.Move(On(0, "rich"), On(1, "x"), 95), Make.Move(On(0, "rich"), On(2, "x"), 5)) with
+        {
+            Metadata = Make.MetadataOf(("order", "7")),
+        };
+        var sent = StepBatch.Decide(BulkTransactions.ToBatch([payment]), [new(1, 1, Make.Usd)], [Elsewhere], [[new LegVote(2, Elsewhere)]]);
+        var steps = BulkSteps.Read(BulkSteps.Encode(sent).Span);
+        var agreement = new Agreement(1, new([Make.Usd, Make.Usd]), new([new LegVote(1, Elsewhere), new LegVote(2, Elsewhere)]));
+
+        Assert.True(columns.Draft.TryExecuteWith(new DrawnSalts(new Random(1).NextBytes), steps, 0, History.Empty, out _, out _));
+        var block = columns.Draft.Seal();
+
+        var salt = Assert.Single(block.Attachments).Salt;
+        Assert.True(commands.Draft.TryExecute(new DecideTransaction(payment, agreement), History.Empty, salt, out _));
+        Assert.Equal(BlockCodec.Encode(commands.Draft.Seal()), BlockCodec.Encode(block));
+    }
+
+    [Fact]
+    public void Only_postings_with_all_of_their_columns_are_steps()
     {
         var (move, terms) = (Make.Move(A, B, 1), new StepTerms(1, 1, Make.Usd));
         var plain = BulkTransactions.ToBatch([Make.Post("t", move)]);
 
-        Assert.Throws<ArgumentException>(() => StepBatch.Prepare(BulkTransactions.ToBatch([Make.Post("t", move, move)]), [terms]));
+        Assert.Throws<ArgumentException>(() => StepBatch.Decide(plain, [terms], [Elsewhere], [[new LegVote(1, Elsewhere)]]));
         Assert.Throws<ArgumentException>(() => StepBatch.Prepare(BulkTransactions.ToBatch([Make.Reserve("t", null, move)]), [terms]));
         Assert.Throws<ArgumentException>(() => StepBatch.Prepare(plain, [terms with { Attempt = 0 }]));
         Assert.Throws<ArgumentException>(() => StepBatch.Prepare(plain, [terms with { Asset = default }]));

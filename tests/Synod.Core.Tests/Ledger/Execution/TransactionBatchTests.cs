@@ -71,6 +71,29 @@ public class TransactionBatchTests
     }
 
     [Fact]
+    public void With_salts_that_are_drawn_together_they_come_to_the_same_block_and_no_salt_is_used_twice()
+    {
+        var (random, together, alone) = (new Random(6), NewShard(), NewShard());
+        var columns = InColumns([.. Enumerable.Range(0, 300).Select(i => New(random, $"t{i}") with
+        {
+            Metadata = i % 5 == 0 ? Metadata.None : Make.MetadataOf(("order", new string(i % 3 == 0 ? 'é' : 'x', i)), ("channel", "web")),
+        })]);
+        var salts = new DrawnSalts(random.NextBytes);
+        for (var i = 0; i < columns.Count; i++)
+        {
+            Assert.True(together.Draft.TryExecuteWith(salts, columns, i, History.Empty, out _, out _));
+        }
+
+        var block = together.Draft.Seal();
+        var drawn = block.Attachments.ToDictionary(one => ((TransactionEntry)block.Entries[one.Position]).Id, one => one.Salt);
+        Assert.All(columns, one => Assert.True(alone.Draft.TryExecute(one, History.Empty, drawn.GetValueOrDefault(one.Id), out _)));
+
+        Assert.Equal(BlockCodec.Encode(alone.Draft.Seal()), BlockCodec.Encode(block));
+        Assert.InRange(drawn.Count, 50, 240);
+        Assert.Distinct(drawn.Values);
+    }
+
+    [Fact]
     public void Leaves_that_were_taken_have_to_be_hashed()
     {
         var draft = NewShard().State.Draft(Make.At(3), Make.Proposer);

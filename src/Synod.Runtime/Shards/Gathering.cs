@@ -1,0 +1,104 @@
+namespace Synod.Runtime;
+
+/// <summary>The limits of gathered calls.</summary>
+public static class Gathering
+{
+    /// <summary>The most commands or ids of a call that is gathered. A larger one is worth a message of its own.</summary>
+    public const int Few = 16;
+
+    /// <summary>The most calls of a message, which so never has more commands than a block.</summary>
+    public const int MostCalls = Block.MaxEntries / Few;
+
+    /// <summary>A message that takes longer holds up no later one.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+}
+
+/// <summary>
+/// Lets calls share messages (docs/cluster.md, "Gathered calls"). A call is sent at once if no message is under way, and otherwise with the
+/// next one. So it is only answered by a message that was sent after it was made.
+/// </summary>
+/// <param name="send">Sends a message, and returns an answer for each call. Its exception goes to all callers.</param>
+/// <param name="time">The clock.</param>
+/// <param name="mostCalls">The most calls of a message.</param>
+public sealed class Gathering<TCall, TAnswer>(Func<TCall[], Task<TAnswer[]>> send, TimeProvider time, int mostCalls = Gathering.MostCalls)
+{
+    private readonly Lock _lock = new();
+
+    // Both guarded by _lock.
+    private readonly Queue<Waiting> _waiting = [];
+    private bool _isSending;
+
+    /// <summary>Sends a call. One that is cancelled before its message leaves is dropped.</summary>
+    public async Task<TAnswer> CallAsync(TCall call, CancellationToken cancellationToken)
+    {
+        var waiting = new Waiting(call, new TaskCompletionSource<TAnswer>(TaskCreationOptions.RunContinuationsAsynchronously));
+        using var cancelling = cancellationToken.Register(() => waiting.Answer.TrySetCanceled(cancellationToken));
+        bool isFirst;
+        lock (_lock)
+        {
+            _waiting.Enqueue(waiting);
+            (isFirst, _isSending) = (!_isSending, true);
+        }
+
+        if (isFirst)
+        {
+            // Messages belong to no caller: they have no author, trace or request context.
+            using var flow = ExecutionContext.SuppressFlow();
+            _ = SendAllAsync();
+        }
+
+        return await waiting.Answer.Task;
+    }
+
+    private async Task SendAllAsync()
+    {
+        await Task.Yield();
+        while (TakeMessage() is [_, ..] message)
+        {
+            try
+            {
+                await SendAsync(message).WaitAsync(Gathering.Patience, time);
+            }
+            catch (TimeoutException)
+            {
+                // Its callers go on waiting for it.
+            }
+        }
+    }
+
+    private List<Waiting> TakeMessage()
+    {
+        lock (_lock)
+        {
+            var message = new List<Waiting>(Math.Min(_waiting.Count, mostCalls));
+            while (message.Count < mostCalls && _waiting.TryDequeue(out var next))
+            {
+                if (!next.Answer.Task.IsCanceled)
+                {
+                    message.Add(next);
+                }
+            }
+
+            _isSending = message.Count > 0;
+            return message;
+        }
+    }
+
+    private async Task SendAsync(List<Waiting> message)
+    {
+        try
+        {
+            var answers = await send([.. message.Select(waiting => waiting.Call)]);
+            for (var i = 0; i < message.Count; i++)
+            {
+                message[i].Answer.TrySetResult(answers[i]);
+            }
+        }
+        catch (Exception e)
+        {
+            message.ForEach(waiting => waiting.Answer.TrySetException(e));
+        }
+    }
+
+    private readonly record struct Waiting(TCall Call, TaskCompletionSource<TAnswer> Answer);
+}

@@ -1,0 +1,78 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Synod.Ledger;
+using Synod.Runtime;
+using static Synod.Grains.Tests.LedgerCluster;
+
+namespace Synod.Grains.Tests;
+
+/// <summary>One message with the calls of several callers, as it arrives at a shard.</summary>
+[Collection(nameof(SharedClusters))]
+public class GatheredCallTests(SharedClusters clusters)
+{
+    [Theory]
+    [OnEachStore]
+    public async Task Each_call_has_the_author_of_its_caller_or_none(StoreKind store)
+    {
+        var cluster = await clusters.OpenBankAsync(store);
+        AuthorId[] authors = [new(1), AuthorId.None, new(2), AuthorId.None];
+
+        var outcomes = await SendAsync(cluster, [.. authors.Select((author, i) =>
+        {
+            Authorship.Current = author;
+            return Submit(Pay($"t{i}", "world", "a", 1));
+        })]);
+
+        foreach (var (author, place) in authors.Zip(outcomes.Select(outcome => Done(outcome).Place)))
+        {
+            var block = BlockCodec.Decode((await cluster.Ledger.FindBlockAsync(place.Shard, place.Height, default))!.Value);
+            Assert.Equal(author, block.AuthorOf(place.Index));
+        }
+    }
+
+    [Theory]
+    [OnEachStore]
+    public async Task A_malformed_command_fails_only_its_caller(StoreKind store)
+    {
+        var cluster = await clusters.OpenBankAsync(store);
+
+        var outcomes = await SendAsync(
+            cluster, [Submit(Pay("before", "world", "a", 1)), Submit(Pay("bad", "a", "a", 1)), Submit(Pay("after", "a", "b", 1))]);
+
+        Assert.IsType<ArgumentException>(outcomes[1].Failure);
+        Assert.Equal(Done(outcomes[0]).Place.Index + 1, Done(outcomes[2]).Place.Index);
+    }
+
+    [Theory]
+    [OnEachStore]
+    public async Task Each_call_goes_on_in_the_trace_of_its_caller(StoreKind store)
+    {
+        var (cluster, traces) = (await clusters.OpenBankAsync(store), new ConcurrentBag<ActivityTraceId>());
+        using var listener = new ActivityListener
+        {
+            ShouldListenTo = source => source.Name == ShardTracing.Name,
+            Sample = (ref options) => options.Name == "submit" ? ActivitySamplingResult.AllData : ActivitySamplingResult.None,
+            ActivityStarted = span => traces.Add(span.TraceId),
+        };
+        ActivitySource.AddActivityListener(listener);
+        var (calls, callers) = (new List<ShardCall>(), new List<ActivityTraceId>());
+        foreach (var id in new[] { "one", "other" })
+        {
+            using var caller = new Activity(id).Start();
+            calls.Add(Submit(Pay(id, "world", "a", 1)));
+            callers.Add(caller.TraceId);
+        }
+
+        await SendAsync(cluster, [.. calls]);
+
+        Assert.All(callers, trace => Assert.Contains(trace, traces));
+    }
+
+    private static SubmitCall Submit(Command command) => SubmitCall.OfCaller([command], default);
+
+    private static CommandResult.Done Done(CallOutcome outcome) =>
+        Assert.IsType<CommandResult.Done>(Assert.Single(outcome.As<Submitted>().Results));
+
+    private static async Task<CallOutcome[]> SendAsync(LedgerCluster cluster, ShardCall[] calls) =>
+        (await cluster.Client.GetGrain<IShardGrain>($"{cluster.Name}/0").CallAllAsync(calls)).Value;
+}
