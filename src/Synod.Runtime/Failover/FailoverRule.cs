@@ -49,8 +49,10 @@ public sealed class FailoverRule(string self, TimeSpan tick)
     /// <summary>The silos that lead and do not answer this one. An exchange in a full list waits four limits.</summary>
     public string[] Silent => SilentFor(IsFull && !IsDemoted ? 4 : 1);
 
-    /// <summary>Those, and busy leaders after half of their longer limit. Clients had better go elsewhere before one is demoted.</summary>
-    public string[] Doubted => SilentFor(IsFull && !IsDemoted ? 4 : 1, ifBusy: 2);
+    /// <summary>Those, and busy leaders after ten ticks or the limit. Clients had better go elsewhere before one is demoted.</summary>
+    public string[] Doubted => IsFull && !IsDemoted
+        ? Silent
+        : [.. Silent.Union(OtherLeaders.Where(one => one.Value.Missed > Math.Max(Limit, 2 * ShortestLimit)).Select(one => one.Key))];
 
     /// <summary>Those of <see cref="Silent"/> for which no call waits, since this silo cannot demote them.</summary>
     public string[] Unreachable => IsDemoted ? Silent : [.. Silent.Where(silo => _peers[silo].Missed > Limits(4))];
@@ -185,12 +187,11 @@ public sealed class FailoverRule(string self, TimeSpan tick)
 
     private bool IsHeard(Peer peer) => peer is { HasAnswered: true, Failures: 0 } && peer.Missed <= BeatPeriod + 1;
 
-    private string[] SilentFor(int limits, int ifBusy = 4) =>
-        [.. OtherLeaders.Where(one => IsSilent(one.Value, limits, Math.Max(limits, ifBusy))).Select(one => one.Key)];
+    private string[] SilentFor(int limits) => [.. OtherLeaders.Where(one => IsSilent(one.Value, limits)).Select(one => one.Key)];
 
     // A silo that has just joined, or was not fit at its last answer, is more likely busy than gone.
-    private bool IsSilent(Peer peer, int limits, int ifBusy) =>
-        peer.Failures >= 2 || peer.Missed > Limits(_ticks - peer.Since < ColdTicks || !peer.CanTakeOver ? ifBusy : limits);
+    private bool IsSilent(Peer peer, int limits) =>
+        peer.Failures >= 2 || peer.Missed > Limits(_ticks - peer.Since < ColdTicks || !peer.CanTakeOver ? 4 : limits);
 
     private void Count(IReadOnlyCollection<string> others, double gap)
     {

@@ -42,6 +42,20 @@ public class FailoverRuleTests
     }
 
     [Fact]
+    public void A_strained_silo_doubts_one_that_has_just_joined_after_one_limit()
+    {
+        _rule.Tick(["b"], Sound, Tick);
+        Pass(1, "bc");
+        _rule.Tick(["b", "c"], Sound, 3 * Tick);
+        Pass(10, "b");
+        Assert.Empty(_rule.Doubted);
+
+        Pass(3, "b");
+        Assert.Equal(["c"], _rule.Doubted);
+        Assert.Equal("", Demoted);
+    }
+
+    [Fact]
     public void Heartbeats_that_fail_in_two_ticks_demote_at_once_and_those_of_one_tick_do_not()
     {
         _rule.Failed("c");
