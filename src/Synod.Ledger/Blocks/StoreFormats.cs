@@ -10,12 +10,13 @@ public static class StoreFormats
     public const int First = 1;
 
     /// <summary>The newest format that this program reads.</summary>
-    public const int Newest = 3;
+    public const int Newest = 4;
 
     /// <summary>The first format whose programs know that the acceptors of a store can change.</summary>
     public const int WithAcceptorPlans = 3;
 
     private const int Second = 2;
+    private const int Third = 3;
 
     private const AdditionBits AdditionsOfSecond = AdditionBits.Date | AdditionBits.Formulas | AdditionBits.Refund | AdditionBits.Capture
         | AdditionBits.PastOverdraft | AdditionBits.TimeZone;
@@ -30,9 +31,9 @@ public static class StoreFormats
     /// <param name="entry">The decoded entry; null for a posting or a plain step, whose only addition is a date.</param>
     internal static int Of(ReadOnlySpan<byte> bytes, Entry? entry) => (EntryKind)bytes[1] switch
     {
-        > EntryKind.AuthorsNamed => Newest,
-        EntryKind.ShardOpened when MemberList.FromKey(((ShardOpened)entry!).SignerKey.Span) is not null => Newest,
-        _ when entry?.Additions is { } additions && (EntryCodec.BitsOf(additions) & ~AdditionsOfSecond) != AdditionBits.None => Newest,
+        > EntryKind.AuthorsNamed => Third,
+        EntryKind.ShardOpened when MemberList.FromKey(((ShardOpened)entry!).SignerKey.Span) is not null => Third,
+        _ when entry?.Additions is { } additions && (EntryCodec.BitsOf(additions) & ~AdditionsOfSecond) != AdditionBits.None => Third,
         > EntryKind.TransactionAborted => Second,
         _ => EntryCodec.HasAdditions(bytes) ? Second : First,
     };

@@ -180,7 +180,7 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
         ArgumentNullException.ThrowIfNull(location);
         var wanted = new MachineDescription
         {
-            Format = StoreFormats.Newest,
+            Format = StoreFormats.WithAcceptorPlans,
             Machines = location.Machines.Addresses,
             Id = RandomNumberGenerator.GetHexString(32, lowercase: true),
             Key = Path.GetFullPath(location.Key),

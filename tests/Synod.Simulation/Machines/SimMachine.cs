@@ -94,7 +94,7 @@ internal sealed class SimMachine(
         {
             await disk.DescribeAsync(new MachineDescription
             {
-                Format = StoreFormats.Newest,
+                Format = StoreFormats.WithAcceptorPlans,
                 Machines = [.. all.Select(machine => machine.Name)],
                 Id = $"{_random.Next():x32}",
                 Key = "signing.key",

@@ -134,7 +134,7 @@ public sealed class StoreCreationTests : StoreDirectoryTest
     }
 
     [Theory]
-    [InlineData("{\"format\": 4, \"shape\": \"unknown\"}", "has format 4; this program reads formats 1 to 3")]
+    [InlineData("{\"format\": 5, \"shape\": \"unknown\"}", "has format 5; this program reads formats 1 to 4")]
     [InlineData("{\"format\": 1}", "is unreadable")]
     [InlineData("{\"format\": \"one\"}", "is unreadable")]
     [InlineData("[]", "is unreadable")]
