@@ -1,5 +1,5 @@
 // @ts-check
-// One search for everything: accounts by a part of their id; transactions by id, reference, amount or a part of their texts.
+// One search for everything: accounts by a part of their id or metadata; transactions by id, reference, amount or a part of their texts.
 
 import { ask, path, withQuery } from './api.js';
 import { assetsOf } from './assets.js';
@@ -115,7 +115,12 @@ function questionsOf({ ledger: { name: ledger }, rights }, text, signal) {
   const accounts = async filter => {
     /** @type {Api.AccountList} */
     const page = await ask(withQuery(path(ledger, 'accounts'), { ...filter, limit: EACH }), signal);
-    return page.accounts.map(one => ({ href: path(ledger, 'accounts', one.id), name: one.id, about: amount(one.balance, one.asset) }));
+    const found = page.accounts.map(({ id, balance, asset, metadata }) => {
+      const value = Object.values(metadata ?? {}).find(one => one.toUpperCase().includes(text.toUpperCase()));
+      return { href: path(ledger, 'accounts', id), name: value === undefined ? id : `${id} (${value})`, about: amount(balance, asset) };
+    });
+    const all = { href: withQuery(path(ledger, 'accounts'), filter), name: `All accounts with ‘${text}’ …` };
+    return page.next !== null && filter.text ? [...found, all] : found;
   };
 
   // One request reads only the newest part of a long chain: the last option leads to the list, which reads on.
@@ -138,7 +143,10 @@ function questionsOf({ ledger: { name: ledger }, rights }, text, signal) {
   return [
     ...rights.readsAll && isId ? [transactions({ id: text })] : [],
     Promise.resolve(own.map(id => ({ href: path(ledger, 'accounts', id), name: id }))),
+
+    // One request searches a million ids, but at first the metadata of only 10,000 accounts.
     ...isId ? rights.prefixes.map(prefix => accounts({ prefix, search: text })) : [],
+    ...rights.prefixes.map(prefix => accounts({ prefix, text })),
     ...rights.readsAll && /^\d[\d\s.,'’]{0,24}$/.test(text) ? [byAmount()] : [],
     ...rights.readsAll ? [transactions({ reference: text }), transactions({ search: text }, `‘${text}’`)] : [],
   ];

@@ -68,6 +68,11 @@ public interface ISynodClient
         LedgerName ledger, string search, string prefix = "", Asset? asset = null, int pageSize = SynodClient.MaxPage,
         CancellationToken cancellationToken = default) => throw new NotSupportedException("This client searches no accounts.");
 
+    /// <inheritdoc cref="SynodClient.FindAccountsAsync"/>
+    ApiList<AccountSummary> FindAccountsAsync(
+        LedgerName ledger, AccountQuery query, int pageSize = SynodClient.MaxPage, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException("This client searches no metadata of accounts.");
+
     /// <inheritdoc cref="SynodClient.ReadBalancesAsync"/>
     ApiList<GroupBalance> ReadBalancesAsync(
         LedgerName ledger, string prefix = "", int group = 0, Timestamp? at = null, Timestamp? effectiveBefore = null,
@@ -116,10 +121,15 @@ public interface ISynodClient
         LedgerName ledger, AccountId id, Timestamp? effectiveFrom, Timestamp? effectiveBefore,
         int pageSize = SynodClient.MaxStatementPage, CancellationToken cancellationToken = default);
 
-    /// <inheritdoc cref="SynodClient.WatchAsync"/>
+    /// <inheritdoc cref="SynodClient.WatchAsync(LedgerName, string, string, IReadOnlyCollection{EventType}, CancellationToken)"/>
     IAsyncEnumerable<LedgerEvent> WatchAsync(
         LedgerName ledger, string? after = null, string prefix = "", IReadOnlyCollection<EventType>? types = null,
         CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="SynodClient.WatchAsync(LedgerName, string, EventQuery, CancellationToken)"/>
+    IAsyncEnumerable<LedgerEvent> WatchAsync(
+        LedgerName ledger, string? after, EventQuery query, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException("This client has no balances in its events.");
 
     /// <inheritdoc cref="SynodClient.ListWebhooksAsync"/>
     Task<IReadOnlyList<WebhookDetails>> ListWebhooksAsync(LedgerName ledger, CancellationToken cancellationToken = default);

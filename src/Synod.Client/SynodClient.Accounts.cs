@@ -122,9 +122,28 @@ public sealed partial class SynodClient
     {
         ArgumentNullException.ThrowIfNull(search);
         ArgumentNullException.ThrowIfNull(prefix);
+        return FindAccountsAsync(ledger, new AccountQuery { Search = search, Prefix = prefix, Asset = asset }, pageSize, cancellationToken);
+    }
+
+    /// <summary>Accounts by a text in their ids or metadata, or by pairs of their metadata, in the order of their ids.</summary>
+    /// <param name="ledger">The ledger.</param>
+    /// <param name="query">Which accounts.</param>
+    /// <param name="pageSize">How many accounts to ask for at a time, 1 to <see cref="MaxPage"/>.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    public ApiList<AccountSummary> FindAccountsAsync(
+        LedgerName ledger, AccountQuery query, int pageSize = MaxPage, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(query);
         return ListOf<AccountPage, AccountSummary>(
             ApiPath.Accounts(ledger), WireJson.Default.AccountPage, cancellationToken,
-            Query("prefix", prefix), search.Length == 0 ? "" : Query("search", search), Query("asset", asset), PageSizeQuery(pageSize));
+            [
+                Query("prefix", query.Prefix),
+                string.IsNullOrEmpty(query.Search) ? "" : Query("search", query.Search),
+                string.IsNullOrEmpty(query.Text) ? "" : Query("text", query.Text),
+                .. MetadataQuery(query.Metadata),
+                Query("asset", query.Asset),
+                PageSizeQuery(pageSize),
+            ]);
     }
 
     /// <summary>

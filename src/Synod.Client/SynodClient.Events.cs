@@ -22,24 +22,36 @@ public sealed partial class SynodClient
     /// <param name="prefix">Only events about an account whose id begins with this; empty for all.</param>
     /// <param name="types">Only events of these types; null for all but <see cref="EventType.MetadataChanged"/>.</param>
     /// <param name="cancellationToken">Ends it.</param>
-    public async IAsyncEnumerable<LedgerEvent> WatchAsync(
+    public IAsyncEnumerable<LedgerEvent> WatchAsync(
         LedgerName ledger, string? after = null, string prefix = "", IReadOnlyCollection<EventType>? types = null,
-        [EnumeratorCancellation] CancellationToken cancellationToken = default)
+        CancellationToken cancellationToken = default) =>
+        WatchAsync(ledger, after, new EventQuery { Prefix = prefix, Types = types ?? [] }, cancellationToken);
+
+    /// <summary>Streams the events that a query selects, which can have balances, or be only those that cross a limit.</summary>
+    /// <param name="ledger">The ledger.</param>
+    /// <param name="after">The cursor to continue after; <see cref="Now"/>; <see cref="Start"/> or null for all events.</param>
+    /// <param name="query">Which events.</param>
+    /// <param name="cancellationToken">Ends it.</param>
+    public async IAsyncEnumerable<LedgerEvent> WatchAsync(
+        LedgerName ledger, string? after, EventQuery query, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(prefix);
+        ArgumentNullException.ThrowIfNull(query);
+        ArgumentNullException.ThrowIfNull(query.Prefix);
 
         // The answer has to come before the attempt is given up: by this client, or after 10 seconds by .NET's standard resilience handler.
         var wait = Math.Min(8, (int)_options.Retry.AttemptTime.TotalSeconds / 2);
-        string[] query =
+        string[] parameters =
         [
-            prefix.Length == 0 ? "" : Query("prefix", prefix),
-            .. (types ?? []).Select(type => Query("kind", JsonNamingPolicy.KebabCaseLower.ConvertName(type.ToString()))),
+            query.Prefix.Length == 0 ? "" : Query("prefix", query.Prefix),
+            .. query.Types.Select(type => Query("kind", JsonNamingPolicy.KebabCaseLower.ConvertName(type.ToString()))),
+            query.Balances ? "balances=true" : "",
+            query.Crosses is { } limit ? Query("crosses", limit.ToString(CultureInfo.InvariantCulture)) : "",
             PageSizeQuery(MaxPage),
             Query("wait", wait.ToString(CultureInfo.InvariantCulture)),
         ];
         while (true)
         {
-            var path = WithQuery(ApiPath.Ledger(ledger) + "/events", [.. query, after is null ? "" : Query("after", after)]);
+            var path = WithQuery(ApiPath.Ledger(ledger) + "/events", [.. parameters, after is null ? "" : Query("after", after)]);
             var page = await _sender.AskAsync(ApiRequest.Get(path), WireJson.Default.EventSlice, cancellationToken);
             foreach (var happened in page.Events)
             {
@@ -63,7 +75,9 @@ public sealed partial class SynodClient
     {
         ArgumentNullException.ThrowIfNull(webhook);
         var kinds = webhook.Types.Select(type => JsonNamingPolicy.KebabCaseLower.ConvertName(type.ToString()));
-        var body = new WebhookRequest(webhook.Url, webhook.Prefix, kinds, webhook.Receipts);
+        var body = new WebhookRequest(
+            webhook.Url, webhook.Prefix, kinds, webhook.Receipts, webhook.Balances ? true : null,
+            webhook.Crosses?.ToString(CultureInfo.InvariantCulture));
         return WriteAsync(
             ApiRequest.Put(ApiPath.Webhook(ledger, webhook.Id), body, WireJson.Default.WebhookRequest), SynodJson.Default.WebhookDetails,
             cancellationToken);

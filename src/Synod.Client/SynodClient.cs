@@ -132,6 +132,9 @@ public sealed partial class SynodClient : ISynodClient
 
     private static string Query(string name, string value) => $"{name}={Uri.EscapeDataString(value)}";
 
+    private static IEnumerable<string> MetadataQuery(Metadata metadata) =>
+        metadata.Pairs.Select(pair => Query("metadata." + Uri.EscapeDataString(pair.Key), pair.Value));
+
     // Absent values are left out.
     private static string Query<T>(string name, T? value)
         where T : struct => value is { } given ? Query(name, given.ToString()!) : "";

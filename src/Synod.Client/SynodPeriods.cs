@@ -28,7 +28,10 @@ public static class SynodPeriods
             : throw new FormatException("A period is written like 2026-11-30, 2026-11, 2026-Q4 or 2026, and begins in 1970 or later.");
     }
 
-    /// <summary>The result of a period and the balance sheet at its end, for each asset, all as of one moment.</summary>
+    /// <summary>
+    /// The result of a period and the balance sheet at its end, for each asset, all as of one moment. The period's
+    /// <see cref="FinancialReport.YearEnd"/> entries are left out.
+    /// </summary>
     /// <param name="client">The client.</param>
     /// <param name="ledger">The ledger.</param>
     /// <param name="period">The period.</param>
@@ -46,19 +49,32 @@ public static class SynodPeriods
             throw new ArgumentException(problem, nameof(chart));
         }
 
-        List<PeriodBalance> sums;
         try
         {
-            sums = await SumAsync(group: 1);
+            return await ReportAsync(group: 1);
         }
         catch (SynodProblemException e) when (e.Problem.Errors is [{ Path: "query.group" }])
         {
             // The accounts outside the chart form more groups than fit in an answer.
-            sums = await SumAsync(group: 0);
+            return await ReportAsync(group: 0);
         }
 
-        return [.. sums.GroupBy(sum => sum.Asset).OrderBy(same => same.Key.Value, StringComparer.Ordinal)
-            .Select(same => FinancialReport.Of(chart, same))];
+        async Task<IReadOnlyList<FinancialReport>> ReportAsync(int group)
+        {
+            // An entry that is posted between the two lists may or may not be in the sums.
+            YearEndEntries before, entries = await YearEndEntries.ReadAsync(client, ledger, period, cancellationToken);
+            List<PeriodBalance> sums;
+            do
+            {
+                (before, sums) = (entries, await SumAsync(group));
+                entries = await YearEndEntries.ReadAsync(client, ledger, period, cancellationToken);
+            }
+            while (!entries.AreSameAs(before));
+
+            return [.. entries.SubtractFrom(sums, group, chart.Prefixes).GroupBy(sum => sum.Asset)
+                .OrderBy(same => same.Key.Value, StringComparer.Ordinal)
+                .Select(same => FinancialReport.Of(chart, same) with { YearEnd = entries.IdsOf(same.Key) })];
+        }
 
         async Task<List<PeriodBalance>> SumAsync(int group)
         {

@@ -68,7 +68,63 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
+    [InlineData("--balances")]
+    [InlineData("--crosses -100")]
+    public async Task Watching_shows_balances(string option)
+    {
+        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 30.00 --id t-2 --past-overdraft");
+
+        var run = await _server.RunUntilAsync("available -5.00", $"watch customers: {option} --after start");
+
+        Assert.Contains("  customers:42  25.00 -> -5.00 USD, available -5.00", run.Out, StringComparison.Ordinal);
+        Assert.Equal(option == "--balances", run.Out.Contains("t-1", StringComparison.Ordinal));
+    }
+
+    // Nothing happens in the ledger afterwards, and so nothing is sent.
+    [Fact]
+    public async Task A_webhook_takes_balances_and_a_limit()
+    {
+        const string Create = "webhook create --url https://shop.example/hook";
+
+        Assert.True((await _server.RunAsync(Create + " all --balances --json")).Json.GetProperty("balances").GetBoolean());
+        Assert.Matches("crosses +200", (await _server.RunAsync(Create + " low --crosses 200")).Out);
+        Assert.Equal(ExitCode.Usage, (await _server.RunAsync(Create + " bad --crosses 2.00")).Code);
+    }
+
+    [Theory]
+    [InlineData("--text lovelace")]
+    [InlineData("--metadata name=Lovelace")]
+    public async Task An_account_is_found_by_its_metadata(string filter)
+    {
+        await _server.RunAsync("account open customers:7 --asset USD/2 --metadata name=Lovelace");
+
+        var run = await _server.RunAsync("account list " + filter);
+
+        Assert.Matches("customers:7 .*name=Lovelace", run.Out);
+        Assert.DoesNotContain("customers:42", run.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_account_shows_what_is_available()
+    {
+        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 10.00 --id t-2 --pending never");
+
+        Assert.Matches("available +15.00 USD", (await _server.RunAsync("account show customers:42")).Out);
+    }
+
+    [Fact]
+    public async Task A_report_names_the_year_end_entries_that_it_leaves_out()
+    {
+        await _server.RunAsync("account open kept --asset USD/2");
+        await _server.RunAsync("transfer --debit customers:42 --credit kept --amount 25.00 --id end --metadata year-end=true");
+
+        Assert.Matches("(?s)total income +25.00.*year-end entries +end", (await _server.RunAsync("report --income customers:")).Out);
+    }
+
+    [Theory]
     [InlineData("--reference 2026/0001", true)]
+    [InlineData("--reversed", false)]
+    [InlineData("--reversed false", true)]
     [InlineData("--account cash --status posted --asset USD/2 --min-amount 25.00 --max-amount 2500", true)]
     [InlineData("--min-amount 2501", false)]
     [InlineData("--effective-from 2026-01 --order effective", true)]

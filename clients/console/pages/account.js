@@ -43,6 +43,7 @@ function head(page, shown) {
   return [
     h('p.big', amount(shown.balance, asset), shown.status !== 'open' && h('span.tag', shown.status)),
     h('dl.facts',
+      fact('Available', amount(shown.available, asset)),
       reserved > 0n && fact('Reserved', amount(reserved, asset)), fact('Normal side', normalSide),
       fact('Overdraft', overdraft === 'unlimited' ? overdraft : amount(overdraft, asset)), fact('Opened', time(shown.openedAt)),
       metadata === null ? fact('Metadata', 'erased') : Object.entries(metadata).map(([key, value]) => fact(key, value))),

@@ -1,5 +1,5 @@
 // @ts-check
-// Accounts, by the beginning or a part of their ids. A key for some accounts starts here.
+// Accounts, by the beginning of their ids, or by a part of their ids or metadata. A key for some accounts starts here.
 
 import { ask, path, withQuery } from '../api.js';
 import { fact, field, form, h, later } from '../dom.js';
@@ -31,23 +31,24 @@ export function accounts(page) {
  * @param {string} prefix
  */
 function listed({ ledger: { name: ledger }, rights, query, signal, open }, prefix) {
-  const [here, search] = [path(ledger, 'accounts'), query.get('search')];
+  const [here, text] = [path(ledger, 'accounts'), query.get('text') ?? query.get('search')];
   /** @param {string | null} cursor */
   const read = async cursor => {
     /** @type {Api.AccountList} */
-    const answer = await ask(withQuery(here, { prefix, search, cursor, limit: 50 }), signal);
+    const answer = await ask(withQuery(here, { prefix, text, cursor, limit: 50 }), signal);
     return { items: answer.accounts, next: answer.next };
   };
-  const empty = prefix !== '' || search !== null ? 'No account fits.'
+  const empty = prefix !== '' || text !== null ? 'No account fits.'
     : ['There are no accounts yet. ', rights.writes && h('a', { href: path(ledger, 'import') }, 'An import opens them.')];
   return [
     form('form.filter', values => open(withQuery(here, Object.fromEntries(values))),
-      field('Begins with', { name: 'prefix', value: prefix }), field('Contains', { name: 'search', value: search }), h('button', 'Show')),
-    prefix !== '' && search === null && later(ask(withQuery(path(ledger, 'balances'), { prefix }), signal).then(sums), 'Adding up …'),
+      field('Begins with', { name: 'prefix', value: prefix }), field('Contains', { name: 'text', value: text }), h('button', 'Show')),
+    prefix !== '' && text === null && later(ask(withQuery(path(ledger, 'balances'), { prefix }), signal).then(sums), 'Adding up …'),
     list('table', [
       ['Account', 'name', one => [toAccount(ledger, one.id), one.status !== 'open' && h('span.tag', one.status)]],
       ['Debits', 'number quiet wide', one => figure(one.debitsPosted, one.asset)],
       ['Credits', 'number quiet wide', one => figure(one.creditsPosted, one.asset)],
+      ['Available', 'number quiet wide', one => figure(one.available, one.asset)],
       ['Balance', 'number', one => amount(one.balance, one.asset)],
     ], read, { signal, empty }),
   ];

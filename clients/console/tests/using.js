@@ -45,6 +45,21 @@ promise('the search finds by parts of ids and texts, and no request fails for a 
   assert.deepEqual(failed, []);
 });
 
+promise('a customer is found by name, and shows what is available', async ({ visit }) => {
+  const [pay, page] = [await newLedger('named'), await visit(open)];
+  await open.send('PATCH', '/ledgers/named/accounts/ada', { metadata: { name: 'Countess of Lovelace' } });
+  await pay('in', '700');
+  await pay('held', '200', { transfers: [{ debit: 'ada', credit: 'cash', amount: '200' }], pending: {} });
+  const listed = await read(page, '/ledgers/named/accounts?text=lovelace');
+  assert.match(listed, /ada.*5\.00/s);
+  assert.doesNotMatch(listed, /cash/);
+  await page.getByRole('combobox').fill('of love');
+  await searched(page);
+  await page.getByRole('option', { name: 'ada (Countess of Lovelace)' }).click();
+  await page.getByText('Normal side').waitFor();
+  assert.match(await page.locator('dl.facts').first().innerText(), /Available\s+5\.00/);
+});
+
 promise('filters and periods are in the address', async ({ visit }) => {
   const [pay, page] = [await newLedger('dated'), await visit(open)];
   await pay('old', '700', { effectiveAt: '2025-01-10' });

@@ -133,22 +133,41 @@ internal static class AccountCommands
         var search = Parsed.Option("--search", "TEXT", "Only ids that contain this, in upper or lower case.", text => text, () => "");
         var asset = Parsed.Option<Asset?>("--asset", "CODE/SCALE", "Only accounts of this asset.", text => Asset.Parse(text));
         var lines = new ListOptions("accounts");
-        var command = new Command("list", "List accounts by id.") { prefix, options.Ledger, search, asset, lines.Limit, lines.Csv };
-        return options.Online(command).Does(options, session => lines.PrintAsync(
-            session,
-            size => session.Client.SearchAccountsAsync(
-                session.Ledger, session.Get(search), session.Get(prefix), session.Get(asset), size, session.Cancel),
-            async (most, list) => Show(session, await list.Take(most).ToArrayAsync(session.Cancel))));
+        var part = Parsed.Option("--text", "TEXT", "Only accounts whose id or metadata contains this, in any case.", text => text);
+        var metadata = MetadataOption.Create("Only accounts whose metadata has these pairs.");
+        var command = new Command("list", "List accounts by id.")
+        {
+            prefix, options.Ledger, search, part, metadata, asset, lines.Limit, lines.Csv,
+        };
+        return options.Online(command).Does(options, session =>
+        {
+            var query = new AccountQuery
+            {
+                Prefix = session.Get(prefix),
+                Search = session.Get(search),
+                Text = session.Get(part),
+                Metadata = session.MetadataOf(metadata),
+                Asset = session.Get(asset),
+            };
+            return lines.PrintAsync(
+                session,
+                size => session.Client.FindAccountsAsync(session.Ledger, query, size, session.Cancel),
+                async (most, list) => Show(session, await list.Take(most).ToArrayAsync(session.Cancel)));
+        });
     }
 
-    private static void Show(CommandSession session, AccountSummary[] accounts) =>
+    private static void Show(CommandSession session, AccountSummary[] accounts)
+    {
+        string[] columns = ["account", "asset", ">balance", ">debits pending", ">credits pending", "metadata"];
+        var shown = accounts.Any(a => a.Metadata is { IsEmpty: false }) ? Range.All : ..^1;
         session.Output.Result(accounts, SynodJson.Default.IReadOnlyListAccountSummary, console => console.WriteTable(
-            ["account", "asset", ">balance", ">debits pending", ">credits pending"],
+            columns[shown],
             accounts.Select(a => new[]
             {
                 a.Id.Value, a.Asset.Value, a.Asset.ToMajor(a.Balance), Pending(a.DebitsPending, a.Asset),
-                Pending(a.CreditsPending, a.Asset),
-            })));
+                Pending(a.CreditsPending, a.Asset), Texts.Pairs(a.Metadata) ?? "",
+            }[shown])));
+    }
 
     private static Command BuildEntries(CommonOptions options)
     {
@@ -237,6 +256,7 @@ internal static class AccountCommands
             ("status", account.Status == AccountStatus.Open ? null : Texts.Status(account.Status)),
             ("revision", account.Revision == 0 ? null : Texts.Number(account.Revision)),
             ("balance", Texts.Money(account.Balance, account.Asset)),
+            ("available", Texts.Money(account.Available, account.Asset)),
             ("debits", Texts.Money(account.DebitsPosted, account.Asset)),
             ("credits", Texts.Money(account.CreditsPosted, account.Asset)),
             ("debits pending", account.DebitsPending.IsZero ? null : Texts.Money(account.DebitsPending, account.Asset)),

@@ -86,6 +86,10 @@ internal static class ReportCommand
                 Sum("earlier results", report.EarlierResults), Sum("result", report.Result),
                 .. Lines("not named", report.UnnamedCredits), Sum("total liabilities and equity", report.CreditSide),
             ]);
+        if (report.YearEnd.Count > 0)
+        {
+            console.WriteFields(("before the year-end entries", string.Join(", ", report.YearEnd)));
+        }
 
         IEnumerable<string[]> Lines(string name, ReportSection section) => section.Lines.Select(line => new[]
         {

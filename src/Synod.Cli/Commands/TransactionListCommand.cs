@@ -24,6 +24,7 @@ internal static class TransactionListCommand
                 ("posted", TransactionStatus.Posted), ("pending", TransactionStatus.Pending), ("voided", TransactionStatus.Voided),
                 ("expired", TransactionStatus.Expired),
             ]);
+        var reversed = new Option<bool>("--reversed") { Description = "Only transactions that have reversals; with false, the others." };
         var asset = Parsed.Option<Asset?>("--asset", "CODE/SCALE", "Only transactions that move this asset.", text => Asset.Parse(text));
         var least = AmountOption("--min-amount", "Only transactions that move at least this: 2500, or with --asset 25.00.");
         var most = AmountOption("--max-amount", "Only transactions that move at most this.");
@@ -34,7 +35,7 @@ internal static class TransactionListCommand
         var lines = new ListOptions("transactions");
         var command = new Command("list", "List transactions, newest first.")
         {
-            options.Ledger, ids, search, reference, original, metadata, without, account, author, status, asset, least, most,
+            options.Ledger, ids, search, reference, original, metadata, without, account, author, status, reversed, asset, least, most,
             dates.Period, dates.From, dates.Before, order, lines.Limit, lines.Csv,
         };
         return options.Online(command).Does(options, async session =>
@@ -57,6 +58,7 @@ internal static class TransactionListCommand
                 Account = session.Get(account),
                 Author = session.Get(author),
                 Status = session.Get(status),
+                Reversed = session.Has(reversed) ? session.Get(reversed) : null,
                 Asset = counts,
                 MinAmount = MinorOf(session.Get(least), counts),
                 MaxAmount = MinorOf(session.Get(most), counts),

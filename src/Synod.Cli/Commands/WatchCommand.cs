@@ -8,26 +8,31 @@ internal static class WatchCommand
     public static Command Build(CommonOptions options)
     {
         var prefix = PrefixArgument.Create();
-        var kinds = EventKindOption.Create();
+        var (kinds, balances) = (EventKindOption.Create(), new BalanceOptions());
         var after = Parsed.Option(
             "--after", "CURSOR|start|now", "Continue after an event, whose cursor --json shows, or begin with the first. Default: now.",
             text => text, () => SynodClient.Now);
         var command = new Command("watch", "Stream the events of a ledger until Ctrl-C. With --json, an event a line.")
         {
-            prefix, options.Ledger, kinds, after,
+            prefix, options.Ledger, kinds, after, balances.Balances, balances.Crosses,
         };
         return options.Online(command).Does(options, async session =>
         {
             var (assets, calendar) = (new AccountAssets(session), await session.ShownCalendarAsync());
-            var types = EventKindOption.TypesOf(session.Get(kinds));
+            var query = new EventQuery
+            {
+                Prefix = session.Get(prefix),
+                Types = EventKindOption.TypesOf(session.Get(kinds)) ?? [],
+                Balances = session.Get(balances.Balances),
+                Crosses = session.Get(balances.Crosses),
+            };
             var events = session.Client.WatchAsync(
-                session.Ledger, session.Get(after) is var cursor && cursor == "start" ? null : cursor, session.Get(prefix), types,
-                session.Cancel);
+                session.Ledger, session.Get(after) is var cursor && cursor == "start" ? null : cursor, query, session.Cancel);
             await foreach (var happened in events)
             {
                 session.Host.Out.WriteLine(session.Output.IsJson
                     ? CommandOutput.ToJson(happened, SynodJson.Default.LedgerEvent)
-                    : await DescribeAsync(happened, assets, calendar));
+                    : await DescribeAsync(happened, assets, calendar) + string.Concat(happened.Data.Balances?.Select(Describe) ?? []));
                 await session.Host.Out.FlushAsync(session.Cancel);
             }
         });
@@ -51,6 +56,9 @@ internal static class WatchCommand
         var transfers = transaction.Sides?.Select(Describe) ?? transaction.Transfers.Select((one, i) => Texts.Of(one, moved?[i]));
         return $"{what}  {string.Join("; ", transfers)}  {transaction.Reference}".TrimEnd();
     }
+
+    private static string Describe(EventBalance one) => $"{Environment.NewLine}  {one.Account}  {one.Asset.ToMajor(one.Before)} -> "
+        + $"{Texts.Money(one.Balance, one.Asset)}, available {one.Asset.ToMajor(one.Available)}";
 
     private static string Describe(TransferSide side) => (side.Side == NormalSide.Debit ? "debit " : "credit ")
         + $"{side.Account} {(side.Asset is { } asset ? Texts.Money(side.Amount, asset) : side.Amount)}";

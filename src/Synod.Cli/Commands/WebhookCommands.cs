@@ -25,11 +25,11 @@ internal static class WebhookCommands
         var name = Name();
         var url = Parsed.Required("--url", "URL", "Where events are posted; https.", text => text);
         var prefix = Parsed.Option("--prefix", "PREFIX", "Only events about accounts whose ids begin with this.", text => text, () => "");
-        var kinds = EventKindOption.Create();
+        var (kinds, balances) = (EventKindOption.Create(), new BalanceOptions());
         var receipts = new Option<bool>("--receipts") { Description = "Let events carry the receipts of their transactions." };
         var command = new Command("create", "Post all future events to an address. Shows the secret, once.")
         {
-            name, options.Ledger, url, prefix, kinds, receipts,
+            name, options.Ledger, url, prefix, kinds, receipts, balances.Balances, balances.Crosses,
         };
         return options.Online(command).Does(options, async session =>
         {
@@ -38,6 +38,8 @@ internal static class WebhookCommands
                 Prefix = session.Get(prefix),
                 Types = EventKindOption.TypesOf(session.Get(kinds)) ?? [],
                 Receipts = session.Get(receipts),
+                Balances = session.Get(balances.Balances),
+                Crosses = session.Get(balances.Crosses),
             };
             var written = await session.Client.CreateWebhookAsync(session.Ledger, webhook, session.Cancel);
             Print(session, written.Value);
@@ -175,6 +177,7 @@ internal static class WebhookCommands
         session.Output.Result(webhook, SynodJson.Default.WebhookDetails, console => console.WriteFields(
             ("webhook", webhook.Id),
             ("address", webhook.Url),
+            ("crosses", webhook.Crosses?.ToString(CultureInfo.InvariantCulture)),
             ("status", webhook.Status),
             ("problem", webhook.Problem),
             ("failed events", webhook.Failed == 0 ? null : webhook.Failed.ToString(CultureInfo.InvariantCulture)),

@@ -176,7 +176,8 @@ internal static class EventKindOption
     public static EventType[]? TypesOf(string[]? words) => words?.Select(word => Kinds.Single(kind => kind.Word == word).Type).ToArray();
 
     /// <summary>The word for a type of event.</summary>
-    public static string WordOf(EventType type) => Kinds.Single(kind => kind.Type == type).Word;
+    public static string WordOf(EventType type) =>
+        type == EventType.Committed ? "committed" : Kinds.Single(kind => kind.Type == type).Word;
 }
 
 /// <summary>The options that name a store on Azure tables, as the server and the silo have them.</summary>

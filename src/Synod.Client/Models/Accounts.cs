@@ -28,10 +28,8 @@ public sealed record AccountDetails(
     /// <summary>
     /// The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not included.
     /// </summary>
-    [JsonIgnore]
-    public BigInteger Available => NormalSide == NormalSide.Credit
-        ? Balance - DebitsPending.Value - Held.Debits.Value
-        : Balance - CreditsPending.Value - Held.Credits.Value;
+    [JsonConverter(typeof(SignedAmountConverter))]
+    public BigInteger Available => Balance - Held.Against(NormalSide, DebitsPending, CreditsPending);
 
     /// <summary>Whether it is open, frozen or closed.</summary>
     public AccountStatus Status { get; init; }
@@ -43,7 +41,13 @@ public sealed record AccountDetails(
 /// <summary>The amounts of an account that are held for transactions of other shards (docs/cross-shard.md).</summary>
 /// <param name="Debits">The most that they may debit.</param>
 /// <param name="Credits">The most that they may credit.</param>
-public sealed record HeldAmounts(Amount Debits, Amount Credits);
+public sealed record HeldAmounts(Amount Debits, Amount Credits)
+{
+    /// <summary>The held and reserved amounts that would lower a balance on this side.</summary>
+    internal BigInteger Against(NormalSide side, Amount debitsPending, Amount creditsPending) => side == NormalSide.Credit
+        ? (BigInteger)debitsPending.Value + Debits.Value
+        : (BigInteger)creditsPending.Value + Credits.Value;
+}
 
 /// <summary>Several accounts as they were together at one moment.</summary>
 /// <param name="Accounts">The accounts, in the order in which they were named.</param>
@@ -79,6 +83,35 @@ public sealed record AccountSummary(
 {
     /// <summary>Whether it is open, frozen or closed.</summary>
     public AccountStatus Status { get; init; }
+
+    /// <summary>
+    /// The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not included.
+    /// </summary>
+    [JsonConverter(typeof(SignedAmountConverter))]
+    public BigInteger Available => Balance - Held.Against(NormalSide, DebitsPending, CreditsPending);
+
+    /// <summary>Its newest metadata, in a search by text or metadata; null in other lists, and if it was erased.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Metadata? Metadata { get; init; }
+}
+
+/// <summary>A filter for accounts. An account must match all conditions that are set.</summary>
+public sealed record AccountQuery
+{
+    /// <summary>A text that the id or a value of the newest metadata contains, in any case; null for any.</summary>
+    public string? Text { get; init; }
+
+    /// <summary>Pairs that the newest metadata has, maybe among others.</summary>
+    public Metadata Metadata { get; init; } = Metadata.None;
+
+    /// <summary>The exact beginning of the id; empty for any.</summary>
+    public string Prefix { get; init; } = "";
+
+    /// <summary>A text that the id contains, in any case; null for any. Unlike <see cref="Text"/>, it reads no metadata.</summary>
+    public string? Search { get; init; }
+
+    /// <summary>The account's asset; null for any.</summary>
+    public Asset? Asset { get; init; }
 }
 
 /// <summary>A page of accounts.</summary>

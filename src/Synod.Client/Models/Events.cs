@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Text.Json.Serialization;
 using Synod.Proofs;
 
@@ -60,6 +61,29 @@ public enum EventType
     /// <summary>A transaction's metadata was changed. It is delivered only if this type is requested by name.</summary>
     [JsonStringEnumMemberName("synod.metadata-changed")]
     MetadataChanged,
+
+    /// <summary>A shard posted its part of a transaction that another shard decided. It comes with balances, and never by name.</summary>
+    [JsonStringEnumMemberName("synod.committed")]
+    Committed,
+}
+
+/// <summary>A filter for events.</summary>
+public sealed record EventQuery
+{
+    /// <summary>Only events about an account whose id begins with this; empty for all.</summary>
+    public string Prefix { get; init; } = "";
+
+    /// <summary>Only events of these types; none for all but <see cref="EventType.MetadataChanged"/>.</summary>
+    public IReadOnlyCollection<EventType> Types { get; init; } = [];
+
+    /// <summary>True if events have <see cref="EventData.Balances"/>. Those of <see cref="EventType.Committed"/> then come too.</summary>
+    public bool Balances { get; init; }
+
+    /// <summary>
+    /// Only events that take the balance of an account with the prefix below this many minor units, or back; null for any. It implies
+    /// <see cref="Balances"/>.
+    /// </summary>
+    public BigInteger? Crosses { get; init; }
 }
 
 /// <summary>The subject of an event: one of the two is set.</summary>
@@ -67,7 +91,24 @@ public enum EventType
 /// <param name="Transaction">The transaction.</param>
 public sealed record EventData(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] OpenedAccount? Account = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] MovedTransaction? Transaction = null);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] MovedTransaction? Transaction = null)
+{
+    /// <summary>The accounts of the event's shard that it touched; null unless balances were asked for.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<EventBalance>? Balances { get; init; }
+}
+
+/// <summary>An event's effect on an account, in minor units on the account's normal side.</summary>
+/// <param name="Account">The account.</param>
+/// <param name="Asset">Its asset.</param>
+/// <param name="Before">The posted balance before the event.</param>
+/// <param name="Balance">The posted balance after it.</param>
+/// <param name="Available">That balance less reserved amounts, except those of transactions that other shards decide.</param>
+public sealed record EventBalance(
+    AccountId Account, Asset Asset,
+    [property: JsonConverter(typeof(SignedAmountConverter))] BigInteger Before,
+    [property: JsonConverter(typeof(SignedAmountConverter))] BigInteger Balance,
+    [property: JsonConverter(typeof(SignedAmountConverter))] BigInteger Available);
 
 /// <summary>An account as it was opened.</summary>
 /// <param name="Id">The account.</param>
@@ -127,6 +168,12 @@ public sealed record NewWebhook(string Id, string Url)
 
     /// <summary>True if the events of transactions carry their receipts.</summary>
     public bool Receipts { get; init; }
+
+    /// <inheritdoc cref="EventQuery.Balances"/>
+    public bool Balances { get; init; }
+
+    /// <inheritdoc cref="EventQuery.Crosses"/>
+    public BigInteger? Crosses { get; init; }
 }
 
 /// <summary>A webhook and its current state.</summary>
@@ -151,6 +198,13 @@ public sealed record WebhookDetails(
     /// <remarks>If that answer was lost, call <see cref="SynodClient.ChangeWebhookSecretAsync"/>.</remarks>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Secret { get; init; }
+
+    /// <summary>True if its events have the balances of their accounts.</summary>
+    public bool Balances { get; init; }
+
+    /// <summary>The limit in minor units that a balance must cross for an event to be sent; null for none.</summary>
+    [JsonConverter(typeof(SignedAmountConverter)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public BigInteger? Crosses { get; init; }
 }
 
 /// <summary>An event that a webhook has refused while accepting others.</summary>
@@ -165,7 +219,7 @@ public sealed record FailedEvent(string Id, EventType Type, string Subject, stri
 /// <summary>The events that a webhook has refused while accepting others.</summary>
 internal sealed record FailedEventList(IReadOnlyList<FailedEvent> Events);
 
-internal sealed record WebhookRequest(string Url, string Prefix, IEnumerable<string> Kinds, bool Receipts);
+internal sealed record WebhookRequest(string Url, string Prefix, IEnumerable<string> Kinds, bool Receipts, bool? Balances, string? Crosses);
 
 internal sealed record WebhookChangeRequest(string Url);
 

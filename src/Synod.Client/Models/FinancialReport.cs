@@ -69,6 +69,9 @@ public sealed record FinancialReport(
     [JsonConverter(typeof(SignedAmountConverter))]
     public BigInteger CreditSide => Liabilities.Total + Equity.Total + EarlierResults + Result + UnnamedCredits.Total;
 
+    /// <summary>The period's transactions with the metadata <c>year-end=true</c>, oldest first. The report leaves them out.</summary>
+    public IReadOnlyList<TransactionId> YearEnd { get; init => field = value ?? []; } = [];
+
     /// <summary>The report of one asset.</summary>
     /// <param name="chart">The chart.</param>
     /// <param name="sums">The sums of all accounts of the asset, with a group for each prefix of the chart.</param>

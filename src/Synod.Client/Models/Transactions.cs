@@ -154,6 +154,9 @@ public sealed record TransactionQuery
     /// <summary>Its current status; null for any.</summary>
     public TransactionStatus? Status { get; init; }
 
+    /// <summary>True for transactions that have <see cref="TransactionDetails.Reversals"/>, false for the others; null for any.</summary>
+    public bool? Reversed { get; init; }
+
     /// <summary>
     /// An account that it debits or credits; null for any. A single transfer must match the account, the asset and the amounts.
     /// </summary>

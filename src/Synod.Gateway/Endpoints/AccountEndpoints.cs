@@ -38,7 +38,7 @@ internal static class AccountEndpoints
             Query =
             [
                 QueryDoc.Accounts, QueryDoc.EffectiveBefore, QueryDoc.Known, QueryDoc.Prefix, QueryDoc.Search, QueryDoc.Asset,
-                QueryDoc.Limit, QueryDoc.Cursor,
+                QueryDoc.Limit, QueryDoc.Cursor, QueryDoc.Text, QueryDoc.AccountPair,
             ],
             Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.EffectiveInFuture],
         });
@@ -132,7 +132,7 @@ internal static class AccountEndpoints
     private static async Task<IResult> ListAsync(string ledger, GatewayCall call)
     {
         var name = call.Path.Ledger(ledger);
-        var filter = new AccountFilter(call.Query.Prefix(), call.Query.Asset()) { Search = call.Query.Search() };
+        var filter = call.Query.ListedAccounts();
         call.Caller.RequireFor([filter.Prefix + "*"], Right.Read, name);
         var cursors = call.Query.CursorsOf(name, "accounts");
         AccountId? after = null;

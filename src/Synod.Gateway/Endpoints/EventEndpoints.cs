@@ -25,14 +25,17 @@ internal static class EventEndpoints
                 + "all of them, without an end. Each has the cursor after which to go on.",
             OtherType = EventStream.MediaType,
             Waits = true,
-            Query = [QueryDoc.AfterEvent, QueryDoc.Prefix, QueryDoc.Kind, QueryDoc.Limit, QueryDoc.Wait],
+            Query =
+            [
+                QueryDoc.AfterEvent, QueryDoc.Prefix, QueryDoc.Kind, QueryDoc.Limit, QueryDoc.Wait, QueryDoc.Balances, QueryDoc.Crosses,
+            ],
             Problems = [ProblemType.LedgerNotFound],
         });
 
     private static async Task<IResult> ReadAsync(string ledger, GatewayCall call)
     {
         var (name, query) = (call.Path.Ledger(ledger), call.Query);
-        var (cursors, filter) = (new ListCursor(name, "events"), new EventFilter(query.Prefix(), query.Kinds()));
+        var (cursors, filter) = (new ListCursor(name, "events"), query.Events());
         var (from, limit, wait) = (query.FirstEvent(cursors, call.Http.Request), query.Limit(), query.Wait());
         call.Caller.RequireFor([filter.Prefix + "*"], Right.Read, name);
         if (filter.Kinds.HasFlag(EventKinds.MetadataChanged))

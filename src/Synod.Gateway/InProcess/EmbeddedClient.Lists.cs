@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
 using Synod.Client;
@@ -20,10 +21,19 @@ internal sealed partial class EmbeddedClient
         LedgerName ledger, string search, string prefix, Asset? asset, int pageSize, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(search);
+        return FindAccountsAsync(ledger, new AccountQuery { Search = search, Prefix = prefix, Asset = asset }, pageSize, cancellationToken);
+    }
+
+    public ApiList<AccountSummary> FindAccountsAsync(
+        LedgerName ledger, AccountQuery query, int pageSize, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        var (search, text) = (query.Search ?? "", query.Text ?? "");
+        Failures.ThrowIfMalformed(text.Length > TransactionFilter.MaxSearch ? FieldRules.Text + "." : null);
         Failures.ThrowIfMalformed(search.Length == 0 || AccountId.TryParse(search, out _) ? null : FieldRules.Search + ".");
-        CheckPrefix(prefix);
+        CheckPrefix(query.Prefix);
         CheckPageSize(pageSize);
-        var filter = new AccountFilter(prefix, asset) { Search = search };
+        var filter = new AccountFilter(query.Prefix, query.Asset) { Search = search, Text = text, Metadata = query.Metadata };
         return new EmbeddedList<AccountList, AccountSummary>(
             token => PagesAsync<AccountList, (AccountId Last, ValueList<ulong>? Heights)>(
                 (ledgers, after) => ledgers.AskAsync(
@@ -60,7 +70,7 @@ internal sealed partial class EmbeddedClient
         Failures.ThrowIfMalformed(filter.MinAmount > filter.MaxAmount ? "The least amount is more than the most." : null);
         Failures.ThrowIfMalformed(query?.Author is null || AccessKey.IsName(query.Author) ? null : FieldRules.Author + ".");
         Failures.ThrowIfMalformed(filter.Ids?.Count is 0 or > TransactionFilter.MaxIds ? FieldRules.TransactionIds + "." : null);
-        Failures.ThrowIfMalformed(filter.Search.Length > TransactionFilter.MaxSearch ? FieldRules.TransactionSearch + "." : null);
+        Failures.ThrowIfMalformed(filter.Search.Length > TransactionFilter.MaxSearch ? FieldRules.Text + "." : null);
         Failures.ThrowIfMalformed(Metadata.ProblemOfKeys(filter.Without));
         CheckDates(query?.EffectiveFrom, query?.EffectiveBefore);
         return new EmbeddedList<TransactionList, TransactionDetails>(
@@ -82,14 +92,17 @@ internal sealed partial class EmbeddedClient
         LedgerName ledger, AccountId id, StatementOrder order, int pageSize, CancellationToken cancellationToken) =>
         StatementOf(ledger, id, order, dates: default, pageSize, cancellationToken);
 
+    public IAsyncEnumerable<LedgerEvent> WatchAsync(
+        LedgerName ledger, string? after, string prefix, IReadOnlyCollection<EventType>? types, CancellationToken cancellationToken) =>
+        WatchAsync(ledger, after, new EventQuery { Prefix = prefix, Types = types ?? [] }, cancellationToken);
+
     public async IAsyncEnumerable<LedgerEvent> WatchAsync(
-        LedgerName ledger, string? after, string prefix, IReadOnlyCollection<EventType>? types,
-        [EnumeratorCancellation] CancellationToken cancellationToken)
+        LedgerName ledger, string? after, EventQuery query, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        CheckPrefix(prefix);
+        ArgumentNullException.ThrowIfNull(query);
         var cursors = new ListCursor(ledger, "events");
         var start = FirstEvent(cursors, after);
-        var filter = new EventFilter(prefix, KindsOf(types));
+        var filter = FilterOf(query);
         while (true)
         {
             var page = await AskAsync(
@@ -113,6 +126,7 @@ internal sealed partial class EmbeddedClient
         Metadata = query.Metadata,
         Without = new([.. query.Without]),
         Status = query.Status is { } status ? Enum.Parse<Runtime.TransactionStatus>(status.ToString()) : null,
+        Reversed = query.Reversed,
         Account = query.Account,
         Authors = query.Author is null ? null : AccessKeys.AuthorsOf(query.Author, keys: null),
         Asset = query.Asset,
@@ -122,6 +136,15 @@ internal sealed partial class EmbeddedClient
             ? null
             : new DateRange(query.EffectiveFrom, query.EffectiveBefore),
     };
+
+    private static EventFilter FilterOf(EventQuery query)
+    {
+        CheckPrefix(query.Prefix);
+        var (kinds, limit) = (KindsOf(query.Types), query.Crosses?.ToString(CultureInfo.InvariantCulture));
+        Failures.ThrowIfMalformed(kinds.HasFlag(EventKinds.Committed) ? "Committed events come with balances, and not by name." : null);
+        Failures.ThrowIfMalformed(limit is null || FieldRules.TryParseCrosses(limit, out _) ? null : FieldRules.Crosses + ".");
+        return new EventFilter(query.Prefix, kinds).WithBalances(query.Balances, query.Crosses);
+    }
 
     private static EventKinds KindsOf(IReadOnlyCollection<EventType>? types) => types is null or { Count: 0 }
         ? EventKinds.All

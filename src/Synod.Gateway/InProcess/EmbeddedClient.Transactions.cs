@@ -79,7 +79,8 @@ internal sealed partial class EmbeddedClient
             async ledgers =>
             {
                 IReadOnlyList<Command> commands = command is SubmitTransaction submit ? ColumnsOf([submit]) : [command];
-                var done = Failures.Done((await ledgers.SubmitAsync(ledger, commands, cancellationToken))[0]);
+                var results = await ledgers.SubmitAsync(ledger, commands, cancellationToken);
+                var done = Failures.Done(await RefundAdvice.AddAsync(ledgers, ledger, command, results[0], cancellationToken));
                 var view = FreshTransaction.Find(done) ?? await ReadBackAsync(
                     () => ledgers.AskAsync(ledger, new FindTransaction(id, ReadConsistency.Local), cancellationToken));
                 return new Written<TransactionDetails>(!done.IsRepeat, Details.Of(view));

@@ -15,10 +15,10 @@ internal sealed partial class EmbeddedClient
     public Task<Written<WebhookDetails>> CreateWebhookAsync(LedgerName ledger, NewWebhook webhook, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(webhook);
-        CheckPrefix(webhook.Prefix);
         Failures.ThrowIfMalformed(
             Webhook.IsName(webhook.Id) ? WebhookTargets.ProblemOf(webhook.Url, gateway.AllowsPrivateWebhooks) : Webhook.NameRule);
-        var filter = new EventFilter(webhook.Prefix, KindsOf(webhook.Types));
+        var filter = FilterOf(
+            new EventQuery { Prefix = webhook.Prefix, Types = webhook.Types, Balances = webhook.Balances, Crosses = webhook.Crosses });
         return AskAsync(
             async ledgers =>
             {

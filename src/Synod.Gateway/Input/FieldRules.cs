@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Numerics;
 using System.Text;
 using System.Text.Json;
 
@@ -13,7 +15,8 @@ internal static class FieldRules
     public const string Under = "These are up to 100 beginnings of account ids, each 1 to 128 of A-Z a-z 0-9 : _ - . /";
     public const string Search = "A search is a part of an account id, up to 128 of A-Z a-z 0-9 : _ - . /";
     public const string TransactionIds = "A list has 1 to 100 ids of transactions";
-    public const string TransactionSearch = "A search has at most 256 characters";
+    public const string Text = "A search has at most 256 characters";
+    public const string Crosses = "A limit is minor units as a string of an optional minus and up to 40 digits without leading zeros";
     public const string AccountId = "An account id is " + IdSyntax;
     public const string TransactionId = "A transaction id is " + IdSyntax;
     public const string LedgerName = "A ledger's name is 1 to 63 of a-z 0-9 - and begins with a letter or a digit";
@@ -147,6 +150,15 @@ internal static class FieldRules
         }
 
         return StrictJson.TryGetText(ref json, errors, "This string", out var value) ? new(name, Encoding.UTF8.GetString(value)) : null;
+    }
+
+    /// <summary>Reads a limit for balances: see <see cref="Crosses"/>.</summary>
+    public static bool TryParseCrosses(string? text, out BigInteger limit)
+    {
+        limit = default;
+        return text.AsSpan().TrimStart('-').Length <= 40
+            && BigInteger.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out limit)
+            && limit.ToString(CultureInfo.InvariantCulture) == text;
     }
 }
 

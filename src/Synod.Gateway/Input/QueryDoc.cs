@@ -30,6 +30,12 @@ internal sealed record QueryDoc(
     public static QueryDoc Search { get; } = new(
         "search", "Only accounts whose ids contain this, in upper or lower case.", Pattern: Patterns.Prefix);
 
+    public static QueryDoc Text { get; } = new(
+        "text", "Only accounts whose id or a value of whose metadata contains this, in upper or lower case. Results have their metadata.");
+
+    public static QueryDoc AccountPair { get; } = new(
+        "metadata." + Key, "Only accounts whose metadata has this value for the key that is written in place of KEY.");
+
     public static QueryDoc Asset { get; } = new("asset", "Only accounts that count this asset.", Pattern: Patterns.Asset);
 
     /// <summary>The filters of transactions.</summary>
@@ -45,6 +51,7 @@ internal sealed record QueryDoc(
         new("account", "Only transactions that debit or credit this account.", Pattern: Patterns.Id),
         new("author", "Only transactions that were submitted by a key of this name, or by the author with this id."),
         new("status", "Only transactions with this status.", Choices: ["posted", "pending", "voided", "expired"]),
+        new("reversed", "true: only transactions that have reversals. false: only the others.", Choices: ["true", "false"]),
         new("asset", "Only transactions that move this asset.", Pattern: Patterns.Asset),
         new("minAmount", "Only transactions with a transfer of at least this, in minor units.", Pattern: Patterns.Amount),
         new("maxAmount", "Only transactions with a transfer of at most this, in minor units.", Pattern: Patterns.Amount),
@@ -117,6 +124,14 @@ internal sealed record QueryDoc(
         "kind", "Only events of this kind; as often as there are kinds. Without it, all but metadata-changed.",
         Choices: [.. WireNames.EventNames.Select(known => known.Name)],
         MaxTimes: WireNames.EventNames.Count);
+
+    public static QueryDoc Balances { get; } = new(
+        "balances", "true: events have the balances of their shard's accounts, and other shards report theirs as synod.committed.",
+        "false", ["true", "false"]);
+
+    public static QueryDoc Crosses { get; } = new(
+        "crosses", "Only events that take the balance of an account with the prefix below this, in minor units, or back. Implies balances.",
+        Pattern: Patterns.Signed);
 
     public static QueryDoc Wait { get; } = new(
         "wait", "How many seconds to wait for the first event. A stream has no end, and waits by itself.", "15", Max: 60, Min: 0);

@@ -1,3 +1,4 @@
+using System.Numerics;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -138,7 +139,7 @@ internal sealed class QueryInput
             return [];
         }
 
-        if (_query.Keys.Any(name => name is "prefix" or "search" or "asset" or "limit" or "cursor"))
+        if (_query.Keys.Any(name => name is "prefix" or "search" or "text" or "asset" or "limit" or "cursor" || IsPair(name)))
         {
             _errors.AddAt("query.id", "Accounts are read by their ids, or listed by the other parameters, but not both.");
         }
@@ -210,6 +211,13 @@ internal sealed class QueryInput
         _ => Wrong<StatementPosition?>("cursor", CursorRule),
     };
 
+    /// <summary>Which accounts are to be listed.</summary>
+    public AccountFilter ListedAccounts() => new(Prefix(), Asset()) { Search = Search(), Text = Text("text"), Metadata = Metadata() };
+
+    /// <summary>Which events are asked for.</summary>
+    public EventFilter Events() => new EventFilter(Prefix(), Kinds())
+        .WithBalances(Flag("balances") ?? false, Read<BigInteger>("crosses", FieldRules.TryParseCrosses, FieldRules.Crosses));
+
     /// <summary>Which accounts are to be added up.</summary>
     public SumFilter Sums(LedgerDates dates)
     {
@@ -235,13 +243,14 @@ internal sealed class QueryInput
         var filter = new TransactionFilter
         {
             Ids = TransactionIds(),
-            Search = TransactionSearch(),
+            Search = Text("search"),
             Reference = Reference("reference"),
             OriginalReference = Reference("originalReference"),
             Metadata = Metadata(),
             Authors = Authors(),
             Without = Without(),
             Status = Status(),
+            Reversed = Flag("reversed"),
             Account = Account(),
             Asset = Asset(),
             MinAmount = Amount("minAmount"),
@@ -355,9 +364,9 @@ internal sealed class QueryInput
             TransactionId.TryParse(text, out var id) ? id : Wrong<TransactionId>("id", FieldRules.TransactionId))]),
     };
 
-    private string TransactionSearch() => One("search") switch
+    private string Text(string name) => One(name) switch
     {
-        { Length: > TransactionFilter.MaxSearch } => Wrong<string>("search", FieldRules.TransactionSearch) ?? "",
+        { Length: > TransactionFilter.MaxSearch } => Wrong<string>(name, FieldRules.Text) ?? "",
         var text => text ?? "",
     };
 
@@ -368,9 +377,19 @@ internal sealed class QueryInput
         _ => Wrong<Reference>(name, FieldRules.Reference + ", and here not empty"),
     };
 
+    private bool? Flag(string name) => One(name) switch
+    {
+        null => null,
+        "true" => true,
+        "false" => false,
+        _ => Wrong<bool?>(name, "This is true or false"),
+    };
+
+    private static bool IsPair(string name) => name.StartsWith(MetadataPrefix, StringComparison.Ordinal);
+
     private Metadata Metadata()
     {
-        var pairs = _query.Keys.Where(name => name.StartsWith(MetadataPrefix, StringComparison.Ordinal))
+        var pairs = _query.Keys.Where(IsPair)
             .Select(name => KeyValuePair.Create(name[MetadataPrefix.Length..], One(name)!));
         if (Ledger.Metadata.TryCreate(pairs, out var metadata, out var problem))
         {

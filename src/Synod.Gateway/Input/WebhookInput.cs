@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Text.Json;
 
 namespace Synod.Gateway;
@@ -9,7 +10,7 @@ internal static class WebhookInput
     private const string Address = "An address is a string";
     private const int Url = 0;
     private static readonly FieldNames ChangeNames = new("url");
-    private static readonly FieldNames WebhookNames = new("url", "prefix", "kinds", "receipts");
+    private static readonly FieldNames WebhookNames = new("url", "prefix", "kinds", "receipts", "balances", "crosses");
     private static readonly FieldNames ReplayNames = new("after");
     private static readonly string Kinds = $"Kinds is an array of {string.Join(", ", WireNames.EventNames.Select(known => known.Name))}";
 
@@ -18,8 +19,10 @@ internal static class WebhookInput
     {
         const int Prefix = 1;
         const int KindsField = 2;
+        const int Receipts = 3;
+        const int Balances = 4;
         var fields = new JsonFields(WebhookNames, errors);
-        var (url, prefix, kinds, receipts) = ("", "", EventKinds.None, false);
+        var (url, prefix, kinds, receipts, balances, crosses) = ("", "", EventKinds.None, false, false, (BigInteger?)null);
         if (!fields.Enter(ref json))
         {
             return new Webhook(name, url, new EventFilter(prefix, kinds), receipts);
@@ -38,14 +41,21 @@ internal static class WebhookInput
                 case KindsField:
                     kinds = ReadKinds(ref json, ref fields, field, errors);
                     break;
-                default:
+                case Receipts:
                     receipts = fields.Flag(ref json, field);
+                    break;
+                case Balances:
+                    balances = fields.Flag(ref json, field);
+                    break;
+                default:
+                    crosses = fields.Read<BigInteger>(ref json, field, FieldRules.TryParseCrosses, FieldRules.Crosses);
                     break;
             }
         }
 
         CheckUrl(ref fields, url, allowsPrivate);
-        return new Webhook(name, url, new EventFilter(prefix, kinds == EventKinds.None ? EventKinds.All : kinds), receipts);
+        var filter = new EventFilter(prefix, kinds == EventKinds.None ? EventKinds.All : kinds);
+        return new Webhook(name, url, filter.WithBalances(balances, crosses), receipts);
     }
 
     /// <summary>Reads a webhook's new address.</summary>

@@ -75,8 +75,11 @@ internal sealed class CommandHandler(ILedgerService ledgers) :
     public Task<IReadOnlyList<CommandResult>> Handle(SubmitMany request, CancellationToken cancellationToken) =>
         ledgers.SubmitAsync(request.Name, request.Commands, cancellationToken).AsTask();
 
-    public async Task<CommandResult> Handle(SubmitOne request, CancellationToken cancellationToken) =>
-        (await ledgers.SubmitAsync(request.Name, [request.Command], cancellationToken))[0];
+    public async Task<CommandResult> Handle(SubmitOne request, CancellationToken cancellationToken)
+    {
+        var results = await ledgers.SubmitAsync(request.Name, [request.Command], cancellationToken);
+        return await RefundAdvice.AddAsync(ledgers, request.Name, request.Command, results[0], cancellationToken);
+    }
 
     public Task<MetadataErasure?> Handle(EraseMetadata request, CancellationToken cancellationToken) =>
         ledgers.EraseMetadataAsync(request.Name, request.Owner, cancellationToken).AsTask();

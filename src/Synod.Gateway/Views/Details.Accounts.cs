@@ -27,6 +27,7 @@ internal static partial class Details
             totals.DebitsPending, totals.CreditsPending, totals.Balance(account.NormalSide), HeldOf(account.Id, listed.Holds))
         {
             Status = account.Status,
+            Metadata = listed.Metadata,
         };
     }
 

@@ -23,7 +23,12 @@ internal static partial class Details
         TypeOf(happened.Kind), SubjectOf(happened), happened.Place.Timestamp, "application/json", cursor, DataOf(happened));
 
     /// <summary>The account, or the transaction, that an event is about.</summary>
-    public static string SubjectOf(Runtime.LedgerEvent happened) => happened.Creation?.Id.Value ?? ((AccountOpened)happened.Entry).Id.Value;
+    public static string SubjectOf(Runtime.LedgerEvent happened) => happened.Entry switch
+    {
+        AccountOpened opened => opened.Id.Value,
+        HoldCommitted leg => leg.Id.Value,
+        _ => happened.Creation!.Id.Value,
+    };
 
     /// <summary>The event for a caller who may read some accounts: their sides of the transfers, and nothing of the other side.</summary>
     public static Client.LedgerEvent OnlySides(Client.LedgerEvent happened, Func<AccountId, bool> mayRead)
@@ -39,7 +44,8 @@ internal static partial class Details
             new(transfer.Credit, NormalSide.Credit, transfer.Amount, moved.Assets?[i]),
         });
         var shown = moved with { Transfers = [], Assets = null, Metadata = null, Sides = [.. sides.Where(side => mayRead(side.Account))] };
-        return happened with { Data = new EventData(Transaction: shown) };
+        var balances = happened.Data.Balances?.Where(balance => mayRead(balance.Account)).ToArray();
+        return happened with { Data = new EventData(Transaction: shown) { Balances = balances } };
     }
 
     public static WebhookDetails Of(WebhookState state, LedgerName ledger)
@@ -52,6 +58,8 @@ internal static partial class Details
             new ListCursor(ledger, "events").Write(progress.Next))
         {
             Failed = state.Failed.Count,
+            Balances = webhook.Filter.HasBalances,
+            Crosses = webhook.Filter.Crosses,
         };
     }
 
@@ -60,8 +68,18 @@ internal static partial class Details
 
     private static EventType TypeOf(EventKinds kind) => Enum.Parse<EventType>(kind.ToString());
 
-    private static EventData DataOf(Runtime.LedgerEvent happened)
+    private static EventData DataOf(Runtime.LedgerEvent happened) => SubjectDataOf(happened) with
     {
+        Balances = happened.Balances?.Select(b => new EventBalance(b.Account, b.Asset, b.Before, b.Balance, b.Available)).ToArray(),
+    };
+
+    private static EventData SubjectDataOf(Runtime.LedgerEvent happened)
+    {
+        if (happened.Entry is HoldCommitted leg)
+        {
+            return new EventData(Transaction: new(leg.Id, leg.Transfers, "", happened.Metadata, null) { Assets = happened.Assets });
+        }
+
         if (happened.Creation is { } creation)
         {
             return new EventData(Transaction: new MovedTransaction(

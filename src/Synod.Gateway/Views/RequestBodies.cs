@@ -179,6 +179,13 @@ internal sealed record WebhookRequestBody
 
     [Description("True if the events of transactions carry their receipts.")]
     public bool Receipts { get; init; }
+
+    [Description("True if events have the balances of their shard's accounts. Other shards then report theirs as synod.committed.")]
+    public bool Balances { get; init; }
+
+    [RegularExpression(Patterns.Signed)]
+    [Description("Only events that take the balance of an account with the prefix below this, in minor units, or back. Implies balances.")]
+    public string? Crosses { get; init; }
 }
 
 [Description("A change of a webhook.")]

@@ -1,13 +1,18 @@
 using System.Net.Mime;
+using System.Numerics;
 
 namespace Synod.Grains.Surrogates;
 
 [GenerateSerializer, Immutable, Alias("synod.EventFilter")]
-internal record struct EventFilterSurrogate(string Prefix, EventKinds Kinds);
+internal record struct EventFilterSurrogate(string Prefix, EventKinds Kinds, bool HasBalances, byte[]? Crosses);
+
+[GenerateSerializer, Immutable, Alias("synod.BalanceChange")]
+internal record struct BalanceChangeSurrogate(AccountId Account, Asset Asset, byte[] Before, byte[] Balance, byte[] Available);
 
 [GenerateSerializer, Immutable, Alias("synod.LedgerEvent")]
 internal record struct LedgerEventSurrogate(
-    EntryPlace Place, Entry Entry, TransactionEntry? Creation, Metadata? Metadata, Reference? OriginalReference, Asset[]? Assets);
+    EntryPlace Place, Entry Entry, TransactionEntry? Creation, Metadata? Metadata, Reference? OriginalReference, Asset[]? Assets,
+    BalanceChange[]? Balances);
 
 [GenerateSerializer, Immutable, Alias("synod.EventPage")]
 internal record struct EventPageSurrogate(ulong[] From, LedgerEvent[] Events, ulong[] Next);
@@ -39,9 +44,21 @@ internal record struct WebhookCreationSurrogate(WebhookState? State, string? Sec
 [RegisterConverter]
 internal sealed class EventFilterConverter : IConverter<EventFilter, EventFilterSurrogate>
 {
-    public EventFilter ConvertFromSurrogate(in EventFilterSurrogate surrogate) => new(surrogate.Prefix, surrogate.Kinds);
+    public EventFilter ConvertFromSurrogate(in EventFilterSurrogate surrogate) => new EventFilter(surrogate.Prefix, surrogate.Kinds)
+        .WithBalances(surrogate.HasBalances, surrogate.Crosses is { } limit ? new BigInteger(limit) : null);
 
-    public EventFilterSurrogate ConvertToSurrogate(in EventFilter value) => new(value.Prefix, value.Kinds);
+    public EventFilterSurrogate ConvertToSurrogate(in EventFilter value) =>
+        new(value.Prefix, value.Kinds, value.HasBalances, value.Crosses?.ToByteArray());
+}
+
+[RegisterConverter]
+internal sealed class BalanceChangeConverter : IConverter<BalanceChange, BalanceChangeSurrogate>
+{
+    public BalanceChange ConvertFromSurrogate(in BalanceChangeSurrogate surrogate) =>
+        new(surrogate.Account, surrogate.Asset, new(surrogate.Before), new(surrogate.Balance), new(surrogate.Available));
+
+    public BalanceChangeSurrogate ConvertToSurrogate(in BalanceChange value) =>
+        new(value.Account, value.Asset, value.Before.ToByteArray(), value.Balance.ToByteArray(), value.Available.ToByteArray());
 }
 
 [RegisterConverter]
@@ -52,10 +69,12 @@ internal sealed class LedgerEventConverter : IConverter<LedgerEvent, LedgerEvent
         {
             OriginalReference = surrogate.OriginalReference,
             Assets = surrogate.Assets is { } assets ? new ValueList<Asset>(assets) : null,
+            Balances = surrogate.Balances is { } balances ? new ValueList<BalanceChange>(balances) : null,
         };
 
-    public LedgerEventSurrogate ConvertToSurrogate(in LedgerEvent value) =>
-        new(value.Place, value.Entry, value.Creation, value.Metadata, value.OriginalReference, value.Assets?.ToArray());
+    public LedgerEventSurrogate ConvertToSurrogate(in LedgerEvent value) => new(
+        value.Place, value.Entry, value.Creation, value.Metadata, value.OriginalReference, value.Assets?.ToArray(),
+        value.Balances?.ToArray());
 }
 
 [RegisterConverter]

@@ -3,7 +3,8 @@ using System.Numerics;
 namespace Synod.Grains.Surrogates;
 
 [GenerateSerializer, Immutable, Alias("synod.AccountFilter")]
-internal record struct AccountFilterSurrogate(string Prefix, Asset? Asset, ulong[]? Heights, string? Search);
+internal record struct AccountFilterSurrogate(
+    string Prefix, Asset? Asset, ulong[]? Heights, string? Search, string? Text, Metadata? Metadata);
 
 [GenerateSerializer, Immutable, Alias("synod.SumFilter")]
 internal record struct SumFilterSurrogate(
@@ -13,7 +14,7 @@ internal record struct SumFilterSurrogate(
 internal record struct AccountListSurrogate(ListedAccount[] Accounts, AccountId? Next, ulong[]? Heights);
 
 [GenerateSerializer, Immutable, Alias("synod.ListedAccount")]
-internal record struct ListedAccountSurrogate(int Shard, Account Account, Hold[]? Holds);
+internal record struct ListedAccountSurrogate(int Shard, Account Account, Hold[]? Holds, Metadata? Metadata);
 
 [GenerateSerializer, Immutable, Alias("synod.AccountSum")]
 internal record struct AccountSumSurrogate(string Group, Asset Asset, long Accounts, byte[] Debits, byte[] Credits, byte[]? Opening);
@@ -32,7 +33,7 @@ internal record struct PostedLegSurrogate(
 internal record struct TransactionFilterSurrogate(
     Reference Reference, Metadata? Metadata, TransactionStatus? Status, AccountId? Account, Asset? Asset, Amount? MinAmount,
     Amount? MaxAmount, DateRange? Dates, ulong[]? Heights, UInt128[]? Authors, string[]? Without, Reference OriginalReference,
-    TransactionId[]? Ids, string? Search);
+    TransactionId[]? Ids, string? Search, bool? Reversed);
 
 [GenerateSerializer, Immutable, Alias("synod.TransactionList")]
 internal record struct TransactionListSurrogate(TransactionView[] Transactions, ChainPlace? Next, ulong[]? Heights);
@@ -46,11 +47,16 @@ internal record struct DateRangeSurrogate(Timestamp? From, Timestamp? Before);
 [RegisterConverter]
 internal sealed class AccountFilterConverter : IConverter<AccountFilter, AccountFilterSurrogate>
 {
-    public AccountFilter ConvertFromSurrogate(in AccountFilterSurrogate surrogate) =>
-        new(surrogate.Prefix, surrogate.Asset) { Heights = Heights.Of(surrogate.Heights), Search = surrogate.Search ?? "" };
+    public AccountFilter ConvertFromSurrogate(in AccountFilterSurrogate surrogate) => new(surrogate.Prefix, surrogate.Asset)
+    {
+        Heights = Heights.Of(surrogate.Heights),
+        Search = surrogate.Search ?? "",
+        Text = surrogate.Text ?? "",
+        Metadata = surrogate.Metadata ?? Metadata.None,
+    };
 
     public AccountFilterSurrogate ConvertToSurrogate(in AccountFilter value) =>
-        new(value.Prefix, value.Asset, value.Heights?.ToArray(), value.Search);
+        new(value.Prefix, value.Asset, value.Heights?.ToArray(), value.Search, value.Text, value.Metadata.IsEmpty ? null : value.Metadata);
 }
 
 [RegisterConverter]
@@ -82,10 +88,10 @@ internal sealed class AccountListConverter : IConverter<AccountList, AccountList
 internal sealed class ListedAccountConverter : IConverter<ListedAccount, ListedAccountSurrogate>
 {
     public ListedAccount ConvertFromSurrogate(in ListedAccountSurrogate surrogate) =>
-        new(surrogate.Shard, surrogate.Account, surrogate.Holds ?? []);
+        new(surrogate.Shard, surrogate.Account, surrogate.Holds ?? []) { Metadata = surrogate.Metadata };
 
     public ListedAccountSurrogate ConvertToSurrogate(in ListedAccount value) =>
-        new(value.Shard, value.Account, HoldConverter.Sent(value.Holds));
+        new(value.Shard, value.Account, HoldConverter.Sent(value.Holds), value.Metadata);
 }
 
 [RegisterConverter]
@@ -141,6 +147,7 @@ internal sealed class TransactionFilterConverter : IConverter<TransactionFilter,
         Authors = surrogate.Authors is { } authors ? new([.. authors.Select(author => new AuthorId(author))]) : null,
         Without = new(surrogate.Without ?? []),
         Status = surrogate.Status,
+        Reversed = surrogate.Reversed,
         Account = surrogate.Account,
         Asset = surrogate.Asset,
         MinAmount = surrogate.MinAmount,
@@ -152,7 +159,7 @@ internal sealed class TransactionFilterConverter : IConverter<TransactionFilter,
     public TransactionFilterSurrogate ConvertToSurrogate(in TransactionFilter value) => new(
         value.Reference, value.Metadata.IsEmpty ? null : value.Metadata, value.Status, value.Account, value.Asset, value.MinAmount,
         value.MaxAmount, value.Dates, value.Heights?.ToArray(), value.Authors?.Select(author => author.Value).ToArray(),
-        [.. value.Without], value.OriginalReference, value.Ids?.ToArray(), value.Search);
+        [.. value.Without], value.OriginalReference, value.Ids?.ToArray(), value.Search, value.Reversed);
 }
 
 [RegisterConverter]

@@ -10,6 +10,12 @@ public sealed record AccountFilter(string Prefix, Asset? Asset)
     /// <summary>A text that their ids contain, ignoring case; empty for any.</summary>
     public string Search { get; init; } = "";
 
+    /// <summary>A text that their ids or a value of their newest metadata contain, ignoring case; empty for any.</summary>
+    public string Text { get; init; } = "";
+
+    /// <summary>Pairs that their newest metadata has, maybe among others.</summary>
+    public Metadata Metadata { get; init; } = Metadata.None;
+
     /// <summary>The <see cref="AccountList.Heights"/> of the page before, so that all pages have the same accounts; null for now.</summary>
     public ValueList<ulong>? Heights { get; init; }
 }
@@ -34,12 +40,15 @@ public sealed record AccountList(IReadOnlyList<ListedAccount> Accounts, AccountI
     }
 }
 
-/// <summary>An account in a list. It has no data from disk, such as metadata.</summary>
+/// <summary>An account in a list.</summary>
 /// <param name="Shard">The number of its shard.</param>
 /// <param name="Account">The account with its totals.</param>
 /// <param name="Holds">Its holds for transactions that other shards decide. They are not in its totals.</param>
 public sealed record ListedAccount(int Shard, Account Account, IReadOnlyList<Hold> Holds)
 {
+    /// <summary>Its newest metadata, if the list was filtered by text or metadata; null in other lists, and if it was erased.</summary>
+    public Metadata? Metadata { get; init; }
+
     /// <summary>
     /// The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not included.
     /// </summary>

@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace Synod.Runtime;
 
 /// <summary>The kinds of events.</summary>
@@ -30,6 +32,9 @@ public enum EventKinds
 
     /// <summary>A transaction's metadata was changed. It is not in <see cref="All"/>, since older readers do not know it.</summary>
     MetadataChanged = 64,
+
+    /// <summary>A shard posted its leg of a transaction that another shard decided. Readers of balances get these events.</summary>
+    Committed = 128,
 }
 
 /// <summary>A filter for events.</summary>
@@ -37,15 +42,47 @@ public enum EventKinds
 /// <param name="Kinds">Their kinds.</param>
 public sealed record EventFilter(string Prefix, EventKinds Kinds)
 {
-    internal bool Fits(LedgerEvent happened) => Prefix.Length == 0
-        || happened.Accounts.Any(account => account.Value.StartsWith(Prefix, StringComparison.Ordinal));
+    /// <summary>True if events have <see cref="LedgerEvent.Balances"/>. Posted legs then come too, whatever the kinds.</summary>
+    public bool HasBalances { get; private init; }
+
+    /// <summary>Only events that take the balance of an account with the prefix below this, or back; null for any.</summary>
+    public BigInteger? Crosses { get; private init; }
+
+    /// <summary>Sets <see cref="HasBalances"/> and <see cref="Crosses"/>, which implies balances.</summary>
+    public EventFilter WithBalances(bool balances, BigInteger? crosses) =>
+        this with { HasBalances = balances || crosses is not null, Crosses = crosses };
+
+    internal bool Takes(EventKinds kind) => kind == EventKinds.Committed ? HasBalances : (Kinds & kind) != EventKinds.None;
+
+    internal bool Fits(LedgerEvent happened) => Prefix.Length == 0 || happened.Accounts.Any(HasPrefix);
+
+    // A leg is an event only for the accounts of its own shard: the home's event has reported the transaction.
+    internal bool Fits(EventKinds kind, IEnumerable<BalanceChange> balances) => Crosses is { } limit
+        ? balances.Any(change => HasPrefix(change.Account) && change.Crosses(limit))
+        : kind != EventKinds.Committed || balances.Any(change => HasPrefix(change.Account));
+
+    private bool HasPrefix(AccountId account) => account.Value.StartsWith(Prefix, StringComparison.Ordinal);
 }
 
-/// <summary>An event: an entry that a client has caused, or a time-out. A transaction across shards has one, at its home.</summary>
+/// <summary>An entry's effect on an account, in minor units on the account's normal side.</summary>
+/// <param name="Account">The account.</param>
+/// <param name="Asset">Its asset.</param>
+/// <param name="Before">The posted balance before the entry.</param>
+/// <param name="Balance">The posted balance after it.</param>
+/// <param name="Available">That balance less reserved amounts. Holds do not count, since statements do not have them.</param>
+public sealed record BalanceChange(AccountId Account, Asset Asset, BigInteger Before, BigInteger Balance, BigInteger Available)
+{
+    internal bool Crosses(BigInteger limit) => (Before < limit) != (Balance < limit);
+}
+
+/// <summary>
+/// An event: an entry that a client has caused, or a time-out. A transaction across shards has one at its home, and for readers of balances
+/// one for each posted leg.
+/// </summary>
 /// <param name="Place">Where the entry is.</param>
 /// <param name="Entry">The entry.</param>
-/// <param name="Creation">The entry that made the transaction, maybe the same; null for an account.</param>
-/// <param name="Metadata">The metadata of the account or the transaction as the entry left it; null if it was erased.</param>
+/// <param name="Creation">The entry that made the transaction, maybe the same; null for an account and for a leg.</param>
+/// <param name="Metadata">The metadata of the account or the transaction as the entry left it; null if erased, and for a leg.</param>
 public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry? Creation, Metadata? Metadata)
 {
     /// <summary>The event's kind.</summary>
@@ -55,6 +92,7 @@ public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry
     public TransferList Transfers => Entry switch
     {
         PendingPosted posted => posted.Transfers,
+        HoldCommitted leg => leg.Transfers,
         TransactionEntry or ResolutionEntry => Creation!.Transfers,
         _ => new TransferList([]),
     };
@@ -65,10 +103,13 @@ public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry
     /// <summary>For a capture or a refund, the reference of the first transaction; null for all other transactions.</summary>
     public Reference? OriginalReference { get; init; }
 
+    /// <summary>The accounts of its shard that the entry touched; null unless the filter asks for balances.</summary>
+    public ValueList<BalanceChange>? Balances { get; init; }
+
     /// <summary>The accounts that it is about.</summary>
-    internal IEnumerable<AccountId> Accounts => Creation is null
-        ? [((AccountOpened)Entry).Id]
-        : Creation.Transfers.SelectMany(transfer => new[] { transfer.Debit, transfer.Credit });
+    internal IEnumerable<AccountId> Accounts => Entry is AccountOpened opened
+        ? [opened.Id]
+        : (Creation?.Transfers ?? Transfers).SelectMany(transfer => new[] { transfer.Debit, transfer.Credit });
 
     /// <summary>The kind of event that an entry is; <see cref="EventKinds.None"/> for one that only the ledger itself needs.</summary>
     internal static EventKinds KindOf(Entry entry) => entry switch
@@ -80,6 +121,7 @@ public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry
         PendingVoided => EventKinds.PendingVoided,
         PendingExpired => EventKinds.PendingExpired,
         MetadataChanged => EventKinds.MetadataChanged,
+        HoldCommitted => EventKinds.Committed,
         _ => EventKinds.None,
     };
 }

@@ -49,6 +49,9 @@ public sealed record TransactionFilter
     /// <summary>Its status; null for any.</summary>
     public TransactionStatus? Status { get; init; }
 
+    /// <summary>True for transactions that have <see cref="TransactionView.Reversals"/>, false for the others; null for any.</summary>
+    public bool? Reversed { get; init; }
+
     /// <summary>
     /// An account that it debits or credits; null for any. A single transfer must match the account, the asset and the amounts.
     /// </summary>
@@ -87,9 +90,10 @@ public sealed record TransactionFilter
         && ((Account is null && Asset is null && MinAmount is null && MaxAmount is null)
             || Enumerable.Range(0, entry.Transfers.Count).Any(i => Fits(entry.Transfers[i], assets?[i])));
 
-    /// <summary>True if the status and the metadata of a transaction match.</summary>
+    /// <summary>True if the status, the reversals and the metadata of a transaction match.</summary>
     internal bool Fits(TransactionView view) =>
         (Status is null || view.Status == Status)
+        && (Reversed is null || Reversed == view.Reversals.Count > 0)
         && Metadata.Pairs.All(pair => view.Metadata?.Pairs.Contains(pair) == true)
         && !Without.Any(key => view.Metadata?.Has(key) == true)
         && (Search.Length == 0 || HasSearch(view.Creation.Id.Value) || HasSearch(view.Creation.Reference.Value)

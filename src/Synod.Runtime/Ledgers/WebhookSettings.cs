@@ -1,5 +1,8 @@
+using System.Globalization;
+using System.Numerics;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Synod.Runtime;
 
@@ -46,7 +49,12 @@ internal static class WebhookSettings
     {
         var (prefix, kinds) = webhook.Filter;
         return JsonSerializer.Serialize(
-            new Wanted(webhook.Url, prefix, kinds == EventKinds.All ? null : kinds, webhook.HasReceipts, [.. from], CloudEvents), Json);
+            new Wanted(webhook.Url, prefix, kinds == EventKinds.All ? null : kinds, webhook.HasReceipts, [.. from], CloudEvents)
+            {
+                Balances = webhook.Filter.HasBalances,
+                Crosses = webhook.Filter.Crosses?.ToString(CultureInfo.InvariantCulture),
+            },
+            Json);
     }
 
     /// <summary>The text of a webhook's address and secrets.</summary>
@@ -80,7 +88,8 @@ internal static class WebhookSettings
     private static WebhookState Read(Setting setting, IReadOnlyList<Setting> all)
     {
         var (name, wanted) = (setting.Name[Folder.Length..], JsonSerializer.Deserialize<Wanted>(setting.Value, Json)!);
-        var filter = new EventFilter(wanted.Prefix, wanted.Kinds ?? EventKinds.All);
+        var filter = new EventFilter(wanted.Prefix, wanted.Kinds ?? EventKinds.All)
+            .WithBalances(wanted.Balances, wanted.Crosses is null ? null : BigInteger.Parse(wanted.Crosses, CultureInfo.InvariantCulture));
         var noted = all.FirstOrDefault(other => other.Name == ProgressOf(name));
         var changed = ReadChanges(setting, all.FirstOrDefault(other => other.Name == ChangesOf(name)))
             ?? new Changed(setting.Position, wanted.Url, Moves: 0, Secrets: [0]);
@@ -131,7 +140,14 @@ internal static class WebhookSettings
            },
     ]);
 
-    private sealed record Wanted(string Url, string Prefix, EventKinds? Kinds, bool Receipts, ulong[] From, string? MediaType = null);
+    private sealed record Wanted(string Url, string Prefix, EventKinds? Kinds, bool Receipts, ulong[] From, string? MediaType = null)
+    {
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool Balances { get; init; }
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public string? Crosses { get; init; }
+    }
 
     private sealed record Changed(ulong Created, string Url, int Moves, long[] Secrets);
 

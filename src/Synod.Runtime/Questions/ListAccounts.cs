@@ -10,9 +10,6 @@ namespace Synod.Runtime;
 public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Limit)
     : ShardQuestion<AccountList>, ILedgerQuestion<AccountList>
 {
-    // Checking a name is much cheaper than reading an account.
-    private const int MostSearched = 100 * ShardReads.MostLookedAt;
-
     /// <inheritdoc/>
     public string Kind => "list-accounts";
 
@@ -49,10 +46,16 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         var (seen, size) = await shard.ListedAsync(Filter.Heights?[shard.Key.Number], cancellationToken);
         var accounts = shard.Read(state => state.AccountNames).ById();
+        if (Filter.Text.Length > 0 || !Filter.Metadata.IsEmpty)
+        {
+            var page = await new AccountSearch(shard, accounts, Filter, size).ReadAsync(After, Limit, cancellationToken);
+            return page with { Heights = new([seen.Height]) };
+        }
+
         var (found, searched, lookedAt, last) = (new List<ListedAccount>(), 0, 0, 0);
         foreach (var place in accounts.Places(Filter.Prefix, After))
         {
-            if (found.Count == Limit || lookedAt == ShardReads.MostLookedAt || searched == MostSearched)
+            if (found.Count == Limit || lookedAt == ShardReads.MostLookedAt || searched == AccountSearch.MostSearched)
             {
                 return PageOf(searched == 0 ? After : accounts.IdAt(last));
             }

@@ -25,7 +25,7 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
             for (; next < end && candidates.Count < Limit - events.Count; next++)
             {
                 var found = new EntryInBlock(next, await shard.Blocks.OfEntryAsync(next, cancellationToken));
-                if ((Filter.Kinds & LedgerEvent.KindOf(found.Entry)) != EventKinds.None)
+                if (Filter.Takes(LedgerEvent.KindOf(found.Entry)))
                 {
                     candidates.Add(found);
                 }
@@ -35,16 +35,36 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
 
             foreach (var happened in (await EventsOfAsync(candidates, shard, cancellationToken)).Where(Filter.Fits))
             {
-                events.Add(happened.Creation is not { } creation ? happened : happened with
+                var balances = Filter.HasBalances
+                    ? await shard.BalanceChangesAsync(happened.Place.Index, happened.Accounts, cancellationToken)
+                    : null;
+                if (balances is null || Filter.Fits(happened.Kind, balances))
                 {
-                    Assets = happened.Transfers.Count == 0 ? null : await shard.AssetsOfAsync(creation, cancellationToken),
-                    OriginalReference = creation.Parent is null ? null : await originals.OfAsync(creation, cancellationToken),
-                });
+                    events.Add(await DescribeAsync(happened with { Balances = balances }, shard, originals, cancellationToken));
+                }
             }
         }
 
         return new ShardEvents(events, next, next < size ? last : null);
     }
+
+    private static async ValueTask<LedgerEvent> DescribeAsync(
+        LedgerEvent happened, ShardReads shard, OriginalReferences originals, CancellationToken cancellationToken) => happened switch
+        {
+            { Creation: { } creation } => happened with
+            {
+                Assets = happened.Transfers.Count == 0 ? null : await shard.AssetsOfAsync(creation, cancellationToken),
+                OriginalReference = creation.Parent is null ? null : await originals.OfAsync(creation, cancellationToken),
+            },
+
+            // Each transfer of a leg has an account on this shard. Only the home has the metadata.
+            { Entry: HoldCommitted leg } => happened with
+            {
+                Assets = new([.. leg.Transfers.Select(one => shard.Read(s => s.AssetOf(one.Debit) ?? s.AssetOf(one.Credit))!.Value)]),
+                Metadata = null,
+            },
+            _ => happened,
+        };
 
     private static async ValueTask<IEnumerable<LedgerEvent>> EventsOfAsync(
         List<EntryInBlock> entries, ShardReads shard, CancellationToken cancellationToken)

@@ -3,6 +3,9 @@ namespace Synod.Runtime;
 /// <content>Accounts, now and as of a block or a time.</content>
 internal sealed partial class ShardReads
 {
+    /// <summary>The filters of the accounts whose metadata a search has read.</summary>
+    public MetadataFilters MetadataFilters { get; } = new();
+
     /// <summary>
     /// An account at a past point; null if it did not exist. The past never changes, so leadership need not be confirmed.
     /// </summary>

@@ -46,6 +46,27 @@ internal sealed partial class ShardReads
         return entries.Count > limit ? head.Page(entries[..limit], entries[limit].Place.Index) : head.Page(entries, null);
     }
 
+    /// <summary>An entry's effect on each of these accounts that has a statement line of it on this shard.</summary>
+    public async ValueTask<ValueList<BalanceChange>> BalanceChangesAsync(
+        ulong entry, IEnumerable<AccountId> accounts, CancellationToken cancellationToken)
+    {
+        var changes = new List<BalanceChange>(2);
+        foreach (var id in accounts.Distinct())
+        {
+            var (account, place) = _chain.Read(s => (s.TryGetAccount(id, out var found) ? found : null, s.PlaceOf(id)));
+            if (account is { NormalSide: var side }
+                && await _chain.Index.StatementAsync(Key, new AccountRef(id, place), entry + 1, 2, cancellationToken) is [_, ..] lines
+                && lines[0].Index == entry)
+            {
+                var (before, after) = (lines.ElementAtOrDefault(1).Totals, lines[0].Totals);
+                changes.Add(new BalanceChange(
+                    id, account.Asset, before.Balance(side), after.Balance(side), (account with { Totals = after }).Free(held: default)));
+            }
+        }
+
+        return new(changes);
+    }
+
     /// <summary>The entries of an account's newest lines, newest first.</summary>
     /// <param name="account">The account.</param>
     /// <param name="lines">The lines, and if there is one, the line before them.</param>

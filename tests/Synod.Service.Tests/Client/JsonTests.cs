@@ -69,13 +69,13 @@ public class JsonTests
             {"id":"customers:42","asset":"USD/2","normalSide":"debit","overdraft":"unlimited","metadata":{"name":"Ada"},
             "metadataSalt":"AAECAw==","openedAt":"{{Time}}","debitsPosted":"{{Most}}","creditsPosted":"0","debitsPending":"1",
             "creditsPending":"2","balance":"-{{Most}}","held":{"debits":"3","credits":"4"},"seen":{{Seen}},
-            "status":"frozen","revision":2}
+            "available":"-340282366920938463463374607431768211461","status":"frozen","revision":2}
             """,
         [typeof(AccountList)] = $$"""{"accounts":[],"effectiveBefore":"{{Time}}","known":"0.17"}""",
         [typeof(AccountSummary)] = $$$"""
             {"id":"customers:42","asset":"USD/2","normalSide":"debit","overdraft":"unlimited","debitsPosted":"{{{Most}}}",
             "creditsPosted":"0","debitsPending":"1","creditsPending":"2","balance":"-{{{Most}}}","held":{"debits":"3","credits":"4"},
-            "status":"closed"}
+            "status":"closed","available":"-340282366920938463463374607431768211461","metadata":{"name":"Ada"}}
             """,
         [typeof(GroupBalance)] = $$"""
             {"group":"customers","asset":"USD/2","accounts":3,"debits":"{{Most}}0","credits":"0","balance":"-{{Most}}0"}
@@ -89,10 +89,11 @@ public class JsonTests
             {"date":"2026-01-31","effectiveAt":"{{Time}}","transaction":"t-1","account":"a/b","debit":"{{Most}}","credit":"0",
             "currency":"USD","asset":"USD/2","reference":"r","text":"a=b"}
             """,
+        [typeof(EventBalance)] = """{"account":"ada","asset":"USD/2","before":"250","balance":"0","available":"-90"}""",
         [typeof(FinancialReport)] = $$"""
             {"asset":"USD/2","income":{{Section}},"expenses":{{Section}},"assets":{{Section}},"unnamedDebits":{{Section}},
             "liabilities":{{Section}},"equity":{{Section}},"earlierResults":"7","unnamedCredits":{{Section}},"result":"0",
-            "debitSide":"-10","creditSide":"-8"}
+            "debitSide":"-10","creditSide":"-8","yearEnd":["end-2026"]}
             """,
         [typeof(ReportSection)] = Section,
         [typeof(ReportLine)] = Reported,
@@ -116,7 +117,8 @@ public class JsonTests
             """,
         [typeof(WebhookDetails)] = $$"""
             {"id":"orders","url":"https://shop.example/hook","prefix":"a:","kinds":["posted"],"receipts":true,"status":"dead",
-            "failingSince":"{{Time}}","problem":"It answered with status 410.","next":"AAECAw","failed":2,"secret":"whsec_AAEC"}
+            "failingSince":"{{Time}}","problem":"It answered with status 410.","next":"AAECAw","failed":2,"secret":"whsec_AAEC",
+            "balances":true,"crosses":"-200"}
             """,
         [typeof(FailedEvent)] = $$"""
             {"id":"0.12","type":"synod.posted","subject":"t-1","status":"dead","failingSince":"{{Time}}",

@@ -53,6 +53,62 @@ public sealed class SameCallsTests : IAsyncLifetime
         Assert.Equal(first.Id, (await _app.OverHttp.WatchAsync(Shop, SynodClient.Start).FirstAsync()).Id);
     }
 
+    [Fact]
+    public async Task Accounts_are_found_alike_by_both()
+    {
+        Assert.True(Metadata.TryCreate([new("full name", "Ada & Lovelace")], out var named, out _));
+        await _app.Ledger.ChangeAccountAsync(Shop, new ChangeAccount(Ada, null) { Metadata = named });
+
+        foreach (var query in new AccountQuery[] { new() { Text = "a & love" }, new() { Metadata = named } })
+        {
+            Assert.Equal(named, (await _app.OverHttp.FindAccountsAsync(Shop, query).SingleAsync()).Metadata);
+            await AssertSameListAsync(client => client.FindAccountsAsync(Shop, query, pageSize: 1));
+        }
+
+        await AssertFailsSameAsync(
+            400, "malformed-request", async client => await client.FindAccountsAsync(Shop, new() { Text = new('a', 257) }).ToListAsync());
+    }
+
+    [Fact]
+    public async Task Alerts_are_the_same_for_both()
+    {
+        await _app.Ledger.SubmitAsync(Shop, Pay("t-1", 150));
+        await _app.Ledger.ReadAccountAsync(Shop, Ada);
+        await _app.Ledger.SubmitAsync(Shop, Pay("t-2", 100));
+        var low = new EventQuery { Prefix = "wallets:", Crosses = 200 };
+
+        Assert.Contains(new EventBalance(Ada, Euro, 150, 250, 250), (await FirstAsync(_app.OverHttp, low)).Data.Balances!);
+        await AssertSameAsync(async client => (await FirstAsync(client, low)).Data);
+        await AssertSameAsync(client => FirstAsync(client, new() { Balances = true }));
+        await AssertFailsSameAsync(400, "malformed-request", client => FirstAsync(client, new() { Types = [EventType.Committed] }));
+        await AssertFailsSameAsync(400, "malformed-request", client => FirstAsync(client, new() { Crosses = new(1e50) }));
+
+        // Nothing happens after this, and so nothing is sent.
+        var webhook = new NewWebhook("low", "https://shop.example/hook") { Crosses = -200 };
+        await _app.Ledger.CreateWebhookAsync(Shop, webhook);
+        Assert.Equal(-200, (await _app.OverHttp.CreateWebhookAsync(Shop, webhook)).Value.Crosses);
+
+        static async Task<LedgerEvent> FirstAsync(ISynodClient client, EventQuery query) =>
+            await client.WatchAsync(Shop, SynodClient.Start, query).FirstAsync();
+    }
+
+    [Fact]
+    public async Task Reversed_refunds_are_the_same_for_both()
+    {
+        await _app.Ledger.SubmitAsync(Shop, Pay("t-1", 150));
+        await _app.Ledger.ReverseAsync(Shop, Reversal("r-1", "t-1"));
+        await _app.Ledger.ReverseAsync(Shop, Reversal("r-1-back", "r-1"));
+
+        foreach (var client in new[] { _app.Ledger, _app.OverHttp })
+        {
+            var refusal = await Assert.ThrowsAsync<SynodProblemException>(() => client.ReverseAsync(Shop, Reversal("r-2", "t-1")));
+            Assert.EndsWith("Reverse 'r-1-back' to refund again.", refusal.Detail, StringComparison.Ordinal);
+            Assert.Equal("r-1-back", (await client.ListTransactionsAsync(Shop, new() { Reversed = false }).SingleAsync()).Id.Value);
+        }
+
+        static ReverseTransaction Reversal(string id, string of) => new(TransactionId.Parse(id), TransactionId.Parse(of));
+    }
+
     // Nothing happens in the ledger after it is created, and so nothing is sent.
     [Fact]
     public async Task A_webhook_is_the_same_for_both()

@@ -18,7 +18,7 @@ public class AccountListTests(QuietHost quiet) : IClassFixture<QuietHost>
             """
             {"accounts":[{"id":"cash","asset":"USD/2","normalSide":"debit","overdraft":"unlimited","status":"open",
             "debitsPosted":"0","creditsPosted":"0","debitsPending":"0","creditsPending":"0","balance":"0",
-            "held":{"debits":"0","credits":"0"}}],"next":null}
+            "held":{"debits":"0","credits":"0"},"available":"0"}],"next":null}
             """.ReplaceLineEndings(""),
             await response.TextAsync());
     }

@@ -11,9 +11,9 @@ public class ModelJsonTests
 {
     [Theory]
     [InlineData(typeof(AccountDetails), "id asset normalSide overdraft status revision metadata metadataSalt openedAt debitsPosted "
-        + "creditsPosted debitsPending creditsPending balance held seen")]
+        + "creditsPosted debitsPending creditsPending balance held seen available")]
     [InlineData(typeof(AccountSummary), "id asset normalSide overdraft status debitsPosted creditsPosted debitsPending creditsPending "
-        + "balance held")]
+        + "balance held available metadata")]
     [InlineData(typeof(LedgerDetails), "name shards createdAt timeZone closedBefore heads together")]
     [InlineData(typeof(PeriodBalance), "group asset accounts debits credits balance opening closing")]
     [InlineData(typeof(ServiceDetails), "status reason warnings processes shards lastBackup mending copies")]

@@ -309,10 +309,15 @@ public sealed class AccessTests : IAsyncLifetime
         using var stream = new StreamReader(await http.GetStreamAsync(Bank + "events?prefix=sellers:&kind=posted"));
         Assert.Matches("^id: .*\"transfers\":\\[\\].*\"sides\"", await stream.ReadLineAsync() + await stream.ReadLineAsync());
 
+        using var alerts = new StreamReader(await http.GetStreamAsync(Bank + "events?prefix=sellers:&crosses=1"));
+        var alert = await alerts.ReadLineAsync() + await alerts.ReadLineAsync();
+        Assert.Contains("\"balances\":[{\"account\":\"sellers:1\"", alert, StringComparison.Ordinal);
+        Assert.DoesNotMatch("till|vault", alert);
+
         string[] closed =
         [
             "accounts/till/proof", "accounts/sellers:1/statement", "transactions/split/receipt", "events?prefix=s",
-            "events?prefix=sellers:&kind=metadata-changed", "accounts/till/receipt",
+            "events?prefix=sellers:&kind=metadata-changed", "accounts/till/receipt", "events?crosses=1", "accounts?text=till",
         ];
         foreach (var path in closed)
         {

@@ -1,0 +1,102 @@
+namespace Synod.Runtime;
+
+/// <summary>
+/// One page of a search of a shard's accounts by text or metadata. <see cref="MetadataFilters"/> only rule accounts out: every match is
+/// read from its block, so erased metadata is never found.
+/// </summary>
+/// <param name="shard">The shard.</param>
+/// <param name="accounts">Its accounts.</param>
+/// <param name="filter">Which accounts.</param>
+/// <param name="size">Only accounts that were opened before this position of the tree.</param>
+internal sealed class AccountSearch(ShardReads shard, AccountsById accounts, AccountFilter filter, ulong size)
+{
+    /// <summary>The most accounts that one request checks in memory, which is much cheaper than reading them.</summary>
+    public const int MostSearched = 100 * ShardReads.MostLookedAt;
+
+    private readonly string _upperText = filter.Text.ToUpperInvariant();
+    private readonly TrigramFilter _text = TrigramFilter.Of([filter.Text]);
+    private readonly TrigramFilter _pairs = TrigramFilter.Of(filter.Metadata);
+
+    /// <summary>The matches after an id, among the next <see cref="ShardReads.MostLookedAt"/> candidates at most.</summary>
+    public async ValueTask<AccountList> ReadAsync(AccountId? after, int limit, CancellationToken cancellationToken)
+    {
+        var (found, unread) = (new List<ListedAccount>(), new List<Candidate>());
+        var (searched, candidates, likely, enough, last, next) = (0, 0, 0, limit, 0, (AccountId?)null);
+        foreach (var place in accounts.Places(filter.Prefix, after))
+        {
+            if (found.Count >= limit || candidates == ShardReads.MostLookedAt || searched == MostSearched)
+            {
+                next = searched == 0 ? after : accounts.IdAt(last);
+                break;
+            }
+
+            (last, searched) = (place, searched + 1);
+            if (CandidateAt(place) is not { } candidate)
+            {
+                continue;
+            }
+
+            unread.Add(candidate);
+            candidates++;
+
+            // Reads as soon as the page may be full. The rounds double, since each may read the same blocks again.
+            if (candidate.IsLikely && ++likely == enough)
+            {
+                found.AddRange(await MatchesAsync(unread, cancellationToken));
+                (unread, enough) = ([], 2 * enough);
+            }
+        }
+
+        found.AddRange(await MatchesAsync(unread, cancellationToken));
+        return found.Count > limit ? new AccountList(found[..limit], found[limit - 1].Account.Id) : new AccountList(found, next);
+    }
+
+    // Null if the account can be ruled out without a read.
+    private Candidate? CandidateAt(int place)
+    {
+        var account = shard.Read(state => state.AccountAt(place));
+        if (account.OpenedAt >= size || (filter.Asset is { } asset && account.Asset != asset) || !accounts.IdContains(place, filter.Search))
+        {
+            return null;
+        }
+
+        var (position, isTextInId) = (account.Change?.MetadataIndex ?? account.OpenedAt, accounts.IdContains(place, filter.Text));
+        if (shard.MetadataFilters.Find(place, position) is not { } known)
+        {
+            return new Candidate(place, position, isTextInId, IsLikely: isTextInId && filter.Metadata.IsEmpty);
+        }
+
+        return known.MayContain(_pairs) && (isTextInId || known.MayContain(_text))
+            ? new Candidate(place, position, isTextInId, IsLikely: true)
+            : null;
+    }
+
+    // Reads in the order of the chain, so that each block is read once, and answers in the order of the candidates.
+    private async ValueTask<IEnumerable<ListedAccount>> MatchesAsync(List<Candidate> candidates, CancellationToken cancellationToken)
+    {
+        var matches = new ListedAccount?[candidates.Count];
+        foreach (var i in Enumerable.Range(0, candidates.Count).OrderBy(i => candidates[i].Position))
+        {
+            var (place, position, isTextInId, _) = candidates[i];
+            var metadata = (await shard.Blocks.OfEntryAsync(position, cancellationToken)).MetadataOf(position);
+            shard.MetadataFilters.Set(place, position, metadata ?? Metadata.None);
+            var pairs = metadata?.Pairs ?? [];
+            if (filter.Metadata.Pairs.All(pairs.Contains) && (isTextInId || pairs.Any(HasText)))
+            {
+                matches[i] = shard.AccountsOf([accounts.IdAt(place)])[0] with { Metadata = metadata };
+            }
+        }
+
+        return matches.OfType<ListedAccount>();
+    }
+
+    // In the same upper case as the filters, so that a search finds the same with and without them.
+    private bool HasText(KeyValuePair<string, string> pair) => pair.Value.ToUpperInvariant().Contains(_upperText, StringComparison.Ordinal);
+
+    /// <summary>An account whose metadata has to be read.</summary>
+    /// <param name="Place">Its number in the order of opening.</param>
+    /// <param name="Position">The entry that has its newest metadata.</param>
+    /// <param name="IsTextInId">True if its id contains the text, or if there is no text.</param>
+    /// <param name="IsLikely">True if its id or its filter suggests a match.</param>
+    private readonly record struct Candidate(int Place, ulong Position, bool IsTextInId, bool IsLikely);
+}

@@ -1,0 +1,69 @@
+using System.Net;
+using Synod.Client;
+using Synod.Ledger;
+using Synod.Storage.Contract;
+
+namespace Synod.Scenarios;
+
+// docs/month.md, "The year's end". Ada's account is the income, and Bob's the retained earnings.
+public partial class Scenario
+{
+    private const string YearEnd = """ "effectiveAt": "2024-12-31", "metadata": {"year-end": "true"} """;
+
+    [ContractFact]
+    public Task A_report_shows_its_year_before_the_year_end_entries() => RunAsync(async bank =>
+    {
+        await bank.PayAsync("my:sale", 1000, Bank.Dated("2024-06-01")).Is(201);
+        await bank.PayAsync("my:end", 700, YearEnd, "my:ada", "my:bob").Is(201);
+        await bank.PayAsync("my:order", 300, Pending, "my:ada", "my:bob").Is(201);
+        await bank.PostAsync(Order + "/post", """{"amounts": ["200"], "effectiveAt": "2024-12-30"}""").Is(201);
+        await bank.UntilAsync("accounts/my:bob", account => account["balance"] == "900");
+        Assert.Equal("result 800, earlier 0, unnamed 200 without my:end", await ReportAsync(bank, "2024"));
+
+        await MarkAsync(bank, "my:order", """{"year-end": "true"}""").Is(200);
+
+        Assert.Equal("result 1000, earlier 0, unnamed 0 without my:order my:end", await ReportAsync(bank, "2024"));
+        Assert.Equal("result 0, earlier 100, unnamed 900 without ", await ReportAsync(bank, "2025"));
+    });
+
+    [ContractFact]
+    public Task A_year_end_entry_during_a_report_does_not_change_its_result() => RunAsync(async bank =>
+    {
+        await bank.PayAsync("my:sale", 1000, Bank.Dated("2024-06-01")).Is(201);
+        await bank.UntilAsync(Ada, account => account["balance"] == "1000");
+
+        var report = await ReportAsync(bank, "2024", afterSums: async () =>
+        {
+            await bank.PayAsync("my:end", 1000, YearEnd, "my:ada", "my:bob");
+            await bank.UntilAsync("accounts/my:bob", account => account["balance"] == "1000");
+        });
+
+        Assert.Equal("result 1000, earlier 0, unnamed 0 without my:end", report);
+    });
+
+    private static async Task<string> ReportAsync(Bank bank, string year, Func<Task>? afterSums = null)
+    {
+        using var http = new HttpClient(new BankReads(bank, afterSums)) { BaseAddress = new Uri("http://localhost") };
+        var (client, ledger) = (new SynodClient(http), LedgerName.Parse(bank.Name));
+        var report = Assert.Single(await client.ReadReportAsync(
+            ledger, await client.ReadPeriodAsync(ledger, year), new ChartOfAccounts { Income = ["my:ada"], Assets = ["my:cash"] }));
+        Assert.Equal(report.DebitSide, report.CreditSide);
+        return $"result {report.Result}, earlier {report.EarlierResults}, unnamed {report.UnnamedCredits.Total} "
+            + $"without {string.Join(' ', report.YearEnd)}";
+    }
+
+    /// <summary>Sends a client's reads to the scenario's setting.</summary>
+    private sealed class BankReads(Bank bank, Func<Task>? afterSums) : HttpMessageHandler
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var answer = await bank.GetAsync(request.RequestUri!.PathAndQuery).Is(200);
+            if (afterSums is not null && request.RequestUri.Segments[^1] == "balances")
+            {
+                await afterSums();
+            }
+
+            return new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent(answer.Text, null, "application/json") };
+        }
+    }
+}
