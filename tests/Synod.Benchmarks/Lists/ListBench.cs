@@ -80,7 +80,7 @@ internal sealed class ListBench(ListedBooks books, int pages, string only, TextW
             cancellationToken)));
     }
 
-    private static void Check(IReadOnlyList<ItemResult> results)
+    internal static void Check(IReadOnlyList<ItemResult> results)
     {
         if (results.FirstOrDefault(result => !result.IsDone) is { } refused)
         {
@@ -120,8 +120,8 @@ internal sealed class ListBench(ListedBooks books, int pages, string only, TextW
         return Math.Max(most, MemoryOf(server));
     }
 
-    private static double MemoryOf(ChildProgram server) => server.Usage().Memory / Math.Pow(1024, 2);
+    internal static double MemoryOf(ChildProgram server) => server.Usage().Memory / Math.Pow(1024, 2);
 
-    private static HttpClient HttpOf(ChildProgram server) =>
+    internal static HttpClient HttpOf(ChildProgram server) =>
         new(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = server.Address.Url, Timeout = Timeout.InfiniteTimeSpan };
 }
