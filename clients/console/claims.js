@@ -41,6 +41,9 @@ export async function compareTransaction(id, shown, versions, latest, assets) {
     ['Recorded', shown.timestamp, timeOf(entry.timestamp)],
     ['Effective', shown.effectiveAt, STATUS[end.kind] === 'posted' && timeOf(end.effectiveAt ?? end.timestamp)],
     ['Expires', shown.expiresAt, entry.expiry ? timeOf(entry.expiry) : null],
+    ['Posts at', shown.postAt, entry.postAt && timeOf(entry.postAt)],
+    ['Total', shown.total, entry.total?.toString()],
+    ['Bounds', boundsOf(shown.bounds), boundsOf(entry.bounds)],
     ['Ended', shown.resolution?.timestamp, isEnded && timeOf(end.timestamp)],
     ['Reverses', shown.reverses, entry.reverses],
     ['Part of', shown.partOf, entry.capture?.reservation],
@@ -82,6 +85,9 @@ export function compareBalance(id, before, stated, after) {
  * @param {Entry} entry
  */
 export const balanceOf = ({ debits = 0n, credits = 0n, normalSide }) => normalSide === 'debit' ? debits - credits : credits - debits;
+
+/** @param {Api.Transaction['bounds'] | Entry['bounds']} bounds */
+const boundsOf = bounds => bounds?.map(({ account, atLeast, atMost }) => `${account} ${atLeast ?? ''}..${atMost ?? ''}`).join(', ');
 
 /** @typedef {[what: string, said: unknown, signed: unknown]} Pair */
 

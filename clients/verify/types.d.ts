@@ -12,6 +12,9 @@ export interface Entry {
   commitment?: Uint8Array | null;
   effectiveAt?: bigint;
   expiry?: bigint;
+  postAt?: bigint;
+  total?: bigint;
+  bounds?: { account: string; atLeast: bigint | null; atMost: bigint | null }[];
   reverses?: string;
   isPastOverdraft?: true;
   capture?: { reservation: string; isLast: boolean };
@@ -20,6 +23,12 @@ export interface Entry {
   normalSide?: 'debit' | 'credit';
   debits?: bigint;
   credits?: bigint;
+
+  /** The date of a closed balance. */
+  before?: bigint;
+
+  /** The text of a chart of accounts. */
+  chart?: string;
 }
 
 /** A tree whose root a trusted key has signed. */
@@ -58,7 +67,6 @@ export interface Fields extends Required<Entry> {
   isPending: boolean;
   revision: number;
   creation: bigint;
-  before: bigint;
 }
 
 export interface Proven extends Part { entry: Fields }

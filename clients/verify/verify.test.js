@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import test from 'node:test';
+import { decodeEntry } from './entry.js';
 import { sha256, verifyPart } from './proof.js';
 import { continues, ProofError, provesMetadata, verifyCheckpoint, verifyReceipt, verifyStatement } from './verify.js';
 
@@ -13,6 +14,15 @@ const statement = await golden('statement.tlog-proof');
 const statementKeys = (await golden('statement.vkey')).toString().trim().split('\n');
 
 const textOf = names => names.flatMap(name => parts[name].text).map(line => `${line}\n`).join('');
+
+test('charts, closed balances, totals, bounds and dates to post at are read', async () => {
+  const { entries } = JSON.parse(await golden('entries.json'));
+  const texts = value => JSON.stringify(value, (_, part) => typeof part === 'object' ? part ?? undefined : String(part));
+  for (const name of ['chart', 'debits', 'credits', 'total', 'bounds', 'postAt']) {
+    const { fields, hex } = entries.find(entry => name in entry.fields);
+    assert.equal(texts(decodeEntry(Uint8Array.from(Buffer.from(hex, 'hex')))[name]), texts(fields[name]));
+  }
+});
 
 test('every part is a receipt by itself', async () => {
   for (const [name, { origin, index, treeSize, leafHash }] of Object.entries(parts)) {

@@ -12,6 +12,15 @@ public sealed class Marketplace(ISynodClient ledger)
     private static readonly AccountId Bank = AccountId.Parse("bank");
     private static readonly AccountId Fees = AccountId.Parse("fees");
 
+    // The first posting opens an account. A seller's wallet never falls below zero, and his debts are what he owes after refunds.
+    private static readonly ChartRule[] Chart =
+    [
+        new("bank") { Asset = Euro, NormalSide = NormalSide.Debit, Overdraft = Overdraft.Unlimited },
+        new("fees") { Asset = Euro },
+        new("wallets:*") { Asset = Euro, With = ["bank"] },
+        new("debts:*") { Asset = Euro, NormalSide = NormalSide.Debit },
+    ];
+
     public static LedgerName Books { get; } = LedgerName.Parse("marketplace");
 
     public static bool IsWallet(AccountId account) => account.Value.StartsWith("wallets:", StringComparison.Ordinal);
@@ -20,23 +29,14 @@ public sealed class Marketplace(ISynodClient ledger)
     public async Task OpenAsync()
     {
         await ledger.CreateLedgerAsync(Books);
-        await ledger.OpenAccountAsync(
-            Books, new OpenAccount(Bank, Euro) { NormalSide = NormalSide.Debit, Overdraft = Overdraft.Unlimited });
-        await ledger.OpenAccountAsync(Books, new OpenAccount(Fees, Euro));
-    }
-
-    /// <summary>Gives a seller a wallet, which never falls below zero, and an account of what he owes after refunds.</summary>
-    public async Task AddSellerAsync(string seller)
-    {
-        await ledger.OpenAccountAsync(Books, new OpenAccount(WalletOf(seller), Euro));
-        await ledger.OpenAccountAsync(Books, new OpenAccount(DebtOf(seller), Euro) { NormalSide = NormalSide.Debit });
+        await ledger.SetChartAsync(Books, Chart);
     }
 
     public async Task<decimal> CanBePaidOutAsync(string seller) =>
-        Euro.ToDecimal((await ledger.ReadAccountAsync(Books, WalletOf(seller))).Available);
+        Euro.ToDecimal((await ledger.FindAccountAsync(Books, WalletOf(seller)))?.Available ?? 0);
 
     public async Task<decimal> OwesAsync(string seller) =>
-        Euro.ToDecimal((await ledger.ReadAccountAsync(Books, DebtOf(seller))).Balance);
+        Euro.ToDecimal((await ledger.FindAccountAsync(Books, DebtOf(seller)))?.Balance ?? 0);
 
     /// <summary>Books a sale. Its order makes it exactly-once, however often the buyer presses the button.</summary>
     public Task SellAsync(string order, string seller, decimal price)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 
 namespace Synod.Client;
 
@@ -33,7 +34,8 @@ public sealed class SynodProblemException(int status, Problem problem)
 
     private static string Describe(int status, Problem problem)
     {
-        var head = problem.Detail ?? problem.Title ?? "The service refused the request.";
+        var head = (problem.Item is { } item ? $"Item {item}: " : "")
+            + (problem.Detail ?? problem.Title ?? "The service refused the request.");
         var kind = problem.Code.Length > 0 ? " " + problem.Code : "";
         var text = string.Create(CultureInfo.InvariantCulture, $"{head} (HTTP {status}{kind})");
         return problem.Errors is { Count: > 0 } errors
@@ -70,10 +72,14 @@ public sealed record Problem(
 {
     private const string Prefix = "urn:synod:problem:";
 
+    /// <summary>If a whole batch is refused: the number of the item at fault, from 0. Otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Item { get; init; }
+
     /// <summary>
     /// The last part of <see cref="Type"/>, for example <c>insufficient-funds</c>; empty if the type is not one of Synod's.
     /// </summary>
-    [System.Text.Json.Serialization.JsonIgnore]
+    [JsonIgnore]
     public string Code => Type is not null && Type.StartsWith(Prefix, StringComparison.Ordinal) ? Type[Prefix.Length..] : "";
 
     /// <summary>Creates a problem from its code.</summary>

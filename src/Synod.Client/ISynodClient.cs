@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Synod.Proofs;
 
 namespace Synod.Client;
@@ -287,6 +288,31 @@ public interface ISynodClient
 
     /// <inheritdoc cref="SynodClient.ReadMembersAsync"/>
     Task<ConsortiumDetails> ReadMembersAsync(LedgerName ledger, CancellationToken cancellationToken = default) => throw IsNoMember();
+
+    /// <inheritdoc cref="SynodClient.SubmitBatchAsync"/>
+    Task<IReadOnlyList<ItemResult>> SubmitBatchAsync(
+        LedgerName ledger, IReadOnlyList<Command> commands, bool atomic = false, bool preview = false,
+        CancellationToken cancellationToken = default) => throw TakesNoBatches();
+
+    /// <inheritdoc cref="SynodClient.SubmitBatchJsonAsync"/>
+    Task<IReadOnlyList<ItemResult>> SubmitBatchJsonAsync(
+        LedgerName ledger, JsonObject request, CancellationToken cancellationToken = default) => throw TakesNoBatches();
+
+    /// <inheritdoc cref="SynodClient.SetChartAsync"/>
+    Task<ChartDetails> SetChartAsync(
+        LedgerName ledger, IReadOnlyList<ChartRule> rules, int? revision = null, CancellationToken cancellationToken = default) =>
+        throw HasNoCharts();
+
+    /// <inheritdoc cref="SynodClient.ReadChartAsync"/>
+    Task<ChartDetails> ReadChartAsync(LedgerName ledger, CancellationToken cancellationToken = default) => throw HasNoCharts();
+
+    /// <inheritdoc cref="SynodClient.ProveClosedBalanceAsync"/>
+    Task<byte[]> ProveClosedBalanceAsync(LedgerName ledger, AccountId id, DateOnly month, CancellationToken cancellationToken = default) =>
+        throw HasNoPeriods();
+
+    private static NotSupportedException TakesNoBatches() => new("This client takes no such batches.");
+
+    private static NotSupportedException HasNoCharts() => new("This client knows no charts of accounts.");
 
     private static NotSupportedException IsNoMember() => new("Only a server can be a member of a consortium.");
 

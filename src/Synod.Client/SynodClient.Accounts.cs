@@ -24,7 +24,7 @@ public sealed partial class SynodClient
     /// <summary>Opens many accounts, at most <see cref="MaxBatch"/>, each with its own result, in order.</summary>
     public Task<IReadOnlyList<ItemResult>> OpenAccountsAsync(
         LedgerName ledger, IReadOnlyList<OpenAccount> accounts, CancellationToken cancellationToken = default) =>
-        SubmitBatchAsync(
+        SubmitEachAsync(
             accounts,
             open => ApiRequest.Post(
                 ApiPath.Accounts(ledger), [.. open.Select(AccountRequest.From)], WireJson.Default.AccountRequestArray),

@@ -46,6 +46,21 @@ public sealed partial class SynodClient
     public async Task<byte[]> ReadBalanceProofAsync(LedgerName ledger, AccountId id, CancellationToken cancellationToken = default) =>
         (await _sender.SendAsync(ApiRequest.Get(ApiPath.Account(ledger, id) + "/proof", PlainText), cancellationToken)).Body;
 
+    /// <summary>
+    /// The receipt of an account's balance at the end of a month whose books are closed (otherwise 422 <c>books-open</c>), not verified.
+    /// <see cref="LedgerReceipt"/> reads it as a <see cref="ClosedBalanceStated"/>.
+    /// </summary>
+    /// <param name="ledger">The ledger.</param>
+    /// <param name="id">The account.</param>
+    /// <param name="month">Any day of the month, which ends in the ledger's time zone.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    public async Task<byte[]> ProveClosedBalanceAsync(
+        LedgerName ledger, AccountId id, DateOnly month, CancellationToken cancellationToken = default)
+    {
+        var path = string.Create(CultureInfo.InvariantCulture, $"{ApiPath.Account(ledger, id)}/proof/{month:yyyy-MM}");
+        return (await _sender.SendAsync(new ApiRequest(HttpMethod.Put, path, null, PlainText, IsWrite: true), cancellationToken)).Body;
+    }
+
     /// <summary>An account's complete statement: the proof of its balance, and of all postings that led to it.</summary>
     /// <param name="ledger">The ledger.</param>
     /// <param name="id">The account.</param>

@@ -1,3 +1,7 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
 namespace Synod.Client;
 
 /// <content>Transactions.</content>
@@ -20,7 +24,7 @@ public sealed partial class SynodClient
     /// </summary>
     public Task<IReadOnlyList<ItemResult>> SubmitManyAsync(
         LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, CancellationToken cancellationToken = default) =>
-        SubmitBatchAsync(
+        SubmitEachAsync(
             transactions,
             open => ApiRequest.Post(
                 ApiPath.Transactions(ledger), [.. open.Select(TransactionRequest.From)], WireJson.Default.TransactionRequestArray),
@@ -33,12 +37,44 @@ public sealed partial class SynodClient
     /// </summary>
     public Task<IReadOnlyList<ItemResult>> SubmitBulkAsync(
         LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, CancellationToken cancellationToken = default) =>
-        SubmitBatchAsync(
+        SubmitEachAsync(
             transactions,
             open => ApiRequest.PostBytes(
                 ApiPath.Transactions(ledger), BulkTransactions.Encode(open), BulkTransactions.MediaType, BulkResults.MediaType),
             ReadBulk,
             cancellationToken);
+
+    /// <summary>
+    /// Opens, submits, posts, voids and reverses in one request, with a result for each item. Without a switch the items are independent,
+    /// as in <see cref="SubmitManyAsync"/>. With one there are at most 1,000, and one shard has to decide them (422 <c>batch-apart</c>).
+    /// </summary>
+    /// <param name="ledger">The ledger.</param>
+    /// <param name="commands">The items.</param>
+    /// <param name="atomic">True if all take effect, or none. A refusal is then thrown, with its <see cref="Problem.Item"/>.</param>
+    /// <param name="preview">True to learn the outcome, and change nothing. A single item may cross shards.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    public Task<IReadOnlyList<ItemResult>> SubmitBatchAsync(
+        LedgerName ledger, IReadOnlyList<Command> commands, bool atomic = false, bool preview = false,
+        CancellationToken cancellationToken = default) => RepeatedBatch.SubmitAsync(
+            commands,
+            items => SendBatchAsync(
+                ledger,
+                JsonSerializer.SerializeToUtf8Bytes(
+                    new(atomic, preview, [.. items.Select(ItemRequest.From)]), WireJson.Default.BatchRequest),
+                preview,
+                cancellationToken),
+            _sender.Begin,
+            cancellationToken,
+            _ => atomic || preview);
+
+    /// <summary>Sends a batch that is the API's JSON already, over HTTP only. Single items are not retried.</summary>
+    public Task<IReadOnlyList<ItemResult>> SubmitBatchJsonAsync(
+        LedgerName ledger, JsonObject request, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        var isPreview = request["preview"]?.GetValueKind() == JsonValueKind.True;
+        return SendBatchAsync(ledger, Encoding.UTF8.GetBytes(request.ToJsonString()), isPreview, cancellationToken);
+    }
 
     /// <summary>A transaction.</summary>
     /// <param name="ledger">The ledger.</param>
@@ -102,9 +138,9 @@ public sealed partial class SynodClient
     {
         ArgumentNullException.ThrowIfNull(post);
         var path = ApiPath.Transaction(ledger, post.Id) + "/post";
-        var request = post is { Amounts: null, EffectiveAt: null }
+        var request = post is { Amounts: null, EffectiveAt: null, Total: null }
             ? ApiRequest.Post(path)
-            : ApiRequest.Post(path, new PostRequest(null, post.Amounts, post.EffectiveAt), WireJson.Default.PostRequest);
+            : ApiRequest.Post(path, new PostRequest(null, post.Amounts, post.EffectiveAt, post.Total), WireJson.Default.PostRequest);
         return WriteAsync(request, SynodJson.Default.TransactionDetails, cancellationToken);
     }
 
@@ -115,7 +151,7 @@ public sealed partial class SynodClient
         LedgerName ledger, CapturePending capture, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(capture);
-        var body = new PostRequest(capture.Id, capture.Amounts, capture.EffectiveAt);
+        var body = new PostRequest(capture.Id, capture.Amounts, capture.EffectiveAt, capture.Total);
         return WriteAsync(
             ApiRequest.Post(ApiPath.Transaction(ledger, capture.Reservation) + "/post", body, WireJson.Default.PostRequest),
             SynodJson.Default.TransactionDetails,
@@ -137,14 +173,7 @@ public sealed partial class SynodClient
         LedgerName ledger, ReverseTransaction reversal, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(reversal);
-        var body = new ReverseRequest(
-            reversal.Id,
-            TransactionRequest.ReferenceOrNull(reversal.Reference),
-            AccountRequest.NoneAsNull(reversal.Metadata),
-            reversal.EffectiveAt,
-            reversal.Amounts,
-            reversal.PastOverdraft,
-            reversal.Pending is { } terms ? new PendingRequest(terms.TimeoutSeconds) : null);
+        var body = ReverseRequest.From(reversal);
         return WriteAsync(
             ApiRequest.Post(ApiPath.Transaction(ledger, reversal.Reverses) + "/reverse", body, WireJson.Default.ReverseRequest),
             SynodJson.Default.TransactionDetails,
@@ -171,7 +200,7 @@ public sealed partial class SynodClient
         LedgerName ledger, TransactionId id, CancellationToken cancellationToken = default) => await _sender.AskAsync(
             ApiRequest.Get(ApiPath.Transaction(ledger, id) + "/metadata"), SynodJson.Default.MetadataHistory, cancellationToken);
 
-    private Task<IReadOnlyList<ItemResult>> SubmitBatchAsync<T>(
+    private Task<IReadOnlyList<ItemResult>> SubmitEachAsync<T>(
         IReadOnlyList<T> items,
         Func<IReadOnlyList<T>, ApiRequest> request,
         Func<IReadOnlyList<T>, ApiAnswer, IReadOnlyList<ItemResult>> read,
@@ -180,6 +209,10 @@ public sealed partial class SynodClient
             async asked => read(asked, await _sender.SendAsync(request(asked), cancellationToken)),
             _sender.Begin,
             cancellationToken);
+
+    private async Task<IReadOnlyList<ItemResult>> SendBatchAsync(
+        LedgerName ledger, byte[] body, bool isPreview, CancellationToken cancellationToken) => ReadJson(await _sender.SendAsync(
+            ApiRequest.Post(ApiPath.Ledger(ledger) + "/batches") with { Body = body, IsWrite = !isPreview }, cancellationToken));
 
     private static IReadOnlyList<ItemResult> ReadJson(ApiAnswer answer) => answer.Read(WireJson.Default.ItemResults).Results;
 

@@ -79,6 +79,23 @@ public sealed partial class SynodClient : ISynodClient
         return await _sender.AskAsync(request, SynodJson.Default.LedgerDetails, cancellationToken);
     }
 
+    /// <summary>Sets the chart of accounts. Repeating the call is harmless, and completes a change that a failure interrupted.</summary>
+    /// <param name="ledger">The ledger.</param>
+    /// <param name="rules">The first rule that fits an account counts. Without rules, everything is allowed.</param>
+    /// <param name="revision">The revision that was read (409 <c>chart-changed</c> if it has changed); null for any.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    public async Task<ChartDetails> SetChartAsync(
+        LedgerName ledger, IReadOnlyList<ChartRule> rules, int? revision = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(rules);
+        var request = ApiRequest.Put(ApiPath.Ledger(ledger) + "/chart", new ChartRequest(revision, rules), WireJson.Default.ChartRequest);
+        return await _sender.AskAsync(request, SynodJson.Default.ChartDetails, cancellationToken);
+    }
+
+    /// <summary>The chart of accounts.</summary>
+    public async Task<ChartDetails> ReadChartAsync(LedgerName ledger, CancellationToken cancellationToken = default) =>
+        await _sender.AskAsync(ApiRequest.Get(ApiPath.Ledger(ledger) + "/chart"), SynodJson.Default.ChartDetails, cancellationToken);
+
     /// <summary>Erases all metadata that an account or a transaction ever had, for good. Repeating the call is harmless.</summary>
     /// <param name="ledger">The ledger.</param>
     /// <param name="owner">The account or the transaction.</param>

@@ -18,6 +18,7 @@ namespace Synod.Client;
 [JsonSerializable(typeof(LedgerSummary))]
 [JsonSerializable(typeof(IReadOnlyList<LedgerSummary>))]
 [JsonSerializable(typeof(LedgerDetails))]
+[JsonSerializable(typeof(ChartDetails))]
 [JsonSerializable(typeof(ConsortiumDetails))]
 [JsonSerializable(typeof(AccountDetails))]
 [JsonSerializable(typeof(AccountList))]
@@ -88,6 +89,8 @@ public sealed partial class SynodJson : JsonSerializerContext;
 [JsonSerializable(typeof(PostRequest))]
 [JsonSerializable(typeof(ReverseRequest))]
 [JsonSerializable(typeof(MarkRequest))]
+[JsonSerializable(typeof(BatchRequest))]
+[JsonSerializable(typeof(ChartRequest))]
 [JsonSerializable(typeof(ItemResults))]
 internal sealed partial class WireJson : JsonSerializerContext;
 

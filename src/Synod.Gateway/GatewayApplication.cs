@@ -44,6 +44,8 @@ public static class GatewayApplication
         TransactionEndpoints.Map(api);
         JournalEndpoints.Map(api);
         PendingEndpoints.Map(api);
+        BatchEndpoints.Map(api);
+        ChartEndpoints.Map(api);
         MetadataEndpoints.Map(api);
         ErasureEndpoints.Map(api);
         EventEndpoints.Map(api);

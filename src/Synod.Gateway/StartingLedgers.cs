@@ -82,6 +82,11 @@ public sealed partial class StartingLedgers : ILedgerService
         Ledgers.SubmitAsync(ledger, commands, cancellationToken);
 
     /// <inheritdoc/>
+    public ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
+        LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
+        Ledgers.SubmitBatchAsync(ledger, commands, atomic, preview, cancellationToken);
+
+    /// <inheritdoc/>
     public ValueTask<T> AskAsync<T>(LedgerName ledger, ILedgerQuestion<T> question, CancellationToken cancellationToken) =>
         Ledgers.AskAsync(ledger, question, cancellationToken);
 

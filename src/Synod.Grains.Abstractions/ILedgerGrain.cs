@@ -60,6 +60,21 @@ public interface ILedgerGrain : IGrainWithStringKey
     Task<IReadOnlyList<CommandResult>> SubmitAsync(
         [Immutable] IReadOnlyList<Command> commands, CancellationToken cancellationToken);
 
+    /// <summary>
+    /// Opens, submits, posts, voids and reverses. Only this method takes totals, bounds and dates to post at: an older silo
+    /// lacks it, where it would drop such options of <see cref="SubmitAsync"/>. If the batch is refused as a whole, every result is that
+    /// refusal, with its <see cref="Refusal.Item"/>.
+    /// </summary>
+    /// <param name="commands">The items. Without a switch they are independent.</param>
+    /// <param name="atomic">True if all take effect, or none.</param>
+    /// <param name="preview">True to change nothing: an accepted item is <see cref="CommandResult.Previewed"/>.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    [Alias("submit-batch")]
+    [Takes(Right.Write)]
+    Task<IReadOnlyList<CommandResult>> SubmitBatchAsync(
+        [Immutable] IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This ledger takes no batches.");
+
     /// <summary>An account, now or at a past point; null if it does not (or did not yet) exist.</summary>
     /// <exception cref="NotYetException">There is no such block yet, or the time is in the future.</exception>
     [Alias("account")]

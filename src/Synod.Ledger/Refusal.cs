@@ -13,6 +13,9 @@ public sealed record Refusal(RefusalCode Code, string Detail)
 
     /// <summary>True if the answer may change once the holds are settled.</summary>
     public bool MayPass => Held is not null;
+
+    /// <summary>If a whole batch is refused: the number of the item at fault, from 0. Otherwise null.</summary>
+    public int? Item { get; init; }
 }
 
 /// <summary>The ledger's rules, named as in the API's problem types (docs/api.md).</summary>
@@ -116,4 +119,22 @@ public enum RefusalCode
 
     /// <summary>A refund would take effect on an earlier day of the ledger than the transaction that it refunds.</summary>
     EffectiveBeforeOriginal,
+
+    /// <summary>The transaction would leave an account outside the bounds that it names.</summary>
+    OutOfBounds,
+
+    /// <summary>The chart of accounts does not allow the account, or the transfer.</summary>
+    AgainstChart,
+
+    /// <summary>The chart of accounts was changed since the client read it.</summary>
+    ChartChanged,
+
+    /// <summary>The items of an atomic batch, or of a preview, are not all for one shard.</summary>
+    BatchApart,
+
+    /// <summary>The entries of an atomic batch, or of a preview, do not fit in one block.</summary>
+    TooLarge,
+
+    /// <summary>The books are not closed for the date, so its balances may still change.</summary>
+    BooksOpen,
 }

@@ -23,6 +23,7 @@ public static class BugCatalog
         .. GatheringBugs.All,
         .. SumBugs.All,
         .. BookkeepingBugs.All,
+        .. RuleBugs.All,
         .. CopyBugs.All,
     ];
 

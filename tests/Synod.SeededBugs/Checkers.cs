@@ -45,6 +45,9 @@ public static class Checkers
     /// <summary>A balance at a date is the sum of the entries effective before it, and the balances of all shards sum to zero.</summary>
     public const string PastAddsUp = "past adds up";
 
+    /// <summary>Atomic batches, previews, totals, bounds and the chart do what they promise, and a mark needs no newer format.</summary>
+    public const string RulesHold = "rules hold";
+
     /// <summary>Reservations last as long as they should, whatever the clock shows.</summary>
     public const string HoldsEndInTime = "holds end in time";
 
@@ -74,7 +77,7 @@ public static class Checkers
     [
         OneValueASlot, VotesNeverGoBack, AnswersAreDurable, OneValueABallot, SlotsFollowEachOther, ChosenPrefix, PastIsFinal,
         IndexFollowsTheChain, ChainAudits,
-        BooksBalance, AcknowledgedOnce, ReceiptsVerify, Linearizable, PastAddsUp, HoldsEndInTime, MemoryEqualsDisk,
+        BooksBalance, AcknowledgedOnce, ReceiptsVerify, Linearizable, PastAddsUp, RulesHold, HoldsEndInTime, MemoryEqualsDisk,
         Progress, FailsOver, DoesNotFlap, DemotesFew, NoCrash, Deterministic,
     ];
 }

@@ -21,6 +21,7 @@ public sealed class Simulation : IDisposable
     private static readonly TimeSpan LivenessLimit = TimeSpan.FromMinutes(1);
 
     private static readonly TimeSpan HoldsLimit = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan RulesLimit = TimeSpan.FromSeconds(20);
 
     private readonly RunOptions _options;
     private readonly World _world;
@@ -136,6 +137,7 @@ public sealed class Simulation : IDisposable
             }
 
             SumWhilePaying();
+            UseRules();
         }
     }
 
@@ -329,6 +331,28 @@ public sealed class Simulation : IDisposable
         }
 
         Client NewClientOfGroup() => new(_world, _deployment, ++_clients, [group], calls, _receipts);
+    }
+
+    // The last phase, since its chart and its closings concern all accounts. It loses no store, as a minority may be lost already.
+    private void UseRules()
+    {
+        if (_topology.ChangesSets || _options.Seed % 3 != 0 || _world.Failure is not null)
+        {
+            return;
+        }
+
+        var client = NewClient();
+        var nemesis = new Nemesis(_world, _deployment);
+        _deployment.Afflict(_faults with { LostStores = 0 });
+        nemesis.Begin();
+        client.RunRules();
+        _world.RunUntil(() => client.IsDone, _world.Now + RulesLimit);
+        nemesis.End();
+        _deployment.Heal();
+        client.StayWithOneServer();
+        Require(() => client.IsDone, "Batches, previews or a chart are not answered although all is well.");
+        Require(() => _deployment.Ledger.FindLeftover() is null, "A leg is held for ever although all is well.");
+        Rest("after the rules");
     }
 
     private void Rest(string when)

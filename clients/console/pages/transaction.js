@@ -120,6 +120,7 @@ function details({ ledger: { name: ledger }, id, signal }, shown) {
       shown.effectiveAt && fact('Effective', date(shown.effectiveAt)),
       fact('Recorded', time(shown.timestamp)),
       resolution ? fact('Ended', time(resolution.timestamp)) : shown.expiresAt && fact('Expires', time(shown.expiresAt)),
+      terms(shown, shown.postAt, assets),
       shown.reference && fact('Reference', shown.reference),
       shown.partOf && fact('Part of', to(shown.partOf)),
       shown.reverses && fact('Reverses', to(shown.reverses)),
@@ -160,6 +161,24 @@ function receipt(ledger, shown, { subject, legs }, file) {
         h('code', 'synod receipt verify'), '.')),
     way(subject));
 }
+
+/**
+ * The facts of a transaction's total, its bounds, and the date at which it is posted.
+ * @param {Api.Transaction | Entry} transaction
+ * @param {string | null | undefined} postAt
+ * @param {string[] | null | undefined} assets
+ */
+export const terms = ({ transfers = [], total, bounds }, postAt, assets) => [
+  postAt && fact('Posts at', time(postAt)),
+  total ? fact('Total', amount(total, assets?.[0])) : null,
+  (bounds ?? []).flatMap(({ account, atLeast = null, atMost = null }) => {
+    const asset = assets?.[transfers.findIndex(({ debit, credit }) => [debit, credit].includes(account))];
+    return [
+      atLeast !== null && fact('At least', amount(atLeast, asset), ` on ${account}`),
+      atMost !== null && fact('At most', amount(atMost, asset), ` on ${account}`),
+    ];
+  }),
+];
 
 /** @param {Part} part */
 export const signature = ({ origin, height, keyId, root }) => h('dl.facts',

@@ -4,6 +4,7 @@
 import { readKeys } from '../../verify/proof.js';
 import { splitParts } from '../../verify/text.js';
 import { Kind, ProofError, verifyReceipt, verifyStatement } from '../../verify/verify.js';
+import { balanceOf } from '../claims.js';
 import { dropZone, fact, form, h, later, put } from '../dom.js';
 import { amount, date, keyName, time, timeOf } from '../format.js';
 import { paper } from '../paper.js';
@@ -11,7 +12,7 @@ import { table } from '../table.js';
 import { canVerify, keysOf, sentence, trustKeys } from '../trust.js';
 import { provenance, verified, verifying } from '../verdict.js';
 import { way } from '../way.js';
-import { signature } from './transaction.js';
+import { signature, terms } from './transaction.js';
 
 const MAGIC = 'c2sp.org/tlog-proof';
 const MOST_BYTES = 17 << 20;
@@ -95,17 +96,23 @@ async function check({ name: ledger, timeZone }, file) {
 
 /** @param {import('../../verify/types.js').Receipt} proven */
 function receipt({ subject, decision, versions }) {
-  const { kind, id, timestamp, effectiveAt } = subject.entry;
+  const { kind, id, timestamp, effectiveAt, postAt, asset, before = 0n, chart } = subject.entry;
+  const isBalance = kind === Kind.closedBalanceStated;
   const { transfers = [], reference } = subject.entry.transfers ? subject.entry : (versions[0] ?? subject).entry;
   const assets = decision?.entry.agreement?.assets;
   return h('div.columns',
     h('section',
-      h('h2', kind in EVENTS ? `The transaction ${id} ${EVENTS[kind]}` : `An entry of kind ${kind}, which moves no money`),
+      h('h2', kind in EVENTS ? `The transaction ${id} ${EVENTS[kind]}`
+        : isBalance ? `The balance of ${id} in closed books`
+          : chart ? 'The chart of accounts was set' : `An entry of kind ${kind}, which moves no money`),
+      chart && h('pre', chart),
       kind in EVENTS && transfers.length > 0 && table('table.transfers', [
         ['Debit', 'name', i => transfers[i].debit], ['Credit', '', i => transfers[i].credit],
         ['Amount', 'number', i => amount(transfers[i].amount, assets?.[i])],
       ], [...transfers.keys()]),
       h('dl.facts', fact('Recorded', time(timeOf(timestamp))), effectiveAt !== undefined && fact('Effective', date(timeOf(effectiveAt))),
+        isBalance && [fact('Balance', amount(balanceOf(subject.entry), asset)), fact('Before', time(timeOf(before)))],
+        terms(subject.entry, postAt ? timeOf(postAt) : null, assets),
         reference && fact('Reference', reference)),
       signature(subject)),
     way(subject));

@@ -25,6 +25,8 @@ promise('every kind of transaction verifies, on one shard and across shards', as
     await open.send('POST', `${at}/less/post`, { amounts: ['400'], effectiveAt: '2025-02-01' });
     await open.send('POST', `${at}/parted/post`, { id: 'last-part' });
     await open.send('DELETE', `${at}/erased/metadata`);
+    await pay('capped', '1', { pending: { postAt: '2099-01-01' }, bounds: [{ account: 'ada', atLeast: '0', atMost: '9000' }] });
+    has(await read(page, `${at}/capped`), 'Verified in this browser', 'Posts at', 'At most 90.00 EUR on ada');
     for (const id of ['a%2Fb', 'refund', 'voided', 'less', 'parted', 'last-part', 'erased']) {
       has(await read(page, `${at}/${id}`), 'Verified in this browser');
     }
@@ -32,6 +34,15 @@ promise('every kind of transaction verifies, on one shard and across shards', as
     assert.equal((await settled(page)).includes('1 other shard'), shards > 1);
     has(await read(page, `/ledgers/${name}/accounts/ada/statement`), 'Statement verified in this browser', 'Balance 38.00 EUR');
   }
+});
+
+promise('the receipt of a closed balance is read', async ({ visit }) => {
+  const [pay, page] = [await newLedger('closed'), await visit(open)];
+  await pay('old', '1234', { effectiveAt: '2020-01-31' });
+  await open.send('PUT', '/ledgers/closed/closed', { before: '2020-02' });
+  await read(page, '/ledgers/closed/verify');
+  await drop(page, 'ada.receipt', await open.send('PUT', '/ledgers/closed/accounts/ada/proof/2020-01'));
+  has(await settled(page), 'Genuine', 'The balance of ada in closed books', 'Balance 12.34 EUR');
 });
 
 promise('a first visit is not called verified, and a later one continues it', async ({ visit }) => {
@@ -52,6 +63,9 @@ promise('a service that lies about a transaction is named', async ({ visit, fron
     ['"status":"posted"', '"status":"voided"', 'Status voided posted'],
     ['ORD-TODAY', 'ORD-1', 'Reference ORD-1 ORD-TODAY'],
     ['Tulips', 'Roses', 'Metadata'],
+    ['"status"', '"total":"7","status"', 'Total 7'],
+    ['"status"', '"bounds":[{"account":"bank","atMost":"7"}],"status"', 'Bounds bank ..7'],
+    ['"status"', '"postAt":"2099-01-01T00:00:00.000000Z","status"', 'Posts at 2099'],
     [/"effectiveAt":"\d{4}/, '"effectiveAt":"1999', 'Effective 1999'],
   ];
   for (const [truth, lie, named] of lies) {

@@ -10,12 +10,12 @@ internal sealed class AccountAssets(CommandSession session)
 
     private readonly Dictionary<AccountId, Asset> _known = [];
 
-    /// <summary>An account's asset.</summary>
+    /// <summary>An account's asset, or the one that the chart would open it with.</summary>
     public async Task<Asset> OfAsync(AccountId id, CancellationToken cancellationToken)
     {
         if (!_known.TryGetValue(id, out var asset))
         {
-            asset = (await session.Client.ReadAccountAsync(session.Ledger, id, cancellationToken: cancellationToken)).Asset;
+            asset = await ReadAsync(id, cancellationToken);
             _known.Add(id, asset);
         }
 
@@ -41,6 +41,36 @@ internal sealed class AccountAssets(CommandSession session)
             return [.. transfers.Select(transfer => _known[transfer.Debit])];
         }
         catch (Exception exception) when (exception is SynodException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<Asset> ReadAsync(AccountId id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await session.Client.ReadAccountAsync(session.Ledger, id, cancellationToken: cancellationToken)).Asset;
+        }
+        catch (SynodProblemException missing) when (missing.Problem.Code == "account-not-found")
+        {
+            if ((await ReadChartAsync(cancellationToken))?.RuleOf(id)?.Asset is { } asset)
+            {
+                return asset;
+            }
+
+            throw;
+        }
+    }
+
+    // Null if the service is older than charts, or the key may not read the whole ledger.
+    private async Task<Chart?> ReadChartAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return Chart.Create(0, (await session.Client.ReadChartAsync(session.Ledger, cancellationToken)).Rules);
+        }
+        catch (SynodProblemException e) when (e.Status is 403 or 404)
         {
             return null;
         }

@@ -12,6 +12,8 @@ namespace Synod.Cli;
 [JsonSerializable(typeof(SuggestReport))]
 [JsonSerializable(typeof(UndoReport))]
 [JsonSerializable(typeof(ReceiptFile))]
+[JsonSerializable(typeof(BalanceReceiptFile))]
+[JsonSerializable(typeof(BatchReport))]
 [JsonSerializable(typeof(ReceiptReport))]
 [JsonSerializable(typeof(SavedStatement))]
 [JsonSerializable(typeof(SavedCheckpoint))]
@@ -41,6 +43,9 @@ internal sealed record SuggestReport(
 
 /// <summary>A receipt that was fetched.</summary>
 internal sealed record ReceiptFile(string Transaction, string? File, string Receipt);
+
+/// <summary>The receipt of a closed balance, and where it was written.</summary>
+internal sealed record BalanceReceiptFile(string Account, string? File, string Receipt);
 
 /// <summary>The contents of a verified receipt; for a transaction across shards with the legs of the other shards.</summary>
 internal sealed record ReceiptReport(

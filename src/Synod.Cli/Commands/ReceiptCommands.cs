@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using Synod.Client;
 using Synod.Hosting;
@@ -11,6 +12,7 @@ internal static class ReceiptCommands
     public static Command Build(CommonOptions options) => new("receipt", "Get and verify receipts.")
     {
         BuildGet(options),
+        BuildBalance(options),
         BuildVerify(options),
     };
 
@@ -35,6 +37,25 @@ internal static class ReceiptCommands
             });
             session.Output.Result(new ReceiptFile(session.Get(id).Value, file, receipt), CliJson.Default.ReceiptFile, _ =>
                 session.Host.Out.Write(file is null ? receipt : $"The receipt of {session.Get(id)} is in {file}.\n"));
+        });
+    }
+
+    private static Command BuildBalance(CommonOptions options)
+    {
+        var id = Parsed.Argument("ACCOUNT", "The account.", AccountId.Parse);
+        var month = Parsed.Required("--month", "MONTH", "A month whose books are closed, such as 2026-01.", text =>
+            DateOnly.TryParseExact(text, "yyyy-MM", CultureInfo.InvariantCulture, DateTimeStyles.None, out var first)
+                ? first
+                : throw new FormatException("A month is written like 2026-01."));
+        var output = ProofFiles.OutputOption();
+        var command = new Command("balance", "Get the receipt of a balance at a closed month's end.") { id, options.Ledger, month, output };
+        return options.Online(command).Does(options, async session =>
+        {
+            var account = session.Get(id);
+            var (file, receipt) = await ProofFiles.SaveAsync(session, output, [], async () =>
+                await session.Client.ProveClosedBalanceAsync(session.Ledger, account, session.Get(month), session.Cancel));
+            session.Output.Result(new BalanceReceiptFile(account.Value, file, receipt), CliJson.Default.BalanceReceiptFile, _ =>
+                session.Host.Out.Write(file is null ? receipt : $"The receipt of the balance of {account} is in {file}.\n"));
         });
     }
 
@@ -155,6 +176,8 @@ internal static class ReceiptText
             proof.Checkpoint.TreeSize,
             entry.Timestamp.ToString(),
             Says(entry) + (entry.Additions?.EffectiveAt is { } date ? $", with effect from {date}" : "")
+                + (entry.Additions?.Total is { } total ? $", with a total of {total}" : "")
+                + string.Concat(entry.Additions?.Bounds?.Select(bound => $", within {TypedBound.TextOf(bound)}") ?? [])
                 + (entry.Additions?.IsPastOverdraft == true ? ", and no overdrafts were asked" : ""),
             [.. TransfersOf(entry).Select(t => new TransferReport(t.Debit.Value, t.Credit.Value, t.Amount.ToString()))],
             SignersOf(proof),
@@ -175,6 +198,7 @@ internal static class ReceiptText
         TransactionPosted { Additions.Capture: { } capture } posted =>
             $"transaction {posted.Id} was posted, a part of the reservation {capture.Reservation}",
         TransactionPosted posted => $"transaction {posted.Id} was posted",
+        TransactionReserved { Additions.PostAt: { } date } reserved => $"transaction {reserved.Id} was reserved, to be posted at {date}",
         TransactionReserved reserved =>
             $"transaction {reserved.Id} was reserved {(reserved.Expiry is { } expiry ? $"until {expiry}" : "without end")}"
             + (reserved.Original is { } original ? $", as a refund of {original}" : ""),
@@ -191,6 +215,9 @@ internal static class ReceiptText
             + $"{changed.Overdraft}, revision {changed.Revision}",
         BooksClosed closed => $"the books were closed before {closed.Before}",
         SettingChanged changed => $"the setting {changed.Name} was changed",
+        ChartSet set => $"the chart of accounts was set: revision {set.Chart.Revision}",
+        ClosedBalanceStated stated =>
+            $"account {stated.Id} had {Texts.Money(stated.Balance, stated.Asset)} in the closed books before {stated.Before}",
         BalanceStated stated => $"account {stated.Id} had {Texts.Money(stated.Totals.Balance(stated.NormalSide), stated.Asset)}",
         AccountOpened opened => $"account {opened.Id} was opened: {opened.Asset}, {Texts.Side(opened.NormalSide)}, "
             + $"overdraft {opened.Overdraft}",

@@ -37,6 +37,9 @@ internal static class TransactionCommands
             ("time", calendar.Show(transaction.Timestamp)),
             ("effective", transaction.EffectiveAt == transaction.Timestamp ? null : calendar.Show(transaction.EffectiveAt)),
             ("expires", calendar.Show(transaction.ExpiresAt)),
+            ("posts at", calendar.Show(transaction.PostAt)),
+            ("total", transaction.Total is not { } total ? null : moved is null ? $"{total}" : Texts.Money(total.Value, moved[0])),
+            .. (transaction.Bounds ?? []).Select(bound => ("bound", (string?)$"{TypedBound.TextOf(bound)} in minor units")),
             ("reverses", transaction.Reverses?.Value),
             ("belongs to", transaction.OriginalReference is { Length: > 0 } original ? original : null),
             ("part of", transaction.PartOf?.Value),
@@ -80,18 +83,26 @@ internal static class TransactionCommands
         var effective = TypedDate.EffectiveOption();
         var part = Parsed.Option<TransactionId?>(
             "--id", "ID", "Make a transaction of its own of this name; the rest stays reserved.", text => TransactionId.Parse(text));
-        var command = new Command("post", "Post a reservation, in full or in part.") { id, options.Ledger, part, amounts, effective };
+        var total = AmountsOption.Create("--total", "Post this sum of a reservation that has a total, from its transfers in order.", 1);
+        var command = new Command("post", "Post a reservation, in full or in part.")
+        {
+            id, options.Ledger, part, amounts, total, effective,
+        };
         return options.Online(command)
             .Does(options, async session =>
             {
                 var assets = new AccountAssets(session);
                 var (reservation, date) = (session.Get(id), await TypedDate.InAsync(session, session.Get(effective)));
                 var posted = await PartAsync(session, assets, reservation, session.Get(amounts));
+                Amount? sum = session.Get(total) is not [var typed] ? null
+                    : posted is not null ? throw CliException.Usage("Name only one of --amounts and --total.")
+                    : typed.Minor
+                        ?? typed.Of(await assets.OfAsync((await TransfersOfAsync(session, reservation))[0].Debit, session.Cancel));
                 var written = session.Get(part) is { } made
                     ? await session.Client.CaptureAsync(
-                        session.Ledger, new CapturePending(made, reservation, posted) { EffectiveAt = date }, session.Cancel)
+                        session.Ledger, new CapturePending(made, reservation, posted) { EffectiveAt = date, Total = sum }, session.Cancel)
                     : await session.Client.PostAsync(
-                        session.Ledger, new PostPending(reservation, posted) { EffectiveAt = date }, session.Cancel);
+                        session.Ledger, new PostPending(reservation, posted) { EffectiveAt = date, Total = sum }, session.Cancel);
                 await ShowAsync(session, assets, written.Value, written.IsNew);
             });
     }
@@ -110,7 +121,7 @@ internal static class TransactionCommands
             return [.. typed.Select(amount => amount.Minor!.Value)];
         }
 
-        var transfers = (await session.Client.ReadTransactionAsync(session.Ledger, id, local: false, session.Cancel)).Transfers;
+        var transfers = await TransfersOfAsync(session, id);
         if (transfers.Count != typed.Length)
         {
             var plural = transfers.Count == 1 ? "" : "s";
@@ -125,6 +136,9 @@ internal static class TransactionCommands
 
         return part;
     }
+
+    private static async Task<IReadOnlyList<Transfer>> TransfersOfAsync(CommandSession session, TransactionId id) =>
+        (await session.Client.ReadTransactionAsync(session.Ledger, id, local: false, session.Cancel)).Transfers;
 
     private static Command BuildVoid(CommonOptions options)
     {

@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Synod.Cli;
 
-/// <summary><c>synod transfer</c>: one transaction of one transfer.</summary>
+/// <summary><c>synod transfer</c>: one transaction that credits one account.</summary>
 internal static class TransferCommand
 {
     public static Command Build(CommonOptions options)
@@ -18,11 +18,12 @@ internal static class TransferCommand
         var effective = TypedDate.EffectiveOption();
         var metadata = MetadataOption.Create();
         var pastOverdraft = TransactionCommands.PastOverdraftOption();
+        var (terms, preview) = (new TransferTerms(), BatchCommand.PreviewOption());
         var command = new Command("transfer", "Move an amount from one account to another, or reserve it.")
         {
             options.Ledger, debit, credit, id, pending, effective, pastOverdraft, reference, metadata,
         };
-        foreach (var option in amount.Options)
+        foreach (var option in amount.Options.Concat(terms.Options).Append(preview))
         {
             command.Options.Add(option);
         }
@@ -52,8 +53,16 @@ internal static class TransferCommand
                 PastOverdraft = session.Get(pastOverdraft),
                 Formulas = formulas,
             };
+            transaction = await terms.AddToAsync(transaction, session, assets);
+            if (session.Get(preview))
+            {
+                return BatchCommand.Show(session, await session.Client.SubmitBatchAsync(
+                    session.Ledger, [transaction], atomic: false, preview: true, session.Cancel));
+            }
+
             var written = await session.Client.SubmitAsync(session.Ledger, transaction, session.Cancel);
             await TransactionCommands.ShowAsync(session, assets, written.Value, written.IsNew);
+            return ExitCode.Ok;
         });
     }
 
@@ -128,5 +137,51 @@ internal sealed class TransferAmount
         TypedAmount? One(Option<TypedAmount[]> option) => session.Get(option) is [var typed, ..] ? typed : null;
 
         async Task<Amount> MinorAsync(TypedAmount typed) => typed.Minor ?? typed.Of(await assets.OfAsync(debit, session.Cancel));
+    }
+}
+
+/// <summary>The options for a transfer's total, its bounds, and the date at which it is posted.</summary>
+internal sealed class TransferTerms
+{
+    private readonly Option<AccountId[]> _first = Parsed.Options(
+        "--debit-first", "ACCOUNT", "Take what this account has available first, and the rest from --debit. Repeatable.", AccountId.Parse);
+
+    private readonly Option<TypedBound[]> _bounds = Parsed.Options(
+        "--bound", "ACCOUNT=LEAST..MOST", "Refuse it unless the account stays within this, such as ada=..150.00.", TypedBound.Parse);
+
+    private readonly Option<TypedDate?> _postAt = Parsed.Option<TypedDate?>(
+        "--post-at", "DATE", "Reserve now, and let the ledger post it at this time or day.", TypedDate.Parse);
+
+    /// <summary>Its options.</summary>
+    public IEnumerable<Option> Options => [_first, _bounds, _postAt];
+
+    /// <summary>Adds the terms to a transaction of one transfer.</summary>
+    public async Task<SubmitTransaction> AddToAsync(SubmitTransaction plain, CommandSession session, AccountAssets assets)
+    {
+        var (transaction, (debit, credit, amount)) = (plain, plain.Transfers[0]);
+        if (session.Get(_first) is [_, ..] first)
+        {
+            transaction = transaction with
+            {
+                Transfers = [.. first.Append(debit).Select(account => new Transfer(account, credit, Amount.Zero))],
+                Total = plain.Formulas is null ? amount : throw CliException.Usage("--debit-first needs --amount."),
+            };
+        }
+
+        foreach (var (account, least, most) in session.Get(_bounds) ?? [])
+        {
+            var bound = new Bound(account, await MinorAsync(least, account), await MinorAsync(most, account));
+            transaction = transaction with { Bounds = [.. transaction.Bounds ?? [], bound] };
+        }
+
+        if (await TypedDate.InAsync(session, session.Get(_postAt)) is { } date)
+        {
+            transaction = transaction with { Pending = plain.Pending.GetValueOrDefault() with { PostAt = date } };
+        }
+
+        return transaction != plain && CommandSyntax.Problem(transaction) is { } problem ? throw CliException.Usage(problem) : transaction;
+
+        async Task<Amount?> MinorAsync(TypedAmount? typed, AccountId account) =>
+            typed is null ? null : typed.Minor ?? typed.Of(await assets.OfAsync(account, session.Cancel));
     }
 }

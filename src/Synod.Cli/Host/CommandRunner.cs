@@ -103,7 +103,8 @@ internal static class CommandRunner
         }
     }
 
-    private static ExitCode CodeOf(int status) => status switch
+    /// <summary>The exit code for the status of a problem.</summary>
+    public static ExitCode CodeOf(int status) => status switch
     {
         429 => ExitCode.Unavailable,
         504 => ExitCode.OutcomeUnknown,

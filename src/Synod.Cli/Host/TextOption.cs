@@ -74,6 +74,15 @@ internal static class Parsed
             : throw new FormatException($"{subject} {string.Join(", ", known[..^1])} or {known[^1]}.");
     }
 
+    /// <summary>An option that may be repeated.</summary>
+    public static Option<T[]> Options<T>(string name, string helpName, string description, Func<string, T> parse) => new(name)
+    {
+        Description = description,
+        HelpName = helpName,
+        Arity = ArgumentArity.OneOrMore,
+        CustomParser = result => [.. result.Tokens.Select(token => Read(result, token.Value, parse))],
+    };
+
     public static Argument<T> Argument<T>(string name, string description, Func<string, T> parse) => new(name)
     {
         Description = description,

@@ -82,3 +82,9 @@ public sealed record ErasureDetails(int Entries, IReadOnlyList<int> MissingAccep
     /// <summary>A sentence about each retired acceptor that the erasure did not reach; null for none.</summary>
     public IReadOnlyList<string>? RetiredAcceptors { get; init; }
 }
+
+/// <summary>A ledger's chart of accounts.</summary>
+/// <param name="Revision">Rises with each change, from 0.</param>
+/// <param name="Complete">False while the shards have different charts. Setting the same rules again completes the change.</param>
+/// <param name="Rules">The first rule that fits an account counts. Without rules, everything is allowed.</param>
+public sealed record ChartDetails(int Revision, bool Complete, IReadOnlyList<ChartRule> Rules);

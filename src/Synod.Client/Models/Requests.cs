@@ -28,7 +28,7 @@ internal sealed record AccountRequest(AccountId Id, Asset Asset, NormalSide Norm
 
 internal sealed record ChangeRequest(Overdraft? Overdraft, AccountStatus? Status, Metadata? Metadata, int? Revision);
 
-internal readonly record struct TransferRequest(AccountId Debit, AccountId Credit, RequestedAmount Amount);
+internal readonly record struct TransferRequest(AccountId Debit, AccountId Credit, RequestedAmount? Amount);
 
 internal sealed record TransactionRequest(
     TransactionId Id,
@@ -37,7 +37,9 @@ internal sealed record TransactionRequest(
     Metadata? Metadata,
     string? Reference,
     Timestamp? EffectiveAt,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool PastOverdraft)
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool PastOverdraft,
+    Amount? Total,
+    IReadOnlyList<Bound>? Bounds)
 {
     public static TransactionRequest From(SubmitTransaction command)
     {
@@ -52,15 +54,22 @@ internal sealed record TransactionRequest(
         return new(
             command.Id,
             TransfersOf(command),
-            command.Pending is { } terms ? new PendingRequest(terms.TimeoutSeconds) : null,
+            PendingRequest.From(command.Pending),
             AccountRequest.NoneAsNull(command.Metadata),
             ReferenceOrNull(command.Reference),
             command.EffectiveAt,
-            command.PastOverdraft);
+            command.PastOverdraft,
+            command.Total,
+            command.Bounds);
     }
 
     private static TransferRequest[] TransfersOf(SubmitTransaction command)
     {
+        if (command.Total is not null)
+        {
+            return [.. command.Transfers.Select(transfer => new TransferRequest(transfer.Debit, transfer.Credit, null))];
+        }
+
         var transfers = new TransferRequest[command.Transfers.Count];
         for (var i = 0; i < transfers.Length; i++)
         {
@@ -79,9 +88,15 @@ internal sealed record TransactionRequest(
     public static string? ReferenceOrNull(Reference reference) => reference.Value.Length == 0 ? null : reference.Value;
 }
 
-internal sealed record PendingRequest(long? Timeout);
+internal sealed record PendingRequest(long? Timeout, Timestamp? PostAt)
+{
+    public static PendingRequest? From(PendingTerms? pending) => pending is { } terms ? new(terms.TimeoutSeconds, terms.PostAt) : null;
+}
 
-internal sealed record PostRequest(TransactionId? Id, IReadOnlyList<Amount>? Amounts, Timestamp? EffectiveAt);
+internal sealed record PostRequest(
+    TransactionId? Id, IReadOnlyList<Amount>? Amounts, Timestamp? EffectiveAt, Amount? Total, TransactionId? Transaction = null);
+
+internal sealed record VoidRequest(TransactionId Transaction);
 
 internal sealed record ReverseRequest(
     TransactionId Id,
@@ -90,7 +105,35 @@ internal sealed record ReverseRequest(
     Timestamp? EffectiveAt,
     IReadOnlyList<Amount>? Amounts,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool PastOverdraft,
-    PendingRequest? Pending);
+    PendingRequest? Pending,
+    TransactionId? Transaction = null)
+{
+    public static ReverseRequest From(ReverseTransaction reversal) => new(
+        reversal.Id, TransactionRequest.ReferenceOrNull(reversal.Reference), AccountRequest.NoneAsNull(reversal.Metadata),
+        reversal.EffectiveAt, reversal.Amounts, reversal.PastOverdraft, PendingRequest.From(reversal.Pending));
+}
+
+internal sealed record BatchRequest(bool Atomic, bool Preview, IReadOnlyList<ItemRequest> Items);
+
+internal sealed record ItemRequest(
+    AccountRequest? Open = null, TransactionRequest? Submit = null, PostRequest? Post = null, VoidRequest? Void = null,
+    ReverseRequest? Reverse = null)
+{
+    public static ItemRequest From(Command command) => command switch
+    {
+        OpenAccount open => new(Open: AccountRequest.From(open)),
+        SubmitTransaction submit => new(Submit: TransactionRequest.From(submit)),
+        PostPending post => new(Post: new(null, post.Amounts, post.EffectiveAt, post.Total, post.Id)),
+        CapturePending part => new(Post: new(part.Id, part.Amounts, part.EffectiveAt, part.Total, part.Reservation)),
+        VoidPending cancel => new(Void: new(cancel.Id)),
+        ReverseTransaction reversal => new(Reverse: ReverseRequest.From(reversal) with { Transaction = reversal.Reverses }),
+
+        // The service refuses an empty item, and says which kinds there are.
+        _ => new(),
+    };
+}
+
+internal sealed record ChartRequest(int? Revision, IReadOnlyList<ChartRule> Rules);
 
 internal sealed record MarkRequest(Dictionary<string, string?> Metadata, int? Revision)
 {

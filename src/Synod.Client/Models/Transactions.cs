@@ -53,6 +53,18 @@ public sealed record TransactionDetails(
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<AccountBalance>? Balances { get; init; }
+
+    /// <summary>The sum that its amounts were computed from.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Amount? Total { get; init; }
+
+    /// <summary>The ranges in which it left some of its accounts.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Bound>? Bounds { get; init; }
+
+    /// <summary>When the reservation is posted by itself.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Timestamp? PostAt { get; init; }
 }
 
 /// <summary>A page of transactions.</summary>
@@ -119,9 +131,17 @@ public sealed record Written<T>(bool IsNew, T Value);
 public sealed record ItemResult(
     string? Id, int Status, int? Shard = null, ulong? Height = null, ulong? Index = null, Problem? Problem = null)
 {
-    /// <summary>True if the item is in the chain, by this request or an earlier one.</summary>
+    /// <summary>True if the item is in the chain, by this request or an earlier one; in a preview, if it would be.</summary>
     [JsonIgnore]
     public bool IsDone => Status is 200 or 201;
+
+    /// <summary>In a preview of a new item: the amounts that it would post or reserve. Otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Transfer>? Transfers { get; init; }
+
+    /// <summary>In a preview of a new item: its accounts on its home shard, as they would be after it. Otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<AccountBalance>? Balances { get; init; }
 }
 
 /// <summary>The results of a batch, as the API wraps them.</summary>

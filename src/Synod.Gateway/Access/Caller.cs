@@ -96,10 +96,24 @@ internal sealed class Caller(string name, ValueList<Permission> may, bool hasTok
             RequireFor(transactions.SelectMany(t => t.Transfers).Select(transfer => transfer.Debit.Value), Right.Debit, ledger);
             RequireFor(transactions.SelectMany(t => t.Transfers).Select(transfer => transfer.Credit.Value), Right.Credit, ledger);
 
-            // An amount computed as a share of a balance reveals that balance.
-            RequireFor(
-                transactions.SelectMany(t => (IEnumerable<Formula>?)t.Formulas ?? []).Select(formula => formula.Of.Value),
-                Right.Read, ledger);
+            // A formula or a bound reveals the balance that it reads.
+            RequireFor(transactions.SelectMany(t => t.AccountsRead()).Select(account => account.Value), Right.Read, ledger);
+        }
+    }
+
+    /// <summary>Requires for each item of a batch the permissions of its own route.</summary>
+    public void RequireForItems(LedgerName ledger, IReadOnlyList<Command> items)
+    {
+        if (items is IReadOnlyList<SubmitTransaction> transactions)
+        {
+            Require(ledger, transactions);
+            return;
+        }
+
+        Require(Right.Write, ledger);
+        if (items.Any(item => item is SubmitTransaction { PastOverdraft: true } or ReverseTransaction { PastOverdraft: true }))
+        {
+            Require(Right.PastOverdraft, ledger);
         }
     }
 }

@@ -23,7 +23,11 @@ internal static class AccountEndpoints
                     + "in order: 201 if all are new, 200 if some were repeats, else 207.",
                 Body = typeof(AccountRequestBody),
                 TakesMany = true,
-                Problems = [ProblemType.LedgerNotFound, ProblemType.AccountConflict, ProblemType.ShardFull, ProblemType.OutcomeUnknown],
+                Problems =
+                [
+                    ProblemType.LedgerNotFound, ProblemType.AccountConflict, ProblemType.ShardFull, ProblemType.AgainstChart,
+                    ProblemType.OutcomeUnknown,
+                ],
             });
         routes.MapGet("/v1/ledgers/{ledger}/accounts", ReadAsync).Produces<Client.AccountList>().Document(new()
         {

@@ -23,7 +23,8 @@ internal static class Answers
         return HeaderInput.IsKnown(httpContext.Request, tag) ? TypedResults.StatusCode(StatusCodes.Status304NotModified) : null;
     }
 
-    public static IResult Text(string text) => new WholeAnswer(Encoding.UTF8.GetBytes(text), "text/plain; charset=utf-8");
+    public static IResult Text(string text, int status = 200) =>
+        new WholeAnswer(Encoding.UTF8.GetBytes(text), "text/plain; charset=utf-8", status);
 
     /// <summary>True if the client prefers CSV to JSON for a list.</summary>
     public static bool PrefersCsv(HttpContext httpContext)

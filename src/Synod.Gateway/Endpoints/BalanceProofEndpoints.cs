@@ -20,6 +20,7 @@ internal static class BalanceProofEndpoints
             Description = "The receipt of an entry that states the balance. The entry is made now, unless one of today has this balance.",
             Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.NotYours],
         });
+        MapMonths(routes);
         routes.MapGet("/v1/ledgers/{ledger}/accounts/{id}/receipt", ReceiptAsync).Produces<string>(200, "text/plain").Document(new()
         {
             Id = "GetAccountReceipt",
@@ -49,6 +50,41 @@ internal static class BalanceProofEndpoints
             Query = [QueryDoc.Limit, QueryDoc.Cursor],
             Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound],
         });
+    }
+
+    private static void MapMonths(IEndpointRouteBuilder routes)
+    {
+        const string Route = "/v1/ledgers/{ledger}/accounts/{id}/proof/{month}";
+        routes.MapPut(Route, ProveMonthAsync).Produces<string>(201, "text/plain").Produces<string>(200, "text/plain").Document(new()
+        {
+            Id = "ProveClosedBalance",
+            Right = Right.Write,
+            Tag = AccountEndpoints.Tag,
+            Summary = "Proves an account's balance at the end of a closed month, for anyone to verify offline",
+            Description = "The receipt of an entry that states the balance. It is made now, unless there is one under the present key.",
+            Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.BooksOpen, ProblemType.OutcomeUnknown],
+        });
+        routes.MapGet(Route, ProveMonthAsync).Produces<string>(200, "text/plain").Document(new()
+        {
+            Id = "GetClosedBalanceProof",
+            ChecksCaller = true,
+            Tag = AccountEndpoints.Tag,
+            Summary = "Shows the proof of an account's balance at the end of a closed month, if one was made",
+            Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.NotFound, ProblemType.BooksOpen],
+        });
+    }
+
+    private static async Task<IResult> ProveMonthAsync(string ledger, string id, string month, GatewayCall call)
+    {
+        var (name, account, request) = (call.Path.Ledger(ledger), call.Path.Account(id), call.Http.Request);
+        call.Caller.RequireFor([account.Value], Right.Read, name);
+        var proof = await call.SendAsync(new ProveMonth(name, account, call.Path.Month(month), HttpMethods.IsPut(request.Method)));
+        if (proof.IsNew)
+        {
+            call.Http.Response.Headers.Location = $"{request.PathBase}{request.Path}";
+        }
+
+        return Answers.Text(proof.Receipt, proof.IsNew ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
 
     private static async Task<IResult> ReceiptAsync(string ledger, string id, GatewayCall call)

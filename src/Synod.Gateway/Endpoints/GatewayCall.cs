@@ -52,7 +52,7 @@ internal sealed class GatewayCall
         Errors.ThrowIfAny();
 
         // A follower refuses even a command that seems to change nothing, since its copy may be stale.
-        return Options.IsFollower && request is LedgerCommand or AcceptClockCommand
+        return Options.IsFollower && request is LedgerCommand or AcceptClockCommand or ProveMonth { MayState: true }
             ? throw Shard.OnlyFollows
             : _parts.Mediator.Send(request, Http.RequestAborted);
     }

@@ -24,7 +24,7 @@ internal static class PendingEndpoints
                     ProblemType.LedgerNotFound, ProblemType.TransactionNotFound, ProblemType.TransactionConflict, ProblemType.NotPending,
                     ProblemType.AlreadyPosted, ProblemType.AlreadyVoided, ProblemType.AlreadyExpired,
                     ProblemType.AmountExceedsPending, ProblemType.EffectiveInFuture, ProblemType.EffectiveBeforeOriginal,
-                    ProblemType.PeriodClosed, ProblemType.OutcomeUnknown,
+                    ProblemType.PeriodClosed, ProblemType.LedgerConflict, ProblemType.OutcomeUnknown,
                 ],
             });
         routes.MapPost("/v1/ledgers/{ledger}/transactions/{id}/void", VoidAsync)

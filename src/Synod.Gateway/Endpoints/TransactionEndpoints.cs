@@ -39,8 +39,8 @@ internal static class TransactionEndpoints
                     ProblemType.LedgerNotFound, ProblemType.TransactionConflict, ProblemType.UnknownAccount,
                     ProblemType.AssetMismatch, ProblemType.InsufficientFunds, ProblemType.Overflow,
                     ProblemType.NothingToMove, ProblemType.FormulasApart, ProblemType.AccountFrozen, ProblemType.AccountClosed,
-                    ProblemType.EffectiveInFuture, ProblemType.PeriodClosed,
-                    ProblemType.Undecided, ProblemType.OutcomeUnknown,
+                    ProblemType.EffectiveInFuture, ProblemType.PeriodClosed, ProblemType.OutOfBounds, ProblemType.AgainstChart,
+                    ProblemType.ShardFull, ProblemType.LedgerConflict, ProblemType.Undecided, ProblemType.OutcomeUnknown,
                 ],
             });
         routes.MapGet(Route, ListAsync).Produces<TransactionPage>().Document(new()

@@ -8,10 +8,10 @@ namespace Synod.Gateway;
 /// <summary>
 /// An answer that is entirely in memory, sent with its length: for a small one, chunked encoding costs more than the content.
 /// </summary>
-internal sealed class WholeAnswer(ReadOnlyMemory<byte> bytes, string type) : IResult
+internal sealed class WholeAnswer(ReadOnlyMemory<byte> bytes, string type, int status = StatusCodes.Status200OK) : IResult
 {
     public Task ExecuteAsync(HttpContext httpContext) =>
-        SendAsync(httpContext, bytes, type, StatusCodes.Status200OK).AsTask();
+        SendAsync(httpContext, bytes, type, status).AsTask();
 
     /// <summary>Sends an answer, and counts the memory of a large one until it is read.</summary>
     /// <exception cref="ProblemException">It is large and may be refused, and there is no memory left for it.</exception>

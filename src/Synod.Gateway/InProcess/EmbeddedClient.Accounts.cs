@@ -23,7 +23,7 @@ internal sealed partial class EmbeddedClient
 
     public Task<IReadOnlyList<ItemResult>> OpenAccountsAsync(
         LedgerName ledger, IReadOnlyList<OpenAccount> accounts, CancellationToken cancellationToken) =>
-        SubmitBatchAsync(ledger, accounts, asked => asked, (asked, i) => asked[i].Id.Value, cancellationToken);
+        SubmitEachAsync(ledger, accounts, asked => asked, (asked, i) => asked[i].Id.Value, cancellationToken);
 
     public Task<AccountDetails> ChangeAccountAsync(LedgerName ledger, ChangeAccount change, CancellationToken cancellationToken)
     {

@@ -27,6 +27,12 @@ internal sealed partial class EmbeddedClient
     public Task<byte[]> ReadBalanceProofAsync(LedgerName ledger, AccountId id, CancellationToken cancellationToken) =>
         ProveAsync(ledger, id, null, cancellationToken);
 
+    public Task<byte[]> ProveClosedBalanceAsync(LedgerName ledger, AccountId id, DateOnly month, CancellationToken cancellationToken) =>
+        AskAsync(
+            async ledgers => Encoding.UTF8.GetBytes(
+                (await new ProveMonth(ledger, id, month, MayState: true).RunAsync(ledgers, cancellationToken)).Receipt),
+            cancellationToken);
+
     public Task<byte[]> ReadStatementProofAsync(LedgerName ledger, AccountId id, ulong from, CancellationToken cancellationToken) =>
         ProveAsync(ledger, id, from, cancellationToken);
 

@@ -15,13 +15,36 @@ internal sealed partial class EmbeddedClient
     }
 
     public Task<IReadOnlyList<ItemResult>> SubmitManyAsync(
-        LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, CancellationToken cancellationToken) => SubmitBatchAsync(
+        LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, CancellationToken cancellationToken) => SubmitEachAsync(
             ledger, transactions, ColumnsOf,
             (asked, i) => asked is TransactionBatch batch ? batch.IdOf(i).Value : asked[i].Id.Value, cancellationToken);
 
     public Task<IReadOnlyList<ItemResult>> SubmitBulkAsync(
         LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, CancellationToken cancellationToken) =>
         SubmitManyAsync(ledger, transactions, cancellationToken);
+
+    public Task<IReadOnlyList<ItemResult>> SubmitBatchAsync(
+        LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken)
+    {
+        var areTogether = atomic || preview;
+        return RepeatedBatch.SubmitAsync(
+            commands, items => AskAsync(ledgers => RunAsync(ledgers, items), cancellationToken), Begin, cancellationToken,
+            isSettled: _ => areTogether);
+
+        async ValueTask<IReadOnlyList<ItemResult>> RunAsync(ILedgerService ledgers, IReadOnlyList<Command> items)
+        {
+            Submission.CheckCount(items.Count, gateway, areTogether);
+            Failures.ThrowIfMalformed(BatchSyntax.Problem(items));
+            var batch = new SubmitBatch(ledger, items, atomic, preview);
+            var results = await batch.RunAsync(ledgers, cancellationToken);
+            if (areTogether && Outcomes.OfWhole(results) is { } whole)
+            {
+                Failures.Done(whole);
+            }
+
+            return new BatchResults(results, batch.IdOf);
+        }
+    }
 
     public Task<TransactionDetails> ReadTransactionAsync(
         LedgerName ledger, TransactionId id, bool local, CancellationToken cancellationToken) => AskAsync(
@@ -88,14 +111,14 @@ internal sealed partial class EmbeddedClient
             cancellationToken);
     }
 
-    // Shards execute columns fastest. Transactions with computed amounts cannot be put into columns.
+    // Shards execute columns fastest. They are made of bulk bytes here, which lack some options.
     private static IReadOnlyList<SubmitTransaction> ColumnsOf(IReadOnlyList<SubmitTransaction> transactions) =>
-        transactions is TransactionBatch || transactions.Any(transaction => transaction.Formulas is not null)
+        transactions is TransactionBatch || transactions.Any(one => one.Formulas is not null) || ExtendedOptions.AreIn(transactions)
             ? transactions
             : BulkTransactions.ToBatch(transactions);
 
     /// <summary>Submits many commands, each with its own result; a malformed one does not affect the others.</summary>
-    private Task<IReadOnlyList<ItemResult>> SubmitBatchAsync<T>(
+    private Task<IReadOnlyList<ItemResult>> SubmitEachAsync<T>(
         LedgerName ledger, IReadOnlyList<T> commands, Func<IReadOnlyList<T>, IReadOnlyList<Command>> prepare,
         Func<IReadOnlyList<T>, int, string> idOf, CancellationToken cancellationToken)
         where T : Command => RepeatedBatch.SubmitAsync(

@@ -46,6 +46,19 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
         },
         cancellationToken);
 
+    public Task<ChartDetails> SetChartAsync(
+        LedgerName ledger, IReadOnlyList<ChartRule> rules, int? revision, CancellationToken cancellationToken)
+    {
+        Failures.ThrowIfMalformed(
+            revision < 0 ? FieldRules.Revision + "." : rules.Select(rule => rule.Problem()).FirstOrDefault(problem => problem is not null));
+        return AskAsync(
+            async ledgers => Details.Of(await ledgers.AskAsync(ledger, new ChangeChart(rules, revision), cancellationToken)),
+            cancellationToken);
+    }
+
+    public Task<ChartDetails> ReadChartAsync(LedgerName ledger, CancellationToken cancellationToken) =>
+        AskAsync(async ledgers => Details.Of(await ledgers.AskAsync(ledger, new ReadChart(), cancellationToken)), cancellationToken);
+
     public Task<ErasureDetails> EraseMetadataAsync(LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken) => AskAsync(
         async ledgers => await ledgers.EraseMetadataAsync(ledger, owner, cancellationToken) is { } erasure
             ? Details.Of(erasure)

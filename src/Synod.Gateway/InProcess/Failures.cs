@@ -12,7 +12,8 @@ internal static class Failures
     {
         SynodException known => known,
         OutcomeUnknownException => new SynodOutcomeUnknownException(exception.Message, exception),
-        UnavailableException or LedgerNotFoundException or NotYetException => Of(Outcomes.ProblemOf(exception)),
+        UnavailableException or LedgerNotFoundException or NotYetException or RefusedException or ProblemException =>
+            Of(Outcomes.ProblemOf(exception)),
         _ => null,
     };
 
@@ -26,9 +27,16 @@ internal static class Failures
     };
 
     /// <summary>The outcome of one item of a batch.</summary>
-    public static ItemResult Item(string id, CommandResult result) => result is CommandResult.Done { Place: var place }
-        ? new ItemResult(id, Outcomes.StatusOf(result), place.Shard, place.Height, place.Index)
-        : Item(id, Outcomes.ProblemOf(result)!);
+    public static ItemResult Item(string id, CommandResult result) => result switch
+    {
+        CommandResult.Done { Place: var place } => new(id, Outcomes.StatusOf(result), place.Shard, place.Height, place.Index),
+        CommandResult.Previewed preview => new(id, Outcomes.StatusOf(result))
+        {
+            Transfers = preview.Transfers,
+            Balances = [.. preview.Accounts.Select(Details.BalanceOf)],
+        },
+        _ => Item(id, Outcomes.ProblemOf(result)!),
+    };
 
     /// <summary>Refuses a malformed item.</summary>
     public static ItemResult Malformed(string id, string problem) =>
@@ -57,5 +65,6 @@ internal static class Failures
 
     /// <summary>The exception for a problem.</summary>
     public static SynodProblemException Of(Gateway.Problem problem) => new(
-        problem.Type.Status, new Problem(problem.Type.Urn, problem.Type.Title, problem.Type.Status, problem.Detail));
+        problem.Type.Status,
+        new Problem(problem.Type.Urn, problem.Type.Title, problem.Type.Status, problem.Detail) { Item = problem.Item });
 }

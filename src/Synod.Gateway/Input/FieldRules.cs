@@ -39,6 +39,10 @@ internal static class FieldRules
     public const string TimeZone = "A time zone is a string like \"Europe/Prague\", of the IANA database";
     public const string Amounts = "Amounts is an array of 1 to 1,000 amounts, one for each transfer";
 
+    public const string Bounds = "Bounds is an array of 1 to 16 bounds";
+
+    public const string Month = "A month is written like 2026-01, from 1970 on";
+
     public static readonly string Timeout = $"A timeout is a whole number of seconds from 1 to {PendingTerms.MaxTimeoutSeconds}";
 
     public static bool TryParseSide(string? text, out NormalSide side)

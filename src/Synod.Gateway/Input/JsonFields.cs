@@ -13,6 +13,9 @@ internal sealed class FieldNames(params string[] names)
 
     public string this[int field] => names[field];
 
+    /// <summary>The same names, and one more after them.</summary>
+    public FieldNames And(string name) => new([.. names, name]);
+
     /// <summary>The number of the field of this name; -1 if there is none.</summary>
     public int Find(ReadOnlySpan<byte> name)
     {
@@ -31,7 +34,7 @@ internal sealed class FieldNames(params string[] names)
 /// </summary>
 internal struct JsonFields(FieldNames names, InputErrors errors)
 {
-    private static readonly FieldNames PendingNames = new("timeout");
+    private static readonly FieldNames PendingNames = new("timeout", "postAt");
 
     // Bit sets, by the number of the field.
     private int _seen;
@@ -187,8 +190,9 @@ internal struct JsonFields(FieldNames names, InputErrors errors)
     }
 
     /// <summary>Reads the terms of a reservation; null, with an error, if they are not an object.</summary>
-    public readonly PendingTerms? Pending(ref Utf8JsonReader json, int field)
+    public readonly PendingTerms? Pending(ref Utf8JsonReader json, int field, LedgerDates dates)
     {
+        const int PostAt = 1;
         using var place = At(field);
         var inner = new JsonFields(PendingNames, errors);
         if (!inner.Enter(ref json))
@@ -196,13 +200,54 @@ internal struct JsonFields(FieldNames names, InputErrors errors)
             return null;
         }
 
-        long? timeout = null;
+        var terms = default(PendingTerms);
         while (inner.TryNext(ref json, out var term))
         {
-            timeout = inner.Whole(ref json, term, 1, PendingTerms.MaxTimeoutSeconds, FieldRules.Timeout);
+            terms = term == PostAt
+                ? terms with { PostAt = inner.Date(ref json, term, dates) }
+                : terms with { TimeoutSeconds = inner.Whole(ref json, term, 1, PendingTerms.MaxTimeoutSeconds, FieldRules.Timeout) };
         }
 
-        return new PendingTerms(timeout);
+        if (terms.Problem() is { } problem)
+        {
+            inner.Refuse(PostAt, problem);
+        }
+
+        return terms;
+    }
+
+    /// <summary>An amount; null, with an error, if it is invalid.</summary>
+    public Amount? Amount(ref Utf8JsonReader json, int field)
+    {
+        var amount = Read<Amount>(ref json, field, Ledger.Amount.TryParse, FieldRules.Amount);
+        return IsGood(field) ? amount : null;
+    }
+
+    /// <summary>The items of an array; none, with an error, for another kind of value. Of too many, it reads one past the most.</summary>
+    public List<T> Items<T>(ref Utf8JsonReader json, int field, int most, string rule, JsonValueReader<T> read)
+    {
+        var items = new List<T>();
+        if (json.TokenType != JsonTokenType.StartArray)
+        {
+            Refuse(field, $"{rule}, not {StrictJson.KindOf(in json)}.");
+            json.Skip();
+            return items;
+        }
+
+        using var place = At(field);
+        while (json.Read() && json.TokenType != JsonTokenType.EndArray)
+        {
+            if (items.Count > most)
+            {
+                json.Skip();
+                continue;
+            }
+
+            using var item = errors.At(items.Count);
+            items.Add(read(ref json, errors));
+        }
+
+        return items;
     }
 
     /// <summary>The id of a new transaction, which may be in the header instead of the field.</summary>

@@ -11,7 +11,7 @@ internal static class ObjectInput
     private const string MemberRule = "A member's name is 1 to 32 of a-z 0-9 -";
 
     private static readonly FieldNames NoNames = new();
-    private static readonly FieldNames PostNames = new("amounts", "effectiveAt", "id");
+    private static readonly FieldNames PostNames = new("amounts", "effectiveAt", "id", "total");
     private static readonly FieldNames ReverseNames = new(
         "id", "reference", "metadata", "effectiveAt", "amounts", "pastOverdraft", "pending");
 
@@ -19,6 +19,11 @@ internal static class ObjectInput
     private static readonly FieldNames LedgerNames = new("shards", "together", "timeZone", "members", "as");
     private static readonly FieldNames ClosingNames = new("before");
     private static readonly FieldNames ChangeNames = new("overdraft", "status", "metadata", "revision");
+
+    // In a batch, a field names the transaction that the path names elsewhere.
+    private static readonly FieldNames VoidItemNames = NoNames.And("transaction");
+    private static readonly FieldNames PostItemNames = PostNames.And("transaction");
+    private static readonly FieldNames ReverseItemNames = ReverseNames.And("transaction");
 
     /// <summary>Reads an object that has no fields.</summary>
     public static bool ReadNothing(ref Utf8JsonReader json, InputErrors errors)
@@ -155,39 +160,68 @@ internal static class ObjectInput
         return change;
     }
 
-    /// <summary>Reads the body of <c>post</c>: with an id it makes a transaction of its own.</summary>
-    public static Command ReadPost(ref Utf8JsonReader json, InputErrors errors, LedgerDates dates, TransactionId reservation)
+    /// <summary>Reads the body of <c>post</c>: with an id it makes a transaction of its own. The reservation is null in a batch.</summary>
+    public static Command ReadPost(ref Utf8JsonReader json, InputErrors errors, LedgerDates dates, TransactionId? reservation)
     {
         const int Amounts = 0;
         const int Date = 1;
         const int Id = 2;
-        var fields = new JsonFields(PostNames, errors);
-        var (post, id) = (new PostPending(reservation, null), default(TransactionId));
+        const int Total = 3;
+        const int Transaction = 4;
+        var fields = new JsonFields(reservation is null ? PostItemNames : PostNames, errors);
+        var (post, id) = (new PostPending(reservation ?? default, null), default(TransactionId));
+        if (!fields.Enter(ref json))
+        {
+            return post;
+        }
+
+        while (fields.TryNext(ref json, out var field))
+        {
+            id = field == Id ? ReadId(ref json, ref fields, field) : id;
+            post = field switch
+            {
+                Amounts => post with { Amounts = ReadAmounts(ref json, ref fields, field, errors, "to post nothing, void it") },
+                Date => post with { EffectiveAt = fields.Date(ref json, field, dates) },
+                Total => post with { Total = fields.Amount(ref json, field) },
+                Transaction => post with { Id = ReadId(ref json, ref fields, field) },
+                _ => post,
+            };
+        }
+
+        if (post.Total is { } total && (total.IsZero || fields.Has(Amounts)))
+        {
+            fields.Refuse(Total, "A total is at least 1, and comes without amounts.");
+        }
+
+        if (reservation is null)
+        {
+            fields.Require(Transaction, FieldRules.TransactionId);
+        }
+
+        return fields.Has(Id) ? new CapturePending(id, post.Id, post.Amounts) { EffectiveAt = post.EffectiveAt, Total = post.Total } : post;
+    }
+
+    /// <summary>Reads <c>void</c> in a batch.</summary>
+    public static VoidPending ReadVoid(ref Utf8JsonReader json, InputErrors errors)
+    {
+        const int Transaction = 0;
+        var (fields, id) = (new JsonFields(VoidItemNames, errors), default(TransactionId));
         if (fields.Enter(ref json))
         {
             while (fields.TryNext(ref json, out var field))
             {
-                switch (field)
-                {
-                    case Amounts:
-                        post = post with { Amounts = ReadAmounts(ref json, ref fields, field, errors, "to post nothing, void it") };
-                        break;
-                    case Date:
-                        post = post with { EffectiveAt = fields.Date(ref json, field, dates) };
-                        break;
-                    default:
-                        id = fields.Read<TransactionId>(ref json, field, TransactionId.TryParse, FieldRules.TransactionId);
-                        break;
-                }
+                id = ReadId(ref json, ref fields, field);
             }
+
+            fields.Require(Transaction, FieldRules.TransactionId);
         }
 
-        return fields.Has(Id) ? new CapturePending(id, reservation, post.Amounts) { EffectiveAt = post.EffectiveAt } : post;
+        return new VoidPending(id);
     }
 
-    /// <summary>Reads the body of <c>reverse</c>.</summary>
+    /// <summary>Reads the body of <c>reverse</c>. The original is null in a batch.</summary>
     public static ReverseTransaction ReadReverse(
-        ref Utf8JsonReader json, InputErrors errors, LedgerDates dates, TransactionId reverses, TransactionId? key)
+        ref Utf8JsonReader json, InputErrors errors, LedgerDates dates, TransactionId? reverses, TransactionId? key)
     {
         const int Id = 0;
         const int Reference = 1;
@@ -195,8 +229,9 @@ internal static class ObjectInput
         const int Amounts = 4;
         const int PastOverdraft = 5;
         const int Pending = 6;
-        var fields = new JsonFields(ReverseNames, errors);
-        var reverse = new ReverseTransaction(default, reverses, Metadata.None, default);
+        const int Transaction = 7;
+        var fields = new JsonFields(reverses is null ? ReverseItemNames : ReverseNames, errors);
+        var reverse = new ReverseTransaction(default, reverses ?? default, Metadata.None, default);
         if (!fields.Enter(ref json))
         {
             return reverse;
@@ -205,31 +240,31 @@ internal static class ObjectInput
         var id = default(ReadOnlySpan<byte>);
         while (fields.TryNext(ref json, out var field))
         {
-            switch (field)
+            id = field == Id ? fields.Text(ref json, field, FieldRules.TransactionId) : id;
+            reverse = field switch
             {
-                case Id:
-                    id = fields.Text(ref json, field, FieldRules.TransactionId);
-                    break;
-                case Reference:
-                    var reference = fields.Read<Reference>(ref json, field, Ledger.Reference.TryParse, FieldRules.Reference);
-                    reverse = reverse with { Reference = reference };
-                    break;
-                case Date:
-                    reverse = reverse with { EffectiveAt = fields.Date(ref json, field, dates) };
-                    break;
-                case Amounts:
-                    reverse = reverse with { Amounts = ReadAmounts(ref json, ref fields, field, errors, "to refund nothing, do nothing") };
-                    break;
-                case PastOverdraft:
-                    reverse = reverse with { PastOverdraft = fields.Flag(ref json, field) };
-                    break;
-                case Pending:
-                    reverse = reverse with { Pending = fields.Pending(ref json, field) };
-                    break;
-                default:
-                    reverse = reverse with { Metadata = fields.Metadata(ref json, field) };
-                    break;
-            }
+                Id => reverse,
+                Reference => reverse with
+                {
+                    Reference = fields.Read<Reference>(ref json, field, Ledger.Reference.TryParse, FieldRules.Reference),
+                },
+                Date => reverse with { EffectiveAt = fields.Date(ref json, field, dates) },
+                Amounts => reverse with { Amounts = ReadAmounts(ref json, ref fields, field, errors, "to refund nothing, do nothing") },
+                PastOverdraft => reverse with { PastOverdraft = fields.Flag(ref json, field) },
+                Pending => reverse with { Pending = fields.Pending(ref json, field, dates) },
+                Transaction => reverse with { Reverses = ReadId(ref json, ref fields, field) },
+                _ => reverse with { Metadata = fields.Metadata(ref json, field) },
+            };
+        }
+
+        if (reverses is null)
+        {
+            fields.Require(Transaction, FieldRules.TransactionId);
+        }
+
+        if (reverse.Pending?.PostAt is not null)
+        {
+            fields.Refuse(Pending, CommandSyntax.Problem(reverse)!);
         }
 
         if (reverse is { Pending: not null, EffectiveAt: not null })
@@ -239,6 +274,9 @@ internal static class ObjectInput
 
         return reverse with { Id = fields.TransactionId(Id, id, key) };
     }
+
+    private static TransactionId ReadId(ref Utf8JsonReader json, ref JsonFields fields, int field) =>
+        fields.Read<TransactionId>(ref json, field, TransactionId.TryParse, FieldRules.TransactionId);
 
     private static bool IsMember(string? text, out string name) => Member.IsName(name = text ?? "");
 

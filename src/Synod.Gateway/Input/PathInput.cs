@@ -52,6 +52,11 @@ internal sealed class PathInput(HttpContext httpContext, InputErrors errors)
         ? height
         : Wrong<ulong>("height", "A height is a whole number from 1");
 
+    public DateOnly Month(string text) =>
+        DateOnly.TryParseExact(text, "yyyy-MM", CultureInfo.InvariantCulture, DateTimeStyles.None, out var month)
+            ? month
+            : Wrong<DateOnly>("month", FieldRules.Month);
+
     public TilePath Tile(string? text) => TilePath.Parse(text) ?? Wrong<TilePath>("tile", TilePath.Rule);
 
     /// <summary>Reads digits without leading zeros: every number has one name.</summary>

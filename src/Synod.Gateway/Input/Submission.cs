@@ -21,17 +21,18 @@ internal readonly record struct MalformedItem(int Index, string? Id, Problem Pro
 internal static class Submission
 {
     /// <exception cref="ProblemException">There are none, or too many.</exception>
-    public static void CheckCount(long count, GatewayOptions options)
+    public static void CheckCount(long count, GatewayOptions options, bool areTogether = false)
     {
         if (count == 0)
         {
             throw Malformed("There is no item in the body; at least one is wanted.");
         }
 
-        if (count > options.MaxItems)
+        var most = areTogether ? Math.Min(options.MaxItems, BatchSyntax.MaxItemsTogether) : options.MaxItems;
+        if (count > most)
         {
             throw new ProblemException(new Problem(
-                ProblemType.TooLarge, $"A request has at most {options.MaxItems} items. Send them in several requests."));
+                ProblemType.TooLarge, $"A request has at most {most} items. Send them in several requests."));
         }
     }
 

@@ -15,17 +15,23 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
     private const int Reference = 4;
     private const int Date = 5;
     private const int PastOverdraft = 6;
+    private const int Total = 7;
+    private const int Bounds = 8;
     private const int Debit = 0;
     private const int Credit = 1;
     private const int Amount = 2;
     private static readonly FieldNames Names = new(
-        "id", "transfers", "pending", "metadata", "reference", "effectiveAt", "pastOverdraft");
+        "id", "transfers", "pending", "metadata", "reference", "effectiveAt", "pastOverdraft", "total", "bounds");
 
     private static readonly FieldNames TransferNames = new("debit", "credit", "amount");
     private static readonly FieldNames FormulaNames = new("share", "of", "atMost");
+    private static readonly FieldNames BoundNames = new("account", "atLeast", "atMost");
 
     // The formulas of the current transaction.
     private readonly List<Formula> _formulas = [];
+
+    // Its transfers without an amount, which are valid only with a total. That field may come later.
+    private List<int>? _withoutAmount;
     private TransactionBatchBuilder _transactions = new(0);
 
     public override BodyTypes BodyTypes => BodyTypes.JsonOrLinesOrBulk;
@@ -39,6 +45,7 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
         // Drops the remains of a transaction that was abandoned halfway.
         _transactions.Drop();
         _formulas.Clear();
+        _withoutAmount = null;
         var fields = new JsonFields(Names, errors);
         if (!fields.Enter(ref json))
         {
@@ -47,7 +54,7 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
 
         var id = default(ReadOnlySpan<byte>);
         var (pending, metadata, reference, effectiveAt) = (default(PendingTerms?), Metadata.None, default(Reference), default(Timestamp?));
-        var isPastOverdraft = false;
+        var (isPastOverdraft, total, bounds) = (false, default(Amount?), default(ValueList<Bound>));
         while (fields.TryNext(ref json, out var field))
         {
             switch (field)
@@ -59,13 +66,19 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
                     ReadTransfers(ref json, ref fields, errors);
                     break;
                 case Pending:
-                    pending = fields.Pending(ref json, field);
+                    pending = fields.Pending(ref json, field, dates);
                     break;
                 case MetadataField:
                     metadata = fields.Metadata(ref json, field);
                     break;
                 case Date:
                     effectiveAt = fields.Date(ref json, field, dates);
+                    break;
+                case Total:
+                    total = fields.Amount(ref json, field);
+                    break;
+                case Bounds:
+                    bounds = new(fields.Items(ref json, field, Bound.MaxPerTransaction, FieldRules.Bounds, ReadBound));
                     break;
                 case PastOverdraft:
                     isPastOverdraft = fields.Flag(ref json, field);
@@ -76,28 +89,22 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
             }
         }
 
-        fields.Require(Transfers, FieldRules.Transfers);
-        if (pending is not null && effectiveAt is not null)
+        CheckTogether(ref fields, errors, isPending: pending is not null, isDated: effectiveAt is not null);
+        var options = TransactionOptions.Of(pending, metadata, isPastOverdraft, _formulas.Count > 0 ? new([.. _formulas]) : null);
+        if (total is not null || bounds is not null)
         {
-            fields.Refuse(Date, CommandSyntax.DatedReservation);
+            options = (options ?? new(null, Metadata.None)) with { Total = total, Bounds = bounds };
         }
-
-        if (pending is not null && _formulas.Count > 0)
-        {
-            fields.Refuse(Transfers, CommandSyntax.ComputedReservation);
-        }
-
-        var formulas = _formulas.Count > 0 ? new ValueList<Formula>([.. _formulas]) : null;
-        var options = TransactionOptions.Of(pending, metadata, isPastOverdraft, formulas);
-        if (key is null && !errors.Any && _transactions.TryAdd(id, reference, options, effectiveAt))
+        else if (key is null && !errors.Any && _transactions.TryAdd(id, reference, options, effectiveAt))
         {
             return null;
         }
 
         var known = fields.TransactionId(Id, id, key);
-        if (!errors.Any)
+        if (!errors.Any && _transactions.TryAdd(known.AsSpan(), reference, options, effectiveAt)
+            && (fields.Has(Total) || fields.Has(Bounds)))
         {
-            _transactions.TryAdd(known.AsSpan(), reference, options, effectiveAt);
+            CheckNewest(ref fields);
         }
 
         return known == default ? null : known.Value;
@@ -126,6 +133,42 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
     }
 
     public override IReadOnlyList<SubmitTransaction> End() => _transactions.Build();
+
+    // The rules between the fields of a transaction.
+    private void CheckTogether(ref JsonFields fields, InputErrors errors, bool isPending, bool isDated)
+    {
+        fields.Require(Transfers, FieldRules.Transfers);
+        if (isPending && isDated)
+        {
+            fields.Refuse(Date, CommandSyntax.DatedReservation);
+        }
+
+        if (_formulas.Count > 0 && (isPending || fields.Has(Total)))
+        {
+            fields.Refuse(Transfers, isPending ? CommandSyntax.ComputedReservation : "With a total, transfers have no formulas.");
+        }
+
+        if (_withoutAmount is not null && !fields.Has(Total))
+        {
+            using var place = fields.At(Transfers);
+            foreach (var number in _withoutAmount)
+            {
+                using var item = errors.At(number);
+                new JsonFields(TransferNames, errors).Require(Amount, FieldRules.Amount);
+            }
+        }
+    }
+
+    // A total and bounds must fit the transfers, which are only in the columns.
+    private void CheckNewest(ref JsonFields fields)
+    {
+        var newest = _transactions.Build()[Count - 1];
+        if (CommandSyntax.Problem(newest) is { } problem)
+        {
+            fields.Refuse(CommandSyntax.Problem(newest with { Bounds = null }) is null ? Bounds : Total, problem);
+            Undo(Count - 1);
+        }
+    }
 
     private void ReadTransfers(ref Utf8JsonReader json, ref JsonFields fields, InputErrors errors)
     {
@@ -202,12 +245,17 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
                 return;
             }
         }
+        else if (!fields.Has(Amount))
+        {
+            (_withoutAmount ??= []).Add(number);
+            _transactions.TryAddComputed(debit, credit);
+        }
         else if (Ledger.Amount.TryParse(digits, out var given) && _transactions.TryAddTransfer(debit, credit, given))
         {
             return;
         }
 
-        // The transfer is invalid. Its error may have been reported already.
+        // The transfer may be invalid, and its error may have been reported already.
         fields.CheckAccount(Debit, debit);
         fields.CheckAccount(Credit, credit);
         if (fields.IsGood(Debit) && fields.IsGood(Credit) && debit.SequenceEqual(credit))
@@ -215,7 +263,6 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
             fields.Refuse(Credit, "The debit and the credit account are the same.");
         }
 
-        fields.Require(Amount, FieldRules.Amount);
         if (formula is null && fields.IsGood(Amount) && (!Ledger.Amount.TryParse(digits, out var amount) || amount.IsZero))
         {
             fields.Refuse(Amount, digits.SequenceEqual("0"u8) ? "The amount of a transfer is at least 1." : FieldRules.Amount + ".");
@@ -250,5 +297,28 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
         }
 
         return formula;
+    }
+
+    private static Bound ReadBound(ref Utf8JsonReader json, InputErrors errors)
+    {
+        const int Account = 0;
+        const int AtLeast = 1;
+        var (fields, bound) = (new JsonFields(BoundNames, errors), default(Bound));
+        if (fields.Enter(ref json))
+        {
+            while (fields.TryNext(ref json, out var field))
+            {
+                bound = field switch
+                {
+                    Account => bound with { Account = fields.Read<AccountId>(ref json, field, AccountId.TryParse, FieldRules.AccountId) },
+                    AtLeast => bound with { AtLeast = fields.Amount(ref json, field) },
+                    _ => bound with { AtMost = fields.Amount(ref json, field) },
+                };
+            }
+
+            fields.Require(Account, FieldRules.AccountId);
+        }
+
+        return bound;
     }
 }

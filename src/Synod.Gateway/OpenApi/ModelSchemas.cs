@@ -13,6 +13,9 @@ namespace Synod.Gateway;
 /// <summary>Derives the schemas of the client's models from their types. ASP.NET Core cannot see what a converter writes.</summary>
 internal static class ModelSchemas
 {
+    // The ledger's own types that are parts of models.
+    private static readonly Type[] OfLedger = [typeof(Transfer), typeof(Bound), typeof(ChartRule)];
+
     // The types that are written as strings.
     private static readonly Dictionary<Type, (string? Pattern, string? Form)> Texts = new()
     {
@@ -32,7 +35,7 @@ internal static class ModelSchemas
     /// <summary>Completes the schema of a model. Schemas of other types stay as they are.</summary>
     public static void Describe(OpenApiSchema schema, Type model)
     {
-        if (schema.Properties is not { } generated || (model.Assembly != typeof(SynodJson).Assembly && model != typeof(Transfer)))
+        if (schema.Properties is not { } generated || (model.Assembly != typeof(SynodJson).Assembly && !OfLedger.Contains(model)))
         {
             return;
         }

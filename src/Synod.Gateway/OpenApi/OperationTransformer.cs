@@ -58,6 +58,7 @@ internal static class OperationTransformer
                 "id" when doc.Tag == OperationDoc.Webhooks => ("The webhook's name.", "^[a-z0-9-]{1,63}$"),
                 "id" => ("The transaction's id; a '/' in it is written %2F.", Patterns.Id),
                 "event" => ("The event's id.", @"^[0-9]+\.[0-9]+$"),
+                "month" => ("A month of the ledger, such as 2026-01.", "^[0-9]{4}-[0-9]{2}$"),
                 "name" => ("The key's name.", "^[a-z0-9-]{1,63}$"),
                 "shard" => ("The shard's number, from 0.", "^(0|[1-9][0-9]{0,2})$"),
                 "tile" => (TilePath.Rule + ". Its slashes are not escaped.", TilePath.Pattern),
@@ -110,7 +111,7 @@ internal static class OperationTransformer
     {
         var content = new Dictionary<string, OpenApiMediaType>
         {
-            ["application/json"] = new OpenApiMediaType { Schema = doc.TakesMany ? OneOrMany(schema) : schema },
+            ["application/json"] = new OpenApiMediaType { Schema = schema },
         };
         if (doc.TakesMany)
         {
@@ -125,21 +126,6 @@ internal static class OperationTransformer
         return new OpenApiRequestBody { Required = !doc.IsBodyOptional, Content = content };
     }
 
-    private static OpenApiSchema OneOrMany(IOpenApiSchema schema) => new()
-    {
-        OneOf =
-        [
-            schema,
-            new OpenApiSchema
-            {
-                Type = JsonSchemaType.Array,
-                Items = schema,
-                MinItems = 1,
-                MaxItems = new GatewayOptions().MaxItems,
-            },
-        ],
-    };
-
     private static OpenApiMediaType Text() => new() { Schema = new OpenApiSchema { Type = JsonSchemaType.String } };
 
     private static OpenApiMediaType Bytes() => new()
@@ -151,7 +137,7 @@ internal static class OperationTransformer
         OpenApiOperation operation, OperationDoc doc, OpenApiOperationTransformerContext context,
         CancellationToken cancellationToken)
     {
-        var results = await ReferenceAsync(context, typeof(ResultsBody), cancellationToken);
+        // JSON is described as one object only: generated clients cannot tell it from an array, and have the route of batches for many.
         var result = await ReferenceAsync(context, typeof(ItemResultBody), cancellationToken);
         foreach (var status in new[] { "200", "201", "207" })
         {
@@ -160,11 +146,6 @@ internal static class OperationTransformer
             if (doc.TakesBulk)
             {
                 content[BulkResults.MediaType] = Bytes();
-            }
-
-            if (status != "207" && content["application/json"] is { } json)
-            {
-                json.Schema = new OpenApiSchema { OneOf = [json.Schema!, results] };
             }
         }
     }

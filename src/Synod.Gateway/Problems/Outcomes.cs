@@ -6,7 +6,12 @@ namespace Synod.Gateway;
 internal static class Outcomes
 {
     /// <summary>The problem of a refusal by the ledger's rules.</summary>
-    public static Problem ProblemOf(Refusal refusal) => new(TypeOf(refusal.Code), refusal.Detail);
+    public static Problem ProblemOf(Refusal refusal) => new(TypeOf(refusal.Code), refusal.Detail) { Item = refusal.Item };
+
+    /// <summary>The result that ends an atomic batch or a preview as a whole; null if each item has its own.</summary>
+    public static CommandResult? OfWhole(IReadOnlyList<CommandResult> results) => results[0] is CommandResult.Refused { Why.Item: { } item }
+        ? results[item]
+        : results.OfType<CommandResult.Failed>().FirstOrDefault();
 
     /// <summary>
     /// Why a process is not ready. Only this problem distinguishes a standby from a process that is fenced for good. Other answers need
@@ -52,13 +57,13 @@ internal static class Outcomes
     };
 
     /// <summary>The status of a result: 201 for new, 200 for a repeat, else its problem's.</summary>
-    public static int StatusOf(CommandResult result) =>
-        result is CommandResult.Done done ? (done.IsRepeat ? 200 : 201) : ProblemOf(result)!.Type.Status;
+    public static int StatusOf(CommandResult result) => ProblemOf(result)?.Type.Status
+        ?? (result is CommandResult.Done { IsRepeat: true } or CommandResult.Previewed { IsRepeat: true } ? 200 : 201);
 
     /// <summary>The problem of a result; null if it was done.</summary>
     public static Problem? ProblemOf(CommandResult result) => result switch
     {
-        CommandResult.Done => null,
+        CommandResult.Done or CommandResult.Previewed => null,
         CommandResult.Refused refused => ProblemOf(refused.Why),
         CommandResult.Failed failed => ProblemOf(failed.Why),
         _ => throw new InvalidOperationException($"There is no problem for a {result.GetType()}."),
@@ -71,6 +76,7 @@ internal static class Outcomes
         LedgerCreation creation => WordOf(creation.Result),
         CommandResult.Done { IsRepeat: true } => "repeated",
         CommandResult.Done => "created",
+        CommandResult.Previewed => "previewed",
         CommandResult result => ProblemOf(result)!.Type.Name,
         IReadOnlyList<CommandResult> { Count: 1 } one => WordOf(one[0]),
         IReadOnlyList<CommandResult> => "batch",
@@ -136,6 +142,12 @@ internal static class Outcomes
         RefusalCode.AccountFrozen => ProblemType.AccountFrozen,
         RefusalCode.AccountClosed => ProblemType.AccountClosed,
         RefusalCode.AccountNotEmpty => ProblemType.AccountNotEmpty,
+        RefusalCode.OutOfBounds => ProblemType.OutOfBounds,
+        RefusalCode.AgainstChart => ProblemType.AgainstChart,
+        RefusalCode.ChartChanged => ProblemType.ChartChanged,
+        RefusalCode.BatchApart => ProblemType.BatchApart,
+        RefusalCode.TooLarge => ProblemType.TooLarge,
+        RefusalCode.BooksOpen => ProblemType.BooksOpen,
 
         // The other refusals occur only between a shard and its ledger, and never reach a client.
         _ => throw new InvalidOperationException($"There is no problem for the refusal {code}."),

@@ -13,6 +13,9 @@ internal sealed record Problem(ProblemType Type, string Detail, IReadOnlyList<In
     /// <summary>The accepted content codings, if the body had another (RFC 9110, section 12.5.3); null for other problems.</summary>
     public string? AcceptEncoding { get; init; }
 
+    /// <summary>The item for which a whole batch is refused, from 0; null for other problems.</summary>
+    public int? Item { get; init; }
+
     /// <summary>The request is malformed in these places.</summary>
     public static Problem Malformed(IReadOnlyList<InputError> errors) => new(
         ProblemType.MalformedRequest,
@@ -94,6 +97,16 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
     public static ProblemType AccountClosed { get; } = new(422, "account-closed", "The account is closed.");
     public static ProblemType AccountNotEmpty { get; } = new(422, "account-not-empty", "Only an empty account is closed.");
     public static ProblemType PeriodClosed { get; } = new(422, "period-closed", "The books of that time are closed.");
+
+    public static ProblemType BooksOpen { get; } = new(422, "books-open", "The books of that time are not closed.");
+
+    public static ProblemType OutOfBounds { get; } = new(422, "out-of-bounds", "An account would be outside its bounds.");
+
+    public static ProblemType BatchApart { get; } = new(422, "batch-apart", "The items of the batch concern different shards.");
+
+    public static ProblemType AgainstChart { get; } = new(422, "against-chart", "The chart of accounts does not allow this.");
+
+    public static ProblemType ChartChanged { get; } = new(409, "chart-changed", "The chart of accounts was changed meanwhile.");
     public static ProblemType Overloaded { get; } = new(429, "overloaded", "Too much is waiting: slow down.", WaitingHelps: true);
     public static ProblemType HeadersTooLarge { get; } = new(431, "headers-too-large", "The request's headers are too large.");
     public static ProblemType InternalError { get; } = new(500, "internal-error", "The service has a fault.");
@@ -119,7 +132,7 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
         UnsupportedMediaType, UnknownAccount, AssetMismatch, InsufficientFunds, Overflow, NotPending, AlreadyPosted, AlreadyVoided,
         AlreadyExpired, AmountExceedsPending, NotPosted, AlreadyReversed, AmountExceedsOriginal, EffectiveInFuture, PeriodClosed,
         AccountChanged, AccountFrozen, AccountClosed, AccountNotEmpty, NothingToMove, FormulasApart, ShardFull, MetadataChanged,
-        LimitReached, EffectiveBeforeOriginal, Overloaded,
+        LimitReached, EffectiveBeforeOriginal, BooksOpen, OutOfBounds, BatchApart, AgainstChart, ChartChanged, Overloaded,
         HeadersTooLarge, InternalError, NoQuorum, Fenced, Standby, Starting, Draining, Stopped, Clock, Follower, Undecided, OutcomeUnknown,
     ];
 }

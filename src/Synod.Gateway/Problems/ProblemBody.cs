@@ -12,4 +12,6 @@ internal sealed record ProblemBody(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description("The errors in the request, with their locations.")]
     IReadOnlyList<InputError>? Errors,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description("The id under which an internal error is logged.")]
-    string? TraceId);
+    string? TraceId,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description("The item for which a batch is refused, from 0.")]
+    int? Item);

@@ -35,16 +35,23 @@ internal sealed record SubmitOne(string Kind, LedgerName Name, Command Command) 
     public override void Check(InputErrors errors)
     {
         base.Check(errors);
-        if (Command is CapturePending capture && capture.Id == capture.Reservation)
+        if (ProblemOfId(Command) is { } problem)
         {
-            errors.AddAt("$.id", "This is the id of the new transaction, not that of the reservation.");
-        }
-        else if (Command is ReverseTransaction reverse && reverse.Id == reverse.Reverses)
-        {
-            errors.AddAt("$.id", "A transaction cannot reverse itself: this is the id of the new one.");
+            errors.AddAt("$.id", problem);
         }
     }
+
+    /// <summary>An error message if a new transaction has the id of the one that it comes from; otherwise null.</summary>
+    public static string? ProblemOfId(Command command) => command switch
+    {
+        CapturePending part when part.Id == part.Reservation => "This is the id of the new transaction, not that of the reservation.",
+        ReverseTransaction undo when undo.Id == undo.Reverses => "A transaction cannot reverse itself: this is the id of the new one.",
+        _ => null,
+    };
 }
+
+/// <summary>Changes the chart of accounts.</summary>
+internal sealed record SetChartCommand(LedgerName Name, ChangeChart Change) : LedgerCommand(Change.Kind, Name), IRequest<ChartView>;
 
 /// <summary>Erases metadata; null if there is no such account or transaction.</summary>
 internal sealed record EraseMetadata(LedgerName Name, MetadataOwner Owner)
@@ -58,6 +65,9 @@ internal sealed class CommandHandler(ILedgerService ledgers) :
     IRequestHandler<CloseBooksCommand, CommandResult>,
     IRequestHandler<SubmitMany, IReadOnlyList<CommandResult>>,
     IRequestHandler<SubmitOne, CommandResult>,
+    IRequestHandler<SubmitBatch, IReadOnlyList<CommandResult>>,
+    IRequestHandler<SetChartCommand, ChartView>,
+    IRequestHandler<ProveMonth, ClosedBalanceProof>,
     IRequestHandler<EraseMetadata, MetadataErasure?>
 {
     public Task<LedgerCreation> Handle(CreateLedgerCommand request, CancellationToken cancellationToken) =>
@@ -80,6 +90,15 @@ internal sealed class CommandHandler(ILedgerService ledgers) :
         var results = await ledgers.SubmitAsync(request.Name, [request.Command], cancellationToken);
         return await RefundAdvice.AddAsync(ledgers, request.Name, request.Command, results[0], cancellationToken);
     }
+
+    public Task<IReadOnlyList<CommandResult>> Handle(SubmitBatch request, CancellationToken cancellationToken) =>
+        request.RunAsync(ledgers, cancellationToken);
+
+    public Task<ChartView> Handle(SetChartCommand request, CancellationToken cancellationToken) =>
+        ledgers.AskAsync(request.Name, request.Change, cancellationToken).AsTask();
+
+    public Task<ClosedBalanceProof> Handle(ProveMonth request, CancellationToken cancellationToken) =>
+        request.RunAsync(ledgers, cancellationToken);
 
     public Task<MetadataErasure?> Handle(EraseMetadata request, CancellationToken cancellationToken) =>
         ledgers.EraseMetadataAsync(request.Name, request.Owner, cancellationToken).AsTask();

@@ -35,6 +35,9 @@ internal sealed record BlockBody(
                 EffectiveAt = entry.Additions?.EffectiveAt?.ToString(),
                 Formulas = entry.Additions?.Formulas?.Select(FormulaBody.From).ToArray(),
                 Refund = RefundBody.From(entry.Additions),
+                Total = entry.Additions?.Total?.ToString(),
+                Bounds = entry.Additions?.Bounds,
+                PostAt = entry.Additions?.PostAt?.ToString(),
                 Capture = CaptureBody.From(entry.Additions?.Capture),
                 PastOverdraft = entry.Additions?.IsPastOverdraft == true ? true : null,
                 LeafHash = MerkleHash.Leaf(block.EntryBytes[i].Span).ToString(),
@@ -71,6 +74,8 @@ internal sealed record BlockBody(
 [JsonDerivedType(typeof(MetadataChangedBody), "metadata-changed")]
 [JsonDerivedType(typeof(OrderTakenBody), "order-taken")]
 [JsonDerivedType(typeof(AcceptorsChangedBody), "acceptors-changed")]
+[JsonDerivedType(typeof(ChartSetBody), "chart-set")]
+[JsonDerivedType(typeof(ClosedBalanceStatedBody), "closed-balance-stated")]
 [Description("An entry: one leaf of the shard's Merkle tree. Its timestamp is its block's.")]
 internal abstract record EntryBody
 {
@@ -99,6 +104,18 @@ internal abstract record EntryBody
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), JsonPropertyOrder(3)]
     [Description("True if it was posted regardless of overdrafts; left out otherwise.")]
     public bool? PastOverdraft { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), JsonPropertyOrder(4)]
+    [Description("The sum that its amounts were computed from; left out for none.")]
+    public string? Total { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), JsonPropertyOrder(4)]
+    [Description("The ranges in which it left some of its accounts; left out for none.")]
+    public IReadOnlyList<Bound>? Bounds { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), JsonPropertyOrder(4)]
+    [Description("When the reservation is posted by itself; left out for never.")]
+    public string? PostAt { get; init; }
 
     public static EntryBody From(Entry entry, Attachment? attachment)
     {
@@ -135,6 +152,9 @@ internal abstract record EntryBody
             BooksClosed e => new BooksClosedBody(e.Before.ToString(), e.IsSettled),
             TimePassed => new TimePassedBody(),
             SettingChanged e => new SettingChangedBody(e.Name, e.Value),
+            ChartSet e => new ChartSetBody(e.Chart.Revision, e.Chart.Rules),
+            ClosedBalanceStated e => new ClosedBalanceStatedBody(
+                e.Id.Value, e.Asset.Value, WireNames.Of(e.NormalSide), e.Before.ToString(), e.Debits.ToString(), e.Credits.ToString()),
             BalanceStated e => new BalanceStatedBody(
                 e.Id.Value, e.Asset.Value, WireNames.Of(e.NormalSide), e.Totals.DebitsPosted.ToString(), e.Totals.CreditsPosted.ToString(),
                 e.Totals.DebitsPending.ToString(), e.Totals.CreditsPending.ToString()),
@@ -304,6 +324,13 @@ internal sealed record AuthorRunBody(
 internal sealed record BalanceStatedBody(
     string Id, string Asset, string NormalSide, string DebitsPosted, string CreditsPosted, string DebitsPending, string CreditsPending)
     : EntryBody;
+
+[Description("An account's totals before a date whose books are closed, written down for a proof. It changes nothing.")]
+internal sealed record ClosedBalanceStatedBody(string Id, string Asset, string NormalSide, string Before, string Debits, string Credits)
+    : EntryBody;
+
+[Description("The shard took a chart of accounts.")]
+internal sealed record ChartSetBody(int Revision, IReadOnlyList<ChartRule> Rules) : EntryBody;
 
 [Description("In a consortium ledger, the beginning of a member's order: the entries up to the next order are that member's.")]
 internal sealed record OrderTakenBody(

@@ -23,12 +23,33 @@ internal sealed record ItemResultBody(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] ulong? Index,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] ItemProblemBody? Problem)
 {
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description("In a preview: the amounts that it would post or reserve.")]
+    public IReadOnlyList<Transfer>? Transfers { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description("In a preview: its accounts on its home shard, after it.")]
+    public IReadOnlyList<Client.AccountBalance>? Balances { get; init; }
+
+    public static ItemResultBody From(string id, CommandResult result) => result switch
+    {
+        CommandResult.Done { Place: var place } => new(id, Outcomes.StatusOf(result), place.Shard, place.Height, place.Index, null),
+        CommandResult.Previewed preview => new(id, Outcomes.StatusOf(result), null, null, null, null)
+        {
+            Transfers = preview.Transfers,
+            Balances = [.. preview.Accounts.Select(Details.BalanceOf)],
+        },
+        _ => From(id, Outcomes.ProblemOf(result)!),
+    };
+
     public static ItemResultBody From(string? id, Problem problem) =>
         new(id, problem.Type.Status, null, null, null, ItemProblemBody.From(problem));
 }
 
 [Description("The outcome of each item, in the order of the request.")]
 internal sealed record ResultsBody(IReadOnlyList<ItemResultBody> Results);
+
+[Description("The outcome of each item of a batch, in its order.")]
+internal sealed record BatchResultsBody(
+    [property: Description("How many of the results have a problem.")] int Failed, IReadOnlyList<ItemResultBody> Results);
 
 internal sealed record HealthBody([property: Description("live or ready")] string Status)
 {

@@ -24,6 +24,9 @@ internal static partial class Details
             OriginalReference = view.OriginalReference?.Value,
             PastOverdraft = creation.Additions?.IsPastOverdraft ?? false,
             PartOf = creation.Additions?.Capture?.Reservation,
+            Total = creation.Additions?.Total,
+            Bounds = creation.Additions?.Bounds,
+            PostAt = creation.Additions?.PostAt,
         };
     }
 
@@ -39,7 +42,7 @@ internal static partial class Details
             calendar.DayOf(row.Entry.Place.Time), row.Entry.Place.Time, row.Entry.Id, row.Account, row.Debit, row.Credit, row.Currency,
             row.Asset, row.Entry.Reference.Value, row.Text));
 
-    private static AccountBalance BalanceOf(ListedAccount listed) =>
+    public static AccountBalance BalanceOf(ListedAccount listed) =>
         new(listed.Account.Id, listed.Account.Asset, listed.Account.Totals.Balance(listed.Account.NormalSide), listed.Available);
 
     private static ResolutionDetails Of(ResolutionEntry entry, EntryPlace place)

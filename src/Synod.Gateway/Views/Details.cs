@@ -29,6 +29,8 @@ internal static partial class Details
     public static ConsortiumDetails Of(ConsortiumView view) => new(
         view.List.ToString(), view.Self is { } self ? view.List.Members[self].Name : null, view.Spare, [.. view.Members.Select(Of)]);
 
+    public static ChartDetails Of(ChartView view) => new(view.Chart.Revision, view.IsComplete, view.Chart.Rules);
+
     public static ErasureDetails Of(MetadataErasure erasure) =>
         new(erasure.Entries, erasure.MissingAcceptors) { RetiredAcceptors = erasure.RetiredAcceptors };
 

@@ -93,6 +93,13 @@ internal sealed record TransactionRequestBody
     [Description(PastOverdraftDescription)]
     public bool? PastOverdraft { get; init; }
 
+    [RegularExpression(Patterns.Amount)]
+    [Description("For two or more transfers without amounts: each but the last takes its debited account's available amount, up to this.")]
+    public string? Total { get; init; }
+
+    [MinLength(1), MaxLength(Bound.MaxPerTransaction), Description("The ranges in which it has to leave some of its accounts.")]
+    public IReadOnlyList<BoundRequestBody>? Bounds { get; init; }
+
     public const string PastOverdraftDescription =
         "True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft.";
 }
@@ -106,18 +113,34 @@ internal sealed record TransferRequestBody
     [RegularExpression(Patterns.Id), Description("The account that is credited; another one.")]
     public required string Credit { get; init; }
 
-    [Description("Minor units, at least 1; or a formula: a share of an account's free balance.")]
-    public required JsonElement Amount { get; init; }
+    [Description("Minor units, at least 1; or a formula: a share of an account's free balance. Left out only with a total.")]
+    public JsonElement Amount { get; init; }
+}
+
+[Description("A range for an account of a transaction, with at least one end.")]
+internal sealed record BoundRequestBody
+{
+    [RegularExpression(Patterns.Id)]
+    public required string Account { get; init; }
+
+    [RegularExpression(Patterns.Amount), Description("The least available amount.")]
+    public string? AtLeast { get; init; }
+
+    [RegularExpression(Patterns.Amount), Description("The highest balance, with all reserved and held amounts that would raise it.")]
+    public string? AtMost { get; init; }
 }
 
 internal sealed record PendingRequestBody
 {
     [Range(1, PendingTerms.MaxTimeoutSeconds), Description("Seconds of block time until it expires; without it, never.")]
     public long? Timeout { get; init; }
+
+    [Description("When it is posted by itself: RFC 3339, or a day of the ledger. Not with a timeout, and not for a refund.")]
+    public string? PostAt { get; init; }
 }
 
 [Description("How to post a reservation.")]
-internal sealed record PostRequestBody
+internal record PostRequestBody
 {
     [RegularExpression(Patterns.Id)]
     [Description("Makes a transaction of its own of this name, which can be refunded by itself. The rest stays reserved.")]
@@ -126,12 +149,16 @@ internal sealed record PostRequestBody
     [MinLength(1), MaxLength(Transfer.MaxPerTransaction), Description("One amount for each transfer; without it, all of it.")]
     public IReadOnlyList<string>? Amounts { get; init; }
 
+    [RegularExpression(Patterns.Amount)]
+    [Description("Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order.")]
+    public string? Total { get; init; }
+
     [Description(EffectiveDates.Request)]
     public string? EffectiveAt { get; init; }
 }
 
 [Description("The transaction that undoes another, or a part of it.")]
-internal sealed record ReverseRequestBody
+internal record ReverseRequestBody
 {
     [RegularExpression(Patterns.Id), Description("The new transaction's id. May stand in the header Idempotency-Key instead.")]
     public string? Id { get; init; }
@@ -153,6 +180,49 @@ internal sealed record ReverseRequestBody
 
     [Description("Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires.")]
     public PendingRequestBody? Pending { get; init; }
+}
+
+[Description("Several requests in one. Without a switch they are independent.")]
+internal sealed record BatchRequestBody
+{
+    [MinLength(1), MaxLength(Client.SynodClient.MaxBatch), Description("At most 1,000 with a switch.")]
+    public required IReadOnlyList<ItemRequestBody> Items { get; init; }
+
+    [Description("True if all items take effect, in order, or none. They have to concern one shard.")]
+    public bool? Atomic { get; init; }
+
+    [Description("True to learn the outcome, and change nothing. Several items have to concern one shard.")]
+    public bool? Preview { get; init; }
+}
+
+[Description("An item of a batch. It has exactly one of these fields.")]
+internal sealed record ItemRequestBody
+{
+    public AccountRequestBody? Open { get; init; }
+
+    public TransactionRequestBody? Submit { get; init; }
+
+    public PostItemRequestBody? Post { get; init; }
+
+    public VoidItemRequestBody? Void { get; init; }
+
+    public ReverseItemRequestBody? Reverse { get; init; }
+}
+
+internal sealed record PostItemRequestBody([property: RegularExpression(Patterns.Id)] string Transaction) : PostRequestBody;
+
+internal sealed record VoidItemRequestBody([property: RegularExpression(Patterns.Id)] string Transaction);
+
+internal sealed record ReverseItemRequestBody([property: RegularExpression(Patterns.Id)] string Transaction) : ReverseRequestBody;
+
+[Description("A chart of accounts.")]
+internal sealed record ChartRequestBody
+{
+    [Description("The first rule that fits an account counts. Without rules, everything is allowed.")]
+    public required IReadOnlyList<ChartRule> Rules { get; init; }
+
+    [Range(0, int.MaxValue), Description("The revision that the client has read: if the chart was changed since, this is refused.")]
+    public int? Revision { get; init; }
 }
 
 [Description("A change of a transaction's metadata.")]

@@ -7,7 +7,10 @@ internal record struct OpenAccountSurrogate(
 [GenerateSerializer, Immutable, Alias("synod.SubmitTransaction")]
 internal record struct SubmitTransactionSurrogate(
     TransactionId Id, Transfer[] Transfers, PendingTerms? Pending, Metadata Metadata, Reference Reference, Timestamp? EffectiveAt,
-    bool PastOverdraft, Formula[]? Formulas, ulong[]? Reserved);
+    bool PastOverdraft, Formula[]? Formulas, ulong[]? Reserved, Amount? Total, Bound[]? Bounds);
+
+[GenerateSerializer, Immutable, Alias("synod.Bound")]
+internal record struct BoundSurrogate(AccountId Account, Amount? AtLeast, Amount? AtMost);
 
 [GenerateSerializer, Immutable, Alias("synod.Formula")]
 internal record struct FormulaSurrogate(int Transfer, ulong Share, ulong Parts, AccountId Of, Amount? AtMost);
@@ -19,8 +22,9 @@ internal record struct TransactionBatchSurrogate(byte[] Bytes);
 /// <param name="Id">The reservation.</param>
 /// <param name="Amounts">Null for all of it.</param>
 /// <param name="EffectiveAt">Null for the time of its block.</param>
+/// <param name="Total">Null for amounts, or all of it.</param>
 [GenerateSerializer, Immutable, Alias("synod.PostPending")]
-internal record struct PostPendingSurrogate(TransactionId Id, Amount[]? Amounts, Timestamp? EffectiveAt);
+internal record struct PostPendingSurrogate(TransactionId Id, Amount[]? Amounts, Timestamp? EffectiveAt, Amount? Total);
 
 [GenerateSerializer, Immutable, Alias("synod.VoidPending")]
 internal record struct VoidPendingSurrogate(TransactionId Id);
@@ -35,6 +39,9 @@ internal record struct CreateLedgerSurrogate(LedgerName Name, int Shards, string
 
 [GenerateSerializer, Immutable, Alias("synod.StateBalance")]
 internal record struct StateBalanceSurrogate(AccountId Id);
+
+[GenerateSerializer, Immutable, Alias("synod.StateClosedBalance")]
+internal record struct StateClosedBalanceSurrogate(AccountId Id, Timestamp Before, Amount Debits, Amount Credits);
 
 [RegisterConverter]
 internal sealed class OpenAccountConverter : IConverter<OpenAccount, OpenAccountSurrogate>
@@ -73,11 +80,21 @@ internal sealed class SubmitTransactionConverter : IConverter<SubmitTransaction,
             PastOverdraft = surrogate.PastOverdraft,
             Formulas = surrogate.Formulas is { } formulas ? new ValueList<Formula>(formulas) : null,
             Reserved = surrogate.Reserved is { } reserved ? new ValueList<ulong>(reserved) : null,
+            Total = surrogate.Total,
+            Bounds = surrogate.Bounds,
         };
 
     public SubmitTransactionSurrogate ConvertToSurrogate(in SubmitTransaction value) => new(
         value.Id, [.. value.Transfers], value.Pending, value.Metadata, value.Reference, value.EffectiveAt, value.PastOverdraft,
-        value.Formulas?.ToArray(), value.Reserved?.ToArray());
+        value.Formulas?.ToArray(), value.Reserved?.ToArray(), value.Total, value.Bounds?.ToArray());
+}
+
+[RegisterConverter]
+internal sealed class BoundConverter : IConverter<Bound, BoundSurrogate>
+{
+    public Bound ConvertFromSurrogate(in BoundSurrogate surrogate) => new(surrogate.Account, surrogate.AtLeast, surrogate.AtMost);
+
+    public BoundSurrogate ConvertToSurrogate(in Bound value) => new(value.Account, value.AtLeast, value.AtMost);
 }
 
 [RegisterConverter]
@@ -101,23 +118,24 @@ internal sealed class TransactionBatchConverter : IConverter<TransactionBatch, T
 internal sealed class PostPendingConverter : IConverter<PostPending, PostPendingSurrogate>
 {
     public PostPending ConvertFromSurrogate(in PostPendingSurrogate surrogate) =>
-        new(surrogate.Id, surrogate.Amounts) { EffectiveAt = surrogate.EffectiveAt };
+        new(surrogate.Id, surrogate.Amounts) { EffectiveAt = surrogate.EffectiveAt, Total = surrogate.Total };
 
     public PostPendingSurrogate ConvertToSurrogate(in PostPending value) =>
-        new(value.Id, value.Amounts?.ToArray(), value.EffectiveAt);
+        new(value.Id, value.Amounts?.ToArray(), value.EffectiveAt, value.Total);
 }
 
 [GenerateSerializer, Immutable, Alias("synod.CapturePending")]
-internal record struct CapturePendingSurrogate(TransactionId Id, TransactionId Reservation, Amount[]? Amounts, Timestamp? EffectiveAt);
+internal record struct CapturePendingSurrogate(
+    TransactionId Id, TransactionId Reservation, Amount[]? Amounts, Timestamp? EffectiveAt, Amount? Total);
 
 [RegisterConverter]
 internal sealed class CapturePendingConverter : IConverter<CapturePending, CapturePendingSurrogate>
 {
     public CapturePending ConvertFromSurrogate(in CapturePendingSurrogate surrogate) =>
-        new(surrogate.Id, surrogate.Reservation, surrogate.Amounts) { EffectiveAt = surrogate.EffectiveAt };
+        new(surrogate.Id, surrogate.Reservation, surrogate.Amounts) { EffectiveAt = surrogate.EffectiveAt, Total = surrogate.Total };
 
     public CapturePendingSurrogate ConvertToSurrogate(in CapturePending value) =>
-        new(value.Id, value.Reservation, value.Amounts?.ToArray(), value.EffectiveAt);
+        new(value.Id, value.Reservation, value.Amounts?.ToArray(), value.EffectiveAt, value.Total);
 }
 
 [RegisterConverter]
@@ -161,4 +179,14 @@ internal sealed class StateBalanceConverter : IConverter<StateBalance, StateBala
     public StateBalance ConvertFromSurrogate(in StateBalanceSurrogate surrogate) => new(surrogate.Id);
 
     public StateBalanceSurrogate ConvertToSurrogate(in StateBalance value) => new(value.Id);
+}
+
+[RegisterConverter]
+internal sealed class StateClosedBalanceConverter : IConverter<StateClosedBalance, StateClosedBalanceSurrogate>
+{
+    public StateClosedBalance ConvertFromSurrogate(in StateClosedBalanceSurrogate surrogate) =>
+        new(surrogate.Id, surrogate.Before, surrogate.Debits, surrogate.Credits);
+
+    public StateClosedBalanceSurrogate ConvertToSurrogate(in StateClosedBalance value) =>
+        new(value.Id, value.Before, value.Debits, value.Credits);
 }

@@ -79,3 +79,9 @@ internal sealed class SettingChangedConverter : EntryConverter<SettingChanged>;
 
 [RegisterConverter]
 internal sealed class BalanceStatedConverter : EntryConverter<BalanceStated>;
+
+[RegisterConverter]
+internal sealed class ClosedBalanceStatedConverter : EntryConverter<ClosedBalanceStated>;
+
+[RegisterConverter]
+internal sealed class ChartSetConverter : EntryConverter<ChartSet>;

@@ -24,7 +24,7 @@ internal record struct TotalsSurrogate(Amount DebitsPosted, Amount CreditsPosted
 internal record struct TransferSurrogate(AccountId Debit, AccountId Credit, Amount Amount);
 
 [GenerateSerializer, Immutable, Alias("synod.PendingTerms")]
-internal record struct PendingTermsSurrogate(long? TimeoutSeconds);
+internal record struct PendingTermsSurrogate(long? TimeoutSeconds, Timestamp? PostAt);
 
 [RegisterConverter]
 internal sealed class AmountConverter : IConverter<Amount, AmountSurrogate>
@@ -80,7 +80,8 @@ internal sealed class TransferConverter : IConverter<Transfer, TransferSurrogate
 [RegisterConverter]
 internal sealed class PendingTermsConverter : IConverter<PendingTerms, PendingTermsSurrogate>
 {
-    public PendingTerms ConvertFromSurrogate(in PendingTermsSurrogate surrogate) => new(surrogate.TimeoutSeconds);
+    public PendingTerms ConvertFromSurrogate(in PendingTermsSurrogate surrogate) =>
+        new(surrogate.TimeoutSeconds) { PostAt = surrogate.PostAt };
 
-    public PendingTermsSurrogate ConvertToSurrogate(in PendingTerms value) => new(value.TimeoutSeconds);
+    public PendingTermsSurrogate ConvertToSurrogate(in PendingTerms value) => new(value.TimeoutSeconds, value.PostAt);
 }

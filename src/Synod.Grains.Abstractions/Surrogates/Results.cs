@@ -6,13 +6,16 @@ namespace Synod.Grains.Surrogates;
 internal record struct EntryPlaceSurrogate(int Shard, ulong Height, ulong Index, Timestamp Timestamp);
 
 [GenerateSerializer, Immutable, Alias("synod.Refusal")]
-internal record struct RefusalSurrogate(RefusalCode Code, string Detail, AccountId? Held);
+internal record struct RefusalSurrogate(RefusalCode Code, string Detail, AccountId? Held, int? Item);
 
 [GenerateSerializer, Immutable, Alias("synod.Done")]
 internal record struct DoneSurrogate(EntryPlace Place, bool IsRepeat, Hash256 Leaf, TransactionView? Transaction);
 
 [GenerateSerializer, Immutable, Alias("synod.Refused")]
 internal record struct RefusedSurrogate(Refusal Why);
+
+[GenerateSerializer, Immutable, Alias("synod.Previewed")]
+internal record struct PreviewedSurrogate(Transfer[] Transfers, ListedAccount[] Accounts, bool IsRepeat);
 
 [GenerateSerializer, Immutable, Alias("synod.Failed")]
 internal record struct FailedSurrogate(Exception Why);
@@ -40,9 +43,9 @@ internal sealed class EntryPlaceConverter : IConverter<EntryPlace, EntryPlaceSur
 internal sealed class RefusalConverter : IConverter<Refusal, RefusalSurrogate>
 {
     public Refusal ConvertFromSurrogate(in RefusalSurrogate surrogate) =>
-        new(surrogate.Code, surrogate.Detail) { Held = surrogate.Held };
+        new(surrogate.Code, surrogate.Detail) { Held = surrogate.Held, Item = surrogate.Item };
 
-    public RefusalSurrogate ConvertToSurrogate(in Refusal value) => new(value.Code, value.Detail, value.Held);
+    public RefusalSurrogate ConvertToSurrogate(in Refusal value) => new(value.Code, value.Detail, value.Held, value.Item);
 }
 
 [RegisterConverter]
@@ -61,6 +64,16 @@ internal sealed class RefusedConverter : IConverter<CommandResult.Refused, Refus
     public CommandResult.Refused ConvertFromSurrogate(in RefusedSurrogate surrogate) => new(surrogate.Why);
 
     public RefusedSurrogate ConvertToSurrogate(in CommandResult.Refused value) => new(value.Why);
+}
+
+[RegisterConverter]
+internal sealed class PreviewedConverter : IConverter<CommandResult.Previewed, PreviewedSurrogate>
+{
+    public CommandResult.Previewed ConvertFromSurrogate(in PreviewedSurrogate surrogate) =>
+        new(surrogate.Transfers, surrogate.Accounts, surrogate.IsRepeat);
+
+    public PreviewedSurrogate ConvertToSurrogate(in CommandResult.Previewed value) =>
+        new([.. value.Transfers], [.. value.Accounts], value.IsRepeat);
 }
 
 [RegisterConverter]

@@ -34,7 +34,13 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
     // As an array: apps with an older version of the packages know no other form.
     public async Task<IReadOnlyList<CommandResult>> SubmitAsync(
         IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
-        (await _service.SubmitAsync(_name, commands, cancellationToken)).ToArray();
+        ExtendedOptions.AreIn(commands)
+            ? throw new ArgumentException($"Totals, bounds and dates to post at need {nameof(SubmitBatchAsync)}.", nameof(commands))
+            : (await _service.SubmitAsync(_name, commands, cancellationToken)).ToArray();
+
+    public async Task<IReadOnlyList<CommandResult>> SubmitBatchAsync(
+        IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
+        (await _service.SubmitBatchAsync(_name, commands, atomic, preview, cancellationToken)).ToArray();
 
     public Task<AccountView?> FindAccountAsync(
         AccountId id, AsOf? asOf, ReadConsistency consistency, CancellationToken cancellationToken) =>

@@ -3,7 +3,7 @@ namespace Synod.Grains.Surrogates;
 // The register of ids between silos, and the conditions of a command. As in Grains.Abstractions: a field's id is its position.
 
 [GenerateSerializer, Immutable, Alias("synod.Validity")]
-internal record struct ValiditySurrogate(long Term, Timestamp? NotAfter);
+internal record struct ValiditySurrogate(long Term, Timestamp? NotAfter, bool IsAtomic, bool IsPreview);
 
 [GenerateSerializer, Immutable, Alias("synod.IdsAndHomes")]
 internal record struct IdsAndHomesSurrogate(ulong[] Hashes, ReadOnlyMemory<byte> Homes);
@@ -17,9 +17,10 @@ internal record struct IdReleaseSurrogate(long Term, long Number, ulong[] Height
 [RegisterConverter]
 internal sealed class ValidityConverter : IConverter<Validity, ValiditySurrogate>
 {
-    public Validity ConvertFromSurrogate(in ValiditySurrogate surrogate) => new(surrogate.Term, surrogate.NotAfter);
+    public Validity ConvertFromSurrogate(in ValiditySurrogate surrogate) =>
+        new(surrogate.Term, surrogate.NotAfter) { IsAtomic = surrogate.IsAtomic, IsPreview = surrogate.IsPreview };
 
-    public ValiditySurrogate ConvertToSurrogate(in Validity value) => new(value.Term, value.NotAfter);
+    public ValiditySurrogate ConvertToSurrogate(in Validity value) => new(value.Term, value.NotAfter, value.IsAtomic, value.IsPreview);
 }
 
 [RegisterConverter]

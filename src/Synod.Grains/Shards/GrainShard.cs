@@ -107,8 +107,10 @@ internal sealed class GrainShard(IGrainFactory grains, ShardLocations places, Sh
             return [.. commands.Select(_ => new CommandResult.Failed(refusal))];
         }
 
-        // Columns travel as bulk transactions, which have no formulas. An array is the other form that silos of every version read.
-        var sent = commands is TransactionBatch { HasFormulas: true } ? commands.ToArray() : commands;
+        // Columns travel as bulk transactions, which lack some options. An array is the other form that silos of every version read.
+        var sent = commands is TransactionBatch batch && (batch.HasFormulas || ExtendedOptions.AreIn(batch))
+            ? commands.ToArray()
+            : commands;
         try
         {
             return MayShareMessage(sent)

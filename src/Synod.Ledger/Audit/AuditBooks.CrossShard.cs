@@ -51,7 +51,7 @@ internal sealed partial class AuditBooks
         }
 
         // A reversal is decided on the shard of its original, which must be this one.
-        var decides = entry.Additions?.Formulas?[0].Of ?? entry.Transfers[0].Debit;
+        var decides = entry.Additions?.Formulas?[0].Of ?? entry.Additions?.Bounds?[0].Account ?? entry.Transfers[0].Debit;
         if (entry.Original is null && !IsHere(decides))
         {
             return $"It is for shard {_layout.ShardOf(decides)} to decide.";

@@ -28,6 +28,19 @@ internal sealed class AuditedAccount(AccountOpened opened)
 
     public AuditSums Sums { get; set; }
 
+    public NormalSide NormalSide => opened.NormalSide;
+
+    /// <summary>The lowest and the highest balance that its reservations and holds can lead to.</summary>
+    public (BigInteger Lowest, BigInteger Highest) Range
+    {
+        get
+        {
+            var credit = Sums.CreditsPosted - Sums.DebitsPosted;
+            var (low, high) = (credit - Sums.DebitsPending - _worstDebits, credit + Sums.CreditsPending + _worstCredits);
+            return NormalSide == NormalSide.Credit ? (low, high) : (-high, -low);
+        }
+    }
+
     /// <summary>Adds a hold's amounts, times a sign.</summary>
     /// <param name="sign">1 when it begins, -1 when it ends.</param>
     /// <param name="debits">The most that the hold may debit, in minor units.</param>
@@ -68,9 +81,7 @@ internal sealed class AuditedAccount(AccountOpened opened)
             return $"A total of the account '{opened.Id}' leaves the range of amounts.";
         }
 
-        var balance = opened.NormalSide == NormalSide.Credit
-            ? Sums.CreditsPosted - debits - _worstDebits
-            : Sums.DebitsPosted - credits - _worstCredits;
+        var balance = Range.Lowest;
         var before = _balance;
         _balance = balance;
 

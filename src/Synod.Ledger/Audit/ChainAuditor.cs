@@ -282,7 +282,7 @@ public sealed partial class ChainAuditor
             throw Fault(null, null, otherHolds);
         }
 
-        if (_books.History.FindFault() is { } fault)
+        if ((_books.History.FindFault() ?? _books.RecountClosedBalances()) is { } fault)
         {
             throw FaultAt(fault.Position, fault.Reason);
         }

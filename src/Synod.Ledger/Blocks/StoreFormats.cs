@@ -17,6 +17,7 @@ public static class StoreFormats
 
     private const int Second = 2;
     private const int Third = 3;
+    private const int Fourth = 4;
 
     private const AdditionBits AdditionsOfSecond = AdditionBits.Date | AdditionBits.Formulas | AdditionBits.Refund | AdditionBits.Capture
         | AdditionBits.PastOverdraft | AdditionBits.TimeZone;
@@ -31,6 +32,8 @@ public static class StoreFormats
     /// <param name="entry">The decoded entry; null for a posting or a plain step, whose only addition is a date.</param>
     internal static int Of(ReadOnlySpan<byte> bytes, Entry? entry) => (EntryKind)bytes[1] switch
     {
+        EntryKind.ChartSet or EntryKind.ClosedBalanceStated => Fourth,
+        _ when entry?.Additions is { Bounds: not null } or { Total: not null } or { PostAt: not null } => Fourth,
         > EntryKind.AuthorsNamed => Third,
         EntryKind.ShardOpened when MemberList.FromKey(((ShardOpened)entry!).SignerKey.Span) is not null => Third,
         _ when entry?.Additions is { } additions && (EntryCodec.BitsOf(additions) & ~AdditionsOfSecond) != AdditionBits.None => Third,

@@ -38,7 +38,7 @@ public static class BulkTransactions
         writer.U32(transactions.Count);
         for (var i = 0; i < transactions.Count; i++)
         {
-            var problem = CommandSyntax.Problem(transactions[i]) ?? (transactions[i].Formulas is null ? null : "formulas are for JSON.");
+            var problem = CommandSyntax.Problem(transactions[i]) ?? ProblemOfOptions(transactions[i]);
             if (problem is not null)
             {
                 throw new ArgumentException($"Transaction {i} has no encoding: {problem}", nameof(transactions));
@@ -69,6 +69,11 @@ public static class BulkTransactions
 
         return reader.End();
     }
+
+    private static string? ProblemOfOptions(SubmitTransaction transaction) =>
+        ExtendedOptions.AreIn(transaction) ? "totals, bounds and dates to post at are for JSON."
+        : transaction.Formulas is not null ? "formulas are for JSON."
+        : null;
 
     // Copies columns, without an object for any of the transactions.
     private static byte[] EncodePlain(TransactionBatch transactions)

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Synod.Ledger;
 
 /// <summary>A client's request to change a shard. Executed against the shard's state, it becomes an entry, a repeat or a refusal.</summary>
@@ -49,6 +51,10 @@ public sealed record PostPending(TransactionId Id, IReadOnlyList<Amount>? Amount
 {
     /// <summary>The effective date of the posting, not after its block's time; null for the block's time.</summary>
     public Timestamp? EffectiveAt { get; init; }
+
+    /// <summary>Instead of amounts, if the reservation was made with a total: the sum to post, taken from its transfers in order.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Amount? Total { get; init; }
 }
 
 /// <summary>Posts a part of a reservation as a transaction of its own, which can be refunded by itself. The rest stays reserved.</summary>
@@ -61,6 +67,10 @@ public sealed record CapturePending(TransactionId Id, TransactionId Reservation,
 {
     /// <summary>The effective date of the new transaction, not after its block's time; null for the block's time.</summary>
     public Timestamp? EffectiveAt { get; init; }
+
+    /// <inheritdoc cref="PostPending.Total"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Amount? Total { get; init; }
 }
 
 /// <summary>Releases a reservation.</summary>
@@ -127,6 +137,17 @@ public sealed record CreateLedger(LedgerName Name, int Shards) : Command
 /// </summary>
 /// <param name="Id">The account.</param>
 public sealed record StateBalance(AccountId Id) : Command;
+
+/// <summary>Records an account's totals at a date whose books are closed. The ledger's service issues this; clients do not.</summary>
+/// <param name="Id">The account.</param>
+/// <param name="Before">The date.</param>
+/// <param name="Debits">The posted debits that are effective before the date, from the shard's index.</param>
+/// <param name="Credits">The same of credits.</param>
+public sealed record StateClosedBalance(AccountId Id, Timestamp Before, Amount Debits, Amount Credits) : Command;
+
+/// <summary>Gives a shard a chart of a higher revision than it has. The ledger's service issues this; clients do not.</summary>
+/// <param name="Chart">The chart.</param>
+public sealed record SetChart(Chart Chart) : Command;
 
 /// <summary>
 /// Changes a <see cref="Setting"/>, unless it has changed since the caller read it. Services around a ledger send this to its first shard;

@@ -23,9 +23,10 @@ public static class CommandSyntax
         {
             SubmitTransaction submit => ProblemOf(submit),
             PostPending post => ProblemOf(post),
-            CapturePending capture => ProblemOf(capture.Amounts, "to post nothing is to void")
+            CapturePending capture => ProblemOf(capture.Amounts, capture.Total)
                 ?? ProblemOfDate(capture.EffectiveAt) ?? ProblemOf(capture.Id) ?? ProblemOf(capture.Reservation),
             VoidPending @void => ProblemOf(@void.Id),
+            ReverseTransaction { Pending.PostAt: not null } => "A refund is not posted at a date.",
             ReverseTransaction reverse => ProblemOf(reverse.Amounts, "to refund nothing is to do nothing")
                 ?? ProblemOf(reverse.Pending, reverse.EffectiveAt) ?? ProblemOfDate(reverse.EffectiveAt) ?? ProblemOf(reverse.Id)
                 ?? ProblemOf(reverse.Reverses) ?? ProblemOf(reverse.Metadata),
@@ -40,21 +41,23 @@ public static class CommandSyntax
             ReleaseHold release => ProblemOf(release.Id),
             CloseBooks close => ProblemOfDate(close.Before),
             StateBalance state => state.Id == default ? "The account is not named." : null,
-            ChangeSetting change => Setting.IsValid(change.Name, change.Value) ? null : $"It is no setting: {Setting.Rule}.",
+            StateClosedBalance state => state.Id == default ? "The account is not named." : ProblemOfDate(state.Before),
+            SetChart => null,
+            ChangeSetting change => Setting.IsValidChange(change.Name, change.Value) ? null : $"It is no setting: {Setting.Rule}.",
             _ => $"{command.GetType().Name} is not a kind of command.",
         };
     }
 
     private static string? ProblemOf(SubmitTransaction submit) => ProblemOf(submit.Pending, submit.EffectiveAt)
-        ?? (submit is { Pending: not null, Formulas: not null } ? ComputedReservation : null)
-        ?? ProblemOfDate(submit.EffectiveAt) ?? ProblemOf(submit.Transfers, mayBeNothing: submit.Formulas is not null)
-        ?? (submit.Formulas is null ? null : Formula.Problem(submit.Transfers, submit.Formulas))
+        ?? (submit is { Total: null, Pending: not null, Formulas: not null } ? ComputedReservation : null)
+        ?? ProblemOfDate(submit.EffectiveAt)
+        ?? ProblemOf(submit.Transfers, mayBeNothing: submit.Total is not null || submit.Formulas is not null)
+        ?? (submit.Formulas is { } formulas ? Formula.Problem(submit.Transfers, formulas, submit.Total) : null)
+        ?? (submit.Bounds is { } bounds ? Bound.Problem(submit.Transfers, bounds) : null)
         ?? ProblemOf(submit.Id) ?? ProblemOf(submit.Metadata);
 
     private static string? ProblemOf(PendingTerms? pending, Timestamp? date) =>
-        pending is { TimeoutSeconds: < 1 or > PendingTerms.MaxTimeoutSeconds }
-            ? $"A time-out is 1 to {PendingTerms.MaxTimeoutSeconds} seconds."
-            : pending is not null && date is not null ? DatedReservation : null;
+        pending?.Problem() ?? (pending is not null && date is not null ? DatedReservation : null);
 
     private static string? ProblemOf(PrepareTransaction prepare) =>
         (prepare.Assets.Count == prepare.Transfers.Count ? null : "There is one asset for each transfer.")
@@ -109,7 +112,11 @@ public static class CommandSyntax
     }
 
     private static string? ProblemOf(PostPending post) =>
-        ProblemOf(post.Amounts, "to post nothing is to void") ?? ProblemOfDate(post.EffectiveAt) ?? ProblemOf(post.Id);
+        ProblemOf(post.Amounts, post.Total) ?? ProblemOfDate(post.EffectiveAt) ?? ProblemOf(post.Id);
+
+    private static string? ProblemOf(IReadOnlyList<Amount>? amounts, Amount? total) =>
+        amounts is not null && total is not null ? "There are amounts or a total, not both."
+        : ProblemOf(total is { } sum ? [sum] : amounts, "to post nothing is to void");
 
     private static string? ProblemOf(IReadOnlyList<Amount>? amounts, string nothing) => amounts switch
     {

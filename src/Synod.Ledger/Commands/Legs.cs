@@ -10,10 +10,15 @@ public static class Legs
     /// <param name="transfers">Its transfers.</param>
     /// <param name="formulas">How amounts are computed; null if all are given.</param>
     /// <param name="layout">Where the ledger's accounts are.</param>
-    public static int HomeOf(IReadOnlyList<Transfer> transfers, ValueList<Formula>? formulas, ShardLayout layout)
+    public static int HomeOf(IReadOnlyList<Transfer> transfers, ValueList<Formula>? formulas, ShardLayout layout) =>
+        HomeOf(transfers, formulas, bounds: null, layout);
+
+    /// <summary>The same for a transaction that may have bounds, whose accounts count like those of formulas.</summary>
+    public static int HomeOf(
+        IReadOnlyList<Transfer> transfers, ValueList<Formula>? formulas, IReadOnlyList<Bound>? bounds, ShardLayout layout)
     {
         ArgumentNullException.ThrowIfNull(transfers);
-        return layout.ShardOf(formulas?[0].Of ?? transfers[0].Debit);
+        return layout.ShardOf(formulas?[0].Of ?? bounds?[0].Account ?? transfers[0].Debit);
     }
 
     /// <summary>The numbers of the shards that have accounts of a transaction, in order, without its home.</summary>
@@ -88,7 +93,7 @@ public static class Legs
     internal static string? Misfit(TransactionEntry entry, Agreement agreement, ShardLayout layout, int home)
     {
         var transfers = entry.Transfers;
-        if (entry.Original is null && HomeOf(transfers, entry.Additions?.Formulas, layout) != home)
+        if (entry.Original is null && HomeOf(transfers, entry.Additions?.Formulas, entry.Additions?.Bounds, layout) != home)
         {
             return $"It is not decided by shard {home}.";
         }
@@ -111,7 +116,9 @@ public static class Legs
     internal static bool Holds(TransactionPrepared prepared, TransactionEntry decision, ShardLayout layout, int shard)
     {
         var leg = Of(decision.Transfers, layout, shard);
-        var isHeld = decision.Additions?.Formulas is null ? prepared.Transfers.Equals(leg) : prepared.Transfers.Misfit(leg) is null;
+        var isHeld = decision.Additions is { Formulas: not null, Total: null }
+            ? prepared.Transfers.Misfit(leg) is null
+            : prepared.Transfers.Equals(leg);
         return isHeld && prepared.Assets.Equals(AssetsOf(decision.Transfers, decision.Agreement!.Assets, layout, shard));
     }
 

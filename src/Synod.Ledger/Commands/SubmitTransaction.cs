@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Synod.Ledger;
 
 /// <summary>Moves money, or reserves it.</summary>
@@ -39,18 +41,46 @@ public sealed record SubmitTransaction(
 
     /// <summary>
     /// The formulas of its computed amounts, in the order of their transfers, whose amounts are 0; null if all amounts are given. A
-    /// reservation cannot have formulas.
+    /// reservation has only the formulas that follow from a <see cref="Total"/>.
     /// </summary>
-    public ValueList<Formula>? Formulas { get; init; }
-
-    /// <summary>The additions of its entry; null for none.</summary>
-    internal Additions? Additions => Additions.Of(EffectiveAt, PastOverdraft, formulas: Formulas);
+    public ValueList<Formula>? Formulas { get => field ?? (Total is null ? null : Formula.OfTotal(Transfers)); init; }
 
     /// <summary>
-    /// The positions of those holds on its formulas' accounts that are known to belong to reservations. The ledger sets this for its
+    /// The sum of two or more transfers whose amounts are 0; null for none. Each but the last takes its debited account's available amount,
+    /// until the total is reached. The last takes the rest.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Amount? Total { get; init; }
+
+    /// <summary>The ranges in which it has to leave some of its accounts; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Bound>? Bounds { get; init => field = value is null or ValueList<Bound> ? value : new ValueList<Bound>(value); }
+
+    /// <summary>The additions of its entry; null for none.</summary>
+    internal Additions? Additions => ExtendedOptions.AreIn(this)
+        ? new Additions
+        {
+            EffectiveAt = EffectiveAt,
+            IsPastOverdraft = PastOverdraft,
+            Formulas = Formulas,
+            Bounds = (ValueList<Bound>?)Bounds,
+            Total = Total,
+            PostAt = Pending?.PostAt,
+        }
+        : Additions.Of(EffectiveAt, PastOverdraft, formulas: Formulas);
+
+    /// <summary>True if it has formulas or bounds.</summary>
+    internal bool ReadsBalances => Total is not null || Bounds is not null || Formulas is not null;
+
+    /// <summary>
+    /// The positions of those holds on the accounts that it reads which belong to reservations. The ledger sets this for its
     /// shards; clients do not.
     /// </summary>
     public ValueList<ulong>? Reserved { get; init; }
+
+    /// <summary>The accounts whose balances its formulas and bounds read. They have to be on one shard, which decides it.</summary>
+    public IEnumerable<AccountId> AccountsRead() =>
+        (Formulas?.Select(formula => formula.Of) ?? []).Concat(Bounds?.Select(bound => bound.Account) ?? []);
 
     internal static SubmitTransaction Of(
         TransactionId id, IReadOnlyList<Transfer> transfers, Reference reference, TransactionOptions? options, Timestamp? effectiveAt) =>
@@ -59,6 +89,8 @@ public sealed record SubmitTransaction(
             EffectiveAt = effectiveAt,
             PastOverdraft = options?.PastOverdraft ?? false,
             Formulas = options?.Formulas,
+            Total = options?.Total,
+            Bounds = options?.Bounds,
         };
 }
 
@@ -72,6 +104,12 @@ public sealed record TransactionOptions(PendingTerms? Pending, Metadata Metadata
 
     /// <summary>How some of its amounts are computed; null if all are given.</summary>
     public ValueList<Formula>? Formulas { get; init; }
+
+    /// <inheritdoc cref="SubmitTransaction.Total"/>
+    public Amount? Total { get; init; }
+
+    /// <inheritdoc cref="SubmitTransaction.Bounds"/>
+    public ValueList<Bound>? Bounds { get; init; }
 
     /// <summary>The options; null if all of them are absent.</summary>
     public static TransactionOptions? Of(

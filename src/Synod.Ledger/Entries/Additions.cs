@@ -36,6 +36,15 @@ public sealed record Additions
     /// <summary>The hash of the member list of a new consortium ledger; null in all other entries.</summary>
     public Hash256? Members { get; init; }
 
+    /// <summary>The ranges in which a transaction left some of its accounts; null for none.</summary>
+    public ValueList<Bound>? Bounds { get; init; }
+
+    /// <summary>The sum that a transaction's amounts were computed from; null for none.</summary>
+    public Amount? Total { get; init; }
+
+    /// <summary>When a reservation is posted by itself; null for never, and in all other entries.</summary>
+    public Timestamp? PostAt { get; init; }
+
     /// <summary>The additions of an entry that creates a ledger or opens a shard; null for none.</summary>
     internal static Additions? OfLedger(int? together, string timeZone = LedgerCalendar.Utc, Hash256? members = null) =>
         together is null && members is null && timeZone == LedgerCalendar.Utc
@@ -71,6 +80,9 @@ internal enum AdditionBits
     Reverses = 256,
     PendingRefunds = 512,
     Members = 1024,
+    Bounds = 2048,
+    Total = 4096,
+    PostAt = 8192,
 }
 
 /// <content>The additions to an entry.</content>
@@ -80,6 +92,7 @@ public static partial class EntryCodec
     private const byte VersionWithAdditions = 2;
     private const int SecondByteFollows = 128;
     private const AdditionBits OfRefunds = AdditionBits.Refund | AdditionBits.PendingRefunds;
+    private const AdditionBits OfBalances = AdditionBits.Formulas | AdditionBits.Total | AdditionBits.Bounds;
 
     /// <summary>The additions that transactions may have in <see cref="BulkTransactions"/>: formulas are for JSON.</summary>
     internal const AdditionBits AllowedInBulk = AdditionBits.Date | AdditionBits.PastOverdraft;
@@ -138,6 +151,21 @@ public static partial class EntryCodec
         {
             writer.Hash(members);
         }
+
+        if (additions.Bounds is { } bounds)
+        {
+            Write(ref writer, bounds);
+        }
+
+        if (additions.Total is { } total)
+        {
+            writer.Amount(total);
+        }
+
+        if (additions.PostAt is { } postAt)
+        {
+            writer.Time(postAt);
+        }
     }
 
     /// <summary>Reads additions, and refuses those that are not allowed.</summary>
@@ -165,6 +193,9 @@ public static partial class EntryCodec
                 Reverses = bits.HasFlag(AdditionBits.Reverses) ? reader.TransactionId() : null,
                 PendingRefunds = bits.HasFlag(AdditionBits.PendingRefunds) ? ReadPendingRefunds(ref reader) : null,
                 Members = bits.HasFlag(AdditionBits.Members) ? reader.Hash() : null,
+                Bounds = bits.HasFlag(AdditionBits.Bounds) ? ReadBounds(ref reader) : null,
+                Total = bits.HasFlag(AdditionBits.Total) ? reader.Amount() : null,
+                PostAt = bits.HasFlag(AdditionBits.PostAt) ? reader.Time() : null,
             };
     }
 
@@ -217,6 +248,43 @@ public static partial class EntryCodec
         }
 
         return new ValueList<Formula>(formulas);
+    }
+
+    private static void Write(ref ByteWriter writer, ValueList<Bound> bounds)
+    {
+        writer.U8((byte)bounds.Count);
+        foreach (var (account, atLeast, atMost) in bounds)
+        {
+            writer.Name(account.AsSpan());
+            writer.U8((byte)((atLeast is null ? 0 : 1) | (atMost is null ? 0 : 2)));
+            if (atLeast is { } least)
+            {
+                writer.Amount(least);
+            }
+
+            if (atMost is { } most)
+            {
+                writer.Amount(most);
+            }
+        }
+    }
+
+    private static ValueList<Bound> ReadBounds(ref ByteReader reader)
+    {
+        var bounds = new Bound[reader.U8()];
+        for (var i = 0; i < bounds.Length; i++)
+        {
+            var account = reader.AccountId();
+            bounds[i] = reader.U8() switch
+            {
+                1 => new Bound(account, AtLeast: reader.Amount()),
+                2 => new Bound(account, AtMost: reader.Amount()),
+                3 => new Bound(account, reader.Amount(), reader.Amount()),
+                var other => throw reader.Fault($"there is no kind {other} of bound"),
+            };
+        }
+
+        return new ValueList<Bound>(bounds);
     }
 
     private static void Write(ref ByteWriter writer, Refund refund)
@@ -313,15 +381,19 @@ public static partial class EntryCodec
         | (additions.Reverses is null ? AdditionBits.None : AdditionBits.Reverses)
         | (additions.PendingRefunds is null ? AdditionBits.None : AdditionBits.PendingRefunds)
         | (additions.Members is null ? AdditionBits.None : AdditionBits.Members)
+        | (additions.Bounds is null ? AdditionBits.None : AdditionBits.Bounds)
+        | (additions.Total is null ? AdditionBits.None : AdditionBits.Total)
+        | (additions.PostAt is null ? AdditionBits.None : AdditionBits.PostAt)
         | (additions.TimeZone is null ? AdditionBits.None : AdditionBits.TimeZone);
 
     private static AdditionBits AllowedFor(EntryKind kind) => kind switch
     {
         EntryKind.TransactionPosted =>
-            AdditionBits.Date | AdditionBits.Formulas | OfRefunds | AdditionBits.Capture | AdditionBits.PastOverdraft,
+            AdditionBits.Date | OfBalances | OfRefunds | AdditionBits.Capture | AdditionBits.PastOverdraft,
         EntryKind.PostedAcrossShards =>
-            AdditionBits.Date | AdditionBits.Formulas | OfRefunds | AdditionBits.PastOverdraft,
-        EntryKind.TransactionReserved or EntryKind.ReservedAcrossShards => OfRefunds | AdditionBits.Reverses | AdditionBits.PastOverdraft,
+            AdditionBits.Date | OfBalances | OfRefunds | AdditionBits.PastOverdraft,
+        EntryKind.TransactionReserved or EntryKind.ReservedAcrossShards =>
+            OfBalances | OfRefunds | AdditionBits.Reverses | AdditionBits.PastOverdraft | AdditionBits.PostAt,
         EntryKind.TransactionPrepared => AdditionBits.PastOverdraft,
         EntryKind.PendingPosted or EntryKind.HoldCommitted => AdditionBits.Date | AdditionBits.Capture,
         EntryKind.PendingVoided or EntryKind.PendingExpired => AdditionBits.Capture,

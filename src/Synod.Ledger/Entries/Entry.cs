@@ -95,6 +95,11 @@ public sealed record BalanceStated(Timestamp Timestamp, AccountId Id, Asset Asse
 /// <param name="Value">Its new text; empty if it was removed.</param>
 public sealed record SettingChanged(Timestamp Timestamp, string Name, string Value) : Entry(Timestamp);
 
+/// <summary>The shard took a chart of accounts, which holds for all later entries.</summary>
+/// <param name="Timestamp">The block's time.</param>
+/// <param name="Chart">The chart.</param>
+public sealed record ChartSet(Timestamp Timestamp, Chart Chart) : Entry(Timestamp);
+
 /// <summary>An entry that ended a reservation.</summary>
 /// <param name="Timestamp">The timestamp of its block.</param>
 /// <param name="Id">The transaction that had reserved.</param>

@@ -81,6 +81,9 @@ public static partial class EntryCodec
             case BalanceStated stated:
                 Write(ref writer, stated);
                 break;
+            case ClosedBalanceStated stated:
+                Write(ref writer, stated);
+                break;
             case MetadataChanged changed:
                 Write(ref writer, changed);
                 break;
@@ -97,6 +100,9 @@ public static partial class EntryCodec
         {
             case SettingChanged changed:
                 Write(ref writer, changed);
+                break;
+            case ChartSet set:
+                writer.Str16(set.Chart.Text);
                 break;
             case SignerChanged changed:
                 Write(ref writer, changed);
@@ -149,6 +155,9 @@ public static partial class EntryCodec
             EntryKind.BooksClosed => new BooksClosed(time, reader.Time(), reader.Flag()),
             EntryKind.TimePassed => new TimePassed(time),
             EntryKind.SettingChanged => ReadSettingChanged(ref reader, time),
+            EntryKind.ChartSet =>
+                new ChartSet(time, Chart.TryParse(reader.Str16(), out var chart) ? chart : throw reader.Fault("its text is no chart")),
+            EntryKind.ClosedBalanceStated => ReadClosedBalanceStated(ref reader, time),
             EntryKind.BalanceStated => new BalanceStated(
                 time, reader.AccountId(), reader.Asset(), reader.Side(), reader.Totals()),
             EntryKind.SignerChanged => ReadSignerChanged(ref reader, time),
@@ -163,9 +172,9 @@ public static partial class EntryCodec
             entry = entry with { Additions = ReadAdditions(ref reader, kind) };
         }
 
-        if (entry is TransactionPosted posted && !HasAmounts(posted))
+        if (entry is TransactionEntry made && FaultOf(made) is { } fault)
         {
-            throw reader.Fault("one of its transfers moves nothing");
+            throw reader.Fault(fault);
         }
 
         reader.End();
@@ -191,6 +200,8 @@ public static partial class EntryCodec
         TimePassed => EntryKind.TimePassed,
         SettingChanged => EntryKind.SettingChanged,
         BalanceStated => EntryKind.BalanceStated,
+        ChartSet => EntryKind.ChartSet,
+        ClosedBalanceStated => EntryKind.ClosedBalanceStated,
         SignerChanged => EntryKind.SignerChanged,
         AuthorsNamed => EntryKind.AuthorsNamed,
         MetadataChanged => EntryKind.MetadataChanged,
@@ -246,7 +257,7 @@ public static partial class EntryCodec
 
     private static void Write(ref ByteWriter writer, SettingChanged changed)
     {
-        if (!Setting.IsValid(changed.Name, changed.Value))
+        if (!Setting.IsValidChange(changed.Name, changed.Value))
         {
             throw new ArgumentException($"There is no encoding of it: {Setting.Rule}.", nameof(changed));
         }
@@ -262,7 +273,7 @@ public static partial class EntryCodec
     private static SettingChanged ReadSettingChanged(ref ByteReader reader, Timestamp time)
     {
         var changed = new SettingChanged(time, reader.Str8(), reader.Str16());
-        return Setting.IsValid(changed.Name, changed.Value) ? changed : throw reader.Fault(Setting.Rule);
+        return Setting.IsValidChange(changed.Name, changed.Value) ? changed : throw reader.Fault(Setting.Rule);
     }
 
     private static PendingPosted ReadPendingPosted(ref ByteReader reader, Timestamp time, bool mayPostNothing)
@@ -362,4 +373,6 @@ internal enum EntryKind
     MetadataChanged = 22,
     OrderTaken = 23,
     AcceptorsChanged = 24,
+    ChartSet = 30,
+    ClosedBalanceStated = 31,
 }

@@ -54,14 +54,38 @@ public sealed record TransactionReserved(
 public static partial class EntryCodec
 {
     // Some amounts may be 0 here. A part of a reservation lists every transfer of the reservation, and a computed amount may come to 0.
-    private static bool HasAmounts(TransactionPosted posted) => posted.Additions is { Capture: not null } or { Formulas: not null }
-        ? !posted.Transfers.IsNothing && (posted.Additions.Formulas is not { } formulas
-            || Formula.Problem(Formula.Asked(posted.Transfers, formulas), formulas) is null)
-        : FindNothing(posted.Transfers) < 0;
+    private static bool HasAmounts(TransactionEntry entry) => entry.Additions is { Capture: not null } or { Formulas: not null }
+        ? !entry.Transfers.IsNothing && (entry.Additions is not { Formulas: { } formulas, Total: var total }
+            || Formula.Problem(Formula.Asked(entry.Transfers, formulas, total), formulas, total) is null)
+        : FindNothing(entry.Transfers) < 0;
+
+    /// <summary>Checks that a transaction's amounts and additions fit each other. Returns the fault, or null.</summary>
+    private static string? FaultOf(TransactionEntry entry) => entry switch
+    {
+        _ when !HasAmounts(entry) => "one of its transfers moves nothing",
+        { Additions: null } => null,
+        { Parent: not null, Additions: { Bounds: not null } or { Total: not null } or { PostAt: not null } } =>
+            "a refund or a part of a reservation has no bounds, total or date to post at",
+        { Additions: { Total: { } total, Formulas: var formulas } } when formulas is null || entry.Transfers.Sum != total.Value =>
+            "its transfers do not come to its total",
+        { Additions.Bounds: { } bounds } when Bound.Problem(entry.Transfers, bounds) is not null => "its bounds are invalid",
+        TransactionReserved { Additions: { Formulas: not null, Total: null } } => "a reservation has formulas only with a total",
+        TransactionReserved { Additions.PostAt: { } date, Expiry: var expiry } when expiry is not null || date == default =>
+            "its date to post at is 0, or comes with an expiry",
+        _ => null,
+    };
+
+    private static void RequireEncoding(TransactionEntry entry)
+    {
+        if (FaultOf(entry) is { } fault)
+        {
+            throw new ArgumentException($"There is no encoding of the transaction: {fault} (docs/formats.md).");
+        }
+    }
 
     private static void Write(ref ByteWriter writer, TransactionPosted posted)
     {
-        Require(HasAmounts(posted));
+        RequireEncoding(posted);
         writer.Name(posted.Id.AsSpan());
         writer.Transfers(posted.Transfers.AsSpan());
         writer.Str16(posted.Reference.Value);
@@ -78,7 +102,7 @@ public static partial class EntryCodec
 
     private static void Write(ref ByteWriter writer, TransactionReserved reserved)
     {
-        Require(FindNothing(reserved.Transfers) < 0);
+        RequireEncoding(reserved);
         writer.Name(reserved.Id.AsSpan());
         writer.Transfers(reserved.Transfers.AsSpan());
         writer.Expiry(reserved.Expiry);
@@ -106,7 +130,7 @@ public static partial class EntryCodec
     private static TransactionReserved ReadTransactionReserved(ref ByteReader reader, Timestamp time)
     {
         var id = reader.TransactionId();
-        var transfers = ReadAmounts(ref reader);
+        var transfers = reader.Transfers();
         var expiry = reader.Expiry();
         return new TransactionReserved(time, id, transfers, reader.Reference(), reader.Commitment(), expiry);
     }

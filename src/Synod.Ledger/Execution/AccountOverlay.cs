@@ -30,6 +30,9 @@ internal sealed partial class AccountOverlay(AccountBook accounts, AccountOverla
     private int _stagedCount;
     private int _entry;
 
+    // Accounts that count as open while a transaction is tried, each with the number of the newest entry that staged it.
+    private Dictionary<AccountId, (Account Account, int Entry, StagedAccount? Staged)>? _supposed;
+
     /// <summary>True if the committed entries changed more than the totals of accounts.</summary>
     public bool HasChanges => _changed.Count > 0;
 
@@ -52,7 +55,7 @@ internal sealed partial class AccountOverlay(AccountBook accounts, AccountOverla
     public bool TryGet(AccountId id, [NotNullWhen(true)] out Account? account)
     {
         var place = FindNumber(id);
-        account = place < 0 ? null : AccountAt(place);
+        account = place < 0 ? _supposed?.GetValueOrDefault(id).Account : AccountAt(place);
         return account is not null;
     }
 
@@ -125,15 +128,32 @@ internal sealed partial class AccountOverlay(AccountBook accounts, AccountOverla
             return _staged[draft.Staging.Place];
         }
 
-        if (_stagedCount == _staged.Count)
+        draft.Staging = (_entry, _stagedCount);
+        var staged = NextStaged();
+        staged.Begin(row, place, draft.Terms, draft.Totals.Unpack(), held);
+        return staged;
+    }
+
+    /// <summary>Lets missing accounts count as open until the next call. They leave no trace.</summary>
+    public void Suppose(Account[] missing) => _supposed = missing is []
+        ? null
+        : missing.ToDictionary(account => account.Id, account => (account, -1, (StagedAccount?)null));
+
+    /// <summary>Makes a supposed account part of the current entry; null if it is not supposed.</summary>
+    public StagedAccount? StageSupposed(AccountId id)
+    {
+        if (_supposed is null || !_supposed.TryGetValue(id, out var supposed))
         {
-            _staged.Add(new StagedAccount(this));
+            return null;
         }
 
-        var staged = _staged[_stagedCount];
-        staged.Begin(row, place, draft.Terms, draft.Totals.Unpack(), held);
-        draft.Staging = (_entry, _stagedCount++);
-        return staged;
+        if (supposed.Entry != _entry)
+        {
+            _supposed[id] = supposed = (supposed.Account, _entry, NextStaged());
+            supposed.Staged.Begin(supposed.Account);
+        }
+
+        return supposed.Staged;
     }
 
     /// <summary>Commits the current entry, and returns the new totals of the accounts that it touched.</summary>
@@ -193,6 +213,16 @@ internal sealed partial class AccountOverlay(AccountBook accounts, AccountOverla
 
     /// <summary>Call this when the block before has become part of the state.</summary>
     public void Rebase() => _before = null;
+
+    private StagedAccount NextStaged()
+    {
+        if (_stagedCount == _staged.Count)
+        {
+            _staged.Add(new StagedAccount(this));
+        }
+
+        return _staged[_stagedCount++];
+    }
 
     private AccountTotals Commit(ref AccountDraft draft, int row, in PackedTotals totals)
     {

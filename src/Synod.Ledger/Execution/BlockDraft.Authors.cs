@@ -48,8 +48,8 @@ public sealed partial class BlockDraft
         }
     }
 
-    private bool HasRoomFor(int size) => _authors.Count == 0
-        ? EntryCount < Block.MaxEntries && Bytes + size <= Block.MaxBytes
-        : EntryCount < Block.MaxEntries - 1
+    private bool HasRoomFor(int size, int entries = 1) => _authors.Count == 0
+        ? EntryCount + entries <= Block.MaxEntries && Bytes + size <= Block.MaxBytes
+        : EntryCount + entries < Block.MaxEntries
             && Bytes + size + BlockFrame.EntryOverhead + EntryCodec.SizeOfAuthors(_authors.Count) <= Block.MaxBytes;
 }

@@ -1,12 +1,16 @@
 namespace Synod.Ledger;
 
 /// <content> Reservations that are due. Only a portion expires in each block, so that commands never wait long. A due reservation that has
-/// not expired yet blocks nothing: it expires first if a command needs its funds, or names its id. </content>
+/// not expired yet blocks nothing: it expires first if a command needs its funds, or names its id. One with a date to post at ends by the
+/// same steps, but is posted. </content>
 public sealed partial class BlockDraft
 {
     // How many more reservations may expire on behalf of commands.
     private int _expiriesLeft = Block.MaxEntries;
     private bool _isNothingDue;
+
+    // The limit of the expiries that the block began with; 0 if it began with none.
+    private int _firstExpiries;
 
     /// <summary>
     /// Appends an expiry for each reservation that is due, in the order of expiry and then of reservation, until the block
@@ -23,7 +27,7 @@ public sealed partial class BlockDraft
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(most);
         RequireOpen();
         RequireDecided();
-        _expiriesLeft = most;
+        _expiriesLeft = _firstExpiries = most;
         var count = 0;
         foreach (var reservation in _state.PendingBook.ByExpiry)
         {
@@ -50,7 +54,7 @@ public sealed partial class BlockDraft
     }
 
     /// <summary>
-    /// Expires the due reservation that a command names, due reservations on the accounts of its formulas, and the due refunds of a
+    /// Expires the due reservation that a command names, due reservations on the accounts that it reads, and the due refunds of a
     /// transaction that it refunds.
     /// </summary>
     /// <returns>False if the block has no room for that.</returns>
@@ -62,10 +66,10 @@ public sealed partial class BlockDraft
             return Overlay.Find(reverse.Reverses, history)?.PendingRefunds.All(TryExpireIfDue) ?? true;
         }
 
-        if (asked is SubmitTransaction { Formulas: { } formulas } && !_isNothingDue)
+        if (asked is SubmitTransaction { ReadsBalances: true } submit && !_isNothingDue)
         {
-            return formulas.All(formula =>
-                TryExpireOn(new AccountSide(formula.Of, IsDebit: true)) && TryExpireOn(new AccountSide(formula.Of, IsDebit: false)));
+            return submit.AccountsRead().All(id =>
+                TryExpireOn(new AccountSide(id, IsDebit: true)) && TryExpireOn(new AccountSide(id, IsDebit: false)));
         }
 
         TransactionId? id = command switch
@@ -133,7 +137,7 @@ public sealed partial class BlockDraft
 
     private bool TryExpire(Reservation reservation)
     {
-        var entry = new PendingExpired(Timestamp, reservation.Id) { Additions = Additions.Of(null, Capture.OfEnd(reservation, null)) };
+        var entry = Overlay.EndOfDue(reservation);
         Overlay.Stage(entry);
         return TryAppend(entry, Metadata.None, default, out _);
     }

@@ -16,9 +16,6 @@ public sealed partial class BlockDraft
     /// <summary>Attaches metadata to the entries of the sealed block. Space for it was reserved when the entries were made.</summary>
     internal void Attach(IReadOnlyList<Attachment> attachments) => _block = Block with { Attachments = attachments };
 
-    private Refusal? RefusalOfMember(TransactionBatch transactions, int number)
-    {
-        var count = transactions.ReadTransfers(number, ref _transfers);
-        return Overlay.Members!.RefusalOf(transactions.IdOf(number), _transfers.AsSpan(0, count), Overlay.Accounts);
-    }
+    private Refusal? RefusalOfMember(TransactionBatch transactions, int number) =>
+        Overlay.Members!.RefusalOf(transactions.IdOf(number), TransfersOf(transactions, number), Overlay.Accounts);
 }

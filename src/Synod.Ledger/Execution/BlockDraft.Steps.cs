@@ -70,10 +70,11 @@ public sealed partial class BlockDraft
         var (id, date) = (steps.Transactions.IdOf(number), steps.Transactions.DateOf(number));
         var (participant, attempt, asset) = steps.TermsOf(number);
         var vote = new LegVote(participant, steps.VoteOf(number));
+        var (debit, credit, _) = steps.Transactions.TransferOf(number);
         EntryCodec.WriteDecided(ref writer, Timestamp, steps.Transactions.BytesOf(number), attempt, asset, vote, date);
         if (!HasRoomFor(BlockFrame.EntryOverhead + writer.Length) || Overlay.MayKnow(id, fetched.IdHash, history)
             || Overlay.FindAbort(id, history)?.Attempt >= attempt || (date is { } given && Overlay.RefusalOfDate(given) is not null)
-            || Overlay.Elsewhere(steps.Transactions.TransferOf(number).Credit) != participant
+            || Overlay.Elsewhere(credit) != participant || !Overlay.Chart.Allows(debit, credit)
             || !Overlay.Accounts.HasAsset(fetched.Debit, asset)
             || !Overlay.Accounts.MayDebit(fetched.Debit, fetched.Amount, Overlay.Holds, out var after))
         {

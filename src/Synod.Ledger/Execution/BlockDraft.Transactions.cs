@@ -114,6 +114,11 @@ public sealed partial class BlockDraft
                 return TryExecuteWhole(transactions[number], history, salted.Salt, out index, out other);
             }
 
+            if (refusal.Code == RefusalCode.AccountNotFound && Overlay.OpenedBy(transactions[number]) is not [])
+            {
+                return _before is null && TryExecuteWhole(transactions[number], history, salted.Salt, out index, out other);
+            }
+
             other = new Outcome.Refused(refusal);
             return true;
         }
@@ -151,15 +156,27 @@ public sealed partial class BlockDraft
             return misdated;
         }
 
+        if (Overlay.Chart.RestrictsTransfers && Overlay.RefusalOfChart(TransfersOf(transactions, number)) is { } forbidden)
+        {
+            accounts = default;
+            return forbidden;
+        }
+
         if (Overlay.Accounts.TryPost(Fetch(transactions, number), Overlay.Holds, out accounts))
         {
             return null;
         }
 
-        var count = transactions.ReadTransfers(number, ref _transfers);
-        var refusal = Overlay.StageNew(_transfers.AsSpan(0, count));
+        var refusal = Overlay.StageNew(TransfersOf(transactions, number));
         accounts = refusal is null ? Overlay.Accounts.Commit() : default;
         return refusal;
+    }
+
+    // Valid until the next call.
+    private ReadOnlySpan<Transfer> TransfersOf(TransactionBatch transactions, int number)
+    {
+        var count = transactions.ReadTransfers(number, ref _transfers);
+        return _transfers.AsSpan(0, count);
     }
 
     private ref readonly FetchedTransaction Fetch(TransactionBatch transactions, int number) =>

@@ -201,26 +201,34 @@ public sealed partial class BlockDraft
             return false;
         }
 
+        // Entries cannot be undone. So accounts that the chart opens are only supposed, until the command is known to be accepted.
+        var missing = Overlay.OpenedBy(command);
+        Overlay.Accounts.Suppose(missing);
         var decision = new CommandDecider(Overlay, history, salt, Calendar).Decide(command);
-        if (!decision.IsOpen(out var entry, out outcome))
+        Refusal? refusal = null;
+        var isStaged = decision.IsOpen(out var entry, out outcome) && TryStage(entry, out refusal);
+        Overlay.Accounts.Suppose([]);
+        if (entry is null || !isStaged)
         {
+            return outcome is not null;
+        }
+
+        if ((refusal ?? RefusalOfOpening(missing)) is { } why)
+        {
+            outcome = new Outcome.Refused(why);
             return true;
         }
 
-        if (!TryStage(entry, out var refusal))
+        if ((missing is not [] && !TryOpenFor(entry, decision.Metadata, missing))
+            || !TryAppend(entry, decision.Metadata, salt, out var index))
         {
             return false;
         }
 
-        if (refusal is not null)
+        if (entry is TransactionReserved { Additions.PostAt: not null } reserved)
         {
-            outcome = new Outcome.Refused(refusal);
-            return true;
-        }
-
-        if (!TryAppend(entry, decision.Metadata, salt, out var index))
-        {
-            return false;
+            // Without room, the next block posts it.
+            _ = TryExpireIfDue(reserved.Id);
         }
 
         outcome = new Outcome.Applied(index);
@@ -232,6 +240,24 @@ public sealed partial class BlockDraft
 
     /// <summary>A setting as it is after the block's entries so far; null if there is none of that name.</summary>
     public Setting? FindSetting(string name) => Overlay.Settings.GetValueOrDefault(name);
+
+    /// <summary>An account as it is after the block's entries so far, with its holds.</summary>
+    /// <exception cref="ArgumentException">The shard has no such account.</exception>
+    public (Account Account, IReadOnlyList<Hold> Holds) AccountOf(AccountId id) =>
+        (Overlay.Existing(id), Overlay.Holds.Of(Overlay.Accounts.FindNumber(id)).ToArray());
+
+    /// <summary>Another draft of the same block and time, as this one was before its first command.</summary>
+    public BlockDraft Anew()
+    {
+        RequireDecided();
+        var draft = new BlockDraft(_state, Timestamp, _proposer) { Calendar = Calendar };
+        if (_firstExpiries > 0)
+        {
+            draft.ExpireDue(_firstExpiries);
+        }
+
+        return draft;
+    }
 
     internal bool StandsOn(ShardState state) =>
         ReferenceEquals(state, _state) && state.Height == _baseHeight && state.HeadHash == _baseHash && _block is not null;
@@ -256,6 +282,30 @@ public sealed partial class BlockDraft
 
         Add(bytes, entry, Overlay.Commit(entry, index, metadata));
         Bytes += size;
+        return true;
+    }
+
+    private Refusal? RefusalOfOpening(Account[] missing) =>
+        missing is [.., var last] && Overlay.Accounts.Count + missing.Length > _state.MaxAccounts
+            ? Refusals.ShardFull(last.Id, _state.Key, _state.MaxAccounts)
+            : null;
+
+    /// <summary>Opens an accepted entry's accounts, and stages it again. Returns false, and opens none, unless all fit with it.</summary>
+    private bool TryOpenFor(Entry entry, Metadata metadata, Account[] missing)
+    {
+        Entry[] openings = [.. missing.Select(a => new AccountOpened(Timestamp, a.Id, a.Asset, a.NormalSide, a.Overdraft, null))];
+        var size = openings.Append(entry).Sum(one => BlockFrame.EntryOverhead + EntryCodec.Encode(one).Length);
+        if (!HasRoomFor(size + SizeOfAttachment(metadata), openings.Length + 1))
+        {
+            return false;
+        }
+
+        foreach (var opening in openings)
+        {
+            _ = TryAppend(opening, Metadata.None, default, out _);
+        }
+
+        _ = Overlay.Stage(entry);
         return true;
     }
 

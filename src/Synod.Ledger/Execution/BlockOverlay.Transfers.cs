@@ -49,7 +49,30 @@ internal sealed partial class BlockOverlay
     }
 
     private StagedAccount? Stage(AccountId id) =>
-        Accounts.FindNumber(id) is >= 0 and var place ? Accounts.Stage(place, Holds.HeldOf(place)) : null;
+        Accounts.FindNumber(id) is >= 0 and var place ? Accounts.Stage(place, Holds.HeldOf(place)) : Accounts.StageSupposed(id);
+
+    /// <summary>Checks the bounds of the transaction that was just staged.</summary>
+    private Refusal? RefusalOfBounds(ValueList<Bound> bounds)
+    {
+        foreach (var bound in bounds)
+        {
+            if (Stage(bound.Account) is not { } account)
+            {
+                return Formula.Apart;
+            }
+
+            if (!bound.Contains(account.ToAccount() with { Totals = account.Staged }, HeldOf(bound.Account)))
+            {
+                return Refusals.OutOfBounds(bound, account.Terms.Asset);
+            }
+        }
+
+        return null;
+    }
+
+    private bool HasSeveralAssets(TransactionEntry entry) =>
+        (entry.Agreement?.Assets ?? entry.Transfers.Select(t => Accounts.TryGet(t.Debit, out var account) ? account.Asset : default))
+        .Where(asset => asset != default).Distinct().Count() > 1;
 
     private Refusal? StageTransfer(in Transfer transfer, Asset? asset, Staging staging, ref Refusal? overflow)
     {
@@ -163,6 +186,14 @@ internal sealed partial class BlockOverlay
         }
     }
 
+    /// <summary>The entry that ends a due reservation.</summary>
+    public ResolutionEntry EndOfDue(Reservation due) => due is { PostsWhenDue: true, Expiry: { } date }
+        ? new PendingPosted(time, due.Id, due.Transfers)
+        {
+            Additions = Additions.Of(date < Closing.Before ? Closing.Before : date, Capture.OfEnd(due, due.Transfers)),
+        }
+        : new PendingExpired(time, due.Id) { Additions = Additions.Of(null, Capture.OfEnd(due, null)) };
+
     private Refusal? StageEnd(ResolutionEntry entry, TransferList? posted)
     {
         if (!Pendings.TryGetOpen(entry.Id, out var reservation))
@@ -170,9 +201,9 @@ internal sealed partial class BlockOverlay
             return Refusals.NotPending(entry.Id);
         }
 
-        if (entry is not PendingExpired && reservation.IsDue(time))
+        if (reservation.IsDue(time) && (reservation.PostsWhenDue ? entry != EndOfDue(reservation) : entry is not PendingExpired))
         {
-            return Refusals.AlreadyExpired(entry.Id);
+            return reservation.PostsWhenDue ? Refusals.AlreadyPosted(entry.Id) : Refusals.AlreadyExpired(entry.Id);
         }
 
         var reserved = reservation.Transfers;
@@ -205,17 +236,18 @@ internal sealed partial class BlockOverlay
     /// <summary>Computes the amounts of a transaction from the block's current balances; null if one would pass 2^128 - 1.</summary>
     /// <param name="transfers">The transfers. Those with a formula have the amount 0.</param>
     /// <param name="formulas">The formulas, whose accounts are all here.</param>
-    public TransferList? Compute(IReadOnlyList<Transfer> transfers, ValueList<Formula> formulas)
+    /// <param name="total">Its total; null for none.</param>
+    public TransferList? Compute(IReadOnlyList<Transfer> transfers, ValueList<Formula> formulas, Amount? total)
     {
         var accounts = formulas.Select(formula => formula.Of).Distinct().ToDictionary(id => id, id => (Existing(id), HeldOf(id)));
-        return Formula.Compute(transfers, formulas, accounts);
+        return Formula.Compute(transfers, formulas, accounts, total);
     }
 
     private Held HeldOf(AccountId id) => Holds.HeldOf(Accounts.FindNumber(id));
 
     private PlacedHold Place(Hold hold) => PlacedHold.Of(hold, Accounts.FindNumber);
 
-    private Account Existing(AccountId id) =>
+    public Account Existing(AccountId id) =>
         Accounts.TryGet(id, out var account) ? account : throw new ArgumentException($"There is no account '{id}' here.", nameof(id));
 
     private Refusal? StagePrepared(TransactionPrepared entry)

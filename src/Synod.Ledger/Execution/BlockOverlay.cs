@@ -71,6 +71,9 @@ internal sealed partial class BlockOverlay(
     /// <summary>The settings after the block's entries.</summary>
     public ImmutableSortedDictionary<string, Setting> Settings { get; private set; } = state.Settings;
 
+    /// <summary>The chart of accounts after the block's entries.</summary>
+    public Chart Chart { get; private set; } = state.Chart;
+
     /// <summary>True if the block only changes the totals of accounts, and adds accounts and transactions.</summary>
     public bool IsSimple => Signers.Newest?.Position < firstIndex && !IsDirectory && Pendings.Touched.Count == 0 && Holds.Touched.Count == 0
         && _reversed.Count == 0 && _changed.Count == 0 && _aborted.Count == 0 && _closing is null && !Accounts.HasChanges
@@ -120,6 +123,9 @@ internal sealed partial class BlockOverlay(
             ResolutionEntry resolution => StageEnd(resolution, null),
             AccountOpened opened when Accounts.TryGet(opened.Id, out _) => Refusals.AccountConflict(opened.Id, "opening"),
             AccountOpened opened when Accounts.Count >= state.MaxAccounts => Refusals.ShardFull(opened.Id, Key, state.MaxAccounts),
+            AccountOpened opened => RefusalOfChart(opened),
+            ChartSet set when set.Chart.Revision <= Chart.Revision => Refusals.ChartChanged(Chart),
+            ClosedBalanceStated stated when stated.Before > Closing.SettledBefore => Refusals.BooksOpen(stated.Before),
             AccountChanged changed => StageChange(changed),
             BooksClosed closed => StageClosing(closed),
             LedgerCreated created when FindLedger(created.Name) is { } ledger =>
@@ -170,13 +176,30 @@ internal sealed partial class BlockOverlay(
             case MetadataChanged changed:
                 _changed[changed.Id] = new KnownChange(changed.Revision, index, metadata);
                 break;
+            default:
+                CommitAboutChain(entry, index);
+                break;
+        }
+
+        return ArraySegment<AccountTotals>.Empty;
+    }
+
+    // The entries that change no account and no transaction.
+    private void CommitAboutChain(Entry entry, ulong index)
+    {
+        switch (entry)
+        {
+            case ChartSet set:
+                Chart = set.Chart;
+                Set(new Setting(Setting.OfChart, Chart.Text, index));
+                break;
             case SettingChanged changed:
                 Set(new Setting(changed.Name, changed.Value, index));
                 break;
             case OrderTaken taken:
                 Set(Members!.Begin(taken, index));
                 break;
-            case TimePassed or BalanceStated or AuthorsNamed:
+            case TimePassed or BalanceStated or ClosedBalanceStated or AuthorsNamed:
                 break;
             case BooksClosed closed:
                 _closing = Closing.After(closed, index);
@@ -195,8 +218,6 @@ internal sealed partial class BlockOverlay(
                 Signers = SignerHistory.Of(_genesis);
                 break;
         }
-
-        return ArraySegment<AccountTotals>.Empty;
     }
 
     /// <summary>
@@ -329,6 +350,7 @@ internal sealed partial class BlockOverlay(
         Holds.MergeInto(target.HoldBook);
         target.Closing = Closing;
         target.Settings = Settings;
+        target.Chart = Chart;
         foreach (var (entry, index) in _ledgers.Values)
         {
             target.DirectoryBook.Add(entry, index);
@@ -408,7 +430,11 @@ internal sealed partial class BlockOverlay(
     }
 
     private Refusal? StageTransaction(TransactionEntry entry, Staging staging) => RefusalOfId(entry)
-        ?? StageTransfers(entry.Transfers.AsSpan(), entry.Agreement?.Assets, staging, isPending: false, IsPastOverdraft(entry));
+        ?? (entry.Additions?.PostAt is { } postAt && postAt < Closing.Before ? Refusals.PeriodClosed(postAt, Closing.Before) : null)
+        ?? (entry.Original is null ? RefusalOfChart(entry.Transfers.AsSpan()) : null)
+        ?? (entry.Additions?.Total is not null && HasSeveralAssets(entry) ? Refusals.MixedTotal() : null)
+        ?? StageTransfers(entry.Transfers.AsSpan(), entry.Agreement?.Assets, staging, isPending: false, IsPastOverdraft(entry))
+        ?? (entry.Additions?.Bounds is { } bounds ? RefusalOfBounds(bounds) : null);
 
     private Refusal? RefusalOfId(TransactionEntry entry)
     {
@@ -459,7 +485,8 @@ internal sealed partial class BlockOverlay(
         CommitNew(entry.Id, index, metadata);
         if (entry is TransactionReserved reserved)
         {
-            Pendings.Make(new Reservation(reserved.Id, reserved.Transfers, reserved.Expiry));
+            var postAt = reserved.Additions?.PostAt;
+            Pendings.Make(new(reserved.Id, reserved.Transfers, postAt ?? reserved.Expiry) { PostsWhenDue = postAt is not null });
         }
         else if (entry is TransactionPosted { Additions.Capture: not null } part)
         {

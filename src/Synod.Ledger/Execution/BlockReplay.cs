@@ -144,7 +144,7 @@ internal sealed class BlockReplay
             TransactionReserved { Expiry: { } expiry } reserved when !PendingTerms.Allow(reserved.Timestamp, expiry) =>
                 $"No time-out leads to its expiry, {expiry}.",
             TransactionEntry { Original: { } original } reversal => ReversalMisfit(reversal, original) ?? AgreementMisfit(reversal),
-            TransactionPosted { Additions.Formulas: { } formulas } computed =>
+            TransactionEntry { Additions.Formulas: { } formulas } computed =>
                 FormulaMisfit(computed, formulas) ?? AgreementMisfit(computed),
             TransactionEntry transaction => AgreementMisfit(transaction),
             TransactionPrepared prepared => Legs.Misfit(
@@ -154,6 +154,9 @@ internal sealed class BlockReplay
             MetadataChanged changed when !IsNext(changed) => $"It is not the next change of the metadata of '{changed.Id}'.",
             BalanceStated stated when !Overlay.Accounts.TryGet(stated.Id, out var account) || !stated.IsOf(account) =>
                 $"The account '{stated.Id}' has another balance.",
+            ClosedBalanceStated stated when !Overlay.Accounts.TryGet(stated.Id, out var account)
+                || (account.Asset, account.NormalSide) != (stated.Asset, stated.NormalSide) =>
+                $"There is no account '{stated.Id}' of that asset and normal side.",
             SignerChanged changed => Overlay.Signers.Misfit(changed, _state.TreeSize + (ulong)position),
             AcceptorsChanged when _block.Entries.Count > 1 => "A change of the acceptors has a block of its own.",
             AuthorsNamed named when position != _block.Entries.Count - 1 || named.Entries != position =>
@@ -170,14 +173,15 @@ internal sealed class BlockReplay
         ? Legs.Misfit(transaction, agreement, Overlay.Layout, _state.Key.Number)
         : null;
 
-    private string? FormulaMisfit(TransactionPosted entry, ValueList<Formula> formulas)
+    private string? FormulaMisfit(TransactionEntry entry, ValueList<Formula> formulas)
     {
         if (formulas.FirstOrDefault(formula => !Overlay.Accounts.TryGet(formula.Of, out _)) is { Of: var missing } && missing != default)
         {
             return $"One of its formulas asks for the account '{missing}', which is not here.";
         }
 
-        return entry.Transfers.Equals(Overlay.Compute(Formula.Asked(entry.Transfers, formulas), formulas))
+        var total = entry.Additions!.Total;
+        return entry.Transfers.Equals(Overlay.Compute(Formula.Asked(entry.Transfers, formulas, total), formulas, total))
             ? null
             : "Its formulas do not come to its amounts.";
     }

@@ -1,9 +1,9 @@
 namespace Synod.Ledger;
 
-/// <content>Computed amounts.</content>
+/// <content>Transactions that read balances, by formulas or bounds.</content>
 internal readonly ref partial struct CommandDecider
 {
-    /// <summary>Computes a transaction's amounts. Returns the refusal, or null.</summary>
+    /// <summary>Checks that the balances can be read, and computes the amounts of formulas. Returns the refusal, or null.</summary>
     /// <param name="submit">The transaction.</param>
     /// <param name="agreement">The votes of the other shards; null if there are none.</param>
     /// <param name="estimates">The amount of each transfer that the other shards hold.</param>
@@ -13,7 +13,7 @@ internal readonly ref partial struct CommandDecider
         // The votes are checked first. A caller that only probes for a decision has no votes, and must not learn the amounts.
         var asked = new TransactionPosted(Time, submit.Id, transfers, submit.Reference, null, null)
         {
-            Additions = Additions.Of(null, false, formulas: submit.Formulas),
+            Additions = submit.Additions,
         };
         if (agreement is not null && RefusalOfVotes(asked, agreement) is { } misfit)
         {
@@ -29,25 +29,22 @@ internal readonly ref partial struct CommandDecider
             }
         }
 
-        foreach (var formula in submit.Formulas!)
+        foreach (var id in submit.AccountsRead())
         {
-            if (overlay.Elsewhere(formula.Of) is not null)
+            if (RefusalOfReading(id, submit) is { } unread)
             {
-                return Formula.Apart;
+                return unread;
             }
+        }
 
-            if (!overlay.Accounts.TryGet(formula.Of, out var account))
-            {
-                return Refusals.AccountNotFound(formula.Of);
-            }
+        if (submit.Formulas is not { } formulas)
+        {
+            return null;
+        }
 
-            // Another shard may already have decided a hold, and the formula must include it. So holds are settled first, except known
-            // reservations.
-            if (overlay.Holds.Of(overlay.Accounts.FindNumber(formula.Of)).Any(hold => submit.Reserved?.Contains(hold.Position) != true))
-            {
-                return Refusals.Unsettled(formula.Of);
-            }
-
+        foreach (var formula in formulas)
+        {
+            var account = overlay.Existing(formula.Of);
             var paid = transfers[formula.Transfer].Debit;
             var asset = agreement?.Assets[formula.Transfer]
                 ?? (overlay.Accounts.TryGet(paid, out var paying) ? paying.Asset : account.Asset);
@@ -57,14 +54,30 @@ internal readonly ref partial struct CommandDecider
             }
         }
 
-        if (overlay.Compute(transfers, submit.Formulas) is not { } computed)
+        if (overlay.Compute(transfers, formulas, submit.Total) is not { } computed)
         {
-            return Refusals.Overflow(submit.Formulas[0].Of, "share", isHeld: false);
+            return Refusals.Overflow(formulas[0].Of, "share", isHeld: false);
         }
 
         transfers = computed;
+
+        // The estimates of a total have the same sum as its amounts. So if any of them differs, one is too low.
         return computed.IsNothing ? Refusals.NothingToMove()
             : estimates?.Zip(computed).Any(pair => pair.Second.Amount > pair.First) == true ? Refusals.EstimateTooLow()
+            : null;
+    }
+
+    private Refusal? RefusalOfReading(AccountId id, SubmitTransaction submit)
+    {
+        if (!overlay.Accounts.TryGet(id, out _))
+        {
+            return overlay.Elsewhere(id) is null ? Refusals.AccountNotFound(id) : Formula.Apart;
+        }
+
+        // Another shard may already have decided a hold, and the balance must include it. So holds are settled first, except known
+        // reservations.
+        return overlay.Holds.Of(overlay.Accounts.FindNumber(id)).Any(hold => submit.Reserved?.Contains(hold.Position) != true)
+            ? Refusals.Unsettled(id)
             : null;
     }
 

@@ -27,6 +27,8 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         CreateLedger create => Decide(create),
         ChangeSetting change => Decide(change),
         StateBalance state => Decide(state),
+        StateClosedBalance state => Decide(state),
+        SetChart set => Decide(set),
         CrossShardCommand step => Decide(step),
         _ => throw new ArgumentException(CommandSyntax.Problem(command), nameof(command)),
     };
@@ -39,7 +41,7 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         }
 
         var transfers = submit.Transfers as TransferList ?? new TransferList(submit.Transfers);
-        if (submit.Formulas is not null && Compute(submit, agreement, estimates, ref transfers) is { } refusal)
+        if (submit.ReadsBalances && Compute(submit, agreement, estimates, ref transfers) is { } refusal)
         {
             return Decision.Refused(refusal);
         }
@@ -66,10 +68,9 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
                 : NotOpen(post.Id);
         }
 
-        if (post.Amounts is { } amounts && amounts.Count != reservation.Transfers.Count)
+        if (RefusalOfPart(reservation, post.Amounts, post.Total) is { } misfit)
         {
-            return Decision.Refused(Refusals.AmountExceedsPending(
-                post.Id, $"it has {reservation.Transfers.Count} transfers, not {amounts.Count}"));
+            return Decision.Refused(misfit);
         }
 
         if (post.EffectiveAt is not null && overlay.Find(post.Id, history)?.Creation.Original is { } refunded
@@ -78,7 +79,7 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             return Decision.Refused(early);
         }
 
-        var posted = WithAmounts(reservation.Transfers, post.Amounts);
+        var posted = WithAmounts(reservation.Transfers, post.Amounts, post.Total);
         return Decision.Try(new PendingPosted(Time, post.Id, posted)
         {
             Additions = Additions.Of(post.EffectiveAt, Capture.OfEnd(reservation, posted)),
@@ -103,18 +104,28 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             return Decision.Refused(Refusals.RefundInParts(capture.Reservation));
         }
 
-        if (capture.Amounts is { } amounts && amounts.Count != reservation.Transfers.Count)
+        if (RefusalOfPart(reservation, capture.Amounts, capture.Total) is { } misfit)
         {
-            return Decision.Refused(Refusals.AmountExceedsPending(
-                capture.Reservation, $"it has {reservation.Transfers.Count} transfers, not {amounts.Count}"));
+            return Decision.Refused(misfit);
         }
 
-        var part = WithAmounts(reservation.Transfers, capture.Amounts);
+        var part = WithAmounts(reservation.Transfers, capture.Amounts, capture.Total);
         return Decision.Try(new TransactionPosted(Time, capture.Id, part, default, null, null)
         {
             Additions = Additions.Of(
                 capture.EffectiveAt, new Capture(capture.Reservation, part.Equals(reservation.Transfers), reservation.LastCapture)),
         });
+    }
+
+    private Refusal? RefusalOfPart(Reservation reservation, IReadOnlyList<Amount>? amounts, Amount? total)
+    {
+        var (id, left, _) = reservation;
+        var misfit = amounts is not null && amounts.Count != left.Count ? $"it has {left.Count} transfers, not {amounts.Count}"
+            : total is not { } sum ? null
+            : overlay.Find(id, history)?.Creation.Additions?.Total is null ? "it was made without a total"
+            : left.Sum < sum.Value ? $"{left.Sum} remain, not {sum}"
+            : null;
+        return misfit is null ? null : Refusals.AmountExceedsPending(id, misfit);
     }
 
     private Decision Decide(VoidPending @void)
@@ -280,6 +291,16 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             : Decision.Refused(Refusals.AccountNotFound(state.Id));
     }
 
+    private Decision Decide(StateClosedBalance closed) => overlay.Accounts.TryGet(closed.Id, out var account)
+        ? Decision.Try(
+            new ClosedBalanceStated(Time, account.Id, account.Asset, account.NormalSide, closed.Before, closed.Debits, closed.Credits))
+        : Decision.Refused(Refusals.AccountNotFound(closed.Id));
+
+    // The chart of a new ledger came with its first entry.
+    private Decision Decide(SetChart set) => set.Chart.Equals(overlay.Chart)
+        ? Decision.Repeated(overlay.Settings.GetValueOrDefault(Setting.OfChart)?.Position ?? 0)
+        : Decision.Try(new ChartSet(Time, set.Chart));
+
     private Decision Decide(CreateLedger create)
     {
         if (overlay.FindLedger(create.Name) is not { } ledger)
@@ -361,11 +382,11 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
     private Hash256? Commit(Metadata metadata) =>
         metadata.IsEmpty ? null : metadata.Seal?.Commitment ?? MetadataCommitment.Of(metadata, salt);
 
-    private static TransferList WithAmounts(TransferList transfers, IReadOnlyList<Amount>? amounts)
+    private static TransferList WithAmounts(TransferList transfers, IReadOnlyList<Amount>? amounts, Amount? total)
     {
         if (amounts is null)
         {
-            return transfers;
+            return total is { } sum ? transfers.Fill(sum) : transfers;
         }
 
         var posted = new Transfer[transfers.Count];

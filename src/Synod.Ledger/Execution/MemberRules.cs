@@ -37,6 +37,8 @@ internal sealed class MemberRules(MemberList list)
     public Refusal? RefusalOf(Entry entry, AccountOverlay accounts) => entry switch
     {
         OrderTaken or PendingExpired or AuthorsNamed or TimePassed => null,
+        { Additions: { Bounds: not null } or { Total: not null } or { PostAt: not null } } =>
+            NotYours("No member of a consortium may give a total, bounds or a date to post at."),
         TransactionEntry { Agreement: null } made => RefusalOf(made.Id, made.Transfers.AsSpan(), accounts)
             ?? (made.Additions?.Capture is { } part ? Own("reservation", part.Reservation.AsSpan()) : null)
             ?? (made.Additions?.IsPastOverdraft == true ? IssuerOf(made.Transfers, accounts) : null),

@@ -77,11 +77,31 @@ internal static class Refusals
     public static Refusal MetadataLimit(TransactionId id, string limit) =>
         new(RefusalCode.LimitReached, $"The transaction '{id}' cannot be marked like that. {limit}");
 
+    public static Refusal OutOfBounds(Bound bound, Asset asset) =>
+        new(RefusalCode.OutOfBounds, $"The account '{bound.Account}' would be outside {bound.AtLeast}..{bound.AtMost} {asset}.");
+
+    public static Refusal MixedTotal() => new(RefusalCode.AssetMismatch, "The transfers of a total have one asset.");
+
+    public static Refusal AgainstChart(AccountId id, ChartRule? rule) => new(
+        RefusalCode.AgainstChart,
+        rule is null
+            ? $"The chart has no rule for the account '{id}'."
+            : $"By the chart's rule '{rule.Accounts}', the account '{id}' counts {rule.Asset} on the "
+                + $"{(rule.NormalSide == NormalSide.Debit ? "debit" : "credit")} side.");
+
+    public static Refusal AgainstChart(Transfer transfer) =>
+        new(RefusalCode.AgainstChart, $"The chart allows no transfer between '{transfer.Debit}' and '{transfer.Credit}'.");
+
+    public static Refusal ChartChanged(Chart chart) =>
+        new(RefusalCode.ChartChanged, $"The chart was changed: its revision is {chart.Revision}.");
+
+    public static Refusal BooksOpen(Timestamp before) => new(RefusalCode.BooksOpen, $"The books are not closed before {before}.");
+
     public static Refusal NothingToMove() =>
         new(RefusalCode.NothingToMove, "All of its amounts come to 0: there is nothing on the accounts that they are a share of.");
 
     public static Refusal Unsettled(AccountId account) => new(
-        RefusalCode.Unsettled, $"Transactions of the account '{account}' are being decided, and a formula needs its balance.")
+        RefusalCode.Unsettled, $"Transactions of the account '{account}' are being decided, and its balance is needed.")
     {
         Held = account,
     };

@@ -18,7 +18,7 @@ internal static class SameContent
 
         // A repeat is compared by its formulas, not by computed amounts. It gets the amounts of the first execution.
         var asked = submit.Transfers as TransferList ?? new TransferList(submit.Transfers);
-        if (!asked.Equals(formulas is null ? creation.Transfers : Formula.Asked(creation.Transfers, formulas)))
+        if (!asked.Equals(formulas is null ? creation.Transfers : Formula.Asked(creation.Transfers, formulas, creation.Additions!.Total)))
         {
             return "other transfers";
         }
@@ -38,7 +38,9 @@ internal static class SameContent
     /// <summary>How the known transaction differs from the part of a reservation asked for; null if it is the same.</summary>
     public static string? Difference(CapturePending capture, KnownTransaction known) =>
         known.Creation is TransactionPosted { Additions.Capture: { } part } && part.Reservation == capture.Reservation
-        && (capture.Amounts?.SequenceEqual(known.Creation.Transfers.Select(transfer => transfer.Amount)) ?? part.IsLast)
+        && (capture.Total is { } total
+            ? known.Creation.Transfers.Sum == total.Value
+            : capture.Amounts?.SequenceEqual(known.Creation.Transfers.Select(transfer => transfer.Amount)) ?? part.IsLast)
             ? Difference(default, Metadata.None, capture.EffectiveAt, known)
             : "other content";
 
@@ -69,6 +71,11 @@ internal static class SameContent
     /// <summary>True if a command to post matches the earlier posting.</summary>
     public static bool Posts(PostPending post, TransferList reserved, PendingPosted posted)
     {
+        if (post.Total is { } total)
+        {
+            return posted.Transfers.Sum == total.Value && post.EffectiveAt == posted.Additions?.EffectiveAt;
+        }
+
         // For a reservation that is posted in parts, "all" means the rest after those parts.
         if (posted.Additions?.Capture is { } capture && post.Amounts is null)
         {

@@ -106,6 +106,9 @@ public sealed class ShardState
     public ImmutableSortedDictionary<string, Setting> Settings { get; internal set; } =
         ImmutableSortedDictionary.Create<string, Setting>(StringComparer.Ordinal);
 
+    /// <summary>The chart of accounts.</summary>
+    public Chart Chart { get; internal set; } = Chart.None;
+
     /// <summary>The most accounts that the shard can have.</summary>
     internal int MaxAccounts { get; init; } = AccountHashes.MaxCapacity;
 
@@ -125,8 +128,9 @@ public sealed class ShardState
     /// <summary>An account's number in the order in which the shard's accounts were opened, from 0; -1 for an unknown one.</summary>
     public int PlaceOf(AccountId id) => AccountBook.Find(id);
 
-    /// <summary>An account's asset; null for an unknown account.</summary>
-    public Asset? AssetOf(AccountId id) => PlaceOf(id) is >= 0 and var place ? AccountBook.OpeningTermsAt(place).Asset : null;
+    /// <summary>An account's asset, or the one that a posting would open it with; null for any other account.</summary>
+    public Asset? AssetOf(AccountId id) =>
+        PlaceOf(id) is >= 0 and var place ? AccountBook.OpeningTermsAt(place).Asset : Chart.RuleOf(id)?.Asset;
 
     /// <summary>The asset of a transaction's accounts on this shard; the default value if one is missing, or if they differ.</summary>
     /// <param name="transactions">Transactions.</param>

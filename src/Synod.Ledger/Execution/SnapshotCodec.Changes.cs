@@ -77,6 +77,10 @@ public static partial class SnapshotCodec
         }
 
         state.Settings = settings.ToImmutable();
+        if (settings.TryGetValue(Setting.OfChart, out var text))
+        {
+            state.Chart = Chart.TryParse(text.Value, out var chart) ? chart : throw reader.Fault("its chart is invalid");
+        }
     }
 
     private static void WriteSigners(ref ByteWriter writer, SignerHistory signers)

@@ -10,7 +10,7 @@ public static partial class SnapshotCodec
 {
     // Version 1 has no list of holds, version 2 no closing, no changed accounts, no parts of reservations and no settings, version 3 no
     // changes of the signer, version 4 no "together", version 5 no consortium among its ledgers, and version 6 no change of the acceptors.
-    // The lowest version that can hold the state is written.
+    // Version 7 has no reservations that are posted at a date. The lowest version that can hold the state is written.
     private const byte WithoutHolds = 1;
     private const byte WithHolds = 2;
     private const byte WithChanges = 3;
@@ -18,6 +18,7 @@ public static partial class SnapshotCodec
     private const byte WithTogether = 5;
     private const byte WithConsortia = 6;
     private const byte WithAcceptors = 7;
+    private const byte WithPostAt = 8;
 
     // A snapshot is written in pieces: for a million accounts it is larger than the accounts in memory.
     private const int PieceBytes = 1 << 16;
@@ -48,7 +49,8 @@ public static partial class SnapshotCodec
         var writer = new ByteWriter(new byte[PieceBytes], output);
         var isChanged = state.Closing != default || state.Accounts.Changed.Count > 0 || state.HasParts || state.HasTimeZones
             || state.Settings.Count > 0;
-        var version = state.AcceptorChange is not null ? WithAcceptors
+        var version = state.HasPostAt ? WithPostAt
+            : state.AcceptorChange is not null ? WithAcceptors
             : state.Ledgers.Any(ledger => ledger.Entry.Additions?.Members is not null) ? WithConsortia
             : state.HasTogether ? WithTogether
             : state.Signers.Count > 1 ? WithSigners : isChanged ? WithChanges : state.Holds.Count > 0 ? WithHolds : WithoutHolds;
@@ -81,6 +83,11 @@ public static partial class SnapshotCodec
             WriteSigners(ref writer, state.Signers);
         }
 
+        if (version >= WithPostAt)
+        {
+            writer.Flag(state.AcceptorChange is not null);
+        }
+
         if (state.AcceptorChange is var (change, position))
         {
             writer.U64(position);
@@ -105,7 +112,7 @@ public static partial class SnapshotCodec
         ArgumentNullException.ThrowIfNull(snapshot);
         using var input = new SnapshotInput(snapshot);
         var reader = new ByteReader(default, "a snapshot", input);
-        var version = reader.Version(WithoutHolds, WithAcceptors);
+        var version = reader.Version(WithoutHolds, WithPostAt);
 
         var head = BlockHeader.Decode(reader.Bytes16());
         var state = new ShardState(head.Shard);
@@ -131,7 +138,7 @@ public static partial class SnapshotCodec
             ReadSigners(ref reader, state);
         }
 
-        if (version >= WithAcceptors)
+        if (version >= WithPostAt ? reader.Flag() : version == WithAcceptors)
         {
             ReadAcceptorChange(ref reader, state);
         }
@@ -179,6 +186,11 @@ public static partial class SnapshotCodec
         {
             writer.Name(reservation.Id.AsSpan());
             writer.Expiry(reservation.Expiry);
+            if (version >= WithPostAt)
+            {
+                writer.Flag(reservation.PostsWhenDue);
+            }
+
             writer.Transfers(reservation.Transfers.AsSpan());
             WriteLastCapture(ref writer, reservation.LastCapture, version);
         }
@@ -292,8 +304,10 @@ public static partial class SnapshotCodec
         {
             var id = reader.TransactionId();
             var expiry = reader.Expiry();
+            var posts = version >= WithPostAt && reader.Flag();
             var reservation = new Reservation(id, reader.Transfers(), expiry)
             {
+                PostsWhenDue = posts,
                 LastCapture = version >= WithChanges ? reader.EarlierEntry() : null,
             };
             if (state.PendingBook.TryGet(id, out _))

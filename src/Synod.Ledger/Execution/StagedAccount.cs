@@ -6,6 +6,9 @@ internal sealed class StagedAccount(AccountOverlay accounts)
 {
     private int _place;
 
+    // Set for an account that is not opened yet.
+    private Account? _supposed;
+
     // The amount reserved against it before the current entry.
     private UInt128 _reserved;
 
@@ -36,11 +39,19 @@ internal sealed class StagedAccount(AccountOverlay accounts)
     {
         (Row, _place, Terms, Staged, NeedsFundsCheck) = (row, place, terms, totals, false);
         (_held, _heldDebits, _heldCredits) = (held, 0, 0);
+        _supposed = null;
         _reserved = terms.NormalSide == NormalSide.Credit ? totals.DebitsPending.Value : totals.CreditsPending.Value;
     }
 
+    /// <summary>Begins an entry's work on an account that is only supposed. That entry cannot be committed.</summary>
+    public void Begin(Account supposed)
+    {
+        Begin(row: -1, place: -1, new AccountTerms(supposed.Asset, supposed.NormalSide, supposed.Overdraft), default, default);
+        _supposed = supposed;
+    }
+
     /// <summary>The account in its state in the block so far.</summary>
-    public Account ToAccount() => accounts.AccountAt(_place);
+    public Account ToAccount() => _supposed ?? accounts.AccountAt(_place);
 
     /// <summary>Adds to the debit side; false if posted, pending and held together would pass 2^128 - 1.</summary>
     public bool TryDebit(Amount amount, Staging staging)

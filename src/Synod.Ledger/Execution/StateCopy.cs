@@ -44,6 +44,9 @@ public sealed class StateCopy
     /// <summary>In the order of reservation.</summary>
     internal IEnumerable<Reservation> Pendings => _pendings.OrderBy(pending => pending.Number).Select(pending => pending.Reservation);
 
+    /// <summary>True if a reservation is to be posted at a date.</summary>
+    internal bool HasPostAt => Array.Exists(_pendings, pending => pending.Reservation.PostsWhenDue);
+
     /// <summary>True if a part of a reservation or of a hold was posted.</summary>
     internal bool HasParts => Array.Exists(_pendings, pending => pending.Reservation.LastCapture is not null)
         || Holds.Any(hold => hold.LastCapture is not null);

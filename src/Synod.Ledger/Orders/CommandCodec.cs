@@ -3,9 +3,16 @@ namespace Synod.Ledger;
 /// <summary>The bytes of the commands in an order (docs/formats.md, "Order").</summary>
 internal static class CommandCodec
 {
+    private const string NoExtendedOptions = "An order cannot have a total, bounds or a date to post at.";
+
     /// <summary>Writes a transaction of a batch.</summary>
     public static void Write(ref ByteWriter writer, TransactionBatch batch, int number, Func<Metadata, Metadata> seal)
     {
+        if (ExtendedOptions.AreIn(batch.OptionsOf(number)))
+        {
+            throw new ArgumentException(NoExtendedOptions, nameof(batch));
+        }
+
         writer.U8((byte)OrderTag.Transaction);
         writer.Bytes(batch.BytesOf(number));
         WriteTerms(ref writer, batch.DateOf(number), batch.OptionsOf(number), seal);
@@ -19,6 +26,8 @@ internal static class CommandCodec
     {
         switch (command)
         {
+            case var _ when ExtendedOptions.AreIn(command):
+                throw new ArgumentException(NoExtendedOptions, nameof(command));
             case SubmitTransaction submit:
                 Begin(ref writer, OrderTag.Transaction, submit.Id.AsSpan());
                 writer.Transfers(new TransferList(submit.Transfers).AsSpan());

@@ -15,7 +15,7 @@ public readonly record struct Formula(int Transfer, ulong Share, ulong Parts, Ac
 {
     /// <summary>The refusal of formulas whose accounts are on several shards.</summary>
     public static Refusal Apart { get; } = new(
-        RefusalCode.FormulasApart, "Its formulas ask for accounts on different shards, which no shard can compute at one moment.");
+        RefusalCode.FormulasApart, "Its formulas or bounds ask for accounts on different shards, which no shard can read at one moment.");
 
     /// <summary>The refusal of a transaction with formulas that credits an account on another shard, and later debits it.</summary>
     public static Refusal PassedOn { get; } = new(
@@ -55,14 +55,19 @@ public readonly record struct Formula(int Transfer, ulong Share, ulong Parts, Ac
     /// <returns>The transfers with all amounts; null if one would pass 2^128 - 1.</returns>
     public static TransferList? Compute(
         IReadOnlyList<Transfer> transfers, ValueList<Formula> formulas,
-        IReadOnlyDictionary<AccountId, (Account Account, Held Held)> accounts)
+        IReadOnlyDictionary<AccountId, (Account Account, Held Held)> accounts) => Compute(transfers, formulas, accounts, total: null);
+
+    /// <summary>The same for a transaction that may have a total: formulas stop at it, and the last transfer takes the rest.</summary>
+    public static TransferList? Compute(
+        IReadOnlyList<Transfer> transfers, ValueList<Formula> formulas,
+        IReadOnlyDictionary<AccountId, (Account Account, Held Held)> accounts, Amount? total)
     {
         ArgumentNullException.ThrowIfNull(transfers);
         ArgumentNullException.ThrowIfNull(formulas);
         ArgumentNullException.ThrowIfNull(accounts);
         var left = accounts.ToDictionary(known => known.Key, known => known.Value.Account.Free(known.Value.Held));
         var computed = new Transfer[transfers.Count];
-        var next = 0;
+        var (next, rest) = (0, total);
         for (var i = 0; i < computed.Length; i++)
         {
             var transfer = transfers[i];
@@ -70,7 +75,7 @@ public readonly record struct Formula(int Transfer, ulong Share, ulong Parts, Ac
             {
                 var formula = formulas[next++];
                 var amount = BigInteger.Max(left[formula.Of], 0) * formula.Share / formula.Parts;
-                if (formula.AtMost is { } most && amount > most.Value)
+                if ((rest ?? formula.AtMost) is { } most && amount > most.Value)
                 {
                     amount = most.Value;
                 }
@@ -81,6 +86,12 @@ public readonly record struct Formula(int Transfer, ulong Share, ulong Parts, Ac
                 }
 
                 transfer = transfer with { Amount = new Amount((UInt128)amount) };
+            }
+
+            if (rest is { } open)
+            {
+                transfer = i == computed.Length - 1 ? transfer with { Amount = open } : transfer;
+                rest = new Amount(open.Value - transfer.Amount.Value);
             }
 
             Move(transfer.Debit, NormalSide.Debit, transfer.Amount.Value);
@@ -99,9 +110,20 @@ public readonly record struct Formula(int Transfer, ulong Share, ulong Parts, Ac
         }
     }
 
+    /// <summary>The formulas of a transaction with a total: each transfer but the last may empty its debited account.</summary>
+    internal static ValueList<Formula> OfTotal(IReadOnlyList<Transfer> transfers) =>
+        new([.. transfers.SkipLast(1).Select((transfer, number) => new Formula(number, 1, 1, transfer.Debit, null))]);
+
     /// <summary>An error message if a transaction's formulas are invalid; otherwise null.</summary>
-    internal static string? Problem(IReadOnlyList<Transfer> transfers, ValueList<Formula> formulas)
+    internal static string? Problem(IReadOnlyList<Transfer> transfers, ValueList<Formula> formulas, Amount? total)
     {
+        if (total is { } sum)
+        {
+            return sum.IsZero || transfers.Count < 2 || transfers.Any(one => !one.Amount.IsZero) || !formulas.Equals(OfTotal(transfers))
+                ? "A total is above zero, and has two or more transfers without amounts or formulas."
+                : null;
+        }
+
         var before = -1;
         foreach (var formula in formulas)
         {
@@ -125,8 +147,13 @@ public readonly record struct Formula(int Transfer, ulong Share, ulong Parts, Ac
     }
 
     /// <summary>The transfers as they were submitted, without the computed amounts.</summary>
-    internal static TransferList Asked(TransferList computed, ValueList<Formula> formulas)
+    internal static TransferList Asked(TransferList computed, ValueList<Formula> formulas, Amount? total)
     {
+        if (total is not null)
+        {
+            return computed.Less(computed);
+        }
+
         var asked = computed.ToArray();
         foreach (var formula in formulas.Where(formula => formula.Transfer < asked.Length))
         {

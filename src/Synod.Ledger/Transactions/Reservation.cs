@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Synod.Ledger;
 
 /// <summary>The amounts that a pending transaction holds until it is posted, voided or expired.</summary>
@@ -11,6 +13,9 @@ public sealed record Reservation(TransactionId Id, TransferList Transfers, Times
     /// amounts.
     /// </summary>
     public ulong? LastCapture { get; init; }
+
+    /// <summary>True if it is posted at its expiry, instead of released.</summary>
+    public bool PostsWhenDue { get; init; }
 
     /// <summary>The rest of it after a part is posted.</summary>
     /// <param name="part">The part's transfers, each with at most the remaining amount.</param>
@@ -29,6 +34,18 @@ public readonly record struct PendingTerms(long? TimeoutSeconds)
     public const long MaxTimeoutSeconds = 10L * 366 * 24 * 60 * 60;
 
     private const long MicrosecondsPerSecond = 1_000_000;
+
+    /// <summary>When the ledger posts the remaining amounts by itself; null for never. Not with a time-out, and not for a refund.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Timestamp? PostAt { get; init; }
+
+    /// <summary>An error message if the terms are invalid; otherwise null.</summary>
+    public string? Problem() =>
+        TimeoutSeconds is < 1 or > MaxTimeoutSeconds ? $"A time-out is 1 to {MaxTimeoutSeconds} seconds."
+        : PostAt is not { } date ? null
+        : TimeoutSeconds is not null ? "A reservation has a time-out or a date to post at, not both."
+        : date.Microseconds <= 0 || date > Timestamp.Max ? "A date to post at is after the first moment of 1970, and up to 2255."
+        : null;
 
     /// <summary>
     /// When a reservation made at <paramref name="creation"/> expires; null for never. The latest expiry is <see

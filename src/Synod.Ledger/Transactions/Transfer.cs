@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace Synod.Ledger;
 
 /// <summary>An amount moved from one account to another of the same asset.</summary>
@@ -16,6 +18,22 @@ public sealed class TransferList(IReadOnlyList<Transfer> items) : ValueList<Tran
 {
     /// <summary>True if none of them moves anything.</summary>
     internal bool IsNothing => this.All(transfer => transfer.Amount.IsZero);
+
+    /// <summary>The sum of the amounts.</summary>
+    internal BigInteger Sum => this.Aggregate(BigInteger.Zero, (sum, transfer) => sum + transfer.Amount.Value);
+
+    /// <summary>The part that comes to a total, taken from the transfers in order.</summary>
+    internal TransferList Fill(Amount total)
+    {
+        var (part, rest) = (this.ToArray(), total.Value);
+        for (var i = 0; i < part.Length; i++)
+        {
+            part[i] = part[i] with { Amount = new Amount(UInt128.Min(rest, part[i].Amount.Value)) };
+            rest -= part[i].Amount.Value;
+        }
+
+        return new TransferList(part);
+    }
 
     /// <summary>The same transfers less a part of each.</summary>
     internal TransferList Less(TransferList part) => new([.. this.Zip(

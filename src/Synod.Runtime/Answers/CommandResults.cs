@@ -30,6 +30,12 @@ public abstract record CommandResult
         internal BlockAnswers? NewIn { get; init; }
     }
 
+    /// <summary>The command would be accepted. It was only previewed, and nothing changed.</summary>
+    /// <param name="Transfers">The amounts that it would post or reserve; none for an opening or a void.</param>
+    /// <param name="Accounts">Its accounts on its home shard, as they would be after it.</param>
+    /// <param name="IsRepeat">True if it repeats an earlier command of the same preview.</param>
+    public sealed record Previewed(IReadOnlyList<Transfer> Transfers, IReadOnlyList<ListedAccount> Accounts, bool IsRepeat) : CommandResult;
+
     /// <summary>A rule refused it, and nothing changed.</summary>
     /// <param name="Why">The rule, and the details.</param>
     public sealed record Refused(Refusal Why) : CommandResult;

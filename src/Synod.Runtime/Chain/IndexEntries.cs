@@ -78,6 +78,10 @@ internal static class IndexEntries
         {
             terms.Add(new TermFact(SearchTerm.OfBalance(stated.Id), effect.Index));
         }
+        else if (effect.Entry is ClosedBalanceStated closed)
+        {
+            terms.Add(new TermFact(SearchTerm.OfClosedBalance(closed.Id, closed.Before), effect.Index));
+        }
 
         if (effect.Entry is not TransactionEntry transaction)
         {

@@ -23,6 +23,8 @@ internal sealed class WaitingCommands(IReadOnlyList<Command> commands, Validity 
 
     public int Count => commands.Count;
 
+    public Validity Validity => validity;
+
     /// <summary>The caller's trace activity; null if tracing is off.</summary>
     public Activity? Caller { get; } = ShardTracing.Caller;
 
@@ -153,7 +155,7 @@ internal sealed class WaitingCommands(IReadOnlyList<Command> commands, Validity 
         _ => commands.Any(command => command is SubmitTransaction or ReverseTransaction or CapturePending or DecideTransaction),
     };
 
-    private TakenCommands Next(int limit) => new(this, _taken, Math.Min(Count - _taken, limit));
+    private TakenCommands Next(int limit) => new(this, _taken, validity.IsIndivisible ? Count - _taken : Math.Min(Count - _taken, limit));
 
     private void CompleteIfAnswered()
     {

@@ -86,6 +86,11 @@ public sealed class Follower : LedgerService
         LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken) => throw Shard.OnlyFollows;
 
     /// <inheritdoc/>
+    public override ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
+        LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
+        throw Shard.OnlyFollows;
+
+    /// <inheritdoc/>
     public override ValueTask<MetadataErasure?> EraseMetadataAsync(
         LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken) => throw Shard.OnlyFollows;
 

@@ -19,6 +19,7 @@ internal sealed class CrossShardTransaction(
 
     // Computed amounts may be lower than the held ones.
     private readonly ValueList<Formula>? _formulas = (command as SubmitTransaction)?.Formulas;
+    private readonly Amount? _total = (command as SubmitTransaction)?.Total;
     private readonly Contention _contention = ledger.NewContention();
 
     private readonly IReadOnlyList<int> _participants =
@@ -113,16 +114,41 @@ internal sealed class CrossShardTransaction(
         }
 
         var ids = _formulas.Select(formula => formula.Of).Distinct().ToArray();
-        var accounts = await home.ReadAccountsAsync(ids, CancellationToken.None);
-        if (accounts.All(account => account.View is not null))
+        var views = _total is null
+            ? await ReadAsync()
+            : (await ledger.ReadAsync(ReadAsync, read => read.Select(view => (home, view.Holds)), CancellationToken.None)).Answer;
+        var known = views.ToDictionary(view => view.Account.Id, view => (view.Account, HeldOf(view)));
+        if (known.Count < ids.Length)
         {
-            var known = accounts.Select(account => account.View!)
-                .ToDictionary(view => view.Account.Id, view => (view.Account, HeldOf(view)));
-            _estimated = Formula.Compute(transfers, _formulas, known);
+            var chart = await home.AskAsync(new FindChart(), CancellationToken.None);
+            foreach (var account in ids.Select(chart.NewAccount).OfType<Account>())
+            {
+                known.TryAdd(account.Id, (account, default));
+            }
         }
+
+        if (known.Count == ids.Length)
+        {
+            _estimated = Formula.Compute(transfers, _formulas, known, _total);
+        }
+
+        async ValueTask<AccountView[]> ReadAsync() =>
+            [.. (await home.ReadAccountsAsync(ids, CancellationToken.None)).Select(account => account.View).OfType<AccountView>()];
 
         static Held HeldOf(AccountView view) =>
             view.Holds.Aggregate(default(Held), (sum, hold) => sum + Held.Of(hold, view.Account.Id));
+    }
+
+    /// <summary>
+    /// Begins a new attempt if the estimate of a total has changed. With a stale one, the last account may have been refused an amount that
+    /// the others can pay.
+    /// </summary>
+    private async Task<bool> TryEstimateAgainAsync()
+    {
+        var stale = Estimated;
+        await EstimateAsync();
+        _attempt++;
+        return !stale.Equals(Estimated);
     }
 
     /// <summary>Asks every participant to hold its leg. Returns null once all do, and otherwise the transaction's result.</summary>
@@ -137,6 +163,12 @@ internal sealed class CrossShardTransaction(
                 if (results[i] is CommandResult.Done done)
                 {
                     _votes.Add(asked[i], new EntryReference(done.Place.Index, done.Leaf));
+                }
+                else if (results[i] is CommandResult.Previewed)
+                {
+                    // A previewed leg has no entry. Its abort is a preview too.
+                    _votes.Add(asked[i], default);
+                    _mayBeHeld = true;
                 }
             }
 
@@ -180,7 +212,7 @@ internal sealed class CrossShardTransaction(
                 case CommandResult.Done done:
                     CrossShardLedger.InBackground(() => FollowAsync(done));
                     return done;
-                case CommandResult.Failed { Why: OutcomeUnknownException }:
+                case CommandResult.Previewed or CommandResult.Failed { Why: OutcomeUnknownException }:
                     return result;
                 case CommandResult.Failed:
                     await AbortAsync();
@@ -236,6 +268,11 @@ internal sealed class CrossShardTransaction(
         if (found is not { } blockers)
         {
             await AbortAsync();
+            if (_total is not null && why.Code == RefusalCode.InsufficientFunds && await TryEstimateAgainAsync())
+            {
+                return _contention.IsOver ? (false, Contention.GivenUp(why)) : (true, null);
+            }
+
             return (false, await RefuseAsync(why));
         }
 
@@ -333,10 +370,10 @@ internal sealed class CrossShardTransaction(
     /// <summary>Tells the participants. One that misses the message asks the home later.</summary>
     private async Task FollowAsync(CommandResult.Done decided)
     {
-        if (decided.IsRepeat || _formulas is not null)
+        if (decided.IsRepeat || _formulas is not null || (command as SubmitTransaction)?.Pending?.PostAt <= decided.Place.Timestamp)
         {
-            // Another coordinator decided, perhaps with other votes, or computed amounts may be below the held ones. So the home is asked
-            // about our holds.
+            // Another coordinator decided, perhaps with other votes, computed amounts may be below the held ones, or the reservation was
+            // due at once. So the home is asked about our holds.
             await ResolveOwnAsync();
         }
         else if (!_isPending)
@@ -373,11 +410,11 @@ internal sealed class CrossShardTransaction(
         PastOverdraft = command is SubmitTransaction { PastOverdraft: true } or ReverseTransaction { PastOverdraft: true },
     };
 
-    private DecideTransaction Decide(Agreement agreement) => _formulas is null
+    private DecideTransaction Decide(Agreement agreement) => _formulas is null && command is not SubmitTransaction { Bounds: not null }
         ? new DecideTransaction(command, agreement)
         : new DecideTransaction((SubmitTransaction)command with { Reserved = _contention.ReservedOn(home) }, agreement)
         {
-            Estimates = new ValueList<Amount>([.. Estimated.Select(transfer => transfer.Amount)]),
+            Estimates = _formulas is null ? null : new ValueList<Amount>([.. Estimated.Select(transfer => transfer.Amount)]),
         };
 
     private static EntryReference ReferenceTo(CommandResult.Done done) => new(done.Place.Index, done.Leaf);

@@ -86,6 +86,21 @@ public partial interface ILedgerService
         LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken);
 
     /// <summary>
+    /// Executes commands that open, submit, post, void or reverse (docs/api.md, "Batches and previews"). If the batch is refused as a
+    /// whole, every result is that refusal, with its <see cref="Refusal.Item"/>.
+    /// </summary>
+    /// <param name="ledger">The ledger.</param>
+    /// <param name="commands">The items. Without a switch they are independent.</param>
+    /// <param name="atomic">True if all take effect, or none.</param>
+    /// <param name="preview">True to change nothing: an accepted item is <see cref="CommandResult.Previewed"/>.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
+        LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
+        atomic || preview
+            ? throw new NotSupportedException("This service takes no atomic batches or previews.")
+            : SubmitAsync(ledger, commands, cancellationToken);
+
+    /// <summary>
     /// Erases the metadata of an account or a transaction for good (docs/erasure.md); null if there is none of that id. Repeating the call
     /// completes an erasure that a failure interrupted.
     /// </summary>

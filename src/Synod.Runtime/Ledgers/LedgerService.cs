@@ -131,6 +131,12 @@ public abstract class LedgerService : ILedgerService
             : FindAndSubmitAsync(ledger, commands, cancellationToken));
 
     /// <inheritdoc/>
+    public virtual ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
+        LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
+        AnswerAsync(async () =>
+            await (await FindBooksAsync(ledger, cancellationToken)).SubmitBatchAsync(commands, atomic, preview, cancellationToken));
+
+    /// <inheritdoc/>
     public virtual ValueTask<MetadataErasure?> EraseMetadataAsync(
         LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken) =>
         AnswerAsync(async () => await (await FindBooksAsync(ledger, cancellationToken)).EraseMetadataAsync(owner, cancellationToken));

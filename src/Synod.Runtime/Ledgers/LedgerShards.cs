@@ -64,14 +64,14 @@ public sealed partial class LedgerShards(
     {
         for (var i = 0; i < commands.Count; i++)
         {
-            if (commands[i] is CrossShardCommand or ChangeSetting or StateBalance)
+            if (commands[i] is CrossShardCommand or ChangeSetting or StateBalance or StateClosedBalance or SetChart)
             {
                 throw new ArgumentException($"A ledger's shards do not take {commands[i].GetType().Name}.", nameof(commands));
             }
         }
     }
 
-    // In columns, unless a transaction has formulas or an id is in conflict: those are routed one by one.
+    // In columns, unless a transaction reads balances or an id is in conflict: those are routed one by one.
     private async ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
         TransactionBatch transactions, CancellationToken cancellationToken)
     {

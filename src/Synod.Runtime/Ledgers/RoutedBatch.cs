@@ -19,7 +19,7 @@ internal sealed class RoutedBatch
     /// <summary>The ids that have an entry already, with their homes. Set when the ids are claimed.</summary>
     public Dictionary<TransactionId, int> Known { get; set; } = [];
 
-    /// <summary>Finds the home of each transaction; null if one has formulas, or if one id occurs for two shards.</summary>
+    /// <summary>Finds the home of each transaction; null if one reads balances, or if one id occurs for two shards.</summary>
     /// <param name="transactions">The transactions.</param>
     /// <param name="layout">Where the ledger's accounts are.</param>
     public static RoutedBatch? TryRoute(TransactionBatch transactions, ShardLayout layout)
@@ -34,7 +34,8 @@ internal sealed class RoutedBatch
                 (routed._isAcross ??= new bool[transactions.Count])[i] = true;
             }
 
-            if (transactions.OptionsOf(i)?.Formulas is not null || routed.ShardOf(transactions.IdOf(i)) != home)
+            if (transactions.OptionsOf(i) is { Formulas: not null } or { Total: not null } or { Bounds: not null }
+                || routed.ShardOf(transactions.IdOf(i)) != home)
             {
                 return null;
             }

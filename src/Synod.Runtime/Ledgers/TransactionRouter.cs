@@ -84,11 +84,12 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
     {
         OpenAccount open => new Route(ShardOf(open.Id)),
         ChangeAccount change => new Route(ShardOf(change.Id)),
-        SubmitTransaction { Formulas: { } formulas } when formulas.Any(f => ShardOf(f.Of) != ShardOf(formulas[0].Of)) =>
+        SubmitTransaction submit and ({ Formulas: not null } or { Bounds: not null })
+            when submit.AccountsRead().DistinctBy(ShardOf).Count() > 1 =>
             new Route(Answer: new CommandResult.Refused(Formula.Apart)),
         SubmitTransaction { Formulas: { } formulas } submit when PassesOn(submit.Transfers, ShardOf(formulas[0].Of)) =>
             new Route(Answer: new CommandResult.Refused(Formula.PassedOn)),
-        SubmitTransaction submit => new Route(Legs.HomeOf(submit.Transfers, submit.Formulas, layout)),
+        SubmitTransaction submit => new Route(Legs.HomeOf(submit.Transfers, submit.Formulas, submit.Bounds, layout)),
         _ => default,
     };
 
@@ -118,6 +119,10 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
                     ? new Route(holder)
                     : new Route(Answer: new CommandResult.Refused(
                         new Refusal(RefusalCode.TransactionNotFound, $"There is no transaction '{id}'.")));
+                if (routes[i].Answer is null && NewId(commands[i]) is { } made)
+                {
+                    holders.TryAdd(made, holder);
+                }
             }
         }
     }
@@ -181,7 +186,7 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
         if (holder is null)
         {
             // A claimed transaction may still fail, so it is no reason for a final refusal.
-            return isDenied ? new Route(Answer: OnItsWay(id)) : new Route(home);
+            return isDenied ? new Route(home, Answer: OnItsWay(id)) : new Route(home);
         }
 
         // If the home already has the id, the command is a repeat or a conflict there, and needs no claim.

@@ -274,6 +274,9 @@ public readonly record struct SearchTerm(string Text)
 
     /// <summary>An entry that states the balance of an account.</summary>
     public static SearchTerm OfBalance(AccountId account) => new("balance " + account.Value);
+
+    /// <summary>An entry that states the balance of an account at a date whose books are closed.</summary>
+    public static SearchTerm OfClosedBalance(AccountId account, Timestamp before) => new($"closed {account} {before}");
 }
 
 /// <summary>A search term of an entry.</summary>

@@ -8,4 +8,14 @@ namespace Synod.Runtime;
 /// The term in which the commands' new ids were claimed (docs/cross-shard.md, "An id counts once"); 0 if none was claimed.
 /// </param>
 /// <param name="NotAfter">The latest time of a block that may have them, in the shard's own time; null for any.</param>
-public readonly record struct Validity(long Term, Timestamp? NotAfter = null);
+public readonly record struct Validity(long Term, Timestamp? NotAfter = null)
+{
+    /// <summary>True if all of the commands get their entries in one block, or none does.</summary>
+    public bool IsAtomic { get; init; }
+
+    /// <summary>True if the commands are executed in a draft that is dropped.</summary>
+    public bool IsPreview { get; init; }
+
+    /// <summary>True if the commands must be executed together, in one draft.</summary>
+    internal bool IsIndivisible => IsAtomic || IsPreview;
+}

@@ -30,7 +30,7 @@ public sealed class CommandSender(
     {
         ArgumentNullException.ThrowIfNull(commands);
         var (results, lost) = await SendUntilAnsweredAsync(commands, validity, cancellationToken);
-        if (lost is null || commands.Zip(results).All(pair => IsFinal(pair.First, pair.Second)))
+        if (lost is null || validity.IsPreview || commands.Zip(results).All(pair => IsFinal(pair.First, pair.Second)))
         {
             return results;
         }

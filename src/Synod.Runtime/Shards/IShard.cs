@@ -58,7 +58,7 @@ public interface IShard
     ValueTask<IReadOnlyList<TransactionId>> KnownAmongAsync(
         IReadOnlyList<TransactionId> ids, ulong height, CancellationToken cancellationToken);
 
-    /// <summary>The assets of accounts; null for an account that this process does not know.</summary>
+    /// <summary>The assets of accounts. One that this process does not know has the chart's, which may change, or null.</summary>
     ValueTask<IReadOnlyList<Asset?>> AssetsAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken);
 
     /// <summary>Several accounts between two blocks, after a confirmation.</summary>

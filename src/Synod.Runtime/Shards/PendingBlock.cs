@@ -6,7 +6,7 @@ namespace Synod.Runtime;
 /// </summary>
 /// <param name="draft">The block.</param>
 /// <param name="taken">The commands, in their order.</param>
-internal sealed class PendingBlock(BlockDraft draft, IReadOnlyList<TakenCommands> taken)
+internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<TakenCommands> taken)
 {
     // The fewest leaves that are worth handing to another thread.
     private const int LeavesAtOnce = 1_024;
@@ -48,31 +48,44 @@ internal sealed class PendingBlock(BlockDraft draft, IReadOnlyList<TakenCommands
         var salts = new DrawnSalts(entropy.Fill);
         for (var piece = 0; piece < taken.Count; piece++)
         {
-            var (source, first, count) = taken[piece];
-            if ((_invalid[piece] = source.WhyNotIn(draft)) is not null)
+            if ((_invalid[piece] = taken[piece].Source.WhyNotIn(draft)) is null && !TryExecutePiece(piece, history, entropy, salts))
             {
-                continue;
-            }
-
-            draft.ActFor(source.Author);
-            for (var i = first; i < first + count; i++)
-            {
-                if (draft.EntryCount == Block.MaxEntries || !TryExecute(source, i, history, entropy, salts, out var executed))
-                {
-                    source.PutBack(i);
-                    break;
-                }
-
-                _counts[piece]++;
-                _executed.Add(executed);
-                if (draft.TakeLeaves(LeavesAtOnce) is { } leaves)
-                {
-                    _hashing.Add(HashBehindAsync(leaves));
-                }
+                Undo(piece, history, entropy);
+                break;
             }
         }
 
         draft.NameAuthors();
+    }
+
+    /// <summary>Executes commands of one caller. Returns false if the draft then has a part of an atomic batch.</summary>
+    private bool TryExecutePiece(int piece, History history, IEntropy entropy, DrawnSalts salts)
+    {
+        var (source, first, count) = taken[piece];
+        _counts[piece] = 0;
+        if (source.Validity.IsIndivisible)
+        {
+            return TryExecuteTogether(piece, history, entropy);
+        }
+
+        draft.ActFor(source.Author);
+        for (var i = first; i < first + count; i++)
+        {
+            if (draft.EntryCount == Block.MaxEntries || !TryExecute(source, i, history, entropy, salts, out var executed))
+            {
+                source.PutBack(i);
+                break;
+            }
+
+            _counts[piece]++;
+            _executed.Add(executed);
+            if (draft.TakeLeaves(LeavesAtOnce) is { } leaves)
+            {
+                _hashing.Add(HashBehindAsync(leaves));
+            }
+        }
+
+        return true;
     }
 
     /// <summary>Takes the outcomes of commands that were executed as an order, and puts back those that found no room.</summary>
@@ -125,6 +138,7 @@ internal sealed class PendingBlock(BlockDraft draft, IReadOnlyList<TakenCommands
         {
             answers[i] = _executed[i].Other switch
             {
+                null when _executed[i].Preview is { } preview => new Answer(preview.On(shard)),
                 null => new Answer(block, _executed[i].Index),
                 Outcome.Repeated repeated when repeated.Index >= draft.FirstIndex =>
                     new Answer(block!.Done(repeated.Index) with { IsRepeat = true, NewIn = null }),
@@ -161,13 +175,17 @@ internal sealed class PendingBlock(BlockDraft draft, IReadOnlyList<TakenCommands
         }
         else
         {
-            // Drawing a salt costs as much as executing a command.
-            var command = source[number];
-            var salt = MetadataSalt.IsNeededFor(command) ? NewSalt(entropy) : default;
-            var isExecuted = draft.TryExecute(command, history, salt, out var outcome);
-            executed = outcome is Outcome.Applied applied ? new Executed(applied.Index, null) : new Executed(0, outcome);
-            return isExecuted;
+            return TryExecute(draft, source[number], history, entropy, out executed);
         }
+    }
+
+    private static bool TryExecute(BlockDraft target, Command command, History history, IEntropy entropy, out Executed executed)
+    {
+        // Drawing a salt costs as much as executing a command.
+        var salt = MetadataSalt.IsNeededFor(command) ? NewSalt(entropy) : default;
+        var isExecuted = target.TryExecute(command, history, salt, out var outcome);
+        executed = outcome is Outcome.Applied applied ? new Executed(applied.Index, null) : new Executed(0, outcome);
+        return isExecuted;
     }
 
     private static async Task HashBehindAsync(LeafHashing leaves)
@@ -187,5 +205,9 @@ internal sealed class PendingBlock(BlockDraft draft, IReadOnlyList<TakenCommands
     /// <summary>The result of a command. Nearly all become an entry, for which its position is enough.</summary>
     /// <param name="Index">Its entry's position in the shard's tree.</param>
     /// <param name="Other">Its outcome if it has no entry of its own.</param>
-    private readonly record struct Executed(ulong Index, Outcome? Other);
+    private readonly record struct Executed(ulong Index, Outcome? Other)
+    {
+        /// <summary>Set in the place of a position, if the entry was only previewed.</summary>
+        public Preview? Preview { get; init; }
+    }
 }

@@ -89,11 +89,17 @@ public sealed partial class Shard
     }
 
     /// <summary>The result of commands that are not ordered at all; null if they are.</summary>
-    private CommandResult? RefusalOfConsortium(IReadOnlyList<Command> commands) =>
+    private CommandResult? RefusalOfConsortium(IReadOnlyList<Command> commands, Validity validity) =>
         _context is null ? new CommandResult.Failed(OnlyReads)
+        : validity.IsIndivisible ? new CommandResult.Refused(NotInConsortium("atomic batches or previews") with { Item = 0 })
+        : ExtendedOptions.AreIn(commands) ? new CommandResult.Refused(NotInConsortium("totals, bounds or dates to post at"))
+        : commands is not TransactionBatch and [SetChart] ? new CommandResult.Refused(NotInConsortium("chart of accounts"))
         : commands is not TransactionBatch && commands.Any(command => command is CrossShardCommand)
             ? new CommandResult.Refused(new Refusal(RefusalCode.LedgerConflict, "The books of a consortium ledger cannot be closed."))
             : null;
+
+    // Members of an older version could not read such orders.
+    private static Refusal NotInConsortium(string features) => new(RefusalCode.LedgerConflict, $"A consortium ledger has no {features}.");
 
     private static bool MayDateRefund(Command command) =>
         command is ReverseTransaction { EffectiveAt: not null } or PostPending { EffectiveAt: not null };

@@ -137,7 +137,7 @@ public sealed partial class Shard : IShard, ILeadership
             }
         }
 
-        if (IsOfConsortium && RefusalOfConsortium(commands) is { } result)
+        if (IsOfConsortium && RefusalOfConsortium(commands, validity) is { } result)
         {
             return new([.. commands.Select(_ => result)]);
         }

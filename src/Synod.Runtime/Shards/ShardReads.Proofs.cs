@@ -61,6 +61,14 @@ internal sealed partial class ShardReads
         return balances;
     }
 
+    /// <summary>The position of the newest entry that states an account's closed balance at a date; null for none.</summary>
+    public async ValueTask<ulong?> ClosedBalanceAsync(AccountId id, Timestamp before, CancellationToken cancellationToken)
+    {
+        var term = SearchTerm.OfClosedBalance(id, before);
+        var found = await _chain.Index.FindEntriesAsync(Key, term, _chain.Read(s => s.TreeSize), 1, cancellationToken);
+        return found.Entries is [var position, ..] ? position : null;
+    }
+
     // Only in a consortium ledger can the newest block lack a checkpoint: block 1, or that of a restored copy.
     private BlockRow Signed(BlockRow row) => row.Checkpoint.Length > 0 ? row : throw new UnavailableException(
         UnavailableReason.NoQuorum, $"This store has no signature of the members under block {row.Height} of {Key}, its newest one.");

@@ -13,7 +13,10 @@ public sealed class CommandPathTests(RecordedApplication application) : IClassFi
 {
     // Ledgers make these commands and set these properties for their shards. No client does.
     private static readonly string[] OfTheLedger =
-        ["ChangeSetting.", "StateBalance.", "CreateLedger.Members", "ReverseTransaction.IsRest", "SubmitTransaction.Reserved"];
+    [
+        "ChangeSetting.", "SetChart.", "StateBalance.", "StateClosedBalance.", "CreateLedger.Members", "ReverseTransaction.IsRest",
+        "SubmitTransaction.Reserved",
+    ];
 
     private static readonly LedgerName Ledger = LedgerName.Parse("paths");
     private static readonly TransactionId Id = TransactionId.Parse("t");
@@ -32,6 +35,7 @@ public sealed class CommandPathTests(RecordedApplication application) : IClassFi
         new ValueList<Amount>([new(3)]), new ValueList<Asset>([Yen]), new ValueList<string>(["old"]), new ValueList<ulong>([9]),
         new ValueList<Formula>([new(0, 4, 3, Ada, new Amount(5))]), new CapturedPart(Id, IsLast: true), new VoidPending(Id),
         new Agreement(2, new ValueList<Asset>([Yen]), new ValueList<LegVote>([new(3, Decision)])),
+        new Amount(8), new Bound[] { new(Ada, new Amount(1), new Amount(9)) }, Chart.Create(3, [new("a:*") { Asset = Yen, With = ["b"] }])!,
     ];
 
     // Each command with only its required properties.
@@ -80,10 +84,12 @@ public sealed class CommandPathTests(RecordedApplication application) : IClassFi
             var sent = With(Least.Single(property.DeclaringType!.IsInstanceOfType), property);
             if (sent is SubmitTransaction { Formulas: not null } computed)
             {
-                sent = computed with { Transfers = [Transfer with { Amount = Amount.Zero }] };
+                var open = Transfer with { Amount = Amount.Zero };
+                sent = computed with { Transfers = computed.Total is null ? [open] : [open, open] };
             }
 
-            foreach (var send in WaysOf(sent, client))
+            Func<Task>[] asItem = BatchSyntax.Problem([sent]) is null ? [() => client.SubmitBatchAsync(Ledger, [sent])] : [];
+            foreach (var send in WaysOf(sent, client).Concat(asItem))
             {
                 application.Commands.Clear();
 
@@ -104,7 +110,7 @@ public sealed class CommandPathTests(RecordedApplication application) : IClassFi
         SubmitTransaction submit =>
         [
             () => client.SubmitAsync(Ledger, submit), () => client.SubmitManyAsync(Ledger, [submit]),
-            .. submit.Formulas is null ? [() => client.SubmitBulkAsync(Ledger, [submit])] : Array.Empty<Func<Task>>(),
+            .. submit is { Formulas: null, Bounds: null } ? [() => client.SubmitBulkAsync(Ledger, [submit])] : Array.Empty<Func<Task>>(),
         ],
         PostPending post => [() => client.PostAsync(Ledger, post)],
         CapturePending capture => [() => client.CaptureAsync(Ledger, capture)],

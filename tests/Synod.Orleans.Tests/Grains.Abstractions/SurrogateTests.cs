@@ -125,6 +125,11 @@ public class SurrogateTests
         new ShardCut(1, 17, 19),
         new StateBalance(Account.Id), new BalanceProof("file", null), new BalanceProof(null, "No."),
         new BalanceStated(Noon, Account.Id, Account.Asset, Account.NormalSide, Account.Totals),
+        new StateClosedBalance(Account.Id, Noon, new Amount(1), new Amount(2)),
+        new ClosedBalanceStated(Noon, Account.Id, Account.Asset, Account.NormalSide, Noon, new Amount(1), new Amount(2)),
+        Chart.Create(2, [new("a:*") { Asset = Account.Asset, With = ["b"] }])!, new SetChart(Chart.None), new ChartSet(Noon, Chart.None),
+        new Bound(Account.Id, new Amount(1), new Amount(2)), new PendingTerms { PostAt = Noon },
+        new Refusal(RefusalCode.BatchApart, "No.") { Item = 3 },
     ];
 
     private static object[] OfWebhooks =>
@@ -151,6 +156,13 @@ public class SurrogateTests
     [Theory]
     [MemberData(nameof(Samples))]
     public void A_value_comes_out_as_it_went_in(object value) => Assert.Equal(value, Travelled(value));
+
+    [Fact]
+    public void A_preview_comes_out_as_it_went_in()
+    {
+        var preview = Travelled(new CommandResult.Previewed([Transfer], [new ListedAccount(2, Account, [])], IsRepeat: true));
+        Assert.Equal((Transfer, Account, true), (preview.Transfers[0], preview.Accounts[0].Account, preview.IsRepeat));
+    }
 
     [Fact]
     public void Lists_inside_come_out_as_they_went_in()
@@ -315,7 +327,7 @@ public class SurrogateTests
         Type[] elsewhere =
         [
             typeof(SubmitTransaction), typeof(TransactionBatch), typeof(CommandResults), typeof(ResultRun),
-            typeof(StepBatch), typeof(StepFacts), typeof(ShardSize),
+            typeof(StepBatch), typeof(StepFacts), typeof(ShardSize), typeof(CommandResult.Previewed),
             typeof(StatementPage), typeof(LedgerView), typeof(CommandResult.Failed), typeof(AccountList),
             typeof(Past), typeof(PastAccounts), typeof(ShardSums), typeof(TransactionList), typeof(EventPage), typeof(ShardEvents),
             typeof(UnavailableException), typeof(OutcomeUnknownException), typeof(LedgerNotFoundException),

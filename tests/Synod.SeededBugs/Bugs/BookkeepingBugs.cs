@@ -82,8 +82,8 @@ internal static class BookkeepingBugs
             [
                 new(
                     "src/Synod.Ledger/Execution/BlockOverlay.Transfers.cs",
-                    "private Account Existing(",
-                    "public ShardState Below => state;\nprivate Account Existing("),
+                    "public Account Existing(",
+                    "public ShardState Below => state;\npublic Account Existing("),
                 new(
                     Decider,
                     "overlay.Accounts.TryGet(state.Id, out var account)",

@@ -128,6 +128,9 @@ public class JsonTests
             $$"""{"name":"shop","may":["bank/write"],"createdAt":"{{Time}}","author":"5f","secret":"synod_AAEC"}""",
         [typeof(AuthorDetails)] = """{"author":"5f","name":"shop"}""",
         [typeof(CallerDetails)] = """{"kind":"key","name":"shop","may":["bank/write"]}""",
+        [typeof(ChartDetails)] = """
+            {"revision":1,"complete":true,"rules":[{"accounts":"a:*","asset":"USD/2","normalSide":"debit","overdraft":"5","with":["b"]}]}
+            """,
         [typeof(ProviderDetails)] = """{"issuer":"https://id.example","audience":"ledger"}""",
         [typeof(MetadataHistory)] = $$"""{"versions":[{{Version}}]}""",
         [typeof(MetadataVersionDetails)] = Version,

@@ -45,6 +45,33 @@ public sealed class SameCallsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Batches_charts_and_closed_balances_are_the_same_for_both()
+    {
+        var capped = Pay("t-1", 5) with { Bounds = [new(Ada, AtMost: new Amount(5))], Pending = new() { PostAt = new Timestamp(1) } };
+        var (other, month) = (Wallet(Ada) with { Overdraft = Overdraft.Unlimited }, new DateOnly(2020, 1, 15));
+
+        await AssertSameAsync(client => client.SubmitBatchAsync(Shop, [capped], preview: true));
+        Assert.Equal(capped.Bounds, (await _app.Ledger.SubmitAsync(Shop, capped)).Value.Bounds);
+        await AssertSameAsync(client => client.ReadTransactionAsync(Shop, capped.Id));
+        await AssertSameAsync(client => client.SubmitBatchAsync(Shop, [capped, other]));
+        await AssertSameAsync(async client => (await Assert.ThrowsAsync<SynodProblemException>(
+            () => client.SubmitBatchAsync(Shop, [Wallet(Ada), other], atomic: true))).Problem.Item!.Value);
+        await AssertFailsSameAsync(400, "malformed-request", client => client.SubmitBatchAsync(Shop, [new StateBalance(Ada)]));
+        await AssertFailsSameAsync(413, "too-large", client => client.SubmitBatchAsync(Shop, [.. Enumerable.Repeat(other, 1_001)], true));
+
+        await AssertSameAsync(client => client.SetChartAsync(Shop, [new("wallets:*") { Asset = Euro, With = ["bank"] }, new("*")], 0));
+        await AssertSameAsync(client => client.ReadChartAsync(Shop));
+        await AssertFailsSameAsync(409, "chart-changed", client => client.SetChartAsync(Shop, [], revision: 0));
+        await AssertFailsSameAsync(400, "malformed-request", client => client.SetChartAsync(Shop, [new("a*")]));
+
+        // January ends 14 hours earlier in this ledger than in UTC.
+        await AssertFailsSameAsync(422, "books-open", client => client.ProveClosedBalanceAsync(Shop, Ada, month));
+        await _app.Ledger.CloseBooksAsync(Shop, Timestamp.From(new DateTimeOffset(2020, 1, 31, 10, 0, 0, TimeSpan.Zero)));
+        await AssertSameAsync(client => client.ProveClosedBalanceAsync(Shop, Ada, month));
+        await AssertFailsSameAsync(404, "account-not-found", client => client.ProveClosedBalanceAsync(Shop, AccountId.Parse("x"), month));
+    }
+
+    [Fact]
     public async Task Events_after_start_begin_with_the_first_for_both()
     {
         var first = await _app.Ledger.WatchAsync(Shop).FirstAsync();

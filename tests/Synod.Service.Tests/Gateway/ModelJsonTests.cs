@@ -20,7 +20,8 @@ public class ModelJsonTests
     [InlineData(typeof(StatementItem), "index height timestamp effectiveAt kind transaction reference otherSide debitPosted creditPosted "
         + "debitPending creditPending balance")]
     [InlineData(typeof(TransactionDetails), "id status transfers reference metadata metadataSalt revision shard height index timestamp "
-        + "effectiveAt expiresAt reverses reversedBy reversals pastOverdraft partOf resolution seen assets balances originalReference")]
+        + "effectiveAt expiresAt reverses reversedBy reversals pastOverdraft partOf resolution seen assets balances originalReference "
+        + "total bounds postAt")]
     public void Members_keep_their_order(Type model, string members) => Assert.Equal(
         members.Split(' '), GatewayJson.Written.GetTypeInfo(model).Properties.Where(p => p.Get is not null).Select(p => p.Name));
 

@@ -40,6 +40,12 @@ public class ProblemTests(QuietHost quiet) : IClassFixture<QuietHost>
     [InlineData(RefusalCode.NothingToMove, 422, "nothing-to-move")]
     [InlineData(RefusalCode.FormulasApart, 422, "formulas-apart")]
     [InlineData(RefusalCode.ShardFull, 422, "shard-full")]
+    [InlineData(RefusalCode.OutOfBounds, 422, "out-of-bounds")]
+    [InlineData(RefusalCode.AgainstChart, 422, "against-chart")]
+    [InlineData(RefusalCode.ChartChanged, 409, "chart-changed")]
+    [InlineData(RefusalCode.BatchApart, 422, "batch-apart")]
+    [InlineData(RefusalCode.TooLarge, 413, "too-large")]
+    [InlineData(RefusalCode.BooksOpen, 422, "books-open")]
     [InlineData(RefusalCode.LedgerConflict, 409, "ledger-conflict")]
     [InlineData(RefusalCode.Undecided, 503, "transaction-undecided")]
     public async Task Refusals_have_a_type_each(RefusalCode code, int status, string type)

@@ -78,6 +78,28 @@ public sealed class AccessTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_items_of_a_batch_need_the_rights_of_their_routes_and_tell_no_more()
+    {
+        const string Pay = """{"submit": {"id": "b", "transfers": [{"debit": "sellers:1", "credit": "till", "amount": "1"}]""";
+        const string Undo = """{"reverse": {"id": "r", "transaction": "t-1" """;
+
+        await BatchAsync(HttpStatusCode.Forbidden, "sellers", Pay, "preview");
+        await BatchAsync(HttpStatusCode.Forbidden, "sellers", Pay.Replace("till", "vault", StringComparison.Ordinal));
+        await BatchAsync(HttpStatusCode.Forbidden, "sellers", Pay + """, "bounds": [{"account": "till", "atMost": "5"}]""");
+        await BatchAsync(HttpStatusCode.Forbidden, "sellers", Pay + "}}, " + Undo);
+        await BatchAsync(HttpStatusCode.Forbidden, "writer", Undo + """, "pastOverdraft": true""");
+        await AssertAsync(HttpStatusCode.Forbidden, "writer", HttpMethod.Put, "/v1/ledgers/bank/chart", """{"rules": []}""");
+        await AssertAsync(HttpStatusCode.Forbidden, "sellers", HttpMethod.Get, "/v1/ledgers/bank/accounts/till/proof/2026-01");
+        var refused = await BatchAsync(
+            HttpStatusCode.UnprocessableEntity, "sellers", Pay.Replace("\"1\"", "\"999999\"", StringComparison.Ordinal));
+        Assert.Equal(refused.GetProperty("title").GetString(), refused.GetProperty("detail").GetString());
+        await BatchAsync(HttpStatusCode.OK, "sellers", Pay);
+
+        Task<JsonElement> BatchAsync(HttpStatusCode status, string key, string items, string mode = "atomic") =>
+            AssertAsync(status, key, HttpMethod.Post, "/v1/ledgers/bank/batches", $"{{\"{mode}\": true, \"items\": [{items}" + "}}]}");
+    }
+
+    [Fact]
     public async Task Every_route_asks_for_a_key_or_a_token_and_permits_what_it_permits()
     {
         string?[] unknown =
@@ -105,7 +127,7 @@ public sealed class AccessTests : IAsyncLifetime
             var isOfSellers = isPublic || id == "CreateLedger"
                 || id is "GetAccount" or "GetAccounts" or "GetStatement" or "GetStatedBalances" or "GetBalanceHistory"
                     or "SubmitTransactions" or "GetBalanceProof" or "GetVerifierKeys" or "GetKeyChanges" or "GetKeyHistory"
-                    or "GetCheckpoint" or "GetAccountReceipt";
+                    or "GetCheckpoint" or "GetAccountReceipt" or "SubmitBatch" or "GetClosedBalanceProof";
             await AssertAnswersAsync(sellers, isOfSellers, HttpStatusCode.Forbidden);
 
             async Task AssertAnswersAsync(IEnumerable<string?> callers, bool may, HttpStatusCode otherwise)

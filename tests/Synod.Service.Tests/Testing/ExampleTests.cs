@@ -23,7 +23,6 @@ public class ExampleTests
         await using var ledger = new SynodTestLedger(time);
         var market = new Marketplace(ledger.Client);
         await market.OpenAsync();
-        await market.AddSellerAsync("ada");
         await market.SellAsync("order-1", "ada", 100.00m);
         await market.HoldPayoutAsync("payout-1", "ada", 95.00m);
         Assert.Equal(0.00m, await market.CanBePaidOutAsync("ada"));

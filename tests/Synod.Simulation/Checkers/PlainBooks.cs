@@ -63,6 +63,7 @@ public sealed class PlainBooks(ShardKey shard)
 
         var date = entry.Additions?.EffectiveAt ?? entry.Timestamp;
         Require(date >= (entry is HoldCommitted ? SettledBefore : ClosedBefore), $"{entry} counts from a time whose books are closed.");
+        Require(!((entry as ClosedBalanceStated)?.Before > SettledBefore), $"{entry} is of a time whose books are not settled.");
         Book(entry, position);
     }
 

@@ -18,6 +18,24 @@ internal sealed class SortedTransactions(Func<Stream> scratch) : ITransactionHis
     private HistoryFault? _fault;
     private bool _isChecked = true;
 
+    /// <inheritdoc/>
+    public IEnumerable<Entry> Entries
+    {
+        get
+        {
+            foreach (var reader in _runs.Runs().Select(run => new SortedRunReader(run, shard: 0, MostReadBytes)))
+            {
+                while (reader.Next())
+                {
+                    if (reader.Current.Role is EntryRole.Subject or EntryRole.Plain)
+                    {
+                        yield return EntryCodec.Decode(reader.Current.Bytes);
+                    }
+                }
+            }
+        }
+    }
+
     /// <summary>The same as <see cref="RememberedTransactions.Across"/>.</summary>
     public static IEnumerable<AuditedTransaction?[]> Across(SortedTransactions?[] chains)
     {

@@ -3,6 +3,9 @@ namespace Synod.Ledger;
 /// <summary>A chain's entries about transactions, for the rules that span its whole history.</summary>
 internal interface ITransactionHistory
 {
+    /// <summary>The entries about transactions, each once, in any order.</summary>
+    IEnumerable<Entry> Entries { get; }
+
     /// <summary>Takes the next entry of the chain.</summary>
     /// <param name="entry">The entry.</param>
     /// <param name="bytes">Its bytes.</param>
@@ -22,6 +25,10 @@ internal readonly record struct HistoryFault(ulong Position, string Reason);
 internal sealed class RememberedTransactions : ITransactionHistory
 {
     private readonly Dictionary<TransactionId, AuditedTransaction> _transactions = [];
+    private readonly List<Entry> _entries = [];
+
+    /// <inheritdoc/>
+    public IEnumerable<Entry> Entries => _entries;
 
     /// <summary>
     /// Each transaction's history in the chains of a ledger, by shard number. Transactions that involve only one shard are left out.
@@ -51,13 +58,19 @@ internal sealed class RememberedTransactions : ITransactionHistory
 
     /// <inheritdoc/>
     public string? Add(AuditedEntry entry, ReadOnlyMemory<byte> bytes) =>
-        (entry.Subject is { } id ? Of(id).Add(EntryRole.Subject, entry) : null)
+        (entry.Subject is { } id ? AddSubject(id, entry) : null)
         ?? (entry.Reversed is { } original ? Of(original).Add(EntryRole.Reversal, entry) : null)
         ?? (entry.EndsRefundOf is { } refunded ? Of(refunded).Add(EntryRole.EndOfRefund, entry) : null)
         ?? (entry.Captured is { } reservation ? Of(reservation).Add(EntryRole.Part, entry) : null);
 
     /// <inheritdoc/>
     public HistoryFault? FindFault() => null;
+
+    private string? AddSubject(TransactionId id, AuditedEntry entry)
+    {
+        _entries.Add(entry.Entry);
+        return Of(id).Add(EntryRole.Subject, entry);
+    }
 
     private AuditedTransaction Of(TransactionId id)
     {

@@ -44,7 +44,16 @@ internal static class Golden
         IsPastOverdraft = fields.TryGetProperty("pastOverdraft", out _),
         TimeZone = fields.TryGetProperty("timeZone", out var zone) ? zone.GetString() : null,
         Together = fields.TryGetProperty("together", out var together) ? together.GetInt32() : null,
+        Bounds = fields.TryGetProperty("bounds", out var bounds)
+            ? new([.. bounds.EnumerateArray().Select(
+                one => new Bound(AccountId.Parse(one.Text("account")), OptionalAmount(one, "atLeast"), OptionalAmount(one, "atMost")))])
+            : null,
+        Total = OptionalAmount(fields, "total"),
+        PostAt = fields.TryGetProperty("postAt", out _) ? fields.Time("postAt") : null,
     };
+
+    private static Amount? OptionalAmount(JsonElement fields, string name) =>
+        fields.TryGetProperty(name, out var amount) ? Amount.Parse(amount.GetString()!) : null;
 
     private static ValueList<Amount> Amounts(JsonElement fields, string name) =>
         new([.. fields.GetProperty(name).EnumerateArray().Select(amount => Amount.Parse(amount.GetString()!))]);
@@ -106,6 +115,10 @@ internal static class Golden
                 fields.GetProperty("before").GetUInt64(), Commitment(fields)),
             "books closed" => new BooksClosed(time, fields.Time("before"), fields.GetProperty("isSettled").GetBoolean()),
             "time passed" => new TimePassed(time),
+            "closed balance stated" => new ClosedBalanceStated(
+                time, AccountId.Parse(fields.Text("id")), Asset.Parse(fields.Text("asset")),
+                Enum.Parse<NormalSide>(fields.Text("normalSide"), ignoreCase: true), fields.Time("before"),
+                Amount.Parse(fields.Text("debits")), Amount.Parse(fields.Text("credits"))),
             "balance stated" => new BalanceStated(
                 time, AccountId.Parse(fields.Text("id")), Asset.Parse(fields.Text("asset")),
                 fields.Text("normalSide") == "debit" ? NormalSide.Debit : NormalSide.Credit,
@@ -119,6 +132,7 @@ internal static class Golden
     private static Entry AboutChain(JsonElement fields, Timestamp time) => fields.Text("kind") switch
     {
         "setting changed" => new SettingChanged(time, fields.Text("name"), fields.Text("value")),
+        "chart set" => new ChartSet(time, Chart.TryParse(fields.Text("chart"), out var chart) ? chart : throw new FormatException()),
         "signer changed" => new SignerChanged(time, fields.Text("origin"), fields.Hex("signerKey"), fields.Hex("signature")),
         "acceptors changed" => new AcceptorsChanged(
             time,

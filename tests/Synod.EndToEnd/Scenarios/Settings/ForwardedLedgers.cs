@@ -30,6 +30,10 @@ internal class ForwardedLedgers(ILedgerService next) : ILedgerService
         LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
         next.SubmitAsync(ledger, commands, cancellationToken);
 
+    public virtual ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
+        LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
+        next.SubmitBatchAsync(ledger, commands, atomic, preview, cancellationToken);
+
     public ValueTask<MetadataErasure?> EraseMetadataAsync(LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken) =>
         next.EraseMetadataAsync(ledger, owner, cancellationToken);
 

@@ -69,8 +69,21 @@ public sealed partial class OrleansClient : Machines
 
         // An app has commands, and no columns.
         public override async ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
-            LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
-            await Grain(ledger).SubmitAsync(commands.ToArray(), cancellationToken);
+            LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken)
+        {
+            var submitted = Grain(ledger).SubmitAsync(commands.ToArray(), cancellationToken);
+            if (!ExtendedOptions.AreIn(commands))
+            {
+                return await submitted;
+            }
+
+            await Assert.ThrowsAsync<ArgumentException>(() => submitted);
+            return await SubmitBatchAsync(ledger, commands, atomic: false, preview: false, cancellationToken);
+        }
+
+        public override async ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
+            LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
+            await Grain(ledger).SubmitBatchAsync(commands.ToArray(), atomic, preview, cancellationToken);
 
         public override ValueTask<T> AskAsync<T>(LedgerName ledger, ILedgerQuestion<T> question, CancellationToken cancellationToken) =>
             Ask(Grain(ledger), question, cancellationToken) is { } call

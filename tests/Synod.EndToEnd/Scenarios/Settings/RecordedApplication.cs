@@ -32,5 +32,12 @@ public sealed class RecordedApplication : Application
             commands.ToList().ForEach(recorded.Enqueue);
             return base.SubmitAsync(ledger, commands, cancellationToken);
         }
+
+        public override ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
+            LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken)
+        {
+            commands.ToList().ForEach(recorded.Enqueue);
+            return base.SubmitBatchAsync(ledger, commands, atomic, preview, cancellationToken);
+        }
     }
 }

@@ -18,6 +18,9 @@ internal enum Feature
     Status = 16,
     TimeZones = 32,
     Webhooks = 64,
+
+    /// <summary>Atomic batches, previews, totals, bounds, dates to post at, and the chart.</summary>
+    Rules = 128,
 }
 
 /// <summary>A way to run the product, inside this process. Scenarios reach it over HTTP.</summary>

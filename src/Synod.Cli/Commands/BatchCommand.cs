@@ -1,0 +1,70 @@
+using System.CommandLine;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Synod.Client;
+using Synod.Hosting;
+
+namespace Synod.Cli;
+
+/// <summary><c>synod batch</c>: several requests in one, from a file.</summary>
+internal static class BatchCommand
+{
+    public static Command Build(CommonOptions options)
+    {
+        var file = Parsed.Argument("FILE", "The request's JSON: {\"items\": [{\"submit\": {…}}, …]}.", Parsed.FileName);
+        var (atomic, preview) = (new Option<bool>("--atomic") { Description = "All items take effect, or none." }, PreviewOption());
+        var command = new Command("batch", "Open, submit, post, void and reverse at once.") { file, options.Ledger, atomic, preview };
+        return options.Online(command).Does(options, async session =>
+        {
+            var request = Read(session.Get(file));
+            foreach (var given in new[] { atomic, preview }.Where(session.Get))
+            {
+                request[given.Name.TrimStart('-')] = true;
+            }
+
+            return Show(session, await session.Client.SubmitBatchJsonAsync(session.Ledger, request, session.Cancel));
+        });
+    }
+
+    /// <summary><c>--preview</c></summary>
+    public static Option<bool> PreviewOption() => new("--preview") { Description = "Show what it would do, and change nothing." };
+
+    /// <summary>Prints the results, and returns the exit code of the worst.</summary>
+    public static ExitCode Show(CommandSession session, IReadOnlyList<ItemResult> results)
+    {
+        var report = new BatchReport(results.Count(result => !result.IsDone), results);
+        session.Output.Result(report, CliJson.Default.BatchReport, console => console.WriteFields([.. results.SelectMany(FieldsOf)]));
+        return results.Max(result => result.IsDone ? ExitCode.Ok : CommandRunner.CodeOf(result.Status));
+    }
+
+    private static JsonObject Read(string path)
+    {
+        try
+        {
+            // Written once, since a string with half of a surrogate pair fails only then.
+            return JsonNode.Parse(InputFile.ReadAllText(path), documentOptions: new() { AllowDuplicateProperties = false })
+                is JsonObject request && request.ToJsonString() is not null ? request : throw new JsonException("It is no object.");
+        }
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
+        {
+            throw CliException.Usage($"{path} is no batch: {exception.Message}", exception);
+        }
+    }
+
+    private static IEnumerable<(string, string?)> FieldsOf(ItemResult result) =>
+    [
+        (result.Id ?? "", result switch
+        {
+            { Problem: { } problem } => $"{problem.Code}: {problem.Detail}",
+            { Height: null } => "would be accepted",
+            _ => $"{(result.Status == 201 ? "done" : "repeated")}: shard {result.Shard}, block {result.Height}, index {result.Index}",
+        }),
+        .. (result.Transfers ?? []).Select(transfer => ("  transfer", (string?)Texts.Of(
+            transfer, result.Balances?.FirstOrDefault(one => one.Account == transfer.Debit || one.Account == transfer.Credit)?.Asset))),
+        .. (result.Balances ?? []).Select(one => ("  balance", (string?)
+            $"{one.Account} {Texts.Money(one.Balance, one.Asset)}, available {Texts.Money(one.Available, one.Asset)}")),
+    ];
+}
+
+/// <summary>The results of a batch, as the API has them.</summary>
+internal sealed record BatchReport(int Failed, IReadOnlyList<ItemResult> Results);

@@ -1,0 +1,63 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Synod.Client;
+using Synod.Hosting;
+
+namespace Synod.Cli;
+
+/// <summary><c>synod chart</c>: set, show.</summary>
+internal static class ChartCommands
+{
+    public static Command Build(CommonOptions options)
+    {
+        var file = Parsed.Argument("FILE", "The request's JSON, or the edited output of 'chart show --json'.", Parsed.FileName);
+        return new("chart", "Set and show the rules by which accounts are opened, and deal with each other.")
+        {
+            options.Online(new Command("set", "Set the chart of accounts.") { file, options.Ledger }).Does(options, async session =>
+            {
+                var chart = Read(session.Get(file));
+                Show(session, await session.Client.SetChartAsync(session.Ledger, chart.Rules, chart.Revision, session.Cancel));
+            }),
+            options.Online(new Command("show", "Show the chart of accounts.") { options.Ledger })
+                .Does(options, async session => Show(session, await session.Client.ReadChartAsync(session.Ledger, session.Cancel))),
+        };
+    }
+
+    private static ChartFile Read(string path)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(InputFile.ReadAllText(path), ChartJson.Default.ChartFile)
+                ?? throw new JsonException("It is null.");
+        }
+        catch (JsonException exception)
+        {
+            throw CliException.Usage($"{path} is no chart of accounts: {exception.Message}", exception);
+        }
+    }
+
+    private static void Show(CommandSession session, ChartDetails chart) =>
+        session.Output.Result(chart, SynodJson.Default.ChartDetails, console =>
+        {
+            console.WriteFields(
+                ("revision", $"{chart.Revision}"), ("complete", chart.Complete ? null : "no: set the same rules again"),
+                ("rules", chart.Rules.Count == 0 ? "none: everything is allowed" : null));
+            if (chart.Rules.Count > 0)
+            {
+                console.WriteTable(["accounts", "asset", "side", ">overdraft", "with"], chart.Rules.Select(rule => new[]
+                {
+                    rule.Accounts, rule.Asset?.Value ?? "any", rule.NormalSide is { } side ? Texts.Side(side) : "", $"{rule.Overdraft}",
+                    string.Join(' ', rule.With ?? ["any"]),
+                }));
+            }
+        });
+}
+
+internal sealed record ChartFile(IReadOnlyList<ChartRule> Rules, int? Revision = null, bool? Complete = null);
+
+// Strict, since a misspelt field would allow more than was meant.
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+    AllowDuplicateProperties = false, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(ChartFile))]
+internal sealed partial class ChartJson : JsonSerializerContext;

@@ -1,0 +1,29 @@
+using System.Globalization;
+using MediatR;
+
+namespace Synod.Gateway;
+
+/// <summary>Gets the proof of an account's balance at the end of a closed month of its ledger.</summary>
+internal sealed record ProveMonth(LedgerName Name, AccountId Account, DateOnly Month, bool MayState)
+    : LedgerRequest("prove-closed-balance", Name), IRequest<ClosedBalanceProof>
+{
+    /// <exception cref="ProblemException">The month is out of range, or there is no such account or proof.</exception>
+    public async Task<ClosedBalanceProof> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken)
+    {
+        var month = Month.ToString("yyyy-MM", CultureInfo.InvariantCulture);
+        if (!LedgerDates.CalendarOf(Name, await ledgers.ListLedgersAsync(cancellationToken)).TryParsePeriod(month, out _, out var end))
+        {
+            throw new ProblemException(Problem.Malformed([new InputError("path.month", FieldRules.Month + ".")]));
+        }
+
+        try
+        {
+            return await ledgers.AskAsync(Name, new ProveClosedBalance(Account, end, MayState), cancellationToken)
+                ?? throw new ProblemException(new(ProblemType.NotFound, $"No balance of '{Account}' is stated for {month} yet."));
+        }
+        catch (RefusedException e) when (e.Why.Code == RefusalCode.AccountNotFound)
+        {
+            throw new ProblemException(Missing.Account(Name, Account));
+        }
+    }
+}

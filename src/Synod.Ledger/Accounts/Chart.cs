@@ -1,0 +1,102 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+
+namespace Synod.Ledger;
+
+/// <summary>
+/// A chart of accounts: which accounts may exist, which open by themselves, and which may deal with each other. The first rule that fits an
+/// account counts. A chart without rules allows everything.
+/// </summary>
+public sealed class Chart : IEquatable<Chart>
+{
+    private readonly AccountPatterns _accounts;
+    private readonly AccountPatterns?[] _with;
+
+    private Chart(int revision, ValueList<ChartRule> rules, string text)
+    {
+        (Revision, Rules, Text) = (revision, rules, text);
+        _accounts = AccountPatterns.Of(rules.Select(rule => rule.Accounts));
+        _with = [.. rules.Select(rule => rule.With is null ? null : AccountPatterns.Of(rule.With))];
+        RestrictsTransfers = rules.Any(rule => rule.With is not null);
+    }
+
+    /// <summary>The chart of a new ledger.</summary>
+    public static Chart None { get; } = Create(0, [])!;
+
+    /// <summary>Rises with each change, from 0.</summary>
+    public int Revision { get; }
+
+    /// <summary>The rules, in order. Those with an asset have a normal side and an overdraft.</summary>
+    public ValueList<ChartRule> Rules { get; }
+
+    /// <summary>The canonical text (docs/formats.md, "Entry").</summary>
+    public string Text { get; }
+
+    internal bool RestrictsTransfers { get; }
+
+    /// <summary>Makes a chart; null if its text would be longer than <see cref="Setting.MaxBytes"/>.</summary>
+    /// <exception cref="ArgumentException">A rule is malformed, or the revision is negative.</exception>
+    public static Chart? Create(int revision, IReadOnlyList<ChartRule> rules)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(revision);
+        if (rules.Select(rule => rule.Problem()).FirstOrDefault(problem => problem is not null) is { } problem)
+        {
+            throw new ArgumentException(problem, nameof(rules));
+        }
+
+        var text = string.Concat(rules.Select(LineOf).Prepend(revision.ToString(CultureInfo.InvariantCulture)).Select(line => line + "\n"));
+        return text.Length > Setting.MaxBytes ? null : new Chart(revision, new ValueList<ChartRule>([.. rules.Select(WithDefaults)]), text);
+    }
+
+    /// <summary>Reads a canonical text; false for any other.</summary>
+    public static bool TryParse(string? text, [NotNullWhen(true)] out Chart? chart)
+    {
+        // A line that is no rule is skipped here, so that the text does not come out the same.
+        chart = text?.Split('\n') is [var first, .. var lines]
+            && int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out var revision)
+            && Create(revision, [.. lines.Select(RuleIn).OfType<ChartRule>().Where(rule => rule.Problem() is null)]) is { } read
+            && read.Text == text ? read : null;
+        return chart is not null;
+    }
+
+    /// <summary>The first rule that fits an account; null for none.</summary>
+    public ChartRule? RuleOf(AccountId id) => _accounts.Find(id) is >= 0 and var number ? Rules[number] : null;
+
+    /// <summary>The empty account that a posting would open; null if it would open none.</summary>
+    public Account? NewAccount(AccountId id) =>
+        RuleOf(id) is { Asset: { } asset, NormalSide: { } side, Overdraft: { } limit } ? new(id, asset, side, limit, 0, default) : null;
+
+    /// <inheritdoc/>
+    public bool Equals(Chart? other) => Text == other?.Text;
+
+    /// <inheritdoc/>
+    public override bool Equals(object? obj) => Equals(obj as Chart);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Revision;
+
+    /// <summary>True if the rules of both accounts allow a transfer between them.</summary>
+    internal bool Allows(AccountId debit, AccountId credit) => !RestrictsTransfers || (Admits(debit, credit) && Admits(credit, debit));
+
+    private bool Admits(AccountId account, AccountId other) =>
+        _accounts.Find(account) is var number && (number < 0 || _with[number] is not { } with || with.Find(other) >= 0);
+
+    private static string LineOf(ChartRule rule) =>
+        $"{rule.Accounts} {rule.Asset?.Value ?? "-"} {(rule.NormalSide == NormalSide.Debit ? "debit" : "credit")} "
+        + (rule.Overdraft ?? Overdraft.None) + string.Concat((rule.With ?? []).Select(pattern => " " + pattern));
+
+    private static ChartRule? RuleIn(string line) =>
+        line.Split(' ') is [var accounts, var code, var side, var limit, .. var with] && Overdraft.TryParse(limit, out var overdraft)
+            ? new ChartRule(accounts)
+            {
+                Asset = Asset.TryParse(code, out var asset) ? asset : null,
+                NormalSide = side == "debit" ? NormalSide.Debit : null,
+                Overdraft = overdraft == Overdraft.None ? null : overdraft,
+                With = with is [] ? null : with,
+            }
+            : null;
+
+    private static ChartRule WithDefaults(ChartRule rule) => rule.Asset is null
+        ? rule
+        : rule with { NormalSide = rule.NormalSide ?? NormalSide.Credit, Overdraft = rule.Overdraft ?? Overdraft.None };
+}

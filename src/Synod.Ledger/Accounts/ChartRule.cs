@@ -1,0 +1,32 @@
+using System.Text.Json.Serialization;
+
+namespace Synod.Ledger;
+
+/// <summary>A rule of a chart of accounts.</summary>
+/// <param name="Accounts">The pattern of its accounts' ids. A <c>*</c> is one part between colons; as the last it is one or more.</param>
+public sealed record ChartRule(string Accounts)
+{
+    /// <summary>The asset of its accounts, which are then opened by their first posting; null for any.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Asset? Asset { get; init; }
+
+    /// <summary>The normal side of its accounts, if it has an asset; credit by default.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public NormalSide? NormalSide { get; init; }
+
+    /// <summary>The overdraft of an account that a posting opens; 0 by default.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Overdraft? Overdraft { get; init; }
+
+    /// <summary>The patterns of the accounts that may be on the other side of a transfer; null for any.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? With { get; init => field = value is null ? null : new ValueList<string>([.. value]); }
+
+    /// <summary>An error message if the rule is malformed; otherwise null.</summary>
+    public string? Problem() =>
+        !(With ?? []).Append(Accounts).All(AccountPatterns.IsValid) ? "A pattern is an account's id in which whole parts may be *."
+        : With is [] ? "With has at least one pattern, or is left out."
+        : Asset == default(Asset) || !Enum.IsDefined(NormalSide ?? default) ? "The asset or the normal side is invalid."
+        : Asset is null && (NormalSide is not null || Overdraft is not null) ? "A normal side or overdraft needs an asset."
+        : null;
+}

@@ -1,0 +1,36 @@
+using System.Numerics;
+
+namespace Synod.Ledger;
+
+/// <summary>An account's posted totals at a date whose books are closed, and so for good. It changes nothing.</summary>
+/// <param name="Timestamp">The block's time.</param>
+/// <param name="Id">The account.</param>
+/// <param name="Asset">Its asset.</param>
+/// <param name="NormalSide">Its normal side.</param>
+/// <param name="Before">The date.</param>
+/// <param name="Debits">The sum of its debits that are effective before the date.</param>
+/// <param name="Credits">The same of its credits.</param>
+public sealed record ClosedBalanceStated(
+    Timestamp Timestamp, AccountId Id, Asset Asset, NormalSide NormalSide, Timestamp Before, Amount Debits, Amount Credits)
+    : Entry(Timestamp)
+{
+    /// <summary>The balance on the account's normal side.</summary>
+    public BigInteger Balance => new Totals(Debits, Credits, Amount.Zero, Amount.Zero).Balance(NormalSide);
+}
+
+/// <content>The bytes of a closed balance.</content>
+public static partial class EntryCodec
+{
+    private static void Write(ref ByteWriter writer, ClosedBalanceStated stated)
+    {
+        writer.Name(stated.Id.AsSpan());
+        writer.Name(stated.Asset.Value);
+        writer.Side(stated.NormalSide);
+        writer.Time(stated.Before);
+        writer.Amount(stated.Debits);
+        writer.Amount(stated.Credits);
+    }
+
+    private static ClosedBalanceStated ReadClosedBalanceStated(ref ByteReader reader, Timestamp time) =>
+        new(time, reader.AccountId(), reader.Asset(), reader.Side(), reader.Time(), reader.Amount(), reader.Amount());
+}

@@ -1,0 +1,42 @@
+namespace Synod.Ledger;
+
+/// <content>The rules of the chart of accounts.</content>
+internal sealed partial class BlockOverlay
+{
+    /// <summary>The refusal of a new transaction's transfers by the chart; null if it allows them.</summary>
+    public Refusal? RefusalOfChart(ReadOnlySpan<Transfer> transfers)
+    {
+        foreach (ref readonly var transfer in transfers)
+        {
+            if (!Chart.Allows(transfer.Debit, transfer.Credit))
+            {
+                return Refusals.AgainstChart(transfer);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>The missing accounts of this shard that a command opens by the chart, if it is accepted.</summary>
+    public Account[] OpenedBy(Command command) => Chart.Rules.Count == 0 ? [] : command switch
+    {
+        SubmitTransaction submit => OpenedBy(submit.Transfers),
+        PrepareTransaction prepare => OpenedBy(prepare.Transfers),
+        DecideTransaction decide => OpenedBy(decide.Transaction),
+        _ => [],
+    };
+
+    private Account[] OpenedBy(IReadOnlyList<Transfer> transfers) =>
+    [
+        .. transfers.SelectMany(transfer => new[] { transfer.Debit, transfer.Credit })
+            .Where(id => Accounts.FindNumber(id) < 0 && Elsewhere(id) is null).Distinct().Select(Chart.NewAccount).OfType<Account>(),
+    ];
+
+    private Refusal? RefusalOfChart(AccountOpened opened) => Chart.RuleOf(opened.Id) switch
+    {
+        null when Chart.Rules.Count > 0 => Refusals.AgainstChart(opened.Id, null),
+        { Asset: { } asset } rule when (asset, rule.NormalSide) != (opened.Asset, opened.NormalSide) =>
+            Refusals.AgainstChart(opened.Id, rule),
+        _ => null,
+    };
+}

@@ -1,0 +1,62 @@
+namespace Synod.Runtime;
+
+/// <summary>
+/// Changes a ledger's chart of accounts: first on shard 0, which orders all changes, then on the others. The same rules again complete a
+/// change that a failure interrupted. A refusal is a <see cref="RefusedException"/>.
+/// </summary>
+/// <param name="Rules">The rules.</param>
+/// <param name="Revision">The revision that the caller has read; null for any.</param>
+public sealed record ChangeChart(IReadOnlyList<ChartRule> Rules, int? Revision) : ILedgerQuestion<ChartView>
+{
+    /// <inheritdoc/>
+    public string Kind => "change-chart";
+
+    async ValueTask<ChartView> ILedgerQuestion<ChartView>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    {
+        if (ledger.Info.Name == LedgerName.Directory)
+        {
+            throw new LedgerNotFoundException(ledger.Info.Name.Value);
+        }
+
+        while (true)
+        {
+            var chart = await NextAsync(ledger, cancellationToken);
+            switch (await SetAsync(ledger.Shards[0]))
+            {
+                case CommandResult.Refused { Why.Code: RefusalCode.ChartChanged }:
+                    continue;
+                case CommandResult.Refused refused:
+                    throw new RefusedException(refused.Why);
+                case CommandResult.Failed failed:
+                    throw failed.Why;
+            }
+
+            // A shard that refuses has a later revision.
+            var others = await Task.WhenAll(ledger.Shards.Skip(1).Select(SetAsync));
+            return others.OfType<CommandResult.Failed>().FirstOrDefault() is { Why: var why }
+                ? throw new OutcomeUnknownException("The chart has not reached every shard: send the same rules again.", why)
+                : new ChartView(chart, IsComplete: true);
+
+            async Task<CommandResult> SetAsync(IShard shard) => (await shard.SubmitAsync([new SetChart(chart)], CancellationToken.None))[0];
+        }
+    }
+
+    private async Task<Chart> NextAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    {
+        // Shard 0 is read last. So another shard is ahead of it only after a restore, and the next revision then passes that one's too.
+        var others = await Task.WhenAll(ledger.Shards.Skip(1).Select(shard => shard.AskAsync(new FindChart(), cancellationToken).AsTask()));
+        var current = await ledger.Shards[0].AskAsync(new FindChart(), cancellationToken);
+
+        // A retry names the revision from before its own change.
+        var isSame = current.Equals(Chart.Create(current.Revision, Rules));
+        if (Revision is { } read && (isSame ? read > current.Revision : read != current.Revision))
+        {
+            throw new RefusedException(new(RefusalCode.ChartChanged, $"The chart was changed: its revision is {current.Revision}."));
+        }
+
+        return isSame && Array.TrueForAll(others, other => other.Revision < current.Revision || other.Equals(current))
+            ? current
+            : Chart.Create(others.Append(current).Max(chart => chart.Revision) + 1, Rules)
+                ?? throw new RefusedException(new(RefusalCode.LimitReached, $"The text of a chart has at most {Setting.MaxBytes} bytes."));
+    }
+}

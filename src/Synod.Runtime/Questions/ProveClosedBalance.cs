@@ -1,0 +1,65 @@
+namespace Synod.Runtime;
+
+/// <summary>
+/// The receipt of an entry that states an account's balance at a date whose books are closed; null if there is none. A missing account and
+/// open books are a <see cref="RefusedException"/>.
+/// </summary>
+/// <param name="Id">The account.</param>
+/// <param name="Before">The date.</param>
+/// <param name="MayState">True to write the entry, unless there is one under the present signing key.</param>
+public sealed record ProveClosedBalance(AccountId Id, Timestamp Before, bool MayState) : ILedgerQuestion<ClosedBalanceProof?>
+{
+    /// <inheritdoc/>
+    public string Kind => "prove-closed-balance";
+
+    async ValueTask<ClosedBalanceProof?> ILedgerQuestion<ClosedBalanceProof?>.AnswerAsync(
+        LedgerShards ledger, CancellationToken cancellationToken)
+    {
+        await ledger.ConfirmAsync(cancellationToken);
+        var heads = await Task.WhenAll(ledger.Shards.Select(one => one.HeadAsync(cancellationToken).AsTask()));
+        if (Array.Exists(heads, head => head.Closing.SettledBefore < Before))
+        {
+            throw new RefusedException(new(RefusalCode.BooksOpen, $"The books are not closed before {Before}: close them first."));
+        }
+
+        // A settled shard has recorded all legs before the date, so its own chain is enough.
+        var shard = ledger.ShardOf(Id);
+        var past = new Past(Before, Array.ConvertAll(heads, head => new ShardCut(head.Entries, head.Entries, head.Entries)));
+        if (await shard.AskAsync(new ReadPast(new[] { Id }, past), cancellationToken) is not [{ Account.Totals: var totals }])
+        {
+            throw new RefusedException(new(RefusalCode.AccountNotFound, $"There is no account '{Id}'."));
+        }
+
+        var known = await shard.AskAsync(new FindClosedBalance(Id, Before, OfPresentKey: MayState), cancellationToken);
+        return (known ?? (MayState ? await StateAsync(shard, totals, cancellationToken) : null)) is { } position
+            ? new ClosedBalanceProof(await FindEntryReceipt.OfChosenAsync(shard, position, cancellationToken), IsNew: known is null)
+            : null;
+    }
+
+    private async Task<ulong> StateAsync(IShard shard, Totals totals, CancellationToken cancellationToken)
+    {
+        var state = new StateClosedBalance(Id, Before, totals.DebitsPosted, totals.CreditsPosted);
+        return (await shard.SubmitAsync([state], cancellationToken))[0] switch
+        {
+            CommandResult.Refused refused => throw new RefusedException(refused.Why),
+            CommandResult.Failed failed => throw failed.Why,
+            var done => ((CommandResult.Done)done).Place.Index,
+        };
+    }
+}
+
+/// <summary>The proof of a closed balance.</summary>
+/// <param name="Receipt">The receipt of its entry.</param>
+/// <param name="IsNew">True if the entry was written for this request.</param>
+public sealed record ClosedBalanceProof(string Receipt, bool IsNew);
+
+/// <summary>The position of the newest entry that states a closed balance; null for none.</summary>
+internal sealed record FindClosedBalance(AccountId Id, Timestamp Before, bool OfPresentKey) : ShardQuestion<ulong?>
+{
+    internal override async ValueTask<ulong?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    {
+        await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
+        var position = await shard.ClosedBalanceAsync(Id, Before, cancellationToken);
+        return OfPresentKey && position < shard.Read(state => state.Signers.Newest!.Position) ? null : position;
+    }
+}

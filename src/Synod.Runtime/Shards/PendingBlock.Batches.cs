@@ -1,0 +1,88 @@
+namespace Synod.Runtime;
+
+/// <content>Atomic batches and previews, whose commands are executed together.</content>
+internal sealed partial class PendingBlock
+{
+    private static readonly Refusal TooLarge = new(RefusalCode.TooLarge, "The entries of the batch do not fit in one block.");
+
+    /// <summary>Gives all commands of a piece their outcomes, or puts all back. Returns false if entries have to be undone.</summary>
+    private bool TryExecuteTogether(int piece, History history, IEntropy entropy)
+    {
+        var (source, first, count) = taken[piece];
+        var target = source.Validity.IsPreview ? draft.Anew() : draft;
+        var (entries, start) = (target.EntryCount, _executed.Count);
+        target.ActFor(source.Author);
+        for (var item = first; item < first + count; item++)
+        {
+            var hasRoom = TryExecute(target, source[item], history, entropy, out var executed);
+            var why = !hasRoom ? TooLarge : source.Validity.IsAtomic ? (executed.Other as Outcome.Refused)?.Why : null;
+            if (why is null)
+            {
+                _executed.Add(target == draft ? executed : AsPreview(executed, target));
+                continue;
+            }
+
+            _executed.RemoveRange(start, _executed.Count - start);
+            if (hasRoom || entries == 0)
+            {
+                _executed.AddRange(Enumerable.Repeat(new Executed(0, new Outcome.Refused(why with { Item = item })), count));
+                _counts[piece] = count;
+            }
+            else
+            {
+                source.PutBack(first);
+            }
+
+            return target != draft || draft.EntryCount == entries;
+        }
+
+        _counts[piece] = count;
+        return true;
+    }
+
+    /// <summary>
+    /// Removes the entries of a piece, and keeps its outcomes. A draft cannot undo entries, so the earlier pieces are executed again in a
+    /// new one. Later pieces wait for the next block, so that no command is executed more than twice.
+    /// </summary>
+    private void Undo(int piece, History history, IEntropy entropy)
+    {
+        var outcomes = _executed[^_counts[piece]..];
+        var salts = new DrawnSalts(entropy.Fill);
+        draft = draft.Anew();
+        _executed.Clear();
+        for (var earlier = 0; earlier < piece; earlier++)
+        {
+            // The same commands on the same state: those that were put back are put back again, after the same expiries.
+            if (_invalid[earlier] is null && !TryExecutePiece(earlier, history, entropy, salts))
+            {
+                throw new InvalidOperationException("Commands had other outcomes when they were executed again.");
+            }
+        }
+
+        _executed.AddRange(outcomes);
+        foreach (var (source, first, _) in taken.Skip(piece + 1))
+        {
+            source.PutBack(first);
+        }
+    }
+
+    private static Executed AsPreview(Executed executed, BlockDraft target)
+    {
+        var index = (executed.Other as Outcome.Repeated)?.Index ?? executed.Index;
+        if (executed.Other is Outcome.Refused || index < target.FirstIndex)
+        {
+            return executed;
+        }
+
+        var effect = target.Effects[(int)(index - target.FirstIndex)];
+        var transfers = (effect.Entry as TransactionEntry)?.Transfers ?? (effect.Entry as PendingPosted)?.Transfers;
+        var accounts = effect.Accounts.Select(account => target.AccountOf(account.Id));
+        return new Executed { Preview = new Preview(transfers?.ToArray() ?? [], [.. accounts], IsRepeat: executed.Other is not null) };
+    }
+
+    private sealed record Preview(Transfer[] Transfers, (Account Account, IReadOnlyList<Hold> Holds)[] Accounts, bool IsRepeat)
+    {
+        public CommandResult.Previewed On(int shard) =>
+            new(Transfers, Array.ConvertAll(Accounts, after => new ListedAccount(shard, after.Account, after.Holds)), IsRepeat);
+    }
+}

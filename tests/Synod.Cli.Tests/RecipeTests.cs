@@ -1,0 +1,86 @@
+using System.Text.RegularExpressions;
+
+namespace Synod.Cli.Tests;
+
+/// <summary>docs/recipes.md, line by line, and the mistakes that its commands can be typed with.</summary>
+public sealed partial class RecipeTests : IAsyncLifetime, IDisposable
+{
+    private const string Transfer = "transfer --id t --debit a --credit b ";
+
+    private static readonly Dictionary<string, string> Scripts = Recipe()
+        .Matches(File.ReadAllText(Path.Combine(Checkout.Root, "docs", "recipes.md")).ReplaceLineEndings("\n"))
+        .ToDictionary(recipe => recipe.Groups[1].Value, recipe => recipe.Groups[2].Value);
+
+    private readonly Scratch _directory = new();
+    private RunningServer _server = null!;
+
+    public static TheoryData<string> Titles => [.. Scripts.Keys];
+
+    public async Task InitializeAsync()
+    {
+        _server = await RunningServer.StartAsync(_directory.Data);
+        await TypeAsync("ledger create bank", ExitCode.Ok, "");
+    }
+
+    public async Task DisposeAsync() => await _server.DisposeAsync();
+
+    public void Dispose() => _directory.Dispose();
+
+    [Theory]
+    [MemberData(nameof(Titles))]
+    public async Task A_recipe_works_as_it_is_written(string title)
+    {
+        Assert.Empty(Step().Replace(Scripts[title], ""));
+        foreach (var step in Step().Matches(Scripts[title]).Select(match => match.Groups))
+        {
+            await (step["file"].Success
+                ? File.WriteAllTextAsync(_directory[step["file"].Value], step["text"].Value)
+                : TypeAsync(step["line"].Value, step["refused"].Success ? ExitCode.Refused : ExitCode.Ok, step["prints"].Value));
+        }
+
+        await CliRun.AssertAuditAsync(_server.Url);
+    }
+
+    [Fact]
+    public async Task A_chart_that_was_shown_can_be_set_again()
+    {
+        await File.WriteAllTextAsync(_directory["a.json"], """{"rules": [{"accounts": "a", "asset": "EUR/2"}, {"accounts": "*"}]}""");
+        await TypeAsync("chart set a.json", ExitCode.Ok, "EUR/2");
+        await File.WriteAllTextAsync(_directory["a.json"], (await _server.RunAsync("chart show --json")).Out);
+        await TypeAsync("chart set a.json --json", ExitCode.Ok, "\"revision\":1");
+    }
+
+    [Theory]
+    [InlineData(Transfer + "--amount 1 --bound a=5", "", ExitCode.Usage, "A bound is written")]
+    [InlineData(Transfer + "--amount 1 --bound c=1..", "", ExitCode.Usage, "an account of the transaction")]
+    [InlineData(Transfer + "--share 1 --debit-first c", "", ExitCode.Usage, "needs --amount")]
+    [InlineData(Transfer + "--amount 1 --pending 5 --post-at 2099", "", ExitCode.Usage, "not both")]
+    [InlineData(Transfer + "--amount 1 --preview", "", ExitCode.Refused, "account-not-found")]
+    [InlineData("transaction post t --total 1 --amounts 1", "", ExitCode.Usage, "only one of")]
+    [InlineData("receipt balance a --month 2026", "", ExitCode.Usage, "A month is written")]
+    [InlineData("chart set a.json", """{"rules": [{"accounts": "a", "width": ["b"]}]}""", ExitCode.Usage, "width")]
+    [InlineData("chart set a.json", """{"rules": [null]}""", ExitCode.Refused, "$.rules[0]")]
+    [InlineData("batch a.json", "[]", ExitCode.Usage, "no batch")]
+    [InlineData("batch a.json", """{"items": "\ud800"}""", ExitCode.Usage, "no batch")]
+    [InlineData("batch a.json --atomic", """{"items": [{"void": {"transaction": "t"}}]}""", ExitCode.Refused, "Item 0: ")]
+    public async Task A_mistake_is_named(string line, string file, ExitCode code, string message)
+    {
+        await File.WriteAllTextAsync(_directory["a.json"], file);
+        await TypeAsync(line, code, message);
+    }
+
+    private async Task TypeAsync(string line, ExitCode code, string prints)
+    {
+        var run = await _server.RunAsync(FileName().Replace(line, name => _directory[name.Value]));
+        Assert.True(run.Code == code && (run.Out + run.Error).Contains(prints, StringComparison.Ordinal), $"{line}\n{run}");
+    }
+
+    [GeneratedRegex("\n## (.*?)\n.*?```sh\n(.*?)```", RegexOptions.Singleline)]
+    private static partial Regex Recipe();
+
+    [GeneratedRegex(@"cat > (?<file>\S+) <<'END'\n(?<text>(.*\n)*?)END\n|synod (?<line>.*?)( +# (?<refused>refused: )?(?<prints>.*))?\n")]
+    private static partial Regex Step();
+
+    [GeneratedRegex(@"\S+\.(json|receipt|keys)")]
+    private static partial Regex FileName();
+}
