@@ -68,7 +68,9 @@ public class AtomicBatchTests
         for (var step = 0; step < 400; step++)
         {
             var atomic = random.Next(3) == 0;
-            Command[] items = [.. Enumerable.Range(0, atomic ? 2 : 1).Select(_ => RandomCommand(random, step, atomic ? 1 : Count))];
+            Command[] items = atomic
+                ? [Pay($"first-{step}", null, (On(0, 0), On(0, 1), 1)), RandomCommand(random, step, shards: 1)]
+                : [RandomCommand(random, step, Count)];
             var previews = await bank.Ledger.SubmitBatchAsync(items, atomic, preview: true, default);
             var results = await bank.Ledger.SubmitBatchAsync(items, atomic, preview: false, default);
 

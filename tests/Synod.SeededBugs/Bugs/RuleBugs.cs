@@ -16,6 +16,7 @@ internal static class RuleBugs
             Name = "refused-batch-keeps-its-first-entry",
             Checker = RulesHold,
             MaxSeeds = 500,
+            FirstSeed = 3,
             Harm = "An atomic batch is refused at its second item, and the first stays in the block.",
             Edits = [new(Runtime + "Shards/PendingBlock.Batches.cs", "target != draft || draft.EntryCount == entries", "true")],
         },
@@ -24,6 +25,7 @@ internal static class RuleBugs
             Name = "mailbox-splits-an-atomic-batch",
             Checker = RulesHold,
             MaxSeeds = 500,
+            FirstSeed = 15,
             Harm = "The items of an atomic batch go into several blocks.",
             Edits = [new(Runtime + "Chain/WaitingCommands.cs", "validity.IsIndivisible ? Count - _taken : ", "")],
         },
@@ -32,6 +34,7 @@ internal static class RuleBugs
             Name = "preview-loses-its-switch",
             Checker = RulesHold,
             MaxSeeds = 500,
+            FirstSeed = 6,
             Harm = "A preview that is sent to another silo takes effect.",
             Edits =
             [
@@ -43,6 +46,7 @@ internal static class RuleBugs
             Name = "preview-raises-the-heights",
             Checker = Progress,
             MaxSeeds = 500,
+            FirstSeed = 48,
             Harm = "The register waits for the block of a preview, which is never made.",
             Edits =
             [
@@ -58,6 +62,7 @@ internal static class RuleBugs
             Name = "capture-by-total-begins-with-the-last",
             Checker = RulesHold,
             MaxSeeds = 500,
+            FirstSeed = 3,
             Harm = "Paid credit is taken while promotional credit is still reserved.",
             Edits =
             [
@@ -72,6 +77,7 @@ internal static class RuleBugs
             Name = "bound-ignores-a-decided-hold",
             Checker = RulesHold,
             MaxSeeds = 500,
+            FirstSeed = 3,
             Harm = "A bound is compared with a balance that lacks an acknowledged payment from another shard.",
             Edits = [new(Execution + "CommandDecider.cs", "submit.ReadsBalances &&", "submit.Formulas is not null &&")],
         },
@@ -80,6 +86,7 @@ internal static class RuleBugs
             Name = "post-at-expires",
             Checker = ChainAudits,
             MaxSeeds = 500,
+            FirstSeed = 3,
             Harm = "A reservation is released at the date at which it was to be posted.",
             Edits = [new(Execution + "BlockOverlay.cs", "PostsWhenDue = postAt is not null", "PostsWhenDue = false")],
         },
@@ -88,6 +95,7 @@ internal static class RuleBugs
             Name = "post-at-dated-into-closed-books",
             Checker = BooksBalance,
             MaxSeeds = 500,
+            FirstSeed = 3,
             Harm = "A due reservation that a closing has overtaken changes the closed period.",
             Edits =
             [
@@ -104,6 +112,7 @@ internal static class RuleBugs
             Name = "columns-skip-with",
             Checker = ChainAudits,
             MaxSeeds = 500,
+            FirstSeed = 18,
             Harm = "A posting in columns moves money between accounts that the chart keeps apart.",
             Edits = [new(Execution + "BlockDraft.Transactions.cs", "Overlay.Chart.RestrictsTransfers &&", "number < 0 &&")],
         },
@@ -112,6 +121,7 @@ internal static class RuleBugs
             Name = "steps-skip-with",
             Checker = ChainAudits,
             MaxSeeds = 500,
+            FirstSeed = 3,
             Harm = "The same for a decision in columns.",
             Edits = [new(Execution + "BlockDraft.Steps.cs", " || !Overlay.Chart.Allows(debit, credit)", "")],
         },
@@ -120,6 +130,7 @@ internal static class RuleBugs
             Name = "chart-reaches-only-shard-0",
             Checker = RulesHold,
             MaxSeeds = 500,
+            FirstSeed = 3,
             Harm = "The other shards keep the chart that they had.",
             Edits = [new(Runtime + "Questions/ChangeChart.cs", "Skip(1).Select(SetAsync)", "Take(1).Select(SetAsync)")],
         },
@@ -128,14 +139,16 @@ internal static class RuleBugs
             Name = "mark-raises-the-format-to-4",
             Checker = RulesHold,
             MaxSeeds = 500,
+            FirstSeed = 32,
             Harm = "A store without any new entry is refused by the programs that could read it.",
             Edits = [new("src/Synod.Ledger/Blocks/StoreFormats.cs", "AuthorsNamed => Third", "AuthorsNamed => Newest")],
         },
         new()
         {
             Name = "closed-balance-by-recording-time",
-            Checker = RulesHold,
+            Checker = ChainAudits,
             MaxSeeds = 500,
+            FirstSeed = 3,
             Harm = "A closed balance lacks the postings that were dated back into its period.",
             Edits =
             [
@@ -151,6 +164,7 @@ internal static class RuleBugs
             Name = "closed-balance-before-settling",
             Checker = BooksBalance,
             MaxSeeds = 500,
+            FirstSeed = 3,
             Harm = "A balance is stated while legs of its period may still arrive.",
             Edits =
             [

@@ -75,12 +75,16 @@ internal sealed partial class Client
         await ExpectRefusalAsync(RefusalCode.AgainstChart, BulkTransactions.ToBatch([Payment(other, wallet, 1)]));
     }
 
-    // The wallet's shard may still hold the first payment when the second one needs it.
+    // No shard is told of a payment that its home posts by itself. So the wallet's shard mostly still holds it when the second one comes.
     private async Task CapWalletAsync()
     {
         var wallet = NewAccount("wallet");
         Bound[] exactly = [new(wallet, new Amount(11), new Amount(11))];
-        await DoAsync(Payment(NewAccount("bank"), wallet, 10));
+        var now = _deployment.Chains.Max(chain => chain.Entries[^1].Timestamp.Microseconds);
+        var first = Payment(NewAccount("bank"), wallet, 10) with { Pending = new PendingTerms { PostAt = new(now + 300_000) } };
+        await DoAsync(first);
+        await _process.PassAsync(Leisure);
+        await ResultsOfAsync([new PostPending(first.Id, null)]);
         await DoAsync(Payment(NewAccount("bank"), wallet, 1) with { Bounds = exactly });
         await ExpectRefusalAsync(RefusalCode.OutOfBounds, [Payment(NewAccount("bank"), wallet, 1) with { Bounds = exactly }]);
     }
