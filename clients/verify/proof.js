@@ -13,7 +13,7 @@ const HALF_OF_ORDER = 0x7fffffff800000007fffffffffffffffde737d56d38bcf4279dce561
  */
 export async function verifyPart(text, keys) {
   const { bytes, index, path, note } = readPart(text);
-  const { keyId, signers } = await checkSignature(note, await readKeys(keys));
+  const { keyId, signers } = await checkSignature(note, keysFor(note.origin, await readKeys(keys)));
   const steps = /** @type {Part['steps']} */ ([]);
   const leafHash = await sha256(Uint8Array.of(0), bytes);
   if (index >= note.size || !equal(await climb(leafHash, index, note.size, path, steps), note.root)) {
@@ -32,7 +32,7 @@ export async function verifyPart(text, keys) {
  */
 export async function verifyCheckpoint(file, keys) {
   const { oldSize, path, note } = readCheckpointProof(file);
-  const { keyId } = await checkSignature(note, await readKeys(keys));
+  const { keyId } = await checkSignature(note, keysFor(note.origin, await readKeys(keys)));
   return { oldSize, path, keyId, origin: note.origin, treeSize: note.size, root: note.root, height: note.height };
 }
 
@@ -83,7 +83,7 @@ export async function readKeys(texts) {
   const keys = parts.flatMap(part => part.key ?? []);
   for (const change of parts.flatMap(part => part.change ?? [])) {
     const note = readChange(change);
-    const signer = keys.find(key => key.name === note.origin && note.signatures.some(one => one.name === key.name && one.id === key.id));
+    const signer = keysFor(note.origin, keys).find(key => note.signatures.some(one => one.name === key.name && one.id === key.id));
     if (signer === undefined) {
       continue;
     }
@@ -94,12 +94,36 @@ export async function readKeys(texts) {
     }
 
     Object.assign(signer, { last: note.size, next: note.next });
-    if (!keys.some(key => key.name === note.next.name && equal(key.spki, note.next.spki))) {
-      keys.push(note.next);
+    for (const added of [signer, signer.isInherited ? { ...note.next, isInherited: true } : note.next]) {
+      if (!keys.some(key => key.name === added.name && equal(key.spki, added.spki))) {
+        keys.push(added);
+      }
     }
   }
 
   return keys;
+}
+
+// A key's name is not part of what it signs, so only keys with the name of the origin count. But keys that name no timeline of a shard
+// verify all its timelines, except one that a different key has replaced, which may be stolen.
+/** @type {(origin: string, keys: Key[]) => Key[]} */
+function keysFor(origin, keys) {
+  const [named, { shard, timeline }] = [keys.filter(key => key.name === origin), partsOf(origin)];
+  const ofShard = keys.filter(key => !key.members && partsOf(key.name).shard === shard);
+  if (!timeline || ofShard.some(key => !key.isInherited && partsOf(key.name).timeline)) {
+    return named;
+  }
+
+  const barred = [...named, ...ofShard.filter(key => key.next && !equal(key.next.spki, key.spki))];
+  const inherited = ofShard.filter(key => !barred.some(other => equal(other.spki, key.spki)));
+  return [...named, ...inherited.map(({ id, spki }) => ({ name: origin, id, spki, isInherited: true }))];
+}
+
+// In a timeline, the store's prefix is cut to 169 characters.
+/** @param {string} origin */
+function partsOf(origin) {
+  const [, prefix, timeline, shard] = /^(.+?)(?:\/timeline-(?!0{8})([0-9a-f]{8}))?(\/[^/]+\/[0-9]+)$/.exec(origin) ?? [];
+  return { shard: shard ? prefix.slice(0, 169) + shard : origin, timeline };
 }
 
 /** @type {(left: Uint8Array | null, right: Uint8Array) => boolean} */
@@ -137,11 +161,10 @@ function skipLoneLevels(fn, sn) {
   return fn !== 0n && (fn & 1n) === 0n ? skipLoneLevels(fn >> 1n, sn >> 1n) : [fn, sn];
 }
 
-// A key's name is not part of what it signs, so that only a key with the name of the checkpoint's origin counts. Signatures by keys that
-// nobody trusts, such as those of witnesses, are ignored. Returns the id of a key that signed, and in a consortium the members.
-/** @type {(note: Signed, keys: Key[]) => Promise<{keyId: number, signers: string[]}>} */
-async function checkSignature(note, keys) {
-  const trusted = keys.filter(key => key.name === note.origin);
+// Signatures by keys that nobody trusts, such as those of witnesses, are ignored. Returns the id of a key that signed, and in a consortium
+// the members.
+/** @type {(note: Signed, trusted: Key[]) => Promise<{keyId: number, signers: string[]}>} */
+async function checkSignature(note, trusted) {
   const signatures = note.signatures.filter(one => one.name === note.origin && trusted.some(key => key.id === one.id));
   if (signatures.length === 0) {
     throw new ProofError(`no key that you trust for ${note.origin} has signed.`);

@@ -74,7 +74,7 @@ export interface Proven extends Part { entry: Fields }
 export interface Member { name: string; spki: Bytes }
 
 /** A key that was replaced has its successor, and the size of the `last` tree that it may sign. */
-export interface Key { name: string; id: number; spki: Bytes; members?: Member[]; last?: bigint; next?: Key }
+export interface Key { name: string; id: number; spki: Bytes; members?: Member[]; last?: bigint; next?: Key; isInherited?: boolean }
 
 export interface Signature { name: string; id: number; der: Bytes }
 

@@ -108,6 +108,16 @@ test('a signed change leads to the next key, and ends the time of the one before
   }
 });
 
+test('each file of keys verifies exactly its timelines', async () => {
+  const { checkpoints, files } = JSON.parse(await ofProofs('timelines.json'));
+  for (const { name, keys: trusted, verifies } of files) {
+    for (const [which, text] of Object.entries(checkpoints)) {
+      const verifying = verifyCheckpoint(text, [trusted]);
+      await (verifies.includes(which) ? verifying : assert.rejects(verifying, ProofError, `${name}: ${which}`));
+    }
+  }
+});
+
 test('the steps of a part lead from its leaf to its root', async () => {
   for (const name of Object.keys(parts)) {
     const { steps, leafHash, root } = await verifyPart(textOf([name]), keys);

@@ -49,19 +49,49 @@ public static class TrustedKeys
         ArgumentNullException.ThrowIfNull(trusted);
         ArgumentNullException.ThrowIfNull(changes);
         var keys = trusted.ToList();
-        var lines = changes.Split('\n');
-        for (var i = 0; i < lines.Length;)
+        foreach (var (line, note) in NotesIn(changes))
         {
-            var end = lines[i].Length == 0 ? i + 1 : EndOfNote(lines, i);
-            if (lines[i].Length > 0)
-            {
-                Follow(keys, i + 1, string.Concat(lines[i..end].Select(line => line + "\n")));
-            }
-
-            i = end;
+            Follow(keys, line, note);
         }
 
         return keys;
+    }
+
+    /// <summary>The note with which a key has signed its own replacement; null if the changes have none, or do not hold.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="changes">The notes of changes, from any source.</param>
+    public static SignedNote? FindChange(VerifierKey key, string changes)
+    {
+        ArgumentNullException.ThrowIfNull(changes);
+        try
+        {
+            // Only the first note that claims the key is verified, so that a long answer of a stranger costs little.
+            var note = NotesIn(changes).Select(one => SignedNote.Parse(one.Note))
+                .FirstOrDefault(one => one.Signatures.Any(signature => (signature.Name, signature.KeyId) == (key.Name, key.KeyId)));
+            return note is not null && Follow([key], note.ToString())[0].Replacement is not null ? note : null;
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// The keys, and those that a timeline's origin inherits. Keys that name no timeline of a shard verify all its timelines, so that a
+    /// program with old keys keeps working after a setback. A key that a different one has replaced may be stolen, and is not inherited.
+    /// </summary>
+    internal static IReadOnlyList<VerifierKey> WithInherited(IReadOnlyList<VerifierKey> trusted, string origin)
+    {
+        if (Timeline.Of(origin).IsFirst)
+        {
+            return trusted;
+        }
+
+        var ofShard = trusted.Where(key => key.Members is null && Timeline.AreOfOneShard(key.Name, origin)).ToArray();
+        var replaced = ofShard.Where(key => key.Replacement?.Next.IsSameKey(key) == false).ToArray();
+        return ofShard.Any(key => !key.IsInherited && !Timeline.Of(key.Name).IsFirst)
+            ? trusted
+            : [.. trusted.Union(ofShard.Where(key => !replaced.Any(key.IsSameKey)).Select(key => key.InheritedBy(origin)))];
     }
 
     private static VerifierKey ReadKey(string text, int line)
@@ -73,6 +103,21 @@ public static class TrustedKeys
         catch (FormatException e)
         {
             throw Fault(line, e.Message, e);
+        }
+    }
+
+    private static IEnumerable<(int Line, string Note)> NotesIn(string changes)
+    {
+        var lines = changes.Split('\n');
+        for (var i = 0; i < lines.Length;)
+        {
+            var end = lines[i].Length == 0 ? i + 1 : EndOfNote(lines, i);
+            if (lines[i].Length > 0)
+            {
+                yield return (i + 1, string.Concat(lines[i..end].Select(line => line + "\n")));
+            }
+
+            i = end;
         }
     }
 
@@ -96,7 +141,7 @@ public static class TrustedKeys
         }
 
         // The same public key may be trusted under the names of other logs too.
-        var known = keys.Where(key => key.Name == change.Origin).ToArray();
+        var known = WithInherited(keys, change.Origin).Where(key => key.Name == change.Origin).ToArray();
         if (!note.Signatures.Any(signature => known.Any(key => (signature.Name, signature.KeyId) == (key.Name, key.KeyId))))
         {
             return;
@@ -112,9 +157,10 @@ public static class TrustedKeys
             throw Fault(line, "A change of key does not hold. " + e.Message, e);
         }
 
+        AddNew(keys, signer);
         keys[keys.IndexOf(signer)] = signer.ReplacedBy(change) ?? throw Fault(
             line, $"The key {signer.KeyId:x8} of {signer.Name} has two successors: one of the changes is forged, or of a copy of the log.");
-        AddNew(keys, change.Next);
+        AddNew(keys, change.Next with { IsInherited = signer.IsInherited });
     }
 
     private static void AddNew(List<VerifierKey> keys, VerifierKey key)

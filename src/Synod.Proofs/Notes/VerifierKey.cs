@@ -43,7 +43,7 @@ public sealed record VerifierKey
     }
 
     /// <summary>The key's name. A shard's key is named after the shard's origin.</summary>
-    public string Name { get; }
+    public string Name { get; private init; }
 
     /// <summary>
     /// The first four bytes of SHA-256 of <see cref="PublicKey"/>, big-endian. For a member list, the hash also covers the name and the
@@ -62,6 +62,9 @@ public sealed record VerifierKey
     /// this property.
     /// </summary>
     public KeyChange? Replacement { get; private init; }
+
+    /// <summary>True if it is trusted for a timeline only because it, or its predecessor, is trusted for the shard.</summary>
+    internal bool IsInherited { get; init; }
 
     /// <summary>The key with this name.</summary>
     /// <param name="name">Not empty; without spaces, control characters and '+'.</param>
@@ -112,14 +115,18 @@ public sealed record VerifierKey
             return false;
         }
 
-        using var ecdsa = ECDsa.Create();
-        ecdsa.ImportSubjectPublicKeyInfo(PublicKey.Span, out _);
-        return ecdsa.VerifyData(
+        return ImportedKeys.Of(PublicKey.Span).VerifyData(
             message,
             signature.ToFixedSize(),
             HashAlgorithmName.SHA256,
             DSASignatureFormat.IeeeP1363FixedFieldConcatenation);
     }
+
+    /// <summary>The same public key, for a timeline of its shard.</summary>
+    internal VerifierKey InheritedBy(string origin) => this with { Name = origin, Replacement = null, IsInherited = true };
+
+    /// <summary>True if both are the same public key, under any names.</summary>
+    internal bool IsSameKey(VerifierKey other) => PublicKey.Span.SequenceEqual(other.PublicKey.Span);
 
     /// <summary>This key with its replacement recorded; null if it already has a different one.</summary>
     internal VerifierKey? ReplacedBy(KeyChange change) =>
@@ -127,7 +134,7 @@ public sealed record VerifierKey
 
     /// <inheritdoc/>
     public bool Equals(VerifierKey? other) =>
-        other is not null && Name == other.Name && PublicKey.Span.SequenceEqual(other.PublicKey.Span);
+        other is not null && Name == other.Name && IsSameKey(other);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Name, KeyId);
@@ -193,8 +200,7 @@ public sealed record VerifierKey
         try
         {
             // Importing checks that the point lies on the curve.
-            using var ecdsa = ECDsa.Create();
-            ecdsa.ImportSubjectPublicKeyInfo(spki, out _);
+            ImportedKeys.Of(spki);
             return true;
         }
         catch (CryptographicException)

@@ -120,7 +120,7 @@ public static class ReceiptVerifier
 
     private static VerifierKey FindSigner(SignedNote note, int linesBefore, Checkpoint checkpoint, IReadOnlyList<VerifierKey> trusted)
     {
-        var signers = note.OpenInFile(trusted, linesBefore);
+        var signers = note.OpenInFile(TrustedKeys.WithInherited(trusted, checkpoint.Origin), linesBefore);
 
         // Neither a signature nor a key id of this type covers the key's name: a key that several shards share verifies under each of their
         // names. So the key's name must be compared with the origin.
@@ -136,7 +136,7 @@ public static class ReceiptVerifier
                 ProofFault.UnknownSigner,
                 note.SignatureLine(0) + linesBefore,
                 $"the key {signer.KeyId:x8} signs trees of at most {change.TreeSize} entries, and this one has {checkpoint.TreeSize}: "
-                + $"it was replaced by {change.Next.KeyId:x8}.");
+                + (change.Next.IsSameKey(signer) ? "later ones were lost in a setback." : $"it was replaced by {change.Next.KeyId:x8}."));
         }
 
         for (var i = 0; i < note.Signatures.Count; i++)

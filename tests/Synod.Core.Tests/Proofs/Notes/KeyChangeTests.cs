@@ -46,6 +46,17 @@ public sealed class KeyChangeTests : IDisposable
     }
 
     [Fact]
+    public void Only_a_keys_own_signature_shows_that_it_was_replaced()
+    {
+        var (first, second) = (Change(0, 1, 5), Change(1, 2, 9));
+
+        Assert.Equal(second, TrustedKeys.FindChange(Key(1), first + second)?.ToString());
+        Assert.All(
+            ["", "<html>", first, second.Replace("after 9", "after 8", StringComparison.Ordinal), Note(1, "hello\n")],
+            changes => Assert.Null(TrustedKeys.FindChange(Key(1), changes)));
+    }
+
+    [Fact]
     public void What_is_wrong_with_a_file_is_said_with_its_line()
     {
         var change = Change(0, 1, 5);
