@@ -110,6 +110,30 @@ groups:
         annotations:
           summary: "Blocks are not copied"
           action: "synod status says why."
+      - alert: SynodFollowerIsSilent
+        expr: synod_copy_silence_seconds > 120 or (synod_copy_evidence offset 1h unless synod_copy_evidence)
+        for: 1m
+        annotations:
+          summary: "The follower {{ $labels.instance }} gets no answers from a source, or has ended"
+          action: "synod status of the follower says why."
+      # For a Prometheus that scrapes one service and its followers.
+      - alert: SynodFollowerIsBehind
+        expr: synod_copy_height < on (shard) group_left max by (shard) (synod_shard_height offset 5m)
+        for: 5m
+        annotations:
+          summary: "The follower {{ $labels.instance }} is more than five minutes behind in {{ $labels.shard }}"
+          action: "A promotion would lose these blocks. Look at its disk and its network."
+      - alert: SynodFollowerHasEvidence
+        expr: synod_copy_evidence > 0
+        annotations:
+          summary: "A source has another history than the follower {{ $labels.instance }}"
+          action: "Keep the follower's directory. synod status of the follower shows both checkpoints."
+      - alert: SynodMayBeReplaced
+        expr: synod_background_trouble{work="fencing"} > 0
+        for: 1m
+        annotations:
+          summary: "Another service may have taken this one's place"
+          action: "synod status says why. Only one of them may take writes."
       - alert: SynodMemberFails
         expr: synod_background_trouble{work="members"} > 0
         for: 5m

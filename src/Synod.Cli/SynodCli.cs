@@ -11,11 +11,13 @@ public static class SynodCli
     public static Task<int> RunAsync(string[] args, TextWriter stdout, TextWriter stderr)
     {
         var isTerminal = ReferenceEquals(stdout, Console.Out) && !Console.IsOutputRedirected;
+        var isInteractive = ReferenceEquals(stderr, Console.Error) && !Console.IsErrorRedirected;
         return RunAsync(args, new CliHost
         {
             Out = stdout,
             Error = stderr,
-            IsInteractive = ReferenceEquals(stderr, Console.Error) && !Console.IsErrorRedirected,
+            IsInteractive = isInteractive,
+            In = isInteractive && !Console.IsInputRedirected ? Console.In : null,
             Width = isTerminal ? Math.Max(Console.WindowWidth, 80) : 240,
         });
     }

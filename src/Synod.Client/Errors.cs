@@ -82,6 +82,10 @@ public sealed record Problem(
     [JsonIgnore]
     public string Code => Type is not null && Type.StartsWith(Prefix, StringComparison.Ordinal) ? Type[Prefix.Length..] : "";
 
+    /// <summary>With <c>history-lost</c> for events: the cursor after the last entries that both histories have.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? After { get; init; }
+
     /// <summary>Creates a problem from its code.</summary>
     internal static Problem Of(string code, string detail) => new(Prefix + code, null, null, detail);
 }

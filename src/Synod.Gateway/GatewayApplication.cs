@@ -67,7 +67,7 @@ public static class GatewayApplication
         else
         {
             StatusEndpoints.Map(all);
-            FollowerEndpoints.MapKeyChanges(all);
+            FollowerEndpoints.MapSuccession(all);
             CallerEndpoints.Map(all);
             MapPages(all, app.Services);
             all.MapOpenApi($"/openapi/{GatewayDocument.Name}.json").WithMetadata(new ForEveryCaller()).LimitAnswers();

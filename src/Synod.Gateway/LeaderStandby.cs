@@ -24,6 +24,7 @@ public sealed partial class LeaderStandby(
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(5);
 
     private readonly CancellationTokenSource _stop = new();
+    private readonly TaskCompletionSource<UnavailableException> _replaced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _looking = Task.CompletedTask;
     private IStoreProcesses? _processes;
     private long _own;
@@ -38,6 +39,9 @@ public sealed partial class LeaderStandby(
 
     /// <summary>The shards that this process leads, or is about to.</summary>
     public IEnumerable<Shard> Shards => _open?.Ledgers.Shards ?? [];
+
+    /// <summary>Completes, with the reason, when another store has taken this one's place while it served.</summary>
+    public Task<UnavailableException> Replaced => _replaced.Task;
 
     /// <summary>Opens the ledgers, which takes them over from an older process. They do not serve requests yet.</summary>
     /// <returns>How each shard was recovered.</returns>
@@ -57,7 +61,7 @@ public sealed partial class LeaderStandby(
     /// <exception cref="UnavailableException">A follower was promoted in this service's place, or a ledger does not answer.</exception>
     public async Task ServeAsync(CancellationToken cancellationToken)
     {
-        await AskFollowersOnceAsync(cancellationToken);
+        await WatchFollowersAsync(cancellationToken);
         shown.Open(_open!.Ledgers);
         _looking = LookAlwaysAsync(_stop.Token);
     }
@@ -148,16 +152,14 @@ public sealed partial class LeaderStandby(
         }
     }
 
-    private async Task AskFollowersOnceAsync(CancellationToken cancellationToken)
+    private async Task WatchFollowersAsync(CancellationToken cancellationToken)
     {
         try
         {
-            if (!_hasAskedFollowers && await Succession.FindAsync(_open!.Ledgers, cancellationToken) is { } replaced)
-            {
-                throw new UnavailableException(UnavailableReason.Fenced, replaced);
-            }
-
+            // Only the first round of a process is waited for.
+            await (_hasAskedFollowers ? Task.CompletedTask : _open!.Ledgers.AskFollowersAsync(cancellationToken));
             _hasAskedFollowers = true;
+            _open!.Ledgers.WatchFollowers(time, why => _replaced.TrySetResult(why));
         }
         catch (UnavailableException e) when (e.Reason == UnavailableReason.Standby)
         {
@@ -178,7 +180,7 @@ public sealed partial class LeaderStandby(
         try
         {
             await OpenAsync(stop);
-            await AskFollowersOnceAsync(stop);
+            await WatchFollowersAsync(stop);
             shown.Open(_open!.Ledgers);
             LogLeading();
             return true;

@@ -39,6 +39,18 @@ public sealed partial class StartingLedgers : ILedgerService
     /// <inheritdoc/>
     public Webhooks? Webhooks => _opened?.Webhooks;
 
+    /// <inheritdoc/>
+    public ServiceRole? Role => (_opened ?? _watched)?.Role;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<FollowerAnswer> Followers => _opened?.Followers ?? [];
+
+    /// <inheritdoc/>
+    public bool? IsFollowing => _opened?.IsFollowing;
+
+    /// <inheritdoc/>
+    public Proofs.Timeline TimelineOf(LedgerName ledger) => Ledgers.TimelineOf(ledger);
+
     // A fresh exception for each caller: an exception object is not to be thrown twice at once.
     private UnavailableException Closed => new(_why.Reason, _why.Message, _why);
 

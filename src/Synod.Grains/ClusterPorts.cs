@@ -24,6 +24,9 @@ public sealed record ClusterPorts(
     /// <summary>Where the newest checkpoints are kept beside the votes; null for nowhere.</summary>
     public ICheckpointLog? Checkpoints { get; init; }
 
+    /// <summary>Asks the followers; null for a store that has none.</summary>
+    public IFollowerProbe? Followers { get; init; }
+
     /// <summary>The keys of the cluster; null for one that has none.</summary>
     public AccessControl? Access { get; init; }
 

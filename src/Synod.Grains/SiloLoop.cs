@@ -6,9 +6,16 @@ internal abstract class SiloLoop : ILifecycleParticipant<ISiloLifecycle>, IDispo
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
 
-    // Starts one stage before the shards are read. Reading them may need a mended record, or acceptors added since the silo started.
-    public void Participate(ISiloLifecycle observer) =>
-        observer.Subscribe(GetType().Name, ServiceLifecycleStage.ApplicationServices - 1, StartAsync, StopAsync);
+    /// <summary>
+    /// The stage at which it starts: by default one before the shards are read. Reading them may need a mended record, or acceptors added
+    /// since the silo started.
+    /// </summary>
+    protected virtual int Stage => ServiceLifecycleStage.ApplicationServices - 1;
+
+    /// <summary>The silo's start waits for this.</summary>
+    protected virtual Task Started => Task.CompletedTask;
+
+    public void Participate(ISiloLifecycle observer) => observer.Subscribe(GetType().Name, Stage, StartAsync, StopAsync);
 
     // A silo that failed to start is disposed of without a stop.
     public void Dispose() => _stop.Cancel();
@@ -19,7 +26,7 @@ internal abstract class SiloLoop : ILifecycleParticipant<ISiloLifecycle>, IDispo
     private Task StartAsync(CancellationToken cancellationToken)
     {
         _running = Task.Run(() => RunAsync(_stop.Token), CancellationToken.None);
-        return Task.CompletedTask;
+        return Started.WaitAsync(cancellationToken);
     }
 
     private async Task StopAsync(CancellationToken cancellationToken)

@@ -37,12 +37,14 @@ public static class EncryptedSigningKey
     {
         try
         {
-            if (File.Exists(path))
+            // A restore that was refused has left the same key there.
+            var key = Decrypt(InputFile.ReadAllText(encrypted), passphrase);
+            if (File.Exists(path) && InputFile.ReadAllText(path) != key)
             {
                 throw new KeyFileException($"'{path}' is there already.");
             }
 
-            DurableFile.WriteAllText(path, Decrypt(InputFile.ReadAllText(encrypted), passphrase), secret: true);
+            DurableFile.WriteAllText(path, key, secret: true);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

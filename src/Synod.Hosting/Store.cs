@@ -53,6 +53,7 @@ public abstract class Store : IAsyncDisposable
         new EmbeddedPorts(Acceptors, Index, Signer, new CryptographicEntropy(), time, Origin)
         {
             Checkpoints = Checkpoints,
+            Followers = new HttpFollowerProbe(),
             Format = Format,
             Memberships = memberships,
             Mending = Mending,

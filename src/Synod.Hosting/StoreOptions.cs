@@ -21,6 +21,9 @@ public static class StoreOptions
     public static bool IsOrigin(string text) =>
         text is { Length: > 0 and <= MaxOriginLength } && text.All(c => c is > ' ' and <= '~' and not '+') && !text.EndsWith('/');
 
+    /// <summary>True for the id of a timeline, and for null, which stands for the first.</summary>
+    public static bool IsTimeline(string? id) => Proofs.Timeline.FromId(id).Id == id;
+
     /// <summary>The origin of a store whose creator does not choose one.</summary>
     /// <param name="storeId">The store's id: 32 hex digits.</param>
     public static string DefaultOrigin(string storeId)

@@ -65,6 +65,9 @@ public static class Placement
 /// <param name="Shard">The shard.</param>
 public readonly record struct ShardOrigin(string Prefix, ShardKey Shard)
 {
+    /// <summary>The timeline that a store's prefix names.</summary>
+    public static Timeline TimelineOf(string prefix) => Timeline.Of(new ShardOrigin(prefix, ShardKey.Directory).ToString());
+
     /// <summary>Reads an origin; false if <paramref name="text"/> does not end in a ledger and the number of a shard.</summary>
     public static bool TryParse(string? text, out ShardOrigin origin)
     {

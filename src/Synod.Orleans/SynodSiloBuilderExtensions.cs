@@ -67,6 +67,7 @@ public static class SynodSiloBuilderExtensions
         Store = store.Id,
         SlotStorages = (store as SiloStore)?.CreateSlotStorages(services) ?? new Dictionary<int, IGrainStorage>(),
         Checkpoints = store.Checkpoints,
+        Followers = new HttpFollowerProbe(),
         Format = store.Format,
         Mending = store.Mending,
         ListenToVotes = listener => (store as SiloStore)?.ListenToVotes(listener),

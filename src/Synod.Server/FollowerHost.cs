@@ -7,6 +7,8 @@ internal sealed class FollowerHost : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly FollowerDirectory _directory;
+    private readonly IBlockSource[] _sources;
+    private readonly CopyGauges _gauges;
 
     // A redirect would take the key to another host.
     private readonly HttpClient _http = new(new SocketsHttpHandler
@@ -25,8 +27,9 @@ internal sealed class FollowerHost : IAsyncDisposable
     private FollowerHost(FollowerDirectory directory, ServerOptions options, IReadOnlyList<VerifierKey> trusted, string? own, ILogger log)
     {
         _directory = directory;
-        IBlockSource[] sources = [.. options.Follows.Select(source => new HttpBlockSource(_http, source, own))];
-        Follower = new Follower(directory.PortsFor(sources, TimeProvider.System), trusted, new ShardOptions(), log, Store.Mending());
+        _sources = [.. options.Follows.Select(source => new HttpBlockSource(_http, source, own))];
+        Follower = new Follower(directory.PortsFor(_sources, TimeProvider.System), trusted, new ShardOptions(), log, Store.Mending());
+        _gauges = new CopyGauges(Follower);
     }
 
     public Follower Follower { get; }
@@ -50,6 +53,7 @@ internal sealed class FollowerHost : IAsyncDisposable
         var host = new FollowerHost(directory, options, trusted, own, log);
         try
         {
+            await directory.KeepSourcesAsync(host._sources.Select(source => source.Name));
             await host.Follower.LoadAsync();
             return host;
         }
@@ -65,6 +69,7 @@ internal sealed class FollowerHost : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _gauges.Dispose();
         await _stop.CancelAsync();
         await _running;
         await Follower.EndAsync();

@@ -100,10 +100,18 @@ public sealed class SynodServer : IAsyncDisposable
     }
 
     /// <summary>Serves until SIGTERM, Ctrl+C or the token, then drains: accepted requests are answered.</summary>
+    /// <exception cref="ServerStartException">It has ended because another store has taken this one's place.</exception>
     public async Task RunUntilStoppedAsync(CancellationToken cancellationToken)
     {
-        await _app.WaitForShutdownAsync(cancellationToken);
+        var shutdown = _app.WaitForShutdownAsync(cancellationToken);
+        await Task.WhenAny(shutdown, _standby.Replaced);
+        _app.Lifetime.StopApplication();
+        await shutdown;
         await StopAsync();
+        if (_standby.Replaced.IsCompleted)
+        {
+            throw new ServerStartException((await _standby.Replaced).Message);
+        }
     }
 
     /// <summary>Drains and closes: the gateway first, since its last requests need the ledgers.</summary>

@@ -124,17 +124,16 @@ public sealed class SynodSilo : IAsyncDisposable
     /// <summary>
     /// Serves until SIGTERM, Ctrl+C or the token, then leaves the cluster: its shards answer their waiting commands, and move.
     /// </summary>
-    /// <exception cref="SiloStartException">It has ended because a follower was promoted in the service's place.</exception>
+    /// <exception cref="SiloStartException">It has ended because another store has taken this one's place.</exception>
     public async Task RunUntilStoppedAsync(CancellationToken cancellationToken)
     {
-        var succession = StopIfReplacedAsync(LifetimeOf(_gateway));
         await _gateway.WaitForShutdownAsync(cancellationToken);
         await _output.WriteLineAsync("Leaving");
         await _gateway.StopAsync(CancellationToken.None);
         await _silo.StopAsync(CancellationToken.None);
-        if (await succession is { } replaced)
+        if (Ledgers.Unavailable is { Reason: UnavailableReason.Fenced } fence)
         {
-            throw new SiloStartException(replaced);
+            throw new SiloStartException(fence.Message);
         }
 
         await _output.WriteLineAsync("Stopped");
@@ -230,31 +229,6 @@ public sealed class SynodSilo : IAsyncDisposable
         + (store.Acceptors.Plan.Find(store.Description.Place) is { Number: var number }
             && store.Acceptors.WhyLost(number) is null ? $"acceptor {number}" : "no acceptor")
         + $", in {store.Root}";
-
-    // Runs while the silo serves, not at its start: the ledgers that list the followers answer only when enough silos have joined.
-    private async Task<string?> StopIfReplacedAsync(IHostApplicationLifetime lifetime)
-    {
-        var stop = lifetime.ApplicationStopping;
-        while (!stop.IsCancellationRequested)
-        {
-            try
-            {
-                var replaced = await Succession.FindAsync(Ledgers, stop);
-                if (replaced is not null)
-                {
-                    lifetime.StopApplication();
-                }
-
-                return replaced;
-            }
-            catch (Exception e) when (e is UnavailableException || stop.IsCancellationRequested)
-            {
-                await Task.Delay(TimeSpan.FromSeconds(1), stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-        }
-
-        return null;
-    }
 
     private async Task ReportAsync(SiloOptions options)
     {

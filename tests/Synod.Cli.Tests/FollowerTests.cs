@@ -300,8 +300,9 @@ public sealed class FollowerTests : IDisposable
                 .Select(async name => (await TryAsync("", $"receipt verify {_scratch[name]} --key {_scratch["bank.keys"]}")).Code)));
         await CliRun.AssertAuditAsync(Copy);
 
-        // The old machine reaches no follower now, so it serves.
-        await using var old = await RunningServer.StartCopyAsync(_scratch.Data);
+        // The old machine reaches no follower now, and has saved the note.
+        await AssertRefusedAsync($"serve --data {_scratch.Data} --urls http://127.0.0.1:0", "This store was replaced");
+        using var old = new ClosedPort();
         await AssertRefusedAsync($"serve --follow {old.Url} --trust {Trust} --data {Copy} --urls http://127.0.0.1:0", "a server's");
     }
 
@@ -448,12 +449,5 @@ public sealed class FollowerTests : IDisposable
         var key = (await RunAsync("", $"key create auditor --may read --data {data} --json")).Json.GetProperty("secret").GetString()!;
         await Eventually.TrueAsync(async () => (await TryAsync(url, "whoami", key)).Out.Contains("auditor", StringComparison.Ordinal));
         return key;
-    }
-
-    private static async Task AssertRefusedAsync(string line, string message)
-    {
-        var run = await CliRun.Of(CliRun.Split(line), until: "Listening on");
-        Assert.Contains(message, run.Error, StringComparison.Ordinal);
-        Assert.Equal(ExitCode.Usage, run.Code);
     }
 }

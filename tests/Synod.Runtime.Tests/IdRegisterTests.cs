@@ -13,14 +13,14 @@ public class IdRegisterTests
     {
         await using var bank = await StartAsync();
         Assert.Equal([null, null, null], await TermsAsync(bank));
-        var before = await bank.Ledger.SizesAsync(default);
+        var before = await bank.Ledger.EndsAsync(default);
 
         Authorship.Current = new AuthorId(7);
         await bank.SubmitAsync(Local("t", 1));
         await bank.SubmitAsync(Local("u", 1));
 
         Assert.Equal(["1", "1", "1"], await TermsAsync(bank));
-        var after = await bank.Ledger.SizesAsync(default);
+        var after = await bank.Ledger.EndsAsync(default);
         Assert.Equal((before[0] + 1, before[2] + 1), (after[0], after[2]));
     }
 

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Ledger;
 using static Synod.Runtime.Tests.Machine;
 
 namespace Synod.Runtime.Tests;
@@ -27,25 +29,71 @@ public class KnownFollowersTests
     }
 
     [Fact]
-    public async Task In_a_full_list_only_a_follower_that_is_gone_makes_room()
+    public async Task A_reader_replaces_only_its_own_oldest_address_and_only_so_often()
     {
         await using var machine = new Machine();
         var server = await machine.StartWithBankAsync();
-        for (var i = 0; i < NoteFollower.Most; i++)
+        await NoteAsync(server, "http://real", caller: 2);
+        await NoteAsync(server, "http://real", caller: 1);
+        var last = NoteFollower.Most + NoteFollower.MostReplacements - 1;
+        for (var i = 1; i <= last; i++)
         {
-            Assert.True(await NoteAsync(server, $"http://f{i}"));
+            Assert.True(await NoteAsync(server, $"http://f{i}", caller: 2));
         }
 
-        Assert.False(await NoteAsync(server, "http://late"));
-        machine.Time.Advance(TimeSpan.FromDays(32));
-        Assert.True(await NoteAsync(server, "http://late"));
-
-        Assert.Equal(NoteFollower.Most, (await ListAsync(server, onlyRecent: false)).Length);
+        Assert.False(await NoteAsync(server, "http://late", caller: 2));
+        Assert.Equal(
+            Enumerable.Range(last - NoteFollower.Most + 1, NoteFollower.Most).Select(i => $"http://f{i}").Append("http://real"),
+            await ListAsync(server, onlyRecent: false));
+        machine.Time.Advance(TimeSpan.FromDays(1));
+        Assert.True(await NoteAsync(server, "http://late", caller: 2));
     }
 
-    private static async Task<bool> NoteAsync(EmbeddedLedgers server, string address) =>
-        await server.AskAsync(Bank, new NoteFollower(address), default);
+    [Fact]
+    public async Task In_a_full_list_only_a_follower_that_is_gone_makes_room_and_the_status_says_so()
+    {
+        await using var machine = new Machine();
+        var server = await machine.StartWithBankAsync();
+        var noted = await Task.WhenAll(
+            Enumerable.Range(0, KnownFollower.MostOfLedger + 9).Select(i => NoteAsync(server, $"http://f{i}", (uint)(1 + (i % 9)))));
+        var succession = new Succession(
+            "test", new SilentFollowers(), () => server.Shards, () => [], _ => Task.FromResult<LedgerService>(server), NullLogger.Instance);
+        await succession.AskAsync(default);
+
+        Assert.Equal(KnownFollower.MostOfLedger, noted.Count(isNoted => isNoted));
+        Assert.Contains("has noted 256 followers", Assert.Single(succession.Troubles).Text, StringComparison.Ordinal);
+        machine.Time.Advance(TimeSpan.FromDays(32));
+        Assert.True(await NoteAsync(server, "http://late"));
+        Assert.Equal(KnownFollower.MostOfLedger, (await ListAsync(server, onlyRecent: false)).Length);
+    }
+
+    [Fact]
+    public async Task A_silo_that_holds_no_first_shard_asks_another_one_for_the_followers()
+    {
+        await using var machine = new Machine();
+        var server = await machine.StartWithBankAsync();
+        await NoteAsync(server, "http://a");
+        var succession = new Succession(
+            "test", new SilentFollowers(), () => server.Shards.Take(1), () => [], _ => Task.FromResult<LedgerService>(server),
+            NullLogger.Instance);
+
+        await succession.AskAsync(default);
+
+        Assert.Equal("http://a", Assert.Single(succession.Followers).Address);
+    }
+
+    private static async Task<bool> NoteAsync(EmbeddedLedgers server, string address, uint caller = 0)
+    {
+        Authorship.Current = new AuthorId(caller);
+        return await server.AskAsync(Bank, new NoteFollower(address), default);
+    }
 
     private static async Task<string[]> ListAsync(EmbeddedLedgers server, bool onlyRecent) =>
         [.. (await server.AskAsync(Bank, new ListFollowers(onlyRecent), default)).Select(follower => follower.Address)];
+
+    private sealed class SilentFollowers : IFollowerProbe
+    {
+        public Task<FollowerAnswer> AskAsync(string address, CancellationToken cancellationToken) =>
+            Task.FromResult(new FollowerAnswer(address, null, null));
+    }
 }

@@ -36,12 +36,13 @@ export function overview(page) {
 }
 
 /** @param {Api.LedgerWithHeads} ledger */
-function facts({ heads, closedBefore, timeZone }) {
+function facts({ heads, closedBefore, timeZone, timelines }) {
   const sum = (/** @type {'height' | 'entries' | 'accounts'} */ name) => count(heads.reduce((total, head) => total + head[name], 0));
   return h('dl.facts.large',
     fact('Accounts', sum('accounts')), fact('Entries', sum('entries')), fact('Blocks', sum('height')),
     fact('Last change', time(heads.map(head => head.timestamp).sort()[heads.length - 1])), fact('Time zone', timeZone),
-    closedBefore && fact('Closed before', date(closedBefore)));
+    closedBefore && fact('Closed before', date(closedBefore)),
+    timelines?.map(({ id, began }) => fact('Set back', [time(began), `, timeline ${id}`])));
 }
 
 /**

@@ -152,6 +152,33 @@ promise('a restored server, a rewritten chain and a second history are named; on
   await older.stop();
 });
 
+test('each of two setbacks is an alarm, and stays among the facts of the ledger', async () => {
+  const [pay, front] = [await newLedger('set-back'), await frontOf(open)];
+  const page = await visit(front);
+  let [name, server] = ['open', open];
+  const setbacks = [['once', /has lost entries|has rewritten its chain/], ['twice', /does not sign with the known key/]];
+  for (const [i, [next, alarm]] of setbacks.entries()) {
+    await synod('backup', '--data', scratch(name), '-o', scratch(`before-${next}`));
+    await pay(`lost-${next}`, '2', {}, server);
+    await read(page, '/ledgers/set-back');
+    await synod(
+      'restore', scratch(`before-${next}`), '--data', scratch(next), '--replace', '--after-loss', '--key', scratch(name, 'signing.key'));
+    await (server === open || server.stop());
+    [name, server] = [next, await serve(next)];
+    front.target = () => server.url;
+
+    const shown = await read(page, '/ledgers/set-back');
+
+    assert.match(shown, alarm);
+    assert.equal(shown.match(/, timeline [0-9a-f]{8}/g).length, i + 1);
+    await page.getByText('I deleted or restored this data myself').click();
+    await page.getByRole('button', { name: 'Forget, and begin anew' }).click();
+    await page.getByText('First visit', { exact: true }).waitFor();
+  }
+
+  await server.stop();
+});
+
 promise('another key counts only by a signed change, or if it is pasted', async ({ visit, frontOf }) => {
   const front = await frontOf(open);
   const [page, other] = [await visit(front), await locked.send('GET', '/ledgers/demo/key', undefined, keys.admin)];

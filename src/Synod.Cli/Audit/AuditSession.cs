@@ -91,6 +91,11 @@ internal sealed class AuditSession(IReadOnlyList<VerifierKey> trusted, ScratchFi
                 + $"the store is a copy. The new key is {VerifierKey.For(signer.Origin, signer.Key)}");
         }
 
+        foreach (var signer in audit.Auditor.Signers.Setbacks().Where(signer => signer.Position > 0))
+        {
+            Note($"{shard} was set back to {signer.Position} entries, and goes on in {signer.Timeline}.");
+        }
+
         _verdicts.Add(new AuditVerdict(shard, report, audit.Fault, audit.IsPinned));
         if (!_ended.TryGetValue(shard.Ledger, out var chains))
         {

@@ -13,13 +13,25 @@ internal sealed class RestoreRun(BackupFolder folder)
     private readonly Dictionary<ShardKey, SignerHistory> _signers = [];
     private readonly Dictionary<ShardKey, ulong> _heights = [];
     private readonly List<ShardKey> _listed = [];
-    private int _format = StoreFormats.First;
+    private readonly HashSet<(string Address, LedgerName Ledger)> _followers = [];
 
     /// <summary>The encrypted signing key, if the backup has one.</summary>
     public string KeyFile { get; } = Path.Combine(folder.Root, SigningKeyFile.Name);
 
-    /// <summary>The original store's newest origin prefix. Like the members below, it is valid only after the audit.</summary>
-    public string Origin => _signers[ShardKey.Directory].Newest!.Origin[..^$"/{ShardKey.Directory}".Length];
+    /// <summary>The original store's newest origin. Like the members below, it is valid only after the audit.</summary>
+    public ChainOrigin Origin => ChainOrigin.Of(_signers[ShardKey.Directory], _signers.Values);
+
+    /// <summary>The keys that each chain names, except those of consortium ledgers.</summary>
+    public IReadOnlyDictionary<ShardKey, SignerHistory> Signers => _signers;
+
+    /// <summary>The addresses of followers, each with the ledgers that have noted it.</summary>
+    public ILookup<string, LedgerName> Followers => _followers.ToLookup(one => one.Address, one => one.Ledger);
+
+    /// <summary>The time of the newest block.</summary>
+    public Timestamp NewestBlock { get; private set; }
+
+    /// <summary>The format of a store that has these blocks.</summary>
+    public int Format { get; private set; } = StoreFormats.First;
 
     /// <summary>The public halves of all keys that the chains name.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> Keys =>
@@ -76,12 +88,12 @@ internal sealed class RestoreRun(BackupFolder folder)
 
     /// <summary>Writes all of the backup. The list of ledgers comes last, so that an interrupted restore shows no ledgers.</summary>
     /// <param name="acceptors">The new store's votes.</param>
-    /// <param name="format">Its declared format; null if it has the newest.</param>
+    /// <param name="format">Its declared format; null if it is high enough.</param>
     /// <param name="cancellationToken">Interrupts it.</param>
     /// <returns>How many blocks there were.</returns>
     public async Task<long> WriteAsync(IReadOnlyList<ISlotStore> acceptors, IStoreFormat? format, CancellationToken cancellationToken)
     {
-        await (format?.RaiseAsync(_format, cancellationToken) ?? default);
+        await (format?.RaiseAsync(Format, cancellationToken) ?? default);
         var written = 0L;
         foreach (var shard in folder.Shards.OrderBy(shard => shard == ShardKey.Directory))
         {
@@ -121,7 +133,8 @@ internal sealed class RestoreRun(BackupFolder folder)
             }
 
             InDoubt += isInDoubt ? 1 : 0;
-            _format = Math.Max(_format, StoreFormats.OfBlock(block));
+            Format = Math.Max(Format, StoreFormats.OfBlock(block));
+            NewestBlock = BlockCodec.FindHeader(block.Span)!.Timestamp is var time && time > NewestBlock ? time : NewestBlock;
             if (shard == ShardKey.Directory)
             {
                 _listed.AddRange(BlockCodec.Decode(block).Entries.OfType<LedgerCreated>()
@@ -135,6 +148,7 @@ internal sealed class RestoreRun(BackupFolder folder)
         if (session.AuditOf(shard) is { Signers.Members: null } audit)
         {
             _signers.Add(shard, audit.Signers);
+            _followers.UnionWith(KnownFollower.In(audit.Settings).Select(known => (known.Follower.Address, shard.Ledger)));
         }
 
         if (StoredState.Read(folder.StateOf(shard)) is { State.Height: var kept } && kept > height)

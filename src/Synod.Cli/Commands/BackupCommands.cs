@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Synod.Hosting;
+using Synod.Proofs;
 using Synod.Runtime;
 using Synod.Silo;
 using Synod.Storage.AzureTables;
@@ -12,6 +13,9 @@ namespace Synod.Cli;
 internal static class BackupCommands
 {
     private const string RoomNeeded = "A restore audits the backup, which takes about as much room there as the ledger's blocks.";
+
+    private const string PromoteInstead = "Its copy loses less: stop it, and type there 'synod promote --data DIR --after-loss', with "
+        + "--key and the newest signing key, or with --lost.";
 
     public static Command BuildBackup(CommonOptions options)
     {
@@ -78,8 +82,8 @@ internal static class BackupCommands
             "--with-key", "FILE", "With --replace: take the signing key from the backup; this file has its passphrase.", text => text);
         var replace = new Option<bool>("--replace")
         {
-            Description = "Go on as the original itself, with its origin and key. It is gone, or never serves again: two stores would sign "
-                + "two histories with one key.",
+            Description = "Go on as the original itself, with its origin and key. It is gone, or never serves again. Say --after-loss "
+                + "or --nothing-lost too. A drill restores without --replace.",
         };
         var cut = new Option<bool>("--cut")
         {
@@ -90,12 +94,19 @@ internal static class BackupCommands
             folder, data, tables.Stores, tables.ServiceId, acceptors, key, withKey, replace, cut,
         };
         SiloSettings.OfMachine.ToList().ForEach(command.Add);
+        var setback = new SetbackOptions();
+        setback.AddTo(command);
         return command.Does(options, async session =>
         {
             var (path, keyFile, passphrase) = (session.Get(data), session.Get(key), session.Get(withKey));
             if (tables.IsGiven(session) == path is not null)
             {
                 throw CliException.Usage("Give a new directory (--data) or tables (--store).");
+            }
+
+            if (setback.Given(session) is { } given && !session.Get(replace))
+            {
+                throw CliException.Usage($"{given} is for --replace: a copy beside the original has an origin of its own.");
             }
 
             var machine = MachineOf(session, session.Get(replace), path, keyFile, session.Has(acceptors));
@@ -111,14 +122,39 @@ internal static class BackupCommands
             if (faults.Count == 0)
             {
                 using var original = session.Get(replace) ? OriginalKey.Open(run, keyFile, passphrase) : null;
-                written = machine is not null ? await ToMachineAsync(run, machine, session)
-                    : path is not null ? await ToDirectoryAsync(run, path, session.Get(acceptors), original, session)
-                    : await ToTablesAsync(run, tables, session.Get(acceptors), keyFile!, original, session);
+                var begun = original is null ? null : await DecideAsync(session, setback, run, original);
+                written = machine is not null ? await ToMachineAsync(run, machine, begun, session)
+                    : path is not null ? await ToDirectoryAsync(run, path, session.Get(acceptors), original, begun, session)
+                    : await ToTablesAsync(run, tables, session.Get(acceptors), keyFile!, original, begun, session);
+                SetbackOptions.Announce(session, begun);
             }
 
             var entries = audit.Verdicts.Sum(verdict => (long?)verdict.Report?.Entries ?? 0);
             Print(session, faults, new BackupReport(audit.Verdicts.Count, entries, written, run.InDoubt));
         });
+    }
+
+    /// <summary>Asks the followers, and returns the timeline that a replacement begins; null if it stays in the backup's.</summary>
+    private static async Task<Timeline?> DecideAsync(CommandSession session, SetbackOptions setback, RestoreRun run, OriginalKey original)
+    {
+        if (run.Followers.Count > 0)
+        {
+            using var keys = PemCheckpointSigner.Load(original.Path, KeyVaultKeys.Connect);
+            var signer = keys.Keys.Find(run.Signers[ShardKey.Directory].Newest!.Key)!.Value.Signer!;
+            foreach (var (text, isProved) in await new NewerFollowers(run, signer, session.Host.Clock).FindAsync(session.Cancel))
+            {
+                if (isProved)
+                {
+                    setback.RefuseUnlessForced(session, text, PromoteInstead);
+                }
+                else
+                {
+                    session.Output.Note("Warning: " + text);
+                }
+            }
+        }
+
+        return setback.Decide(session);
     }
 
     // Writing the note may fail: a backup needs only read access to the store, and is complete without the note.
@@ -189,7 +225,7 @@ internal static class BackupCommands
         : null;
 
     private static async Task<long> ToDirectoryAsync(
-        RestoreRun run, string path, int acceptors, OriginalKey? original, CommandSession session)
+        RestoreRun run, string path, int acceptors, OriginalKey? original, Timeline? begun, CommandSession session)
     {
         if (File.Exists(Path.Combine(path, "synod.json")))
         {
@@ -198,20 +234,29 @@ internal static class BackupCommands
 
         await using var store = original is null
             ? SqliteStoreDirectory.OpenOrCreate(path, acceptors, null, session.Host.Clock)
-            : SqliteStoreDirectory.CreateWithKey(path, acceptors, run.Origin, original.Path, session.Host.Clock);
+            : SqliteStoreDirectory.CreateWithKey(path, acceptors, run.Origin.Prefix, original.Path, session.Host.Clock);
+        if (original is not null)
+        {
+            store.Enter(begun ?? run.Origin.Timeline);
+        }
+
         var key = Path.Combine(path, SigningKeyFile.Name);
         new SigningKeyEditor(key).Know(run.Keys);
         session.CheckOwner(key);
         return await run.WriteAsync([.. store.Acceptors.Select(acceptor => acceptor.Store!)], store.Format, session.Cancel);
     }
 
-    private static async Task<long> ToMachineAsync(RestoreRun run, MachineLocation machine, CommandSession session)
+    private static async Task<long> ToMachineAsync(RestoreRun run, MachineLocation machine, Timeline? begun, CommandSession session)
     {
         new SigningKeyEditor(machine.Key).Know(run.Keys);
         var (written, said) = (0L, default(MachineWait));
         var backup = new RestoredVotes(
             run.Hash(), run.Heights, async (votes, token) => written = await run.WriteAsync([votes], format: null, token));
-        await MachinesStore.RestoreAsync(machine with { Origin = run.Origin }, backup, Report, session.Cancel);
+
+        // Each machine runs this command by itself, so they take the timeline's id from that of the store that they agree on.
+        var timeline = begun is null ? run.Origin.Timeline.Id : MachineDescription.NewTimeline;
+        await MachinesStore.RestoreAsync(
+            machine with { Origin = run.Origin.Prefix, Timeline = timeline, Format = run.Format }, backup, Report, session.Cancel);
         return written;
 
         void Report(MachineWait wait)
@@ -224,7 +269,7 @@ internal static class BackupCommands
     }
 
     private static async Task<long> ToTablesAsync(
-        RestoreRun run, TablesOption tables, int acceptors, string key, OriginalKey? original, CommandSession session)
+        RestoreRun run, TablesOption tables, int acceptors, string key, OriginalKey? original, Timeline? begun, CommandSession session)
     {
         if (original is null && File.Exists(key))
         {
@@ -235,11 +280,12 @@ internal static class BackupCommands
         try
         {
             var store = await AzureTablesStore.OpenOrCreateAsync(
-                session.Get(tables.Stores), acceptors, original is null ? null : run.Origin, session.Get(tables.ServiceId),
+                session.Get(tables.Stores), acceptors, original is null ? null : run.Origin.Prefix, session.Get(tables.ServiceId),
                 isNew => signer = isNew
                     ? SigningKeyFile.Open(key, storeIsNew: true, KeyVaultKeys.Connect)
                     : throw CliException.Usage("These tables have a store already. Restore to new ones."),
                 session.Host.Clock, session.Cancel);
+            await (original is null ? default : store.EnterAsync(begun ?? run.Origin.Timeline, session.Cancel));
             new SigningKeyEditor(key).Know(run.Keys);
             return await run.WriteAsync([.. store.Acceptors.Select(acceptor => acceptor.Store!)], store.Format, session.Cancel);
         }

@@ -51,7 +51,11 @@ internal sealed record BalanceReceiptFile(string Account, string? File, string R
 internal sealed record ReceiptReport(
     bool Verified, string Ledger, string Shard, ulong Index, ulong TreeSize, string Timestamp, string? Transaction, string Says,
     IReadOnlyList<TransferReport> Transfers, string? Reference, string SignedBy, ulong CheckpointHeight, string Root,
-    ReceiptPartReport? Reservation, IReadOnlyList<ReceiptPartReport>? Legs, IReadOnlyList<VersionReport>? Versions);
+    ReceiptPartReport? Reservation, IReadOnlyList<ReceiptPartReport>? Legs, IReadOnlyList<VersionReport>? Versions)
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Timeline { get; init; }
+}
 
 /// <summary>A version of metadata that a receipt proves: its salted hash, and its pairs if they were given and match the hash.</summary>
 internal sealed record VersionReport(int Revision, ulong Index, string Timestamp, string? Commitment, Metadata? Metadata);

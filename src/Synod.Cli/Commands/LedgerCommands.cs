@@ -84,7 +84,7 @@ internal static class LedgerCommands
         session.Output.Result(ledger, SynodJson.Default.LedgerDetails, console =>
         {
             var calendar = LedgerTimes.CalendarOf(ledger.TimeZone);
-            console.WriteFields(
+            console.WriteFields([
                 ("ledger", ledger.Name.Value),
                 ("shards", Texts.Number(ledger.Shards)),
                 ("together", ShowTogether(ledger.Together)),
@@ -93,7 +93,9 @@ internal static class LedgerCommands
                 ("closed before", calendar.Show(ledger.ClosedBefore)),
                 ("ahead of the clock", ledger.Heads.MaxBy(head => Math.Abs(head.SecondsAhead)) is { SecondsAhead: not 0 and var seconds }
                     ? TimeSpan.FromSeconds(seconds).ToString("c")
-                    : null));
+                    : null),
+                .. (ledger.Timelines ?? []).Select(one => ("timeline",
+                    (string?)$"{one.Id} since {calendar.Show(one.Began)}, kept entries {string.Join(", ", one.KeptEntries)}"))]);
             console.WriteTable(
                 [">shard", ">height", ">entries", ">accounts", "newest block", "hash"],
                 ledger.Heads.Select(h => new[]

@@ -9,13 +9,13 @@ namespace Synod.Cli;
 
 /// <summary>
 /// <c>synod promote</c>: makes a follower's directory a server's (docs/followers.md). The follower's own key becomes the signing key, and
-/// the first start names it in every chain, in an entry that the original's key signs.
+/// the first start names it in every chain, in an entry that the original's key signs. A copy of a server's directory keeps its key.
 /// </summary>
 internal static class PromoteCommand
 {
     public static Command Build(CommonOptions options)
     {
-        var data = Parsed.Required("--data", "DIR", "The follower's directory. Stop the follower first.", text => text);
+        var data = Parsed.Required("--data", "DIR", "The follower's directory, or the copy of a server's. Stop it first.", text => text);
         var key = Parsed.Option("--key", "FILE", "The original's signing key, which signs the change to a new one.", text => text);
         var lost = new Option<bool>("--lost")
         {
@@ -25,30 +25,83 @@ internal static class PromoteCommand
         {
             data, key, lost,
         };
+        var setback = new SetbackOptions();
+        setback.AddTo(command);
         return command.Does(options, async session =>
         {
-            var path = session.Get(data);
-            if (session.Get(lost) == session.Get(key) is not null)
+            var (path, isLost, original) = (session.Get(data), session.Get(lost), session.Get(key));
+            _ = setback.Given(session);
+            if (!FollowerDirectory.IsAt(path) && File.Exists(Path.Combine(path, "synod.json")))
+            {
+                PromoteServer(session, setback, path, hasKeyOption: isLost || original is not null);
+            }
+            else if (isLost == original is not null)
             {
                 throw CliException.Usage("Give the original's signing key (--key), or say that it is --lost.");
             }
-
-            if (!FollowerDirectory.IsAt(path))
+            else
             {
-                throw CliException.Usage($"'{path}' is no follower's directory.");
+                await PromoteFollowerAsync(session, setback, path, original);
             }
-
-            await using var directory = await FollowerDirectory.OpenOrCreateAsync(path, session.Host.Clock);
-            var heads = await ReadHeadsAsync(directory, session.Host.Clock);
-            if (!ShardOrigin.TryParse(heads[0].Signers.Newest?.Origin, out var origin))
-            {
-                throw CliException.Usage($"The follower in '{path}' has not copied anything yet.");
-            }
-
-            TakeKeys(session, heads, session.Get(key), Path.Combine(path, SigningKeyFile.Name));
-            directory.Promote(origin.Prefix);
-            Print(session, heads);
         });
+    }
+
+    private static void PromoteServer(CommandSession session, SetbackOptions setback, string path, bool hasKeyOption)
+    {
+        if (hasKeyOption)
+        {
+            throw CliException.Usage($"'{path}' is no follower's directory. That of a server keeps its key: leave out --key and --lost.");
+        }
+
+        var begun = setback.Decide(session, isRequired: true);
+        SqliteStoreDirectory.Promote(path, begun ?? Timeline.First);
+        session.Output.Result(
+            new PromotionReport([]), CliJson.Default.PromotionReport, _ => session.Host.Out.WriteLine($"'{path}' is the original now."));
+        SetbackOptions.Announce(session, begun);
+    }
+
+    private static async Task PromoteFollowerAsync(CommandSession session, SetbackOptions setback, string path, string? original)
+    {
+        if (!FollowerDirectory.IsAt(path))
+        {
+            throw CliException.Usage($"'{path}' is no follower's directory.");
+        }
+
+        await using var directory = await FollowerDirectory.OpenOrCreateAsync(path, session.Host.Clock);
+        var heads = await ReadHeadsAsync(directory, session.Host.Clock);
+        if (heads[0].Height == 0)
+        {
+            throw CliException.Usage($"The follower in '{path}' has not copied anything yet.");
+        }
+
+        await CheckSourcesAsync(session, setback, directory);
+
+        // The key of a consortium ledger is its member list, which is no key of the store.
+        var chains = heads.Select(head => head.Signers).Where(signers => signers is { Newest: not null, Members: null }).ToArray();
+        var (origin, begun) = (ChainOrigin.Of(heads[0].Signers, chains), setback.Decide(session));
+        TakeKeys(session, chains, original, Path.Combine(path, SigningKeyFile.Name));
+        directory.Promote(origin.Prefix, begun ?? origin.Timeline);
+        Print(session, heads);
+        SetbackOptions.Announce(session, begun);
+    }
+
+    private static async Task CheckSourcesAsync(CommandSession session, SetbackOptions setback, FollowerDirectory directory)
+    {
+        foreach (var evidence in directory.Evidence)
+        {
+            session.Output.Note($"Warning: the follower has evidence against {evidence.Source}. {evidence.Fault}");
+        }
+
+        foreach (var source in directory.ReadSources())
+        {
+            // An application, and an older version, answer only the first question.
+            if (await NewerFollowers.Probe.GetAsync(source + "/health/ready", session.Cancel) is not null
+                && (await NewerFollowers.Probe.AskAsync(source, session.Cancel)).Role is not { IsFollower: true })
+            {
+                setback.RefuseUnlessForced(
+                    session, $"The source {source} still serves, and what it acknowledges from now on is lost.", "Stop it first.");
+            }
+        }
     }
 
     private static async Task<IReadOnlyList<CopiedHead>> ReadHeadsAsync(FollowerDirectory directory, TimeProvider clock)
@@ -69,10 +122,8 @@ internal static class PromoteCommand
         }
     }
 
-    private static void TakeKeys(CommandSession session, IReadOnlyList<CopiedHead> heads, string? original, string own)
+    private static void TakeKeys(CommandSession session, SignerHistory[] chains, string? original, string own)
     {
-        // The key of a consortium ledger is its member list, which is no key of the store.
-        var chains = heads.Select(head => head.Signers).Where(signers => signers is { Newest: not null, Members: null }).ToArray();
         var editor = new SigningKeyEditor(own);
         if (original is not null)
         {

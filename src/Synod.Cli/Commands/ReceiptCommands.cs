@@ -128,7 +128,10 @@ internal static class ReceiptText
             part.Root,
             receipt is { Subject.Entry: ResolutionEntry, Decision: { } reservation } ? Part(reservation) : null,
             receipt.Legs.Count > 0 ? [.. receipt.Legs.Select(Part)] : null,
-            entry is MetadataChanged || proven is not null ? [.. VersionsOf(receipt, proven ?? [])] : null);
+            entry is MetadataChanged || proven is not null ? [.. VersionsOf(receipt, proven ?? [])] : null)
+        {
+            Timeline = Timeline.Of(proof.Checkpoint.Origin).Id,
+        };
     }
 
     /// <summary>The report's fields, for a person.</summary>
@@ -136,6 +139,7 @@ internal static class ReceiptText
     [
         ("verified", "yes"),
         ("ledger", $"{report.Ledger}, shard {report.Shard}"),
+        ("timeline", report.Timeline),
         ("entry", $"index {report.Index} of {report.TreeSize}, block time {report.Timestamp}"),
         ("says", report.Says),
         .. Fields(report.Transfers),

@@ -20,15 +20,16 @@ internal static class StatusCommand
             {
                 var status = await session.Client.ReadStatusAsync(session.Cancel);
                 session.Output.Result(status, SynodJson.Default.ServiceDetails, console => Print(console, status));
-                return status.Status == Ready ? ExitCode.Ok : ExitCode.Unavailable;
+                return status is { Status: Ready, Following: not false } ? ExitCode.Ok : ExitCode.Unavailable;
             });
 
     internal static void Print(IAnsiConsole console, ServiceDetails status)
     {
         console.WriteFields([
-            ("service", status.Status),
+            ("service", status.Status + (status.Following == false ? ", but it follows no source" : "")),
             ("copies", status.Copies?.Verdict),
             ("backup", status.LastBackup?.ToString() ?? "none is noted"),
+            .. (status.Followers ?? []).Select(follower => ("follower", (string?)TextOf(follower))),
             .. (status.Mending ?? []).Select(line => ("mending", (string?)line)),
             .. ProblemsOf(status).Where(problem => !status.Warnings.Any(warning => warning.EndsWith(problem, StringComparison.Ordinal)))
                 .Select(problem => ("problem", (string?)problem)),
@@ -85,6 +86,9 @@ internal static class StatusCommand
             .OfType<string>().Distinct().ToArray();
         return all.Where(one => !all.Any(other => other != one && other.Contains(one, StringComparison.Ordinal)));
     }
+
+    private static string TextOf(NotedFollower follower) => follower.Address
+        + (!follower.Answers ? " does not answer" : follower.NewestBlock is { } newest ? $", newest block {newest}" : "");
 
     // The commit follows the plus sign; a few of its digits are enough.
     private static string VersionOf(ProcessDetails process) =>

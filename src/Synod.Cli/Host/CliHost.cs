@@ -14,6 +14,9 @@ public sealed record CliHost
     /// <summary>True if <see cref="Error"/> is a terminal. Progress bars are shown only then.</summary>
     public bool IsInteractive { get; init; }
 
+    /// <summary>The answers of a person at a terminal; null in a script, which is asked nothing.</summary>
+    public TextReader? In { get; init; }
+
     /// <summary>Columns that a table on <see cref="Out"/> may take.</summary>
     public int Width { get; init; } = 120;
 

@@ -28,8 +28,15 @@ internal sealed class LedgerFeed
     }
 
     /// <summary>Extends the feed up to the newest blocks.</summary>
+    /// <exception cref="CliException">The ledger was set back meanwhile, and has lost blocks of the mirror.</exception>
     public void ReadTo(LedgerDetails ledger)
     {
+        // Without a timeline, a shorter chain may be that of a follower that is behind.
+        if (ledger.Timelines is not null && !_shards.Zip(ledger.Heads).All(shard => shard.First.Mirrored.IsOf(shard.Second)))
+        {
+            throw MirroredShard.OtherChain();
+        }
+
         foreach (var head in ledger.Heads)
         {
             _shards[head.Shard].ReadTo(head.Height);

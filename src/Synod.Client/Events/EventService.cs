@@ -16,6 +16,9 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
 
     private Step _step;
 
+    // True if the last attempt has found its position lost in a setback. Only a handled event shows that the position was mended.
+    private bool _isLost;
+
     private enum Step
     {
         ReadingPosition,
@@ -73,7 +76,7 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
         _step = Step.Watching;
         await using var scope = services.CreateAsyncScope();
         var client = scope.ServiceProvider.GetRequiredService<ISynodClient>();
-        if (isRetry && (_unfinished is null || _unfinished.Cursor == position))
+        if (isRetry && !_isLost && (_unfinished is null || _unfinished.Cursor == position))
         {
             // No event may come for a long time, so the ledger is asked whether it is back.
             await client.ReadLedgerAsync(ledger, stop);
@@ -101,13 +104,14 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
     private void Report(Exception e)
     {
         var (handler, ledger) = (subscription.Handler.Name, subscription.Ledger);
+        _isLost = e is SynodProblemException { Status: 410 };
         var (status, problem) = (_step, e) switch
         {
             (Step.ReadingPosition, _) => (HealthStatus.Unhealthy, $"{handler} cannot read its position in '{ledger}'"),
             (Step.Handling, _) => (HealthStatus.Unhealthy, $"{handler} fails at the event {_unfinished!.Id} of '{ledger}'"),
 
             // A wrong key, position or prefix is not cured by waiting.
-            (_, not SynodException or SynodProblemException { Status: 400 or 401 or 403 }) =>
+            (_, not SynodException or SynodProblemException { Status: 400 or 401 or 403 or 410 }) =>
                 (HealthStatus.Unhealthy, $"{handler} cannot get the events of '{ledger}'"),
             _ => (HealthStatus.Degraded, $"{handler} waits for the ledger '{ledger}'"),
         };

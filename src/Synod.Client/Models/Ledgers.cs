@@ -38,7 +38,17 @@ public sealed record LedgerDetails(
 
     /// <summary>The books are closed for the time before this: nothing recorded now takes effect earlier. Null if they are open.</summary>
     public Timestamp? ClosedBefore { get; init; }
+
+    /// <summary>The timelines that it has begun after setbacks, the oldest first; left out if it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<TimelineDetails>? Timelines { get; init; }
 }
+
+/// <summary>The history of a ledger from a setback on.</summary>
+/// <param name="Id">Eight hex digits.</param>
+/// <param name="Began">The time of its first block.</param>
+/// <param name="KeptEntries">How many entries each shard had before it. Later entries of the timeline before are lost.</param>
+public sealed record TimelineDetails(string Id, Timestamp Began, IReadOnlyList<ulong> KeptEntries);
 
 /// <summary>The newest block of a shard.</summary>
 /// <param name="Shard">The shard's number.</param>

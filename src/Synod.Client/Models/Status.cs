@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Synod.Client;
 
 /// <summary>The status of the service.</summary>
@@ -18,7 +20,21 @@ public sealed record ServiceDetails(
 
     /// <summary>A line for each acceptor in which faulty votes were found, and if they are mended; older services omit it.</summary>
     public IReadOnlyList<string>? Mending { get; init; }
+
+    /// <summary>The followers that keep a copy of the service, as it has last asked them; left out if it has noted none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<NotedFollower>? Followers { get; init; }
+
+    /// <summary>Only of a follower: false while it has no source to copy some ledger from.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Following { get; init; }
 }
+
+/// <summary>A follower that keeps a copy of the service.</summary>
+/// <param name="Address">Where it listens.</param>
+/// <param name="Answers">True if it answers there.</param>
+/// <param name="NewestBlock">The time of its newest block, as it says; null if it does not say.</param>
+public sealed record NotedFollower(string Address, bool Answers, Timestamp? NewestBlock);
 
 /// <summary>The copies of a service's ledgers.</summary>
 /// <param name="SurviveALoss">True if a majority of the acceptors would be left without one more.</param>

@@ -239,7 +239,7 @@ internal static class AccountEndpoints
         dates = await call.LearnCalendarAsync() ? query.EffectiveDates(call.Dates) : dates;
 
         var order = query.Order(ListOrders.OfStatements, dates != default);
-        var cursors = new StatementCursor(name, account, order);
+        var cursors = query.CursorsOf(name, account, order);
         var place = query.Place(cursors);
         var question = new ReadStatement(
             account, place?.Position, query.Limit(), order == ListOrders.OldestFirst, order == ListOrders.NewestDateFirst ? dates : null,

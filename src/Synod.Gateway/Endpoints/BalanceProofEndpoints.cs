@@ -120,7 +120,7 @@ internal static class BalanceProofEndpoints
     {
         var (name, account) = (call.Path.Ledger(ledger), call.Path.Account(id));
         call.Caller.RequireFor([account.Value], Right.Read, name);
-        var cursors = new StatementCursor(name, account, ListOrders.NewestFirst);
+        var cursors = call.Query.CursorsOf(name, account, ListOrders.NewestFirst);
         var question = new ListStatedBalances(account, call.Query.Place(cursors)?.Position, call.Query.Limit());
         return await call.AskInTurnAsync(name, question) is { } page
             ? Answers.Json(

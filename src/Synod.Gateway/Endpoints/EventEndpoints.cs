@@ -58,7 +58,7 @@ internal static class EventEndpoints
             EventPage page;
             do
             {
-                page = await poll.ReadAsync(new ReadEvents(filter, next, most));
+                page = await cursors.NameLossAsync(poll.ReadAsync(new ReadEvents(filter, next, most)));
                 next = page.Next;
             }
             while (page.Events.Count == 0 && await poll.WaitAsync(left => new AwaitEntries(next, left)));

@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Synod.Proofs;
 
 namespace Synod.Gateway;
 
@@ -16,6 +17,9 @@ public static class FollowerEndpoints
 
     private const string Binary = "application/octet-stream";
     private const int LongestAddress = 300;
+
+    // The true reason may name ledgers and files.
+    private static readonly ProblemAnswer Unready = new(new Problem(ProblemType.Starting, "The list of ledgers cannot be read now."));
 
     internal static void MapBlocks(IEndpointRouteBuilder routes) =>
         routes.MapGet("/v1/ledgers/{ledger}/shards/{shard}/blocks", BlocksAsync).Produces<Stream>(200, Binary).Document(new()
@@ -33,8 +37,9 @@ public static class FollowerEndpoints
             Problems = [ProblemType.LedgerNotFound, ProblemType.ShardNotFound],
         });
 
-    // Needs no key: the caller is the service that a promoted follower has replaced, and it has no access key for that follower.
-    internal static void MapKeyChanges(IEndpointRouteBuilder routes) =>
+    // They need no key: the caller is a service that a follower may have replaced, or its restore, and has no key for that follower.
+    internal static void MapSuccession(IEndpointRouteBuilder routes)
+    {
         routes.MapGet(KeyChangesPath, KeyChangesAsync).Produces<string>(200, "text/plain").Document(new()
         {
             Id = "GetServiceKeyChanges",
@@ -43,6 +48,19 @@ public static class FollowerEndpoints
             IsLocal = true,
             Problems = [ProblemType.Starting],
         });
+        routes.MapGet("/health/timeline", ShowRole).Produces<RoleBody>().Document(new()
+        {
+            Id = "GetTimeline",
+            Tag = "Health",
+            Summary = "Says whether this is a service or a follower, and of which history",
+            IsLocal = true,
+            Problems = [ProblemType.Starting],
+        });
+
+        // Only the program's own restore calls it.
+        routes.MapGet(KeyProof.Path + "{ledger}", CheckpointsAsync).ExcludeFromDescription().WithMetadata(
+            new OperationDoc { Id = "GetCheckpoints", Tag = "Health", Summary = "Shows a ledger's checkpoints", IsLocal = true });
+    }
 
     private static async Task<IResult> BlocksAsync(string ledger, string shard, GatewayCall call)
     {
@@ -77,8 +95,36 @@ public static class FollowerEndpoints
         }
         catch (UnavailableException)
         {
-            // The reason may name ledgers and files.
-            return new ProblemAnswer(new Problem(ProblemType.Starting, "The list of ledgers cannot be read now."));
+            return Unready;
+        }
+    }
+
+    private static IResult ShowRole(ILedgerService ledgers) => ledgers.Role is { } role
+        ? Answers.Json(new RoleBody(role.IsFollower ? "follower" : "service", role.Origin, role.Key, role.NewestBlock))
+        : Unready;
+
+    private static async Task<IResult> CheckpointsAsync(string ledger, ILedgerService ledgers, TimeProvider time, HttpContext http)
+    {
+        try
+        {
+            var keys = TrustedKeys.Parse(await ledgers.AskAsync(LedgerName.Directory, new ReadKeyHistory(), http.RequestAborted));
+            if (!LedgerName.TryParse(ledger, out var name) || !KeyProof.Holds(http.Request.Query["proof"], keys, name, time.GetUtcNow()))
+            {
+                return new ProblemAnswer(new Problem(ProblemType.Forbidden, "This needs a proof of the signing key, at most an hour old."));
+            }
+
+            var checkpoints = new List<string>();
+            while (await ledgers.AskAsync(name, new FindCheckpoint(checkpoints.Count), http.RequestAborted) is { } checkpoint)
+            {
+                checkpoints.Add(KeyProof.Separator + checkpoint);
+            }
+
+            var changes = await ledgers.AskAsync(name, new ListKeyChanges(), http.RequestAborted);
+            return Answers.Text(string.Concat(changes.Concat(checkpoints)));
+        }
+        catch (UnavailableException)
+        {
+            return Unready;
         }
     }
 

@@ -101,6 +101,11 @@ internal static class StatusEndpoints
         var danger = OpenDoor.Danger(access, server.Features.Get<IServerAddressesFeature>()?.Addresses ?? []);
         var (backup, unread) = noted is null ? default : await noted;
         string?[] warnings = [danger, access.Trouble, tokens, .. status.Warnings, unread];
-        return Answers.Json(Details.Of(status, await here, [.. warnings.OfType<string>()]) with { LastBackup = backup });
+        return Answers.Json(Details.Of(status, await here, [.. warnings.OfType<string>()]) with
+        {
+            LastBackup = backup,
+            Followers = ledgers.Followers is { Count: > 0 } followers ? [.. followers.Select(Details.Of)] : null,
+            Following = ledgers.IsFollowing,
+        });
     }
 }

@@ -8,43 +8,56 @@ namespace Synod.Gateway;
 internal static class TileEndpoints
 {
     private const string Tag = "Tiles";
-    private const string Prefix = "/v1/ledgers/{ledger}/shards/{shard}/log";
+    private const string First = "/v1/ledgers/{ledger}/shards/{shard}/log";
+    private const string Later = "/v1/ledgers/{ledger}/shards/{shard}/timelines/{timeline}/log";
     private const string Binary = "application/octet-stream";
 
     public static void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet(Prefix + "/checkpoint", CheckpointAsync).Produces<string>(200, "text/plain").Document(new()
+        Document(
+            "",
+            routes.MapGet(
+                First + "/checkpoint", (string ledger, string shard, GatewayCall call) => CheckpointAsync(ledger, shard, null, call)),
+            routes.MapGet(
+                First + "/tile/{**tile}",
+                (string ledger, string shard, string? tile, GatewayCall call) => TileAsync(ledger, shard, null, tile, call)));
+        Document("OfTimeline", routes.MapGet(Later + "/checkpoint", CheckpointAsync), routes.MapGet(Later + "/tile/{**tile}", TileAsync));
+    }
+
+    private static void Document(string suffix, RouteHandlerBuilder checkpoint, RouteHandlerBuilder tile)
+    {
+        checkpoint.Produces<string>(200, "text/plain").Document(new()
         {
-            Id = "GetLogCheckpoint",
+            Id = "GetLogCheckpoint" + suffix,
             Tag = Tag,
             Summary = "Shows a shard's newest signed checkpoint, where monitors look for it",
-            Problems = [ProblemType.LedgerNotFound, ProblemType.ShardNotFound],
+            Problems = [ProblemType.LedgerNotFound, ProblemType.ShardNotFound, ProblemType.HistoryLost],
         });
-        routes.MapGet(Prefix + "/tile/{**tile}", TileAsync).Produces<Stream>(200, Binary).Document(new()
+        tile.Produces<Stream>(200, Binary).Document(new()
         {
-            Id = "GetTile",
+            Id = "GetTile" + suffix,
             Tag = Tag,
             Summary = "Shows a tile of a shard's tree, or a bundle of its entries",
             Description = "As C2SP tlog-tiles defines them. A bundle with an entry of more than 65,535 bytes is not found.",
-            Problems = [ProblemType.LedgerNotFound, ProblemType.ShardNotFound, ProblemType.NotFound],
+            Problems = [ProblemType.LedgerNotFound, ProblemType.ShardNotFound, ProblemType.NotFound, ProblemType.HistoryLost],
         });
     }
 
-    private static async Task<IResult> CheckpointAsync(string ledger, string shard, GatewayCall call)
+    private static async Task<IResult> CheckpointAsync(string ledger, string shard, string? timeline, GatewayCall call)
     {
         var (name, number) = (call.Path.Ledger(ledger), call.Path.Shard(shard));
         call.Http.Response.Headers.CacheControl = "no-cache";
-        return await call.AskAsync(name, new FindCheckpoint(number)) is { } checkpoint
+        return await call.AskAsync(name, new FindCheckpoint(number, call.Path.Timeline(timeline))) is { } checkpoint
             ? Answers.Text(checkpoint)
             : new ProblemAnswer(Missing.Shard(name, number));
     }
 
-    private static async Task<IResult> TileAsync(string ledger, string shard, string? tile, GatewayCall call)
+    private static async Task<IResult> TileAsync(string ledger, string shard, string? timeline, string? tile, GatewayCall call)
     {
         var (name, number, path) = (call.Path.Ledger(ledger), call.Path.Shard(shard), call.Path.Tile(tile));
         ILedgerQuestion<ReadOnlyMemory<byte>?> question = path.Level is { } level
-            ? new FindTile(number, level, path.Number, path.Width)
-            : new FindEntryBundle(number, path.Number, path.Width);
+            ? new FindTile(number, level, path.Number, path.Width, call.Path.Timeline(timeline))
+            : new FindEntryBundle(number, path.Number, path.Width, call.Path.Timeline(timeline));
         switch (await call.AskInTurnAsync(name, question))
         {
             case null:

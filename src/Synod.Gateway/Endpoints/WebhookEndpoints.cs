@@ -54,7 +54,7 @@ internal static class WebhookEndpoints
             Summary = "Resumes a webhook, where it stopped or earlier",
             Body = typeof(ReplayRequestBody),
             IsBodyOptional = true,
-            Problems = [ProblemType.LedgerNotFound, ProblemType.WebhookNotFound, ProblemType.OutcomeUnknown],
+            Problems = [ProblemType.LedgerNotFound, ProblemType.WebhookNotFound, ProblemType.HistoryLost, ProblemType.OutcomeUnknown],
         });
         MapChanges(routes);
         MapFailed(routes);
@@ -182,7 +182,7 @@ internal static class WebhookEndpoints
         var (name, webhook) = (call.Path.Ledger(ledger), call.Path.Webhook(id));
         var cursors = new ListCursor(name, "events");
         var from = await call.ReadObjectAsync((ref json, errors) => WebhookInput.ReadReplay(ref json, errors, cursors));
-        return Answer(name, webhook, await call.SendAsync(new ReplayWebhook(name, webhook, from)));
+        return Answer(name, webhook, await cursors.NameLossAsync(call.SendAsync(new ReplayWebhook(name, webhook, from))));
     }
 
     private static async Task<IResult> ListFailedAsync(string ledger, string id, GatewayCall call)

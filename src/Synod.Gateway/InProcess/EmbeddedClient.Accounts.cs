@@ -98,12 +98,13 @@ internal sealed partial class EmbeddedClient
         CancellationToken cancellationToken)
     {
         CheckPageSize(limit);
-        var (cursors, place) = (new StatementCursor(ledger, id, OrderOf(order)), default(StatementPosition));
-        Failures.ThrowIfMalformed(
-            cursor is null || cursors.TryRead(cursor, out place) ? null : "A cursor is the value of next from the previous page.");
         return AskAsync(
             async ledgers =>
             {
+                var cursors = new StatementCursor(ledger, id, OrderOf(order), ledgers.TimelineOf(ledger));
+                var place = default(StatementPosition);
+                Failures.ThrowIfMalformed(
+                    cursor is null || cursors.TryRead(cursor, out place) ? null : "A cursor is the value of next from the previous page.");
                 var page = await StatementAsync(ledgers, ledger, id, order, dates, cursor is null ? null : place, limit, cancellationToken);
                 return Details.Of(page, cursors.After(page));
             },

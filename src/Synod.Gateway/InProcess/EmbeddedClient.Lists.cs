@@ -106,7 +106,8 @@ internal sealed partial class EmbeddedClient
         while (true)
         {
             var page = await AskAsync(
-                ledgers => ledgers.AskAsync(ledger, new ReadEvents(filter, start, SynodClient.MaxPage, EventTimeout), cancellationToken),
+                async ledgers => await cursors.NameLossAsync(
+                    ledgers.AskAsync(ledger, new ReadEvents(filter, start, SynodClient.MaxPage, EventTimeout), cancellationToken).AsTask()),
                 cancellationToken);
             foreach (var happened in Details.EventsOf(page, ledger, cursors))
             {

@@ -62,13 +62,15 @@ internal sealed partial class EmbeddedClient
     public Task<WebhookDetails> ReplayWebhookAsync(LedgerName ledger, string id, string? after, CancellationToken cancellationToken)
     {
         IReadOnlyList<ulong> from = [];
+        var cursors = new ListCursor(ledger, "events");
         Failures.ThrowIfMalformed(
-            after is null || WebhookInput.TryParse(after, new ListCursor(ledger, "events"), out from)
+            after is null || WebhookInput.TryParse(after, cursors, out from)
                 ? null
                 : "This is the cursor of an event of this ledger, or start.");
         return AskAsync(
             async ledgers => Details.Of(
-                await ledgers.Webhooks!.ReplayAsync(ledger, id, after is null ? null : from, cancellationToken)
+                await cursors.NameLossAsync(
+                    ledgers.Webhooks!.ReplayAsync(ledger, id, after is null ? null : from, cancellationToken).AsTask())
                     ?? throw Failures.Of(Missing.Webhook(ledger, id)),
                 ledger),
             cancellationToken);

@@ -12,8 +12,8 @@ internal static class Failures
     {
         SynodException known => known,
         OutcomeUnknownException => new SynodOutcomeUnknownException(exception.Message, exception),
-        UnavailableException or LedgerNotFoundException or NotYetException or RefusedException or ProblemException =>
-            Of(Outcomes.ProblemOf(exception)),
+        UnavailableException or LedgerNotFoundException or NotYetException or RefusedException or HistoryLostException
+            or ProblemException => Of(Outcomes.ProblemOf(exception)),
         _ => null,
     };
 
@@ -66,5 +66,9 @@ internal static class Failures
     /// <summary>The exception for a problem.</summary>
     public static SynodProblemException Of(Gateway.Problem problem) => new(
         problem.Type.Status,
-        new Problem(problem.Type.Urn, problem.Type.Title, problem.Type.Status, problem.Detail) { Item = problem.Item });
+        new Problem(problem.Type.Urn, problem.Type.Title, problem.Type.Status, problem.Detail)
+        {
+            Item = problem.Item,
+            After = problem.After,
+        });
 }

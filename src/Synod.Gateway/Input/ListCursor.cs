@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
+using Synod.Proofs;
 
 namespace Synod.Gateway;
 
@@ -11,7 +12,8 @@ namespace Synod.Gateway;
 /// </summary>
 /// <param name="ledger">The ledger.</param>
 /// <param name="list">Identifies the list, including its filters.</param>
-internal sealed class ListCursor(LedgerName ledger, string list)
+/// <param name="timeline">For pages, the ledger's timeline: their cursors end with it. Null for positions that have their own.</param>
+internal sealed class ListCursor(LedgerName ledger, string list, Timeline? timeline = null)
 {
     private const int CheckBytes = 4;
     private const int PlaceBytes = sizeof(ulong) + sizeof(int) + sizeof(ulong);
@@ -82,14 +84,50 @@ internal sealed class ListCursor(LedgerName ledger, string list)
     }
 
     /// <summary>Reads a cursor; false if it is damaged, or of another list.</summary>
+    /// <exception cref="HistoryLostException">It is of another timeline.</exception>
     public bool TryRead(string text, out byte[] place)
     {
-        var bytes = Base64Url.IsValid(text) ? Base64Url.DecodeFromChars(text) : [];
+        var (bare, its) = timeline is null ? (text, default) : Unmark(text);
+        var bytes = Base64Url.IsValid(bare) ? Base64Url.DecodeFromChars(bare) : [];
         place = bytes.Length > CheckBytes ? bytes[CheckBytes..] : [];
-        return place.Length > 0 && Check(place).SequenceEqual(bytes.AsSpan(0, CheckBytes));
+        return place.Length > 0 && Check(place).SequenceEqual(bytes.AsSpan(0, CheckBytes)) && IsOwn(its);
     }
 
-    private string Encode(ReadOnlySpan<byte> place) => Base64Url.EncodeToString([.. Check(place), .. place]);
+    /// <summary>Reads a cursor that is a plain position; false if it is none.</summary>
+    /// <exception cref="HistoryLostException">It is of another timeline.</exception>
+    public bool TryReadWhole(string text, out ulong position)
+    {
+        var (bare, its) = Unmark(text);
+        return PathInput.TryParseWhole(bare, out position) && IsOwn(its);
+    }
+
+    /// <summary>Waits for a read of events. If their history was lost, the problem has the cursor at which to go on.</summary>
+    public async Task<T> NameLossAsync<T>(Task<T> read)
+    {
+        try
+        {
+            return await read;
+        }
+        catch (HistoryLostException e) when (e.After is { } positions)
+        {
+            var after = Write(positions);
+            throw new ProblemException(
+                new Problem(ProblemType.HistoryLost, $"{e.Message} Undo its events after the cursor {after}, and go on from there.")
+                {
+                    After = after,
+                });
+        }
+    }
+
+    private static (string Bare, Timeline Timeline) Unmark(string text) =>
+        text.Split('.') is [var bare, var id] && Timeline.FromId(id) is { IsFirst: false } its ? (bare, its) : (text, Timeline.First);
+
+    private bool IsOwn(Timeline its) => its == timeline.GetValueOrDefault()
+        ? true
+        : throw new HistoryLostException($"The cursor is of {its}, and the ledger is in {timeline}. Begin with the first page.");
+
+    private string Encode(ReadOnlySpan<byte> place) =>
+        timeline.GetValueOrDefault().Mark(Base64Url.EncodeToString([.. Check(place), .. place]));
 
     private static byte[] BytesOf(IEnumerable<ulong> numbers)
     {
@@ -113,16 +151,17 @@ internal sealed class ListCursor(LedgerName ledger, string list)
 /// <param name="ledger">The ledger.</param>
 /// <param name="account">The account.</param>
 /// <param name="order">The order, one of <see cref="ListOrders"/>.</param>
-internal sealed class StatementCursor(LedgerName ledger, AccountId account, string order)
+/// <param name="timeline">The ledger's timeline.</param>
+internal sealed class StatementCursor(LedgerName ledger, AccountId account, string order, Timeline timeline)
 {
-    private readonly ListCursor _cursors = new(ledger, $"entries {order} {account}");
+    private readonly ListCursor _cursors = new(ledger, $"entries {order} {account}", timeline);
 
     /// <summary>The cursor of the next page; null at the end.</summary>
     public string? After(StatementPage page) =>
         StatementPosition.After(page) is not { } place ? null
 
         // In this order new entries sort before the first page, so the cursor needs no height.
-        : order == ListOrders.NewestFirst ? WireNames.Of(place.Position)
+        : order == ListOrders.NewestFirst ? timeline.Mark(WireNames.Of(place.Position))
         : _cursors.Write(place.Position, place.Height);
 
     /// <summary>Reads a cursor; false if it is damaged, or of another statement.</summary>
@@ -130,7 +169,7 @@ internal sealed class StatementCursor(LedgerName ledger, AccountId account, stri
     {
         ulong? height = null;
         var isRead = order == ListOrders.NewestFirst
-            ? PathInput.TryParseWhole(text, out var position)
+            ? _cursors.TryReadWhole(text ?? "", out var position)
             : _cursors.TryReadPosition(text ?? "", out position, out height);
         place = new StatementPosition(position, height);
         return isRead;
@@ -173,13 +212,22 @@ internal static class KnownText
 {
     private const int Numbers = 3;
 
-    public static string Write(LedgerName ledger, IReadOnlyList<ShardCut> known) =>
-        CursorOf(ledger).Write(known.SelectMany(cut => new[] { cut.Size, cut.Size - cut.First, cut.Last - cut.Size }));
+    public static string Write(LedgerName ledger, IReadOnlyList<ShardCut> known) => CursorOf(ledger).Write(ShardPositions.Join(
+    [
+        .. known.SelectMany(cut => new ShardPosition[]
+        {
+            new(cut.Size, default), new(cut.Size - cut.First, default), new(cut.Last - cut.Size, cut.Timeline),
+        }),
+    ]));
 
     /// <summary>Parses the output of <see cref="Write"/> for the same ledger; null for any other text.</summary>
     public static IReadOnlyList<ShardCut>? Find(LedgerName ledger, string text) => CursorOf(ledger).TryRead(text, out var place)
-        ? [.. ListCursor.PositionsOf(place).Chunk(Numbers).Select(cut => new ShardCut(cut[0] - cut[1], cut[0], cut[0] + cut[2]))]
+        ? [.. ShardPositions.Split(ListCursor.PositionsOf(place)).Chunk(Numbers)
+            .Select(cut => CutOf(cut[0].Entries, cut[1].Entries, cut[2]))]
         : null;
+
+    private static ShardCut CutOf(ulong size, ulong before, ShardPosition after) =>
+        new(size - before, size, size + after.Entries) { Timeline = after.Timeline };
 
     private static ListCursor CursorOf(LedgerName ledger) => new(ledger, "known");
 }

@@ -59,6 +59,11 @@ internal sealed class PathInput(HttpContext httpContext, InputErrors errors)
 
     public TilePath Tile(string? text) => TilePath.Parse(text) ?? Wrong<TilePath>("tile", TilePath.Rule);
 
+    /// <summary>The timeline that the path names; the first if it names none.</summary>
+    public Proofs.Timeline Timeline(string? text) => Proofs.Timeline.FromId(text) is var timeline && timeline.Id == text
+        ? timeline
+        : Wrong<Proofs.Timeline>("timeline", "A timeline is 8 of 0-9 a-f, and not all 0");
+
     /// <summary>Reads digits without leading zeros: every number has one name.</summary>
     public static bool TryParseWhole(string? text, out ulong number) =>
         ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number)

@@ -270,7 +270,10 @@ internal sealed class QueryInput
         .Where(pair => pair.Key is not ("cursor" or "limit" or "consistency") && pair.Value.ToString().Length > 0)
         .OrderBy(pair => pair.Key, StringComparer.Ordinal)
         .Select(pair => $"{pair.Key}={pair.Value}")
-        .Prepend(list)));
+        .Prepend(list)), TimelineOf(ledger));
+
+    /// <summary>The cursors of an account's statement.</summary>
+    public StatementCursor CursorsOf(LedgerName ledger, AccountId account, string order) => new(ledger, account, order, TimelineOf(ledger));
 
     /// <summary>The kinds of events that are asked for.</summary>
     public EventKinds Kinds()
@@ -315,6 +318,8 @@ internal sealed class QueryInput
         { } text when PathInput.TryParseWhole(text, out var seconds) && seconds <= 60 => TimeSpan.FromSeconds(seconds),
         _ => Wrong<TimeSpan>("wait", "This is a whole number of seconds from 0 to 60"),
     };
+
+    private Proofs.Timeline TimelineOf(LedgerName ledger) => _http.RequestServices.GetRequiredService<ILedgerService>().TimelineOf(ledger);
 
     private IReadOnlyList<ShardCut> Known(LedgerName ledger)
     {

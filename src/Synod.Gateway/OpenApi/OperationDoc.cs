@@ -89,7 +89,8 @@ internal sealed record OperationDoc
 
         // In a consortium, any write to a ledger may be another member's.
         var isWrite = Problems.Contains(ProblemType.OutcomeUnknown) && Problems.Contains(ProblemType.LedgerNotFound);
-        return [.. common, .. ofBodies, .. Problems, .. isWrite ? [ProblemType.NotYours] : Array.Empty<ProblemType>()];
+        ProblemType[] ofCursors = Query.Any(query => query.Name is "cursor" or "after") ? [ProblemType.HistoryLost] : [];
+        return [.. common, .. ofBodies, .. ofCursors, .. Problems, .. isWrite ? [ProblemType.NotYours] : Array.Empty<ProblemType>()];
     }
 }
 

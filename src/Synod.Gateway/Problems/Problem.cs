@@ -16,6 +16,9 @@ internal sealed record Problem(ProblemType Type, string Detail, IReadOnlyList<In
     /// <summary>The item for which a whole batch is refused, from 0; null for other problems.</summary>
     public int? Item { get; init; }
 
+    /// <summary>For lost events, the cursor after the last entries that both histories have; null for other problems.</summary>
+    public string? After { get; init; }
+
     /// <summary>The request is malformed in these places.</summary>
     public static Problem Malformed(IReadOnlyList<InputError> errors) => new(
         ProblemType.MalformedRequest,
@@ -67,6 +70,7 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
     public static ProblemType TransactionConflict { get; } = new(409, "transaction-conflict", "The transaction exists with other content.");
     public static ProblemType WebhookConflict { get; } = new(
         409, "webhook-conflict", "The webhook exists with other settings, or there are too many.");
+    public static ProblemType HistoryLost { get; } = new(410, "history-lost", "This part of the history was lost in a setback.");
     public static ProblemType TooLarge { get; } = new(413, "too-large", "The request is too large.");
     public static ProblemType UnsupportedMediaType { get; } = new(
         415, "unsupported-media-type", "The body is of a type that is not read here.");
@@ -128,7 +132,7 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
         MalformedRequest, Unauthorized, Forbidden, OtherSite, NotYours,
         KeyNotFound, KeyConflict, LedgerNotFound, AccountNotFound, TransactionNotFound,
         ShardNotFound, BlockNotFound, WebhookNotFound, EventNotFound, NotFound,
-        MethodNotAllowed, RequestTimeout, LedgerConflict, AccountConflict, TransactionConflict, WebhookConflict, TooLarge,
+        MethodNotAllowed, RequestTimeout, LedgerConflict, AccountConflict, TransactionConflict, WebhookConflict, HistoryLost, TooLarge,
         UnsupportedMediaType, UnknownAccount, AssetMismatch, InsufficientFunds, Overflow, NotPending, AlreadyPosted, AlreadyVoided,
         AlreadyExpired, AmountExceedsPending, NotPosted, AlreadyReversed, AmountExceedsOriginal, EffectiveInFuture, PeriodClosed,
         AccountChanged, AccountFrozen, AccountClosed, AccountNotEmpty, NothingToMove, FormulasApart, ShardFull, MetadataChanged,

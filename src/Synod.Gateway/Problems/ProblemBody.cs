@@ -14,4 +14,7 @@ internal sealed record ProblemBody(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description("The id under which an internal error is logged.")]
     string? TraceId,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description("The item for which a batch is refused, from 0.")]
-    int? Item);
+    int? Item,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [property: Description("With history-lost for events: the cursor after the last entries that both histories have.")]
+    string? After);

@@ -62,6 +62,13 @@ internal sealed record HealthBody([property: Description("live or ready")] strin
     public IReadOnlyList<string>? Warnings { get; init; }
 }
 
+[Description("What a process is, and of which history.")]
+internal sealed record RoleBody(
+    [property: Description("service or follower")] string Role,
+    [property: Description("The prefix of its shards' origins, with the timeline.")] string Origin,
+    [property: Description("The id of the key that signs its list of ledgers.")] string Key,
+    [property: Description("The time of the newest block that it holds.")] Timestamp NewestBlock);
+
 [Description("Where callers get tokens for this service: protected resource metadata (RFC 9728).")]
 internal sealed record ProtectedResourceBody(
     [property: Description("The address of this service.")] string Resource,

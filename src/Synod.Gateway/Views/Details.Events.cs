@@ -9,17 +9,17 @@ internal static partial class Details
     /// <summary>The events of a page, each with its own cursor.</summary>
     public static IEnumerable<Client.LedgerEvent> EventsOf(EventPage page, LedgerName ledger, ListCursor cursors)
     {
-        var positions = page.From.ToArray();
+        var positions = page.From;
         foreach (var happened in page.Events)
         {
-            positions[happened.Place.Shard] = happened.Place.Index + 1;
+            positions = ShardPositions.After(positions, happened);
             yield return Of(happened, ledger, cursors.Write(positions));
         }
     }
 
     /// <summary>An event with the cursor for continuing after it.</summary>
     public static Client.LedgerEvent Of(Runtime.LedgerEvent happened, LedgerName ledger, string cursor) => new(
-        "1.0", string.Create(CultureInfo.InvariantCulture, $"{happened.Place.Shard}.{happened.Place.Index}"), $"/v1/ledgers/{ledger}",
+        "1.0", IdOf(happened), $"/v1/ledgers/{ledger}",
         TypeOf(happened.Kind), SubjectOf(happened), happened.Place.Timestamp, "application/json", cursor, DataOf(happened));
 
     /// <summary>The account, or the transaction, that an event is about.</summary>
@@ -65,6 +65,9 @@ internal static partial class Details
 
     public static Client.FailedEvent Of(Runtime.FailedEvent failed) =>
         new(failed.Id, TypeOf(failed.Kind), failed.Subject, failed.IsGivenUp ? "dead" : "failing", failed.Since, failed.Problem);
+
+    private static string IdOf(Runtime.LedgerEvent happened) =>
+        happened.Timeline.Mark(string.Create(CultureInfo.InvariantCulture, $"{happened.Place.Shard}.{happened.Place.Index}"));
 
     private static EventType TypeOf(EventKinds kind) => Enum.Parse<EventType>(kind.ToString());
 

@@ -24,6 +24,9 @@ internal static partial class Details
         };
     }
 
+    public static NotedFollower Of(FollowerAnswer answer) =>
+        new(answer.Address, answer.Role is not null || answer.KeyChanges is not null, answer.Role?.NewestBlock);
+
     private static ProcessDetails Of(ProcessStatus process) => new(
         process.Name, StateOf(process.Unavailable), process.Unavailable?.Message, process.Version,
         [.. process.Acceptors.Select((why, i) => new AcceptorDetails(process.Copies?.Acceptors[i].Number ?? i + 1, why is null, why))],

@@ -24,6 +24,7 @@ internal static partial class Details
         TimeZone = view.Info.TimeZone,
         Together = view.Info.Together,
         ClosedBefore = view.ClosedBefore,
+        Timelines = view.Setbacks?.Select(one => new TimelineDetails(one.Timeline.Id!, one.Began, [.. one.KeptEntries])).ToArray(),
     };
 
     public static ConsortiumDetails Of(ConsortiumView view) => new(

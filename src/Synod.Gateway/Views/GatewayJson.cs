@@ -102,5 +102,6 @@ internal static class GatewayJson
 [JsonSerializable(typeof(BatchResultsBody))]
 [JsonSerializable(typeof(ProblemBody))]
 [JsonSerializable(typeof(HealthBody))]
+[JsonSerializable(typeof(RoleBody))]
 [JsonSerializable(typeof(ProtectedResourceBody))]
 internal sealed partial class BodyJson : JsonSerializerContext;

@@ -13,7 +13,7 @@ internal sealed class WebhookDelivery(
     ILedgerService ledgers, Webhooks webhooks, LedgerName ledger, WebhookState state, WebhookSender sender, TimeProvider time)
 {
     // The most entries that are read again after a crash, if none of them was an event for this webhook.
-    private const ulong MostUnnoted = 100_000;
+    private const long MostUnnoted = 100_000;
 
     // When later events have passed the oldest one in this many rounds, an answer that postpones it is about the event, not the load.
     private const int MostPassings = 5;
@@ -125,14 +125,18 @@ internal sealed class WebhookDelivery(
             var (before, read) = (new ValueList<ulong>(page.From), new List<Outgoing>());
             foreach (var happened in page.Events)
             {
-                var (shard, behind) = (happened.Place.Shard, happened.Place.Index + 1);
-                var next = new ValueList<ulong>([.. before.Select((position, number) => number == shard ? behind : position)]);
+                var next = new ValueList<ulong>(ShardPositions.After(before, happened));
                 read.Add(new Outgoing(happened, before, next, await _messages.WriteAsync(_state, happened, next, stop)));
                 before = next;
             }
 
             _waiting.AddRange(read);
             _read = new(page.Next);
+        }
+        catch (HistoryLostException e)
+        {
+            // The first shard has kept a progress that is beyond what another shard has kept.
+            _read = new(e.After!);
         }
         catch (UnavailableException)
         {
@@ -288,7 +292,7 @@ internal sealed class WebhookDelivery(
         }
     }
 
-    private static ulong Sum(ValueList<ulong> positions) => positions.Aggregate(0ul, (sum, position) => sum + position);
+    private static long Sum(ValueList<ulong> positions) => ShardPositions.Split(positions).Sum(position => (long)position.Entries);
 
     /// <summary>An event that is being delivered.</summary>
     private sealed class Outgoing(LedgerEvent happened, ValueList<ulong> before, ValueList<ulong> next, WebhookMessage message)

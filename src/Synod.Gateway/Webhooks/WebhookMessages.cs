@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 
 namespace Synod.Gateway;
@@ -35,7 +34,6 @@ internal sealed class WebhookMessages(ILedgerService ledgers, LedgerName ledger)
 
         // The specification allows no dot in an id.
         return new WebhookMessage(
-            string.Create(CultureInfo.InvariantCulture, $"{ledger}_{happened.Place.Shard}_{happened.Place.Index}"), state.MediaType,
-            JsonSerializer.SerializeToUtf8Bytes(body, GatewayJson.Written));
+            $"{ledger}_{body.Id.Replace('.', '_')}", state.MediaType, JsonSerializer.SerializeToUtf8Bytes(body, GatewayJson.Written));
     }
 }

@@ -52,7 +52,7 @@ internal sealed class WebhookRetries(
         _due[failed.Noted] = time.GetUtcNow() + DelayAfter(failing, LongestDelay);
         try
         {
-            if (await webhooks.ReadFailedAsync(ledger, now, failed, stop) is not { } happened)
+            if (await ReadAsync(now, failed, stop) is not { } happened)
             {
                 return;
             }
@@ -70,6 +70,19 @@ internal sealed class WebhookRetries(
         catch (Exception e) when (e is UnavailableException or OutcomeUnknownException)
         {
             // The ledger does not answer now. The event stays on the list.
+        }
+    }
+
+    private async Task<LedgerEvent?> ReadAsync(WebhookState now, FailedEvent failed, CancellationToken stop)
+    {
+        try
+        {
+            return await webhooks.ReadFailedAsync(ledger, now, failed, stop);
+        }
+        catch (HistoryLostException e)
+        {
+            await webhooks.NoteFailedAsync(ledger, now, failed, failed with { Problem = e.Message, IsGivenUp = true }, stop);
+            return null;
         }
     }
 }

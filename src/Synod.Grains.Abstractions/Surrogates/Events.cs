@@ -12,13 +12,13 @@ internal record struct BalanceChangeSurrogate(AccountId Account, Asset Asset, by
 [GenerateSerializer, Immutable, Alias("synod.LedgerEvent")]
 internal record struct LedgerEventSurrogate(
     EntryPlace Place, Entry Entry, TransactionEntry? Creation, Metadata? Metadata, Reference? OriginalReference, Asset[]? Assets,
-    BalanceChange[]? Balances);
+    BalanceChange[]? Balances, uint Timeline);
 
 [GenerateSerializer, Immutable, Alias("synod.EventPage")]
 internal record struct EventPageSurrogate(ulong[] From, LedgerEvent[] Events, ulong[] Next);
 
 [GenerateSerializer, Immutable, Alias("synod.ShardEvents")]
-internal record struct ShardEventsSurrogate(LedgerEvent[] Events, ulong Next, ChainPlace? Last);
+internal record struct ShardEventsSurrogate(LedgerEvent[] Events, ulong Next, ChainPlace? Last, uint Timeline, bool IsLost);
 
 [GenerateSerializer, Immutable, Alias("synod.Setting")]
 internal record struct SettingSurrogate(string Name, string Value, ulong Position);
@@ -67,6 +67,7 @@ internal sealed class LedgerEventConverter : IConverter<LedgerEvent, LedgerEvent
     public LedgerEvent ConvertFromSurrogate(in LedgerEventSurrogate surrogate) =>
         new(surrogate.Place, surrogate.Entry, surrogate.Creation, surrogate.Metadata)
         {
+            Timeline = new(surrogate.Timeline),
             OriginalReference = surrogate.OriginalReference,
             Assets = surrogate.Assets is { } assets ? new ValueList<Asset>(assets) : null,
             Balances = surrogate.Balances is { } balances ? new ValueList<BalanceChange>(balances) : null,
@@ -74,7 +75,7 @@ internal sealed class LedgerEventConverter : IConverter<LedgerEvent, LedgerEvent
 
     public LedgerEventSurrogate ConvertToSurrogate(in LedgerEvent value) => new(
         value.Place, value.Entry, value.Creation, value.Metadata, value.OriginalReference, value.Assets?.ToArray(),
-        value.Balances?.ToArray());
+        value.Balances?.ToArray(), value.Timeline.Value);
 }
 
 [RegisterConverter]
@@ -88,9 +89,11 @@ internal sealed class EventPageConverter : IConverter<EventPage, EventPageSurrog
 [RegisterConverter]
 internal sealed class ShardEventsConverter : IConverter<ShardEvents, ShardEventsSurrogate>
 {
-    public ShardEvents ConvertFromSurrogate(in ShardEventsSurrogate surrogate) => new(surrogate.Events, surrogate.Next, surrogate.Last);
+    public ShardEvents ConvertFromSurrogate(in ShardEventsSurrogate surrogate) =>
+        new(surrogate.Events, surrogate.Next, surrogate.Last) { Timeline = new(surrogate.Timeline), IsLost = surrogate.IsLost };
 
-    public ShardEventsSurrogate ConvertToSurrogate(in ShardEvents value) => new([.. value.Events], value.Next, value.Last);
+    public ShardEventsSurrogate ConvertToSurrogate(in ShardEvents value) =>
+        new([.. value.Events], value.Next, value.Last, value.Timeline.Value, value.IsLost);
 }
 
 [RegisterConverter]

@@ -10,12 +10,12 @@ internal record struct LedgerInfoSurrogate(
     LedgerName Name, int Shards, Timestamp CreatedAt, string? TimeZone, int? Together, UInt128 Store, int FirstSet);
 
 [GenerateSerializer, Immutable, Alias("synod.LedgerView")]
-internal record struct LedgerViewSurrogate(LedgerInfo Info, ShardHead[] Heads);
+internal record struct LedgerViewSurrogate(LedgerInfo Info, ShardHead[] Heads, Setback[]? Setbacks);
 
 [GenerateSerializer, Immutable, Alias("synod.ShardHead")]
 internal record struct ShardHeadSurrogate(
     Seen Seen, ulong Entries, Hash256 Root, Hash256 StateDigest, Timestamp Timestamp, int Accounts, Timestamp ClosedBefore,
-    Timestamp SettledBefore, ulong ClosedAt, Timestamp Now, TimeSpan AheadOfClock);
+    Timestamp SettledBefore, ulong ClosedAt, Timestamp Now, TimeSpan AheadOfClock, uint Timeline);
 
 [GenerateSerializer, Immutable, Alias("synod.AsOf")]
 internal record struct AsOfSurrogate(ulong? Height, Timestamp? Time);
@@ -44,7 +44,7 @@ internal record struct PastSurrogate(Timestamp Before, ShardCut[] Known);
 internal record struct PastAccountsSurrogate(AccountView?[] Accounts, ShardCut[] Known);
 
 [GenerateSerializer, Immutable, Alias("synod.ShardCut")]
-internal record struct ShardCutSurrogate(ulong First, ulong Size, ulong Last);
+internal record struct ShardCutSurrogate(ulong First, ulong Size, ulong Last, uint Timeline);
 
 [GenerateSerializer, Immutable, Alias("synod.StatementEntry")]
 internal record struct StatementEntrySurrogate(
@@ -100,9 +100,10 @@ internal sealed class LedgerInfoConverter : IConverter<LedgerInfo, LedgerInfoSur
 [RegisterConverter]
 internal sealed class LedgerViewConverter : IConverter<LedgerView, LedgerViewSurrogate>
 {
-    public LedgerView ConvertFromSurrogate(in LedgerViewSurrogate surrogate) => new(surrogate.Info, surrogate.Heads);
+    public LedgerView ConvertFromSurrogate(in LedgerViewSurrogate surrogate) =>
+        new(surrogate.Info, surrogate.Heads) { Setbacks = surrogate.Setbacks };
 
-    public LedgerViewSurrogate ConvertToSurrogate(in LedgerView value) => new(value.Info, [.. value.Heads]);
+    public LedgerViewSurrogate ConvertToSurrogate(in LedgerView value) => new(value.Info, [.. value.Heads], value.Setbacks?.ToArray());
 }
 
 [RegisterConverter]
@@ -112,6 +113,7 @@ internal sealed class ShardHeadConverter : IConverter<ShardHead, ShardHeadSurrog
         surrogate.Seen, surrogate.Entries, surrogate.Root, surrogate.StateDigest, surrogate.Timestamp, surrogate.Accounts)
     {
         Closing = new Closing(surrogate.ClosedBefore, surrogate.SettledBefore, surrogate.ClosedAt),
+        Timeline = new(surrogate.Timeline),
         Now = surrogate.Now,
         AheadOfClock = surrogate.AheadOfClock,
     };
@@ -119,7 +121,7 @@ internal sealed class ShardHeadConverter : IConverter<ShardHead, ShardHeadSurrog
     public ShardHeadSurrogate ConvertToSurrogate(in ShardHead value) =>
         new(
             value.Seen, value.Entries, value.Root, value.StateDigest, value.Timestamp, value.Accounts, value.Closing.Before,
-            value.Closing.SettledBefore, value.Closing.Index, value.Now, value.AheadOfClock);
+            value.Closing.SettledBefore, value.Closing.Index, value.Now, value.AheadOfClock, value.Timeline.Value);
 }
 
 [RegisterConverter]
@@ -203,9 +205,10 @@ internal sealed class PastAccountsConverter : IConverter<PastAccounts, PastAccou
 [RegisterConverter]
 internal sealed class ShardCutConverter : IConverter<ShardCut, ShardCutSurrogate>
 {
-    public ShardCut ConvertFromSurrogate(in ShardCutSurrogate surrogate) => new(surrogate.First, surrogate.Size, surrogate.Last);
+    public ShardCut ConvertFromSurrogate(in ShardCutSurrogate surrogate) =>
+        new(surrogate.First, surrogate.Size, surrogate.Last) { Timeline = new(surrogate.Timeline) };
 
-    public ShardCutSurrogate ConvertToSurrogate(in ShardCut value) => new(value.First, value.Size, value.Last);
+    public ShardCutSurrogate ConvertToSurrogate(in ShardCut value) => new(value.First, value.Size, value.Last, value.Timeline.Value);
 }
 
 [RegisterConverter]

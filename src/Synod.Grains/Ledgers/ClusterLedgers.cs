@@ -5,19 +5,25 @@ namespace Synod.Grains;
 /// <summary>The ledgers of a cluster as one silo sees them: shards are grains, wherever they are.</summary>
 internal sealed class ClusterLedgers(
     IGrainFactory grains, ShardOptions options, ClusterPorts ports, ShardLocations places, SiloReadiness readiness, SiloShards shards,
-    SiloReport report, ClusterReport cluster, ClusterWrites writes)
+    SiloReport report, ClusterReport cluster, ClusterWrites writes, SiloSuccession fencing)
     : LedgerService
 {
     private readonly ConcurrentDictionary<LedgerName, LedgerShards> _open = new();
     private readonly GrainShard _directory = new(grains, places, ShardKey.Directory, options);
 
-    public override UnavailableException? Unavailable => readiness.Unavailable;
+    public override UnavailableException? Unavailable => fencing.Fence ?? readiness.Unavailable;
 
     public override TimeSpan AheadOfClock => shards.AheadOfClock;
 
     public override IReadOnlyList<string> Warnings => report.Warnings;
 
     public override IReadOnlyList<Trouble> Troubles => report.Troubles;
+
+    public override ServiceRole? Role => fencing.Succession?.Role;
+
+    public override IReadOnlyList<FollowerAnswer> Followers => fencing.Succession?.Followers ?? [];
+
+    public override Proofs.Timeline TimelineOf(LedgerName ledger) => ShardOrigin.TimelineOf(ports.OriginPrefix);
 
     public override async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
         await report.CheckAsync(cancellationToken) ?? await writes.CheckAsync(cancellationToken);
@@ -48,10 +54,10 @@ internal sealed class ClusterLedgers(
 
     protected override void ThrowIfUnavailable()
     {
-        // Only a silo that has not joined refuses. One that is leaving still answers the requests that reach it.
-        if (readiness.NotJoined is { } starting)
+        // A silo that is leaving still answers the requests that reach it.
+        if ((fencing.Fence ?? readiness.NotJoined) is { } why)
         {
-            throw new UnavailableException(starting.Reason, starting.Message, starting);
+            throw new UnavailableException(why.Reason, why.Message, why);
         }
     }
 

@@ -111,10 +111,10 @@ internal sealed class SiloGrain(SiloReport report, SiloShards shards, SiloHeartb
 /// <summary>The report of this silo for load balancers and operators.</summary>
 internal sealed class SiloReport(
     SiloShards shards, SiloReadiness readiness, SiloMending mending, SiloHeartbeats heartbeats, ShardLocations places, ClusterPorts ports,
-    ShardOptions options)
+    SiloSuccession fencing, ShardOptions options)
     : IDisposable
 {
-    private readonly TroubleGauge _gauge = new(() => TroublesOf(ports, mending, shards));
+    private readonly TroubleGauge _gauge = new(() => TroublesOf(ports, mending, shards, fencing));
     private readonly AcceptorCheck _quorum = new(
         ports.Acceptors, options.AcceptorTimeout, ports.Time, number => mending.Mending?.Lost.GetValueOrDefault(number));
 
@@ -128,11 +128,12 @@ internal sealed class SiloReport(
     ];
 
     /// <summary>The silo's work in the background that fails now.</summary>
-    public IReadOnlyList<Trouble> Troubles => TroublesOf(ports, mending, shards);
+    public IReadOnlyList<Trouble> Troubles => TroublesOf(ports, mending, shards, fencing);
 
     /// <summary>Why the silo does not answer requests; null if it does.</summary>
     public async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
-        readiness.Unavailable
+        fencing.Fence
+        ?? readiness.Unavailable
         ?? (places.IsActive ? null : new UnavailableException(UnavailableReason.Draining, "The other silos have given this one up."))
         ?? heartbeats.Unavailable
         ?? shards.LedHere.Select(shard => shard.Unavailable).FirstOrDefault(why => why is { Reason: UnavailableReason.NoQuorum })
@@ -157,9 +158,13 @@ internal sealed class SiloReport(
 
     public void Dispose() => _gauge.Dispose();
 
-    private static IReadOnlyList<Trouble> TroublesOf(ClusterPorts ports, SiloMending mending, SiloShards shards) => ProcessTroubles.Of(
-        ports.Acceptors, mending.Mending,
-        [.. shards.LedHere.SelectMany(shard => shard.Troubles), .. shards.FollowedHere.SelectMany(follower => follower.Troubles)]);
+    private static IReadOnlyList<Trouble> TroublesOf(ClusterPorts ports, SiloMending mending, SiloShards shards, SiloSuccession fencing) =>
+    [
+        .. ProcessTroubles.Of(
+            ports.Acceptors, mending.Mending,
+            [.. shards.LedHere.SelectMany(shard => shard.Troubles), .. shards.FollowedHere.SelectMany(follower => follower.Troubles)]),
+        .. fencing.Succession?.Troubles ?? [],
+    ];
 
     private async ValueTask<string?> FindSilentAcceptorAsync(CancellationToken cancellationToken) =>
         (await _quorum.ReadAsync(cancellationToken)).Acceptors.Where(one => one.Problem is not null)

@@ -8,6 +8,12 @@ internal sealed partial class ShardGrain
     public async Task<Immutable<IReadOnlyList<CommandResult>>> SubmitAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
+        var isFence = commands is not (TransactionBatch or StepBatch) and [ChangeSetting { Name: Succession.SettingName }];
+        if (!isFence && await fencing.FindRefusalAsync(cancellationToken) is { } refusal)
+        {
+            return new(commands.Select(CommandResult (_) => new CommandResult.Failed(refusal)).ToArray());
+        }
+
         var results = await AnswerAsync(s => s.SubmitAsync(commands, validity, cancellationToken), cancellationToken);
         return new(results is [CommandResult.Done done] && TransactionOf(commands[0]) is { } id
             ? [await WithTransactionAsync(done, id, cancellationToken)]
@@ -75,8 +81,10 @@ internal sealed partial class ShardGrain
         IReadOnlyList<TransactionId> ids, CancellationToken cancellationToken) =>
         AnswerAsync(s => s.LastAbortsAsync(ids, cancellationToken), cancellationToken);
 
-    public Task<MetadataErasure?> EraseMetadataAsync(MetadataOwner owner, CancellationToken cancellationToken) =>
-        AnswerAsync(s => s.EraseMetadataAsync(owner, cancellationToken), cancellationToken);
+    public async Task<MetadataErasure?> EraseMetadataAsync(MetadataOwner owner, CancellationToken cancellationToken) =>
+        await fencing.FindRefusalAsync(cancellationToken) is { } refusal
+            ? throw refusal
+            : await AnswerAsync(s => s.EraseMetadataAsync(owner, cancellationToken), cancellationToken);
 
     private Task<ulong> HeightAfterAsync(Func<Shard, ValueTask> step, CancellationToken cancellationToken) => AnswerAsync(
         async shard =>

@@ -125,6 +125,13 @@ public sealed partial class ChainAuditor
             return;
         }
 
+        // Two restores of one backup have the same signed note, so only the keys' names say which of them counts.
+        var missing = TrustedKeys.Select(key => Timeline.Of(key.Name)).FirstOrDefault(one => !one.IsFirst && signers.EndOf(one) == 0);
+        if (!missing.IsFirst && signers.Setbacks().LastOrDefault() is { } setback)
+        {
+            throw FaultAt(setback.Position, $"The chain goes on in {setback.Timeline}, and the trusted keys in {missing}.");
+        }
+
         var unsigned = signers.Count - 1;
         while (unsigned > 0 && !signers[unsigned].Signature.IsEmpty)
         {

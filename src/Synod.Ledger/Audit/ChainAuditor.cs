@@ -91,6 +91,9 @@ public sealed partial class ChainAuditor
     /// <summary>The signing keys named by the blocks checked so far, in order.</summary>
     public SignerHistory Signers => _state.Signers;
 
+    /// <summary>The settings after the blocks checked so far.</summary>
+    public IEnumerable<Setting> Settings => _state.Settings.Values;
+
     internal AuditBooks Books => _books;
 
     // The height of the next block. A block with an unresolved broken link is not in the state, so it adds one.

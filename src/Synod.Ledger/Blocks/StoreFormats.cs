@@ -15,6 +15,9 @@ public static class StoreFormats
     /// <summary>The first format whose programs know that the acceptors of a store can change.</summary>
     public const int WithAcceptorPlans = 3;
 
+    /// <summary>The first format whose programs know timelines.</summary>
+    public const int WithTimelines = 4;
+
     private const int Second = 2;
     private const int Third = 3;
     private const int Fourth = 4;
@@ -36,6 +39,8 @@ public static class StoreFormats
         _ when entry?.Additions is { Bounds: not null } or { Total: not null } or { PostAt: not null } => Fourth,
         > EntryKind.AuthorsNamed => Third,
         EntryKind.ShardOpened when MemberList.FromKey(((ShardOpened)entry!).SignerKey.Span) is not null => Third,
+        EntryKind.ShardOpened when !Timeline.Of(((ShardOpened)entry!).Origin).IsFirst => WithTimelines,
+        EntryKind.SignerChanged when !Timeline.Of(((SignerChanged)entry!).Origin).IsFirst => WithTimelines,
         _ when entry?.Additions is { } additions && (EntryCodec.BitsOf(additions) & ~AdditionsOfSecond) != AdditionBits.None => Third,
         > EntryKind.TransactionAborted => Second,
         _ => EntryCodec.HasAdditions(bytes) ? Second : First,

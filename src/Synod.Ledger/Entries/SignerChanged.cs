@@ -2,7 +2,7 @@ namespace Synod.Ledger;
 
 /// <summary>Another key signs the shard's checkpoints for every tree that includes this entry. It touches no account.</summary>
 /// <param name="Timestamp">The timestamp of its block.</param>
-/// <param name="Origin">The first line of the shard's checkpoints from now on.</param>
+/// <param name="Origin">The first line of the shard's checkpoints from now on. If it begins a timeline, the key may stay.</param>
 /// <param name="SignerKey">The new public key: SPKI, DER.</param>
 /// <param name="Signature">
 /// The signature of the previous key over a <see cref="KeyChange"/>, DER. Empty if that key is lost, or belongs to the store of which this

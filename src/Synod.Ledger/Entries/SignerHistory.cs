@@ -9,7 +9,11 @@ namespace Synod.Ledger;
 /// <param name="Origin">The first line of the checkpoints.</param>
 /// <param name="Key">The public key: SPKI, DER.</param>
 /// <param name="Signature">The signature of the previous key; empty for the first key, and for a key that a person must trust anew.</param>
-public sealed record ShardSigner(ulong Position, string Origin, ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Signature);
+public sealed record ShardSigner(ulong Position, string Origin, ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Signature)
+{
+    /// <summary>The timeline of the entries that it signs.</summary>
+    public Timeline Timeline { get; } = Timeline.Of(Origin);
+}
 
 /// <summary>The keys that a chain has named for its checkpoints, in order. Each tree is signed by exactly one of them. Immutable.</summary>
 public sealed class SignerHistory : IReadOnlyList<ShardSigner>
@@ -39,6 +43,23 @@ public sealed class SignerHistory : IReadOnlyList<ShardSigner>
     /// <summary>True if the chain has named a key, now or earlier.</summary>
     public bool HasNamed(ReadOnlyMemory<byte> key) => _signers.Exists(signer => signer.Key.Span.SequenceEqual(key.Span));
 
+    /// <summary>The timeline of the last entry of a tree of this size. Beyond the chain's end that is the present one.</summary>
+    public Timeline TimelineOf(ulong treeSize) => Of(treeSize)?.Timeline ?? Timeline.First;
+
+    /// <summary>The tree size at which a timeline ends: <see cref="ulong.MaxValue"/> for the present one, 0 for an unknown one.</summary>
+    public ulong EndOf(Timeline timeline) => _signers.FindLastIndex(signer => signer.Timeline == timeline) switch
+    {
+        < 0 => 0,
+        var last => last + 1 < Count ? _signers[last + 1].Position : ulong.MaxValue,
+    };
+
+    /// <summary>The signers with which the chain has begun a timeline after a setback, in order.</summary>
+    public IEnumerable<ShardSigner> Setbacks() => _signers.Where(signer => !signer.Timeline.IsFirst).DistinctBy(signer => signer.Timeline);
+
+    /// <summary>True if an origin names a timeline of this shard that is new to the chain.</summary>
+    public bool IsNewTimeline(string origin) =>
+        Timeline.Of(origin) is { IsFirst: false } timeline && EndOf(timeline) == 0 && Timeline.AreOfOneShard(origin, Newest!.Origin);
+
     /// <summary>The statement that the current key must sign to be replaced by another key at an entry's position.</summary>
     /// <exception cref="ArgumentException">The key is not a P-256 key.</exception>
     public KeyChange ChangeTo(ReadOnlyMemory<byte> key, ulong position) => Change(Newest!.Origin, key, position);
@@ -58,12 +79,12 @@ public sealed class SignerHistory : IReadOnlyList<ShardSigner>
 
     /// <summary>
     /// A file of trusted keys that verifies every checkpoint of the chain (docs/formats.md, "Change of key"): the first key, the keys
-    /// without a signature of their predecessor, and the signed changes.
+    /// without a signature of their predecessor, the first key of each timeline, and the signed changes.
     /// </summary>
     public string ToTrustedKeys()
     {
-        var unsigned = _signers.Where(signer => signer.Signature.IsEmpty).Select(signer => VerifierKey.For(signer.Origin, signer.Key));
-        return string.Concat(unsigned.Select(key => key + "\n")) + string.Concat(Notes());
+        var bare = _signers.Where((signer, i) => signer.Signature.IsEmpty || signer.Origin != _signers[i - 1].Origin);
+        return string.Concat(bare.Select(signer => VerifierKey.For(signer.Origin, signer.Key) + "\n")) + string.Concat(Notes());
     }
 
     /// <summary>The change that introduced a signer other than the first. The previous key's signature, if any, is over its text.</summary>
@@ -99,9 +120,15 @@ public sealed class SignerHistory : IReadOnlyList<ShardSigner>
     internal string? Misfit(SignerChanged change, ulong position)
     {
         // A replaced key may be compromised.
-        if (HasNamed(change.SignerKey))
+        var isSetback = IsNewTimeline(change.Origin);
+        if (HasNamed(change.SignerKey) && !(isSetback && change.SignerKey.Span.SequenceEqual(Newest!.Key.Span)))
         {
             return "The chain has named this key before, and none comes back.";
+        }
+
+        if (Timeline.Of(change.Origin) is { IsFirst: false } timeline && EndOf(timeline) is > 0 and < ulong.MaxValue)
+        {
+            return "The chain has left this timeline, and none comes back.";
         }
 
         if (change.Signature.IsEmpty)
@@ -109,7 +136,7 @@ public sealed class SignerHistory : IReadOnlyList<ShardSigner>
             return null;
         }
 
-        var isSigned = change.Origin == Newest!.Origin && KeyOf(Newest.Origin, Newest.Key) is { } before
+        var isSigned = (change.Origin == Newest!.Origin || isSetback) && KeyOf(Newest.Origin, Newest.Key) is { } before
             && before.Verify(Encoding.UTF8.GetBytes(ChangeTo(change.SignerKey, position).ToText()), change.Signature.Span);
         return isSigned ? null : "The key before has not signed this change.";
     }

@@ -1,4 +1,5 @@
 using System.Numerics;
+using Synod.Proofs;
 
 namespace Synod.Runtime;
 
@@ -85,6 +86,9 @@ public sealed record BalanceChange(AccountId Account, Asset Asset, BigInteger Be
 /// <param name="Metadata">The metadata of the account or the transaction as the entry left it; null if erased, and for a leg.</param>
 public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry? Creation, Metadata? Metadata)
 {
+    /// <summary>The entry's timeline. It identifies the event together with the place, which a setback gives to another entry.</summary>
+    public Timeline Timeline { get; init; }
+
     /// <summary>The event's kind.</summary>
     public EventKinds Kind => KindOf(Entry);
 
@@ -127,13 +131,22 @@ public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry
 }
 
 /// <summary>Events of all shards of a ledger, by the time of their blocks.</summary>
-/// <param name="From">For each shard, the position in its tree at which the reading began.</param>
+/// <param name="From">The <see cref="ShardPositions"/> at which the reading began.</param>
 /// <param name="Events">The events. Those of one shard are in the order of its chain.</param>
-/// <param name="Next">For each shard, the position at which the next page begins.</param>
+/// <param name="Next">Those at which the next page begins. Keep the whole list.</param>
 public sealed record EventPage(IReadOnlyList<ulong> From, IReadOnlyList<LedgerEvent> Events, IReadOnlyList<ulong> Next);
 
 /// <summary>Events of one shard, in the order of its chain.</summary>
 /// <param name="Events">The events.</param>
 /// <param name="Next">The position in the tree at which the next page begins.</param>
 /// <param name="Last">The place of the last entry that was read; null if there is no entry after it.</param>
-public sealed record ShardEvents(IReadOnlyList<LedgerEvent> Events, ulong Next, ChainPlace? Last);
+public sealed record ShardEvents(IReadOnlyList<LedgerEvent> Events, ulong Next, ChainPlace? Last)
+{
+    /// <summary>The timeline of the entry before <see cref="Next"/>.</summary>
+    public Timeline Timeline { get; init; }
+
+    /// <summary>True if the reader's position was lost. <see cref="Next"/> is then the last position that both histories have.</summary>
+    public bool IsLost { get; init; }
+
+    internal ShardPosition Position => new(Next, Timeline);
+}

@@ -35,6 +35,9 @@ public enum BackgroundWork
 
     /// <summary>Fetching the keys of the provider of tokens.</summary>
     Tokens,
+
+    /// <summary>Asking the followers whether another store has taken this one's place.</summary>
+    Fencing,
 }
 
 /// <summary>Work in the background that fails now.</summary>

@@ -49,6 +49,9 @@ public sealed record LedgerInfo(LedgerName Name, int Shards, Timestamp CreatedAt
 /// <param name="Heads">Its shards in order.</param>
 public sealed record LedgerView(LedgerInfo Info, IReadOnlyList<ShardHead> Heads)
 {
+    /// <summary>The timelines that it has begun, the oldest first; null if it has none.</summary>
+    public IReadOnlyList<Setback>? Setbacks { get; init; }
+
     /// <summary>The date before which the books of all shards are closed and settled; null if they were never closed.</summary>
     public Timestamp? ClosedBefore => Heads.Min(head => head.Closing.SettledBefore) is { Microseconds: > 0 } before ? before : null;
 }
@@ -65,6 +68,9 @@ public sealed record ShardHead(
 {
     /// <summary>The dates before which the shard's books are closed.</summary>
     public Closing Closing { get; init; }
+
+    /// <summary>The block's timeline.</summary>
+    public Timeline Timeline { get; init; }
 
     /// <summary>The shard's time.</summary>
     public Timestamp Now { get; init; }
@@ -173,7 +179,14 @@ public sealed record PastAccounts(IReadOnlyList<AccountView?> Accounts, IReadOnl
 /// <param name="First">All postings before this position count.</param>
 /// <param name="Size">Decisions before this position in the shard's tree count.</param>
 /// <param name="Last">No posting from this position on counts.</param>
-public readonly record struct ShardCut(ulong First, ulong Size, ulong Last);
+public readonly record struct ShardCut(ulong First, ulong Size, ulong Last)
+{
+    /// <summary>The timeline of the entry before <see cref="Last"/>.</summary>
+    public Timeline Timeline { get; init; }
+
+    /// <summary>The cut in which all entries up to a block count.</summary>
+    internal static ShardCut After(ShardHead head) => new(head.Entries, head.Entries, head.Entries) { Timeline = head.Timeline };
+}
 
 /// <summary>An account in a read of several, with a version that shows whether it has changed.</summary>
 /// <param name="View">The account; null if it does not exist.</param>

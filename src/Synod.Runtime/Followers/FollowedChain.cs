@@ -18,12 +18,13 @@ internal sealed partial class FollowedChain
 
     // The verified checkpoints of the newest blocks, by height. The index takes its signatures from here, in the background.
     private volatile Dictionary<ulong, SignedNote> _signed = [];
+    private long _answeredAt;
     private bool _isLoaded;
     private int _format = StoreFormats.First;
 
     public FollowedChain(LedgerInfo ledger, int number, FollowerPorts ports, FollowerTrust trust, ShardOptions options, ILogger log)
     {
-        (_ledger, _ports, _trust) = (ledger, ports, trust);
+        (_ledger, _ports, _trust, _answeredAt) = (ledger, ports, trust, ports.Time.GetTimestamp());
         var key = new ShardKey(ledger.Name, number);
         Shard = new Shard(
             key, new ShardIdentity(ledger.Shards, Origin: "") { Together = ledger.Together },
@@ -36,6 +37,9 @@ internal sealed partial class FollowedChain
 
     /// <summary>Answers reads from the copy.</summary>
     public Shard Shard { get; }
+
+    /// <summary>The time since it has taken a page of blocks, even an empty one, or since its start.</summary>
+    public TimeSpan Silence => _ports.Time.GetElapsedTime(Volatile.Read(ref _answeredAt));
 
     private ShardKey Key => Shard.Key;
 
@@ -76,6 +80,7 @@ internal sealed partial class FollowedChain
                 taken += await TakeAsync(source, [.. page.Skip(taken)], shards, stop);
             }
 
+            Volatile.Write(ref _answeredAt, _ports.Time.GetTimestamp());
             answered();
             if (!BlockPage.IsFull(page) && Pace - _ports.Time.GetElapsedTime(start) is { Ticks: > 0 } pause)
             {
@@ -104,12 +109,12 @@ internal sealed partial class FollowedChain
         foreach (var (block, _, note) in run)
         {
             var draft = block == blocks[0] ? first : await ExecuteAsync(source, block, stop);
-            if (note is not null && !draft.SignerKey.Span.SequenceEqual(first.SignerKey.Span))
+            if (note is not null && draft.Signers.Count != first.Signers.Count)
             {
                 throw await AccuseAsync(source, $"Block {draft.Height} of {Key} is signed with a replaced key.", block.Checkpoint);
             }
 
-            await AwaitNamedAsync(draft.Block, shards, stop);
+            await AwaitNamedAsync(source, draft.Block, block.Checkpoint, shards, stop);
             stop.ThrowIfCancellationRequested();
             await WriteAsync(draft, block.Bytes);
         }
@@ -150,13 +155,24 @@ internal sealed partial class FollowedChain
     }
 
     /// <summary>Waits until the other shards have all that a block depends on. So the copy is a consistent cut at every moment.</summary>
-    private async ValueTask AwaitNamedAsync(Block block, IReadOnlyList<Shard> shards, CancellationToken stop)
+    /// <exception cref="DiscrepancyException">They have other entries than the block names.</exception>
+    private async ValueTask AwaitNamedAsync(
+        IBlockSource source, Block block, string checkpoint, IReadOnlyList<Shard> shards, CancellationToken stop)
     {
         foreach (var entry in shards.Count > 1 ? OtherThanPostings(block) : [])
         {
-            foreach (var (shard, position) in NamedEntries.Of(entry, ended => Chain.State.TryGetHold(ended.Id, out var h) ? h.Home : null))
+            var links = NamedEntries.LinksOf(entry, ended => Chain.State.TryGetHold(ended.Id, out var hold) ? hold.Home : null);
+            foreach (var (shard, (position, leaf)) in links)
             {
                 await UntilAsync(shards[shard], state => state.TreeSize > position, stop);
+                if (await shards[shard].LeafOfCopyAsync(position) != leaf)
+                {
+                    throw await AccuseAsync(
+                        source,
+                        $"It mixes two histories: its block {block.Header.Height} of {Key} names another entry {position} of "
+                            + $"{shards[shard].Key} than this copy has.",
+                        checkpoint);
+                }
             }
 
             if (entry is BooksClosed { IsSettled: true } closed)

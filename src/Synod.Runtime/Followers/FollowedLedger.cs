@@ -39,6 +39,11 @@ internal sealed class FollowedLedger
     /// <summary>Why sources cannot be used now, a sentence for each.</summary>
     public IEnumerable<string> Problems => _sources.Usable.Select(source => _problems.GetValueOrDefault(source)).OfType<string>();
 
+    /// <summary>False if every source has failed or is dropped, or the copying has ended.</summary>
+    public bool HasSource => _stopped is null && !_sources.Usable.All(_problems.ContainsKey);
+
+    public IReadOnlyList<FollowedChain> Chains => _chains;
+
     /// <summary>The failures of its other work in the background, and the fault that has ended the copying.</summary>
     public IEnumerable<Trouble> Troubles =>
         [.. Trouble.Of(BackgroundWork.Following, _stopped), .. Shards.SelectMany(shard => shard.Troubles)];

@@ -55,6 +55,16 @@ public sealed class Follower : LedgerService
         [.. Shards.Select(shard => shard.Read(state => new CopiedHead(shard.Key, state.Height, state.HeadTimestamp, state.Signers)))];
 
     /// <inheritdoc/>
+    public override ServiceRole? Role => ServiceRole.Of(isFollower: true, Shards.Select(shard => shard.Read(ChainSummary.Of)));
+
+    /// <inheritdoc/>
+    public override bool? IsFollowing => Ledgers.All(ledger => ledger.HasSource);
+
+    internal IEnumerable<FollowedChain> Chains => Ledgers.SelectMany(ledger => ledger.Chains);
+
+    internal IReadOnlyList<Discrepancy> Evidence => _ports.Notes.Evidence;
+
+    /// <inheritdoc/>
     protected override ICheckpointSigner Signer => _ports.Signer;
 
     /// <inheritdoc/>
@@ -69,6 +79,10 @@ public sealed class Follower : LedgerService
         _ledgers.Values.OrderBy(ledger => ledger.Router.Info.Name.Value, StringComparer.Ordinal).Prepend(_directory);
 
     private IEnumerable<Shard> Shards => Ledgers.SelectMany(ledger => ledger.Shards);
+
+    /// <inheritdoc/>
+    public override Timeline TimelineOf(LedgerName ledger) =>
+        (_ledgers.GetValueOrDefault(ledger) ?? _directory).Shards[0].Read(state => state.Signers.TimelineOf(state.TreeSize));
 
     /// <inheritdoc/>
     public override ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) => new(new ServiceStatus([

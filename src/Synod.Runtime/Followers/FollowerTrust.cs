@@ -29,7 +29,7 @@ internal sealed class FollowerTrust(IReadOnlyList<VerifierKey> file, Func<Signer
 
     /// <summary>The verifier of a key for a shard. If the file says that the key was replaced, it refuses larger trees.</summary>
     public VerifierKey VerifierOf(ShardKey shard, string origin, ReadOnlyMemory<byte> key) =>
-        FindReplaced(shard, key) ?? VerifierKey.For(origin, key);
+        FindReplaced(shard, origin, key) ?? VerifierKey.For(origin, key);
 
     /// <summary>True if a key is among others.</summary>
     public static bool Has(IEnumerable<ReadOnlyMemory<byte>> keys, ReadOnlyMemory<byte> key) =>
@@ -40,15 +40,19 @@ internal sealed class FollowerTrust(IReadOnlyList<VerifierKey> file, Func<Signer
     {
         foreach (var (before, next) in signers.Zip(signers.Skip(1)))
         {
-            if (!next.Signature.IsEmpty && Has(keys, before.Key) && FindReplaced(shard, before.Key) is null)
+            if (!next.Signature.IsEmpty && Has(keys, before.Key) && FindReplaced(shard, before.Origin, before.Key) is null)
             {
                 keys.Add(next.Key);
             }
         }
     }
 
-    // Ignores the origin's prefix, so that a replaced key cannot escape its size limit by using another origin.
-    private VerifierKey? FindReplaced(ShardKey shard, ReadOnlyMemory<byte> key) => file.FirstOrDefault(known =>
-        known.Replacement is not null && known.PublicKey.Span.SequenceEqual(key.Span)
-        && ShardOrigin.TryParse(known.Name, out var origin) && origin.Shard == shard);
+    // A key that a different one has replaced cannot escape its size limit by using another origin. A key that names itself as its
+    // successor goes on in a new timeline, and is limited only under the old origin.
+    private VerifierKey? FindReplaced(ShardKey shard, string origin, ReadOnlyMemory<byte> key)
+    {
+        var replaced = file.Where(known => known.Replacement is not null && known.PublicKey.Span.SequenceEqual(key.Span)
+            && ShardOrigin.TryParse(known.Name, out var named) && named.Shard == shard).ToList();
+        return replaced.Find(known => known.Name == origin) ?? replaced.Find(known => known.Replacement!.Next != known);
+    }
 }

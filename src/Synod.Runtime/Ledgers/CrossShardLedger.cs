@@ -28,11 +28,11 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     /// <summary>For a command that may be refused because of holds.</summary>
     public Contention NewContention() => new(Resolver, options.SubmitTimeout, time);
 
-    /// <summary>How many entries each shard has; no older than this call.</summary>
-    public async Task<ulong[]> SizesAsync(CancellationToken cancellationToken) => await Task.WhenAll(shards.Select(async shard =>
+    /// <summary>The newest block of each shard; no older than this call.</summary>
+    public async Task<ShardHead[]> HeadsAsync(CancellationToken cancellationToken) => await Task.WhenAll(shards.Select(async shard =>
     {
         await shard.ConfirmAsync(cancellationToken);
-        return (await shard.HeadAsync(cancellationToken)).Entries;
+        return await shard.HeadAsync(cancellationToken);
     }));
 
     /// <summary>

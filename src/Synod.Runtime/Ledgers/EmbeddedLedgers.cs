@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
+using Synod.Proofs;
 
 namespace Synod.Runtime;
 
@@ -26,6 +27,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     private readonly Shard _directory;
     private readonly AcceptorCheck _quorum;
     private readonly Mending? _mending;
+    private readonly Succession? _succession;
     private readonly SharedQuestion<UnavailableException?> _leadership;
     private readonly UnavailableException _starting = new(UnavailableReason.Starting, "The server is starting.");
     private volatile UnavailableException? _unavailable;
@@ -44,11 +46,15 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         _quorum = new AcceptorCheck(ports.Store, options.AcceptorTimeout, ports.Time, number => _mending?.Lost.GetValueOrDefault(number));
         _leadership = new SharedQuestion<UnavailableException?>(ConfirmLeadershipAsync, ports.Time);
         _mending = ports.Mending is { } mending ? new Mending(mending, () => Shards, logs.CreateLogger<Mending>()) : null;
+        _succession = ports.Followers is not { } probe ? null : new Succession(
+            ports.OriginPrefix, probe, () => LedHere.Prepend(_directory), () => [], _ => Task.FromResult<LedgerService>(this),
+            logs.CreateLogger<Succession>());
     }
 
     /// <inheritdoc/>
     public override UnavailableException? Unavailable =>
-        _unavailable
+        _succession?.Fence
+        ?? _unavailable
         ?? Shards.Select(shard => shard.Unavailable).FirstOrDefault(ConcernsAll)
         ?? LedShard.WhyNoWrites(Shards.Select(shard => shard.Status));
 
@@ -67,8 +73,17 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     public override IReadOnlyList<Trouble> Troubles =>
     [
         .. ProcessTroubles.Of(_ports.Store, _mending, Shards.SelectMany(shard => shard.Troubles)),
-        .. Trouble.Of(BackgroundWork.Members, Lies),
+        .. Trouble.Of(BackgroundWork.Members, Lies), .. _succession?.Troubles ?? [],
     ];
+
+    /// <inheritdoc/>
+    public override ServiceRole? Role => _succession?.Role;
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<FollowerAnswer> Followers => _succession?.Followers ?? [];
+
+    /// <inheritdoc/>
+    public override Timeline TimelineOf(LedgerName ledger) => ShardOrigin.TimelineOf(_ports.OriginPrefix);
 
     /// <inheritdoc/>
     public override async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
@@ -131,6 +146,31 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         // Marks the service as available, unless a drain has begun in the meantime.
         Interlocked.CompareExchange(ref _unavailable, null, _starting);
         return recovered;
+    }
+
+    /// <summary>Asks the followers once. A host does so after the start, and before it lets the first command in.</summary>
+    /// <exception cref="UnavailableException">Another store has taken this one's place, or the list of ledgers does not answer.</exception>
+    public async Task AskFollowersAsync(CancellationToken cancellationToken)
+    {
+        await (_succession?.AskAsync(cancellationToken) ?? Task.CompletedTask);
+        ThrowIfUnavailable();
+    }
+
+    /// <summary>Goes on asking the followers, until the ledgers end or are fenced.</summary>
+    /// <param name="time">The clock of the pauses.</param>
+    /// <param name="fenced">Gets the reason, after the ledgers have saved it.</param>
+    public void WatchFollowers(TimeProvider time, Action<UnavailableException> fenced)
+    {
+        _loops.Enqueue(WatchAsync());
+
+        async Task WatchAsync()
+        {
+            await (_succession?.RunAsync(time, _draining.Token) ?? Task.CompletedTask);
+            if (_succession?.Fence is { } fence)
+            {
+                fenced(fence);
+            }
+        }
     }
 
     /// <summary>Answers the waiting commands, takes snapshots, and ends. New requests are refused.</summary>
@@ -204,7 +244,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     /// <inheritdoc/>
     protected override void ThrowIfUnavailable()
     {
-        if (_unavailable is { } unavailable)
+        if ((_succession?.Fence ?? _unavailable) is { } unavailable)
         {
             throw new UnavailableException(unavailable.Reason, unavailable.Message, unavailable);
         }
@@ -247,7 +287,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     });
 
     private Shard NewShard(
-        ShardKey key, ShardLayout layout, Proofs.Hash256? members = null, AcceptorSetId firstSet = default,
+        ShardKey key, ShardLayout layout, Hash256? members = null, AcceptorSetId firstSet = default,
         string timeZone = LedgerCalendar.Utc) => new(
         key,
         new ShardIdentity(layout.Shards, new ShardOrigin(_ports.OriginPrefix, key).ToString())

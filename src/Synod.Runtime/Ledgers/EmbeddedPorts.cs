@@ -38,6 +38,9 @@ public sealed record EmbeddedPorts(
     /// <summary>The ports for mending the votes; null for a store that is not mended.</summary>
     public MendingPorts? Mending { get; init; }
 
+    /// <summary>Asks the followers; null for a store that has none.</summary>
+    public IFollowerProbe? Followers { get; init; }
+
     /// <summary>The consortia that the store is a member of; null for a host that cannot be a member.</summary>
     public IMemberships? Memberships { get; init; }
 

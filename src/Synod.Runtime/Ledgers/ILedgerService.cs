@@ -47,6 +47,18 @@ public partial interface ILedgerService
     /// <summary>The webhooks of its ledgers; null for a service that has none, or does not answer yet.</summary>
     Webhooks? Webhooks => null;
 
+    /// <summary>What this process tells every caller about itself; null until it has read the list of ledgers.</summary>
+    ServiceRole? Role => null;
+
+    /// <summary>The last answers of the followers that the ledgers have noted.</summary>
+    IReadOnlyList<FollowerAnswer> Followers => [];
+
+    /// <summary>For a follower, false while it has no source to copy some ledger from; null for a service.</summary>
+    bool? IsFollowing => null;
+
+    /// <summary>The timeline in which this process reads a ledger now.</summary>
+    Proofs.Timeline TimelineOf(LedgerName ledger) => Proofs.Timeline.First;
+
     /// <summary>Creates a ledger. Repeating the call is harmless.</summary>
     ValueTask<LedgerCreation> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken);
 

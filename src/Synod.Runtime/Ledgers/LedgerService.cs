@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
+using Synod.Proofs;
 
 namespace Synod.Runtime;
 
@@ -20,6 +21,18 @@ public abstract class LedgerService : ILedgerService
 
     /// <inheritdoc/>
     public virtual IReadOnlyList<Trouble> Troubles => [];
+
+    /// <inheritdoc/>
+    public virtual ServiceRole? Role => null;
+
+    /// <inheritdoc/>
+    public virtual IReadOnlyList<FollowerAnswer> Followers => [];
+
+    /// <inheritdoc/>
+    public virtual bool? IsFollowing => null;
+
+    /// <inheritdoc/>
+    public virtual Timeline TimelineOf(LedgerName ledger) => Timeline.First;
 
     /// <inheritdoc/>
     public virtual ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) => new(Unavailable);
@@ -84,7 +97,7 @@ public abstract class LedgerService : ILedgerService
         });
 
     /// <inheritdoc/>
-    public virtual ValueTask<LedgerCreation> JoinAsync(Proofs.MemberList list, string member, CancellationToken cancellationToken) =>
+    public virtual ValueTask<LedgerCreation> JoinAsync(MemberList list, string member, CancellationToken cancellationToken) =>
         throw NoMember;
 
     /// <inheritdoc/>
@@ -105,8 +118,7 @@ public abstract class LedgerService : ILedgerService
             }
 
             await ledger.ConfirmAsync(cancellationToken);
-            var heads = ledger.Shards.Select(s => s.HeadAsync(cancellationToken).AsTask());
-            return new LedgerView(ledger.Info, await Task.WhenAll(heads));
+            return await ledger.ViewAsync(cancellationToken);
         });
 
     /// <inheritdoc/>
@@ -165,6 +177,27 @@ public abstract class LedgerService : ILedgerService
             Unavailable?.Reason is not (UnavailableReason.Starting or UnavailableReason.Draining) && Leads(ShardKey.Directory);
     }
 
+    /// <summary>The key that signs the list of ledgers, by a strong read.</summary>
+    internal async Task<VerifierKey> ConfirmKeyAsync(CancellationToken cancellationToken) =>
+        VerifierKey.Parse(await Directory.AskAsync(new ConfirmKey(), cancellationToken));
+
+    /// <summary>The settings of a ledger.</summary>
+    internal async Task<IReadOnlyList<Setting>> ReadSettingsAsync(LedgerInfo ledger, CancellationToken cancellationToken) =>
+        await (await FirstShardOfAsync(ledger)).SettingsAsync(cancellationToken);
+
+    /// <summary>Gives a setting the same text in all ledgers but a consortium's, also while fenced; false if one fails.</summary>
+    internal async Task<bool> SetInEachLedgerAsync(string name, string value, CancellationToken cancellationToken)
+    {
+        var ledgers = (await Directory.LedgersAsync(cancellationToken)).Where(ledger => ledger.Members is null);
+        var results = await Task.WhenAll(ledgers.Select(async ledger =>
+        {
+            var before = (await ReadSettingsAsync(ledger, cancellationToken)).FirstOrDefault(setting => setting.Name == name);
+            return await (await FirstShardOfAsync(ledger))
+                .SubmitAsync([new ChangeSetting(name, value, before?.Position)], cancellationToken);
+        }));
+        return results.All(result => result is [CommandResult.Done]);
+    }
+
     /// <summary>A ledger that is open here; null if it is not, whether or not there is one.</summary>
     protected abstract LedgerShards? FindOpen(LedgerName name);
 
@@ -185,6 +218,8 @@ public abstract class LedgerService : ILedgerService
         ThrowIfUnavailable();
         return answer();
     });
+
+    private async Task<IShard> FirstShardOfAsync(LedgerInfo ledger) => (FindOpen(ledger.Name) ?? await OpenAsync(ledger)).Shards[0];
 
     private async IAsyncEnumerable<IMovingChain> ListShardsAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {

@@ -14,7 +14,53 @@ public sealed partial class LedgerShards
     internal Task<T[]> AskEachAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) =>
         Task.WhenAll(shards.Select(shard => shard.AskAsync(question, cancellationToken).AsTask()));
 
-    /// <summary>How many entries each shard has, as far as this process knows.</summary>
-    internal async Task<ulong[]> SizesAsync(CancellationToken cancellationToken) =>
-        [.. (await Task.WhenAll(shards.Select(shard => shard.HeadAsync(cancellationToken).AsTask()))).Select(head => head.Entries)];
+    /// <summary>The newest block of each shard, as far as this process knows.</summary>
+    internal Task<ShardHead[]> HeadsAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(shards.Select(shard => shard.HeadAsync(cancellationToken).AsTask()));
+
+    /// <summary>The <see cref="ShardPositions"/> after those blocks.</summary>
+    internal async Task<ulong[]> EndsAsync(CancellationToken cancellationToken) =>
+        ShardPositions.Join([.. (await HeadsAsync(cancellationToken)).Select(head => new ShardPosition(head.Entries, head.Timeline))]);
+
+    /// <summary>A reader's position in each shard: the start, where its list has none.</summary>
+    internal ShardPosition[] PositionsIn(IReadOnlyList<ulong> list)
+    {
+        var positions = ShardPositions.Split(list);
+        Array.Resize(ref positions, shards.Count);
+        return positions;
+    }
+
+    /// <summary>Asks each shard to <see cref="ReadShardEvents"/>.</summary>
+    /// <exception cref="HistoryLostException">A position is not in its shard's history.</exception>
+    internal async Task<ShardEvents[]> ReadEventsAsync(
+        EventFilter filter, ShardPosition[] from, int limit, int mostLookedAt, CancellationToken cancellationToken)
+    {
+        var read = await Task.WhenAll(shards.Zip(from, (shard, at) =>
+            shard.AskAsync(new ReadShardEvents(filter, at.Entries, limit, mostLookedAt, at.Timeline), cancellationToken).AsTask()));
+        return !read.Any(page => page.IsLost) ? read : throw new HistoryLostException(
+            $"The ledger '{info.Name}' was set back, and has lost entries that this reader has passed.")
+        {
+            After = ShardPositions.Join([.. read.Zip(from, (page, at) => page.IsLost ? page.Position : at)]),
+        };
+    }
+
+    /// <summary>The ledger with its newest blocks and its timelines.</summary>
+    internal async Task<LedgerView> ViewAsync(CancellationToken cancellationToken)
+    {
+        var heads = await HeadsAsync(cancellationToken);
+        if (heads.All(head => head.Timeline.IsFirst))
+        {
+            return new LedgerView(info, heads);
+        }
+
+        // A shard may have missed a timeline that was set back at once, or a follower may not have copied its beginning yet.
+        var ofShards = await AskEachAsync(new ListSetbacks(), cancellationToken);
+        var setbacks = ofShards.SelectMany(own => own).OrderBy(one => one.Began).DistinctBy(one => one.Timeline).Select(first => first with
+        {
+            KeptEntries = new([.. ofShards.Zip(heads, (own, head) =>
+                (Array.Find(own, one => one.Timeline == first.Timeline) ?? Array.Find(own, one => one.Began > first.Began))?.KeptEntries[0]
+                    ?? head.Entries)]),
+        });
+        return new LedgerView(info, heads) { Setbacks = [.. setbacks] };
+    }
 }

@@ -63,6 +63,6 @@ public sealed class ShardGauges : IDisposable
         ];
     }
 
-    private static Measurement<double> Measured(double value, ShardKey shard) =>
+    internal static Measurement<double> Measured(double value, ShardKey shard) =>
         new(value, KeyValuePair.Create("shard", (object?)shard.ToString()));
 }

@@ -7,13 +7,17 @@ public sealed partial class Webhooks
     public const int MaxFailed = 100;
 
     /// <summary>Reads a failed event; null if this process does not know its entry yet.</summary>
+    /// <exception cref="HistoryLostException">A setback has lost the entry.</exception>
     public ValueTask<LedgerEvent?> ReadFailedAsync(
         LedgerName ledger, WebhookState state, FailedEvent failed, CancellationToken cancellationToken) =>
         ServiceAnswer.OfAsync(async () =>
         {
             var shard = (await _find(ledger, cancellationToken)).Shards[failed.Shard];
-            var question = new ReadShardEvents(state.Webhook.Filter, failed.Index, Limit: 1, MostLookedAt: 1);
-            return (await shard.AskAsync(question, cancellationToken)).Events is [var happened, ..] ? happened : null;
+            var question = new ReadShardEvents(state.Webhook.Filter, failed.Index, Limit: 1, MostLookedAt: 1, failed.Timeline);
+            var read = await shard.AskAsync(question, cancellationToken);
+            return read.IsLost || read.Timeline != failed.Timeline ? throw new HistoryLostException("The event was lost in a setback.")
+                : read.Events is [var happened, ..] ? happened
+                : null;
         });
 
     /// <summary>Records events that the receiver refuses, so that delivery of the others can continue.</summary>
@@ -80,7 +84,7 @@ public sealed partial class Webhooks
             var shards = await _find(ledger, cancellationToken);
             while (await FindAsync(shards, name, cancellationToken) is { } state)
             {
-                FailedEvent[] chosen = [.. state.Failed.Where(failed => id is null || failed.Id == id)];
+                FailedEvent[] chosen = [.. state.Failed.Where(failed => id is null || failed.Id == id || failed.Place == id)];
                 var changes = chosen.Select(failed => Change(state, failed, change(failed, Timestamp.From(shards.Time.GetUtcNow()))));
                 var results = await ChangeAsync(shards, changes, cancellationToken);
                 if (results.All(result => result is CommandResult.Done))

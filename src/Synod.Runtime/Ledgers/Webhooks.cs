@@ -1,4 +1,5 @@
 using System.Globalization;
+using Synod.Proofs;
 
 namespace Synod.Runtime;
 
@@ -92,7 +93,7 @@ public sealed partial class Webhooks
                     return new WebhookCreation(null, null, $"A ledger has at most {Webhook.MaxPerLedger} webhooks.");
                 }
 
-                var text = WebhookSettings.Write(webhook, await shards.SizesAsync(cancellationToken));
+                var text = WebhookSettings.Write(webhook, await shards.EndsAsync(cancellationToken));
                 isNew = await ChangeAsync(shards, WebhookSettings.NameOf(webhook.Name), text, null, cancellationToken) is not null;
             }
         });
@@ -122,8 +123,9 @@ public sealed partial class Webhooks
     /// </summary>
     /// <param name="ledger">The ledger.</param>
     /// <param name="name">The webhook.</param>
-    /// <param name="from">For each shard, the position from which events are sent again; null for where it stopped.</param>
+    /// <param name="from">The <see cref="ShardPositions"/> from which events are sent again; null for where it stopped.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <exception cref="HistoryLostException">A setback has lost these positions.</exception>
     public ValueTask<WebhookState?> ReplayAsync(
         LedgerName ledger, string name, IReadOnlyList<ulong>? from, CancellationToken cancellationToken) =>
         ServiceAnswer.OfAsync(async () =>
@@ -131,7 +133,15 @@ public sealed partial class Webhooks
             var shards = await _find(ledger, cancellationToken);
             while (await FindAsync(shards, name, cancellationToken) is { } state)
             {
-                var next = from is null ? state.Progress.Next : new([.. shards.Shards.Select((_, i) => from.ElementAtOrDefault(i))]);
+                var next = state.Progress.Next;
+                if (from is not null)
+                {
+                    // Reads no event: the shards only check the positions.
+                    var positions = shards.PositionsIn(from);
+                    await shards.ReadEventsAsync(state.Webhook.Filter, positions, limit: 0, mostLookedAt: 0, cancellationToken);
+                    next = new(ShardPositions.Join(positions));
+                }
+
                 if (await NoteAsync(shards, state, new WebhookProgress(next), cancellationToken) is { } replayed)
                 {
                     var again = state.Failed.Where(failed => failed.Index >= next[failed.Shard]).ToArray();
@@ -206,7 +216,7 @@ public sealed record Webhook(string Name, string Url, EventFilter Filter, bool H
 }
 
 /// <summary>The progress of a webhook.</summary>
-/// <param name="Next">For each shard, the position in its tree of the first entry whose events are still to be sent.</param>
+/// <param name="Next">The <see cref="ShardPositions"/> of the first entries whose events are still to be sent.</param>
 /// <param name="FailingSince">Since when the receiver has accepted no event; null if it is not failing.</param>
 /// <param name="Problem">The last error; null for none.</param>
 /// <param name="IsDead">True if it was given up, until it is replayed.</param>
@@ -245,10 +255,15 @@ public sealed record FailedEvent(
     int Shard, ulong Index, EventKinds Kind, string Subject, ValueList<ulong> Next, Timestamp Since, string Problem, bool IsGivenUp = false)
 {
     /// <summary>The id of the event.</summary>
-    public string Id => string.Create(CultureInfo.InvariantCulture, $"{Shard}.{Index}");
+    public string Id => Timeline.Mark(Place);
 
     /// <summary>The position of the entry that noted this last.</summary>
     public ulong Noted { get; init; }
+
+    /// <summary>The id without the timeline.</summary>
+    internal string Place => string.Create(CultureInfo.InvariantCulture, $"{Shard}.{Index}");
+
+    internal Timeline Timeline => ShardPositions.Split(Next).ElementAtOrDefault(Shard).Timeline;
 }
 
 /// <summary>The result of creating a webhook, or a new secret for one.</summary>

@@ -60,7 +60,9 @@ internal static class FirstStart
     private static MachineDescription Joined(MachineDescription own, MachineDescription inUse, int place) => own with
     {
         Store = inUse.Store,
+        Format = inUse.Timeline is null ? own.Format : Math.Max(own.Format, StoreFormats.WithTimelines),
         Origin = inUse.Origin,
+        Timeline = inUse.Timeline,
         Backup = inUse.Backup,
         Founders = inUse.Founders,
         FirstCount = inUse.FirstCount,
@@ -116,6 +118,7 @@ internal static class FirstStart
         {
             var (what, there, here) = ListOf(other) != ListOf(own) ? ("list of machines", ListOf(other), ListOf(own))
                 : other.Backup != own.Backup ? ("backup", other.Backup, own.Backup)
+                : other.Timeline != own.Timeline ? ("timeline", other.Timeline, own.Timeline)
                 : ("origin", other.Origin, own.Origin);
             if (there != here)
             {

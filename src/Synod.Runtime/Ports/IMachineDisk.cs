@@ -61,6 +61,9 @@ public interface IMachinePeer
 /// <summary>The description of a machine: the content of its <c>synod.json</c> (docs/formats.md, "Store on machines").</summary>
 public sealed record MachineDescription
 {
+    /// <summary>The <see cref="Timeline"/> that begins with this store. All machines take its id from the store's.</summary>
+    public const string NewTimeline = "new";
+
     /// <summary>The format that the store's entries need: see <see cref="StoreFormats"/>.</summary>
     public required int Format { get; init; }
 
@@ -78,6 +81,10 @@ public sealed record MachineDescription
 
     /// <summary>The prefix of the shards' origins; null for the one that follows from the store's id.</summary>
     public string? Origin { get; init; }
+
+    /// <summary>The id of the store's timeline, or <see cref="NewTimeline"/>; null if it was never set back.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Timeline { get; init; }
 
     /// <summary>The store's id, 32 hex digits; null until the first start is complete.</summary>
     public string? Store { get; init; }

@@ -1,8 +1,11 @@
+using Synod.Proofs;
+
 namespace Synod.Runtime;
 
 /// <summary>The newest signed checkpoint of a shard; null if the ledger has no such shard.</summary>
 /// <param name="Shard">The shard's number.</param>
-public sealed record FindCheckpoint(int Shard) : ShardQuestion<string?>, ILedgerQuestion<string?>
+/// <param name="Log">The timeline that it must be of, or the answer is a <see cref="HistoryLostException"/>; null for any.</param>
+public sealed record FindCheckpoint(int Shard, Timeline? Log = null) : ShardQuestion<string?>, ILedgerQuestion<string?>
 {
     /// <inheritdoc/>
     public string Kind => "find-checkpoint";
@@ -10,6 +13,13 @@ public sealed record FindCheckpoint(int Shard) : ShardQuestion<string?>, ILedger
     async ValueTask<string?> ILedgerQuestion<string?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
         ledger.FindShard(Shard) is { } shard ? await shard.AskAsync(this, cancellationToken) : null;
 
-    internal override async ValueTask<string?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
-        await shard.CheckpointAsync(cancellationToken);
+    internal override async ValueTask<string?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    {
+        if (Log is { } timeline)
+        {
+            shard.RequireInLog(timeline, _ => false);
+        }
+
+        return await shard.CheckpointAsync(cancellationToken);
+    }
 }

@@ -9,7 +9,8 @@ namespace Synod.Runtime;
 /// <param name="Level">The tile's level.</param>
 /// <param name="Number">Its number within the level.</param>
 /// <param name="Width">How many hashes, 1 to 256.</param>
-public sealed record FindTile(int Shard, int Level, ulong Number, int Width)
+/// <param name="Log">The timeline whose log is read. Beyond its end the answer is a <see cref="HistoryLostException"/>.</param>
+public sealed record FindTile(int Shard, int Level, ulong Number, int Width, Timeline Log = default)
     : ShardQuestion<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
 {
     /// <inheritdoc/>
@@ -23,6 +24,7 @@ public sealed record FindTile(int Shard, int Level, ulong Number, int Width)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var tile = new TileId(Level, Number);
+        shard.RequireInLog(Log, size => Width <= tile.WidthIn(size));
         if (Width < 1 || Width > tile.WidthIn(shard.Read(state => state.TreeSize)))
         {
             return null;
@@ -51,7 +53,8 @@ public sealed record FindTile(int Shard, int Level, ulong Number, int Width)
 /// <param name="Shard">The shard's number.</param>
 /// <param name="Number">The tile's number.</param>
 /// <param name="Width">How many entries, 1 to 256.</param>
-public sealed record FindEntryBundle(int Shard, ulong Number, int Width)
+/// <param name="Log">The timeline whose log is read. Beyond its end the answer is a <see cref="HistoryLostException"/>.</param>
+public sealed record FindEntryBundle(int Shard, ulong Number, int Width, Timeline Log = default)
     : ShardQuestion<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
 {
     /// <inheritdoc/>
@@ -64,7 +67,9 @@ public sealed record FindEntryBundle(int Shard, ulong Number, int Width)
     internal override async ValueTask<ReadOnlyMemory<byte>?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
-        if (Width < 1 || Width > new TileId(0, Number).WidthIn(shard.Read(state => state.TreeSize)))
+        var tile = new TileId(0, Number);
+        shard.RequireInLog(Log, size => Width <= tile.WidthIn(size));
+        if (Width < 1 || Width > tile.WidthIn(shard.Read(state => state.TreeSize)))
         {
             return null;
         }

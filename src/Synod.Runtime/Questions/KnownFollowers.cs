@@ -1,37 +1,6 @@
 using System.Globalization;
-using System.Text;
-using Synod.Proofs;
 
 namespace Synod.Runtime;
-
-/// <summary>A follower that has told a ledger where it listens.</summary>
-/// <param name="Address">Its address.</param>
-/// <param name="Seen">The last day, in UTC, on which it has asked for blocks.</param>
-public sealed record KnownFollower(string Address, DateOnly Seen)
-{
-    private const string Folder = "followers/";
-    private const int DaysOfMonth = 31;
-
-    /// <summary>True if it was seen in the month before a time.</summary>
-    internal bool IsRecent(DateTimeOffset now) => Seen.AddDays(DaysOfMonth) >= DateOnly.FromDateTime(now.UtcDateTime);
-
-    internal string SettingName => Folder + Convert.ToHexStringLower(Hash256.Of(Encoding.UTF8.GetBytes(Address)).ToArray().AsSpan(0, 8));
-
-    internal string Text => string.Create(CultureInfo.InvariantCulture, $"{Seen:O} {Address}");
-
-    /// <summary>The followers among a ledger's settings (docs/formats.md, "Followers").</summary>
-    internal static IEnumerable<(KnownFollower Follower, Setting Setting)> In(IEnumerable<Setting> settings)
-    {
-        foreach (var setting in settings.Where(setting => setting.Name.StartsWith(Folder, StringComparison.Ordinal)))
-        {
-            if (setting.Value.Split(' ') is [var day, var address]
-                && DateOnly.TryParseExact(day, "O", CultureInfo.InvariantCulture, DateTimeStyles.None, out var seen))
-            {
-                yield return (new KnownFollower(address, seen), setting);
-            }
-        }
-    }
-}
 
 /// <summary>The followers that a ledger has noted, by address.</summary>
 /// <param name="OnlyRecent">True for only those that were seen in the last month.</param>
@@ -45,7 +14,8 @@ public sealed record ListFollowers(bool OnlyRecent = false) : ILedgerQuestion<IR
     [
         .. KnownFollower.In(await ledger.Shards[0].SettingsAsync(cancellationToken))
             .Select(known => known.Follower).Where(follower => !OnlyRecent || follower.IsRecent(ledger.Time.GetUtcNow()))
-            .OrderBy(follower => follower.Address, StringComparer.Ordinal),
+            .OrderBy(follower => follower.Address, StringComparer.Ordinal).ThenByDescending(follower => follower.Seen)
+            .DistinctBy(follower => follower.Address),
     ];
 }
 
@@ -56,8 +26,11 @@ public sealed record ListFollowers(bool OnlyRecent = false) : ILedgerQuestion<IR
 /// <param name="Address">Where the follower listens, without blanks.</param>
 public sealed record NoteFollower(string Address) : ILedgerQuestion<bool>
 {
-    /// <summary>The most followers of a ledger that are noted. It bounds the entries that callers who may only read can cause.</summary>
+    /// <summary>How many places each caller has. So no caller can crowd out another one's follower.</summary>
     public const int Most = 32;
+
+    /// <summary>How many addresses a caller may replace in a day. It bounds the entries that a mere reader can cause.</summary>
+    public const int MostReplacements = 256;
 
     /// <inheritdoc/>
     public string Kind => "note-follower";
@@ -70,27 +43,56 @@ public sealed record NoteFollower(string Address) : ILedgerQuestion<bool>
             return false;
         }
 
-        var now = ledger.Time.GetUtcNow();
+        if (await PlanAsync(ledger, cancellationToken) is var planned && planned is null or [])
+        {
+            return planned is not null;
+        }
+
+        // One at a time, since the limits are counted in the settings that were read.
+        await ledger.NotingFollower.WaitAsync(cancellationToken);
+        try
+        {
+            return await PlanAsync(ledger, cancellationToken) is { } changes
+                && (await ledger.Shards[0].SubmitAsync(changes, CancellationToken.None)).All(result => result is CommandResult.Done);
+        }
+        finally
+        {
+            ledger.NotingFollower.Release();
+        }
+    }
+
+    /// <summary>The changes that note the follower: none if it is noted for today, and null if there is no room.</summary>
+    private async Task<Command[]?> PlanAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    {
+        var settings = await ledger.Shards[0].SettingsAsync(cancellationToken);
+        var (now, caller) = (ledger.Time.GetUtcNow(), Authorship.Current);
         var follower = new KnownFollower(Address, DateOnly.FromDateTime(now.UtcDateTime));
-        var known = KnownFollower.In(await ledger.Shards[0].SettingsAsync(cancellationToken)).ToList();
-        var (before, setting) = known.Find(one => one.Follower.Address == Address);
-        if (before?.Seen >= follower.Seen)
+        var (name, known) = (follower.SettingOf(caller), KnownFollower.In(settings).OrderBy(one => one.Setting.Position).ToList());
+        var (before, setting) = known.Find(one => one.Setting.Name == name);
+        var note = new ChangeSetting(name, follower.Text, setting?.Position);
+        if (before is not null)
         {
-            return true;
+            return before.Seen >= follower.Seen ? [] : [note];
         }
 
-        List<Command> changes = [new ChangeSetting(follower.SettingName, follower.Text, setting?.Position)];
-        if (before is null && known.Count >= Most)
+        if (known.FindAll(one => one.Setting.Name == one.Follower.SettingOf(caller)) is { Count: >= Most } own)
         {
-            var oldest = known.MinBy(one => one.Follower.Seen);
-            if (oldest.Follower.IsRecent(now))
-            {
-                return false;
-            }
-
-            changes.Add(new ChangeSetting(oldest.Setting.Name, "", oldest.Setting.Position));
+            return CountReplacement(settings, caller, follower.Seen) is { } count ? [note, Remove(own[0].Setting), count] : null;
         }
 
-        return (await ledger.Shards[0].SubmitAsync(changes, cancellationToken))[0] is CommandResult.Done;
+        return known.Count < KnownFollower.MostOfLedger ? [note]
+            : known[0].Follower.IsRecent(now) ? null
+            : [note, Remove(known[0].Setting)];
+    }
+
+    private static ChangeSetting Remove(Setting setting) => new(setting.Name, "", setting.Position);
+
+    // Null if the caller has had all its replacements of the day.
+    private static ChangeSetting? CountReplacement(IReadOnlyList<Setting> settings, AuthorId caller, DateOnly today)
+    {
+        var (name, day) = ($"follower-changes/{caller}", today.ToString("O", CultureInfo.InvariantCulture));
+        var setting = settings.FirstOrDefault(one => one.Name == name);
+        var count = setting?.Value.Split(' ') is [var noted, var text] && noted == day ? int.Parse(text, CultureInfo.InvariantCulture) : 0;
+        return count < MostReplacements ? new ChangeSetting(name, $"{day} {count + 1}", setting?.Position) : null;
     }
 }

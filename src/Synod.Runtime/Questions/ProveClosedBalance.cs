@@ -16,7 +16,7 @@ public sealed record ProveClosedBalance(AccountId Id, Timestamp Before, bool May
         LedgerShards ledger, CancellationToken cancellationToken)
     {
         await ledger.ConfirmAsync(cancellationToken);
-        var heads = await Task.WhenAll(ledger.Shards.Select(one => one.HeadAsync(cancellationToken).AsTask()));
+        var heads = await ledger.HeadsAsync(cancellationToken);
         if (Array.Exists(heads, head => head.Closing.SettledBefore < Before))
         {
             throw new RefusedException(new(RefusalCode.BooksOpen, $"The books are not closed before {Before}: close them first."));
@@ -24,7 +24,7 @@ public sealed record ProveClosedBalance(AccountId Id, Timestamp Before, bool May
 
         // A settled shard has recorded all legs before the date, so its own chain is enough.
         var shard = ledger.ShardOf(Id);
-        var past = new Past(Before, Array.ConvertAll(heads, head => new ShardCut(head.Entries, head.Entries, head.Entries)));
+        var past = new Past(Before, Array.ConvertAll(heads, ShardCut.After));
         if (await shard.AskAsync(new ReadPast(new[] { Id }, past), cancellationToken) is not [{ Account.Totals: var totals }])
         {
             throw new RefusedException(new(RefusalCode.AccountNotFound, $"There is no account '{Id}'."));

@@ -2,7 +2,7 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// Events from the chains. Within a shard none is lost, repeated or out of order. Across shards they are ordered by block time, as far as
-/// each shard has advanced.
+/// each shard has advanced. A position that a setback has lost is a <see cref="HistoryLostException"/>.
 /// </summary>
 /// <param name="Filter">Which events.</param>
 /// <param name="From">
@@ -21,37 +21,36 @@ public sealed record ReadEvents(EventFilter Filter, IReadOnlyList<ulong>? From, 
     async ValueTask<EventPage> ILedgerQuestion<EventPage>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         var start = ledger.Time.GetTimestamp();
-        var positions = From is null
-            ? await ledger.SizesAsync(cancellationToken)
-            : ledger.Shards.Select((_, number) => number < From.Count ? From[number] : 0).ToArray();
+        var positions = From ?? await ledger.EndsAsync(cancellationToken);
         while (true)
         {
-            var (page, isEnd) = await ReadAsync(ledger, positions, cancellationToken);
+            var (page, isEnd) = await ReadAsync(ledger, ledger.PositionsIn(positions), cancellationToken);
             var left = Wait - ledger.Time.GetElapsedTime(start);
             if (!isEnd || page.Events.Count > 0 || left <= TimeSpan.Zero)
             {
                 return page;
             }
 
-            positions = [.. page.Next];
+            positions = page.Next;
             await GrowthAsync(ledger, positions, AwaitGrowth.Shorten(left), cancellationToken);
         }
     }
 
     private async ValueTask<(EventPage Page, bool IsEnd)> ReadAsync(
-        LedgerShards ledger, ulong[] from, CancellationToken cancellationToken)
+        LedgerShards ledger, ShardPosition[] from, CancellationToken cancellationToken)
     {
         var most = Math.Max(1, ShardReads.MostLookedAt / ledger.Shards.Count);
-        var read = await Task.WhenAll(ledger.Shards.Select((shard, number) =>
-            shard.AskAsync(new ReadShardEvents(Filter, from[number], Limit, most), cancellationToken).AsTask()));
+        var read = await ledger.ReadEventsAsync(Filter, from, Limit, most, cancellationToken);
         var merged = SortedPage<LedgerEvent, ChainPlace>.Merge(
             [.. read.Select(page => new SortedPage<LedgerEvent, ChainPlace>(page.Events, page.Last))],
             happened => ChainPlace.Of(happened.Place), OldestFirst, Limit);
 
         // Events after the page's end are read again for the next page.
-        var next = read.Select(page => page.Events
-            .FirstOrDefault(e => merged.Next is { } end && OldestFirst.Compare(ChainPlace.Of(e.Place), end) > 0)?.Place.Index ?? page.Next);
-        return (new EventPage(from, merged.Items, [.. next]), merged.Next is null);
+        var next = read.Select(page =>
+            page.Events.FirstOrDefault(e => merged.Next is { } end && OldestFirst.Compare(ChainPlace.Of(e.Place), end) > 0) is { } later
+                ? new ShardPosition(later.Place.Index, later.Timeline)
+                : page.Position);
+        return (new EventPage(ShardPositions.Join(from), merged.Items, ShardPositions.Join([.. next])), merged.Next is null);
     }
 
     /// <summary>Waits until any shard has more entries; false if none has in time, or if one does not answer.</summary>

@@ -36,8 +36,14 @@ public sealed record ReadPast(IReadOnlyList<AccountId> Ids, Past Past)
             : throw new ArgumentException("The value of known belongs to another ledger.");
     }
 
-    internal override ValueTask<IReadOnlyList<AccountView?>> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
-        shard.ReadPastAsync(Ids, Past.Before, Past.Known[shard.Key.Number].Size, cancellationToken);
+    internal override async ValueTask<IReadOnlyList<AccountView?>> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    {
+        await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
+        var cut = Past.Known[shard.Key.Number];
+        return shard.FindFork(new ShardPosition(cut.Last, cut.Timeline)) is null
+            ? await shard.ReadPastAsync(Ids, Past.Before, cut.Size, cancellationToken)
+            : throw new HistoryLostException("The ledger was set back, and has lost entries that the earlier answer included.");
+    }
 
     /// <summary>
     /// Determines how much of each chain counts now. On return, the accounts' shards have posted all legs that count, since those were
@@ -46,22 +52,22 @@ public sealed record ReadPast(IReadOnlyList<AccountId> Ids, Past Past)
     /// </summary>
     private async Task<IReadOnlyList<ShardCut>> CutAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
-        var first = await ledger.Across.SizesAsync(cancellationToken);
-        if (first.Length == 1)
+        var first = await ledger.Across.HeadsAsync(cancellationToken);
+        if (first is [var only])
         {
-            return [new ShardCut(first[0], first[0], first[0])];
+            return [ShardCut.After(only)];
         }
 
-        var sizes = await ledger.Across.SizesAsync(cancellationToken);
-        var last = sizes.ToArray();
+        var heads = await ledger.Across.HeadsAsync(cancellationToken);
+        var last = heads.ToArray();
         await Task.WhenAll(Ids.GroupBy(ledger.ShardOf).Select(async group =>
         {
             await group.Key.ConfirmAsync(cancellationToken);
             var holds = await group.Key.HoldsOfAsync([.. group], cancellationToken);
             await ledger.Across.Resolver.ResolveAsync(group.Key, holds, cancellationToken);
-            last[group.Key.Key.Number] = (await group.Key.HeadAsync(cancellationToken)).Entries;
+            last[group.Key.Key.Number] = await group.Key.HeadAsync(cancellationToken);
         }));
-        return [.. sizes.Select((size, shard) => new ShardCut(first[shard], size, last[shard]))];
+        return [.. last.Select((end, i) => new ShardCut(first[i].Entries, heads[i].Entries, end.Entries) { Timeline = end.Timeline })];
     }
 
     private async Task<IReadOnlyList<AccountView?>> ReadAsync(

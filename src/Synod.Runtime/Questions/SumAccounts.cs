@@ -86,7 +86,7 @@ public sealed record SumAccounts(SumFilter Filter) : ShardQuestion<ShardSums>, I
         // A follower can neither confirm nor pause the shards that it copies.
         if (ledger.Shards[0] is Shard { IsCopy: true })
         {
-            var before = await ledger.Across.SizesAsync(cancellationToken);
+            var before = Array.ConvertAll(await ledger.Across.HeadsAsync(cancellationToken), head => head.Entries);
             return (await ledger.AskEachAsync(this, cancellationToken), before);
         }
 

@@ -1,3 +1,5 @@
+using Synod.Proofs;
+
 namespace Synod.Runtime;
 
 /// <summary>
@@ -8,14 +10,21 @@ namespace Synod.Runtime;
 /// <param name="From">Only entries from this position of the tree on.</param>
 /// <param name="Limit">The maximum number of results.</param>
 /// <param name="MostLookedAt">The maximum number of entries to read.</param>
-internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit, int MostLookedAt) : ShardQuestion<ShardEvents>
+/// <param name="Timeline">The timeline in which the reader knows the entry before <paramref name="From"/>.</param>
+internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit, int MostLookedAt, Timeline Timeline = default)
+    : ShardQuestion<ShardEvents>
 {
     public override bool IsLong => true;
 
     internal override async ValueTask<ShardEvents> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
-        var size = shard.Read(state => state.TreeSize);
+        var (size, signers) = shard.Read(state => (state.TreeSize, state.Signers));
+        if (shard.FindFork(new ShardPosition(From, Timeline)) is { } fork)
+        {
+            return new ShardEvents([], fork.Entries, null) { Timeline = fork.Timeline, IsLost = true };
+        }
+
         var end = Math.Min(size, From + (ulong)MostLookedAt);
         var (next, last, events) = (From, (ChainPlace?)null, new List<LedgerEvent>());
         var originals = new OriginalReferences(shard);
@@ -45,7 +54,8 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
             }
         }
 
-        return new ShardEvents(events, next, next < size ? last : null);
+        var marked = events.ConvertAll(happened => happened with { Timeline = signers.TimelineOf(happened.Place.Index + 1) });
+        return new ShardEvents(marked, next, next < size ? last : null) { Timeline = next > From ? signers.TimelineOf(next) : Timeline };
     }
 
     private static async ValueTask<LedgerEvent> DescribeAsync(

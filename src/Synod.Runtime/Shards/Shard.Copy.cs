@@ -1,3 +1,5 @@
+using Synod.Proofs;
+
 namespace Synod.Runtime;
 
 /// <content>
@@ -12,7 +14,7 @@ public sealed partial class Shard
 
     internal bool IsCopy => _ports.CopiedSignature is not null;
 
-    /// <summary>The chain of a copy, for the follower that writes it.</summary>
+    /// <summary>The chain. Outside the loop only a follower writes it, and only that of a copy.</summary>
     internal ShardChain Chain => _chain;
 
     /// <summary>Lets a copy answer, as soon as it has its first block.</summary>
@@ -26,6 +28,10 @@ public sealed partial class Shard
 
     /// <summary>Stops a copy for good, because of a fault that needs an operator.</summary>
     internal void StopCopy(Exception why) => Stop(why);
+
+    /// <summary>The leaf hash of an entry that the copy has.</summary>
+    internal async ValueTask<Hash256> LeafOfCopyAsync(ulong position) =>
+        MerkleHash.Leaf((await _blocks.OfEntryAsync(position, CancellationToken.None)).BytesOf(position).Span);
 
     /// <summary>Repeats an erasure that the source has recorded. Repeating it again is harmless.</summary>
     /// <exception cref="StoreException">Some of the metadata may be left.</exception>

@@ -101,7 +101,8 @@ public sealed partial class Shard
             _inDoubt = new PendingBlock(draft, []);
             await ProposeInDoubtAsync(cancellationToken);
         }
-        else if (IsSignerDue)
+
+        while (IsTimelineDue || IsSignerDue)
         {
             await ChangeSignerAsync(cancellationToken);
         }

@@ -25,6 +25,7 @@ public sealed partial class Shard
             _reads.SeenIn(s), s.TreeSize, s.TreeRoot, s.Digest, s.HeadTimestamp, s.AccountCount)
         {
             Closing = s.Closing,
+            Timeline = s.Signers.TimelineOf(s.TreeSize),
             Now = clock.Time,
             AheadOfClock = clock.Ahead,
         }));
@@ -73,6 +74,8 @@ public sealed partial class Shard
 
     /// <summary>The checkpoint of the newest block.</summary>
     internal ValueTask<string> CheckpointAsync(CancellationToken cancellationToken) => _reads.CheckpointAsync(cancellationToken);
+
+    bool ILeadership.IsCopy => IsCopy;
 
     void ILeadership.ThrowIfUnavailable() => ThrowIfUnavailable();
 

@@ -11,6 +11,9 @@ public sealed partial class Shard
     /// <summary>True if the store has got a key that the chain does not name yet.</summary>
     private bool IsSignerDue => !_chain.State.Signers.HasNamed(_ports.Signer.Keys.Current.PublicKey);
 
+    /// <summary>True if the store was set back, and the chain has not begun the new timeline yet.</summary>
+    private bool IsTimelineDue => _chain.State.Signers.IsNewTimeline(_identity.Origin);
+
     /// <summary>Checks that this process can sign the next block.</summary>
     /// <exception cref="CorruptRecordException">It does not have the key that the chain names.</exception>
     private void RequireSigner()
@@ -24,15 +27,20 @@ public sealed partial class Shard
         }
     }
 
-    /// <summary>Names the store's new key in the chain. The entry gets its own block, the first that the new key signs.</summary>
+    /// <summary>Names the store's new key or timeline in the chain. The entry gets its own block, the first that is signed anew.</summary>
     private async ValueTask ChangeSignerAsync(CancellationToken cancellationToken)
     {
         var (keys, signers) = (_ports.Signer.Keys, _chain.State.Signers);
-        var (before, next) = (signers.Newest!, keys.Current.PublicKey);
+        var before = signers.Newest!;
+        var signer = keys.Find(before.Key)?.Signer;
+
+        // A timeline begins with the present key, and a new key follows in it. The note would make a new key trusted under the old origin,
+        // where it may have signed lost blocks.
+        var next = IsTimelineDue && signer is not null ? before.Key : keys.Current.PublicKey;
         var draft = _chain.State.Draft(Now(), _proposer.Self.Value);
 
         // A copy of a store has its own origin. Its key is not signed, so that trust in the original does not extend to the copy.
-        var signature = before.Origin == _identity.Origin && keys.Find(before.Key)?.Signer is { } signer
+        var signature = (before.Origin == _identity.Origin || IsTimelineDue) && signer is not null
             ? await signer.SignAsync(Encoding.UTF8.GetBytes(signers.ChangeTo(next, draft.FirstIndex).ToText()), cancellationToken)
             : default;
         draft.ChangeSigner(_identity.Origin, next, signature);

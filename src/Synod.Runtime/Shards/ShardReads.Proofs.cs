@@ -25,7 +25,10 @@ internal sealed partial class ShardReads
     public async ValueTask<string> ReceiptAsync(ulong entry, CancellationToken cancellationToken)
     {
         var block = await _blocks.OfEntryAsync(entry, cancellationToken);
-        var signed = Signed(await SignedFromAsync(block.Row, cancellationToken));
+
+        // All parts of a file must have one origin, so entries of earlier timelines are proved in the present one.
+        var isEarlier = _chain.Read(s => s.Signers.TimelineOf(entry + 1) != s.Signers.Newest!.Timeline);
+        var signed = Signed(await (isEarlier ? NewestRowAsync(cancellationToken) : SignedFromAsync(block.Row, cancellationToken)));
         var size = EndOf(signed);
         var path = InclusionProof.Build(entry, size, await TilesAsync(InclusionProof.TilesFor(entry, size), cancellationToken));
         return new Receipt(block.BytesOf(entry), entry, path, SignedNote.Parse(signed.Checkpoint)).ToString();
@@ -76,8 +79,10 @@ internal sealed partial class ShardReads
     /// <summary>
     /// Returns the block if it has a checkpoint. A block whose key is gone has none, and the newest block is used instead.
     /// </summary>
-    private async ValueTask<BlockRow> SignedFromAsync(BlockRow row, CancellationToken cancellationToken) => row.Checkpoint.Length > 0
-        ? row
-        : await _chain.Index.BlockAsync(Key, _chain.Read(s => s.Height), cancellationToken)
+    private ValueTask<BlockRow> SignedFromAsync(BlockRow row, CancellationToken cancellationToken) =>
+        row.Checkpoint.Length > 0 ? new(row) : NewestRowAsync(cancellationToken);
+
+    private async ValueTask<BlockRow> NewestRowAsync(CancellationToken cancellationToken) =>
+        await _chain.Index.BlockAsync(Key, _chain.Read(s => s.Height), cancellationToken)
             ?? throw new CorruptRecordException($"The index of {Key} lacks its newest block.");
 }

@@ -101,6 +101,9 @@ internal sealed partial class ShardReads(
 /// <summary>The interface between readers and a shard's leader: whether the shard answers, and whether its state is current.</summary>
 internal interface ILeadership
 {
+    /// <summary>True for a follower's copy, which may be behind.</summary>
+    bool IsCopy { get; }
+
     /// <summary>Throws unless the shard answers.</summary>
     /// <exception cref="UnavailableException">The shard does not answer.</exception>
     void ThrowIfUnavailable();

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using Synod.Consensus;
 using Synod.Ledger;
+using Synod.Proofs;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Storage.Machines;
@@ -15,6 +16,12 @@ public sealed record MachineLocation(MachineList Machines, IPEndPoint Own, strin
 {
     /// <summary>The prefix of the shards' origins; null to keep the store's. A new store then derives it from its id.</summary>
     public string? Origin { get; init; }
+
+    /// <summary>For a restore, the <see cref="MachineDescription.Timeline"/>.</summary>
+    public string? Timeline { get; init; }
+
+    /// <summary>For a restore, the format that the backup's entries need.</summary>
+    public int Format { get; init; }
 
     /// <summary>Returns the signer for a key at a remote address; null if this host does not support remote keys.</summary>
     public Func<Uri, RemoteSigning>? Connect { get; init; }
@@ -60,7 +67,8 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
     public string Id => Description.Store!;
 
     /// <summary>The prefix of the shards' origins.</summary>
-    public string Origin => Description.Origin ?? StoreOptions.DefaultOrigin(Id);
+    public string Origin => Timeline.FromId(Description.Timeline == MachineDescription.NewTimeline ? Id[..8] : Description.Timeline)
+        .PrefixOf(Description.Origin ?? StoreOptions.DefaultOrigin(Id));
 
     /// <summary>The full path of this machine's directory.</summary>
     public string Root => _directory.Root;
@@ -180,7 +188,8 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
         ArgumentNullException.ThrowIfNull(location);
         var wanted = new MachineDescription
         {
-            Format = StoreFormats.WithAcceptorPlans,
+            Format = Math.Max(location.Format, location.Timeline is null ? FirstFormat : StoreFormats.WithTimelines),
+            Timeline = location.Timeline,
             Machines = location.Machines.Addresses,
             Id = RandomNumberGenerator.GetHexString(32, lowercase: true),
             Key = Path.GetFullPath(location.Key),

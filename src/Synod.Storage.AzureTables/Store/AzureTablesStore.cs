@@ -57,6 +57,11 @@ public sealed record AzureTablesStore(
     public MendingPorts Mending(ICheckNotes notes) =>
         MendingPorts.Of(Sets, notes, new CryptographicEntropy(), TimeProvider.System) with { ChecksRecords = false };
 
+    /// <summary>Saves the timeline of a store that no process has served yet.</summary>
+    /// <exception cref="StoreException">It may or may not have been saved.</exception>
+    public ValueTask EnterAsync(Proofs.Timeline timeline, CancellationToken cancellationToken) =>
+        ((TableAcceptors)Sets).EnterAsync(timeline, cancellationToken);
+
     /// <summary>Opens a store, or creates one where there is none.</summary>
     /// <param name="connections">One connection for all acceptors, or one for each (<see cref="TableServices"/>).</param>
     /// <param name="acceptors">1, 3, 5 or 7; null to keep the store's number. A new store then gets one for each connection.</param>

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Azure.Data.Tables;
 using Synod.Ledger;
+using Synod.Proofs;
 
 namespace Synod.Storage.AzureTables;
 
@@ -32,6 +33,9 @@ internal sealed record StoreRow(
     /// </summary>
     public AcceptorPlan? Plan { get; init; }
 
+    /// <summary>The store's timeline.</summary>
+    public Timeline Timeline { get; init; }
+
     /// <summary><see cref="Plan"/>, or the one that the store began with.</summary>
     public AcceptorPlan PlanOrFirst => Plan ?? AcceptorPlan.First(Acceptors);
 
@@ -57,6 +61,7 @@ internal sealed record StoreRow(
         ["Acceptor"] = (long)Acceptor,
         ["Acceptors"] = (long)Acceptors,
         ["Origin"] = Origin,
+        ["Timeline"] = Timeline.Id,
         ["ServiceId"] = ServiceId,
         ["CreatedAt"] = CreatedAt,
         ["SigningKey"] = SigningKey,
@@ -94,6 +99,8 @@ internal sealed record StoreRow(
                 + "use the version of Synod that wrote it, or a later one");
         }
 
+        var timeline = entity.ContainsKey("Timeline") ? Get<string>("Timeline") : null;
+
         // Before the service id could be chosen, rows did not have it.
         var row = new StoreRow(
             Get<string>("StoreId"), (int)Get<long>("Acceptor"), (int)Get<long>("Acceptors"), Get<string>("Origin"),
@@ -101,9 +108,10 @@ internal sealed record StoreRow(
             Get<string>("SigningKey"), Get<long>("Complete") != 0, format, entity.ETag.ToString())
         {
             Plan = entity.ContainsKey("Plan") ? PlanOf(Get<string>("Plan")) : null,
+            Timeline = Timeline.FromId(timeline),
         };
         return row.StoreId.Length == 32 && StoreOptions.IsSetSize(row.Acceptors) && StoreOptions.IsOrigin(row.Origin)
-            && ServiceIds.IsOne(row.ServiceId)
+            && ServiceIds.IsOne(row.ServiceId) && StoreOptions.IsTimeline(timeline)
             ? row
             : throw new FormatException("its properties make no sense");
 

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Synod.Ledger;
+using Synod.Proofs;
 
 namespace Synod.Storage.AzureTables;
 
@@ -39,7 +41,8 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
         }
 
         return new AzureTablesStore(
-            home.ToString(), row.StoreId, row.Origin, row.ServiceId, [.. places.Select(sets.Find)], home.Checkpoints())
+            home.ToString(), row.StoreId, row.Timeline.PrefixOf(row.Origin), row.ServiceId, [.. places.Select(sets.Find)],
+            home.Checkpoints())
         {
             Sets = sets,
             Home = home.Connection,
@@ -60,13 +63,13 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
     public override string AdviceOn(AcceptorPlace retired) =>
         $"Unless its account is the store's home or has another acceptor, delete the account, and type {ForgetCommand(retired.Number)}.";
 
-    public async ValueTask RaiseAsync(int format, CancellationToken cancellationToken)
-    {
-        await _home.ChangeRowAsync(_row.Acceptor, Raised, cancellationToken);
-        await ChangeCopiesAsync(Plan, Raised, cancellationToken);
+    public ValueTask RaiseAsync(int format, CancellationToken cancellationToken) =>
+        ChangeRowsAsync(row => row.Format < format ? row with { Format = format } : null, cancellationToken);
 
-        StoreRow? Raised(StoreRow row) => row.Format < format ? row with { Format = format } : null;
-    }
+    /// <inheritdoc cref="AzureTablesStore.EnterAsync"/>
+    public ValueTask EnterAsync(Timeline timeline, CancellationToken cancellationToken) => ChangeRowsAsync(
+        row => timeline.IsFirst ? null : row with { Timeline = timeline, Format = Math.Max(row.Format, StoreFormats.WithTimelines) },
+        cancellationToken);
 
     protected override async ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken)
     {
@@ -158,6 +161,12 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
                 $"'{tables}' has lost its table of votes, and acceptor {lost.Number} would come back empty in a new one. "
                 + "Name another account with --at.");
         }
+    }
+
+    private async ValueTask ChangeRowsAsync(Func<StoreRow, StoreRow?> change, CancellationToken cancellationToken)
+    {
+        await _home.ChangeRowAsync(_row.Acceptor, change, cancellationToken);
+        await ChangeCopiesAsync(Plan, change, cancellationToken);
     }
 
     private async Task ChangeCopiesAsync(AcceptorPlan plan, Func<StoreRow, StoreRow?> change, CancellationToken cancellationToken)

@@ -27,7 +27,9 @@ internal static class FirstMachine
         return wanted with
         {
             Store = server.StoreId,
+            Format = Math.Max(wanted.Format, server.Format),
             Origin = server.Origin,
+            Timeline = server.Timeline,
             Place = number,
             HasAcceptor = true,
             Founders = [wanted.Id],
@@ -49,8 +51,7 @@ internal static class FirstMachine
                 ? $"{single}, and a machine has one acceptor, in its own directory. First change that with 'synod acceptors'."
             : server.PlanOrFirst().Retired.Where(place => place.At.Length > 0).Select(files.Acceptor).FirstOrDefault(File.Exists) is { } old
                 ? $"{single}, and no erasure on machines would reach its retired acceptor '{old}'. Delete that first."
-            : Directory.EnumerateFiles(files.Root, "*.lock").Any(path => path != files.Lock && DirectoryLock.IsHeld(path))
-                ? $"{single} that runs. Stop it first."
+            : files.IsServed() ? $"{single} that runs. Stop it first."
             : Directory.EnumerateFiles(files.Root).Any(MemberFiles.IsKey) ? $"{single}, and a member of a consortium stays one."
             : !File.Exists(wanted.Key) || !KnowsKey(wanted.Key, server)
                 ? $"{single}, whose signing key '{wanted.Key}' is not. Leave --key out."

@@ -47,6 +47,8 @@ public sealed class FollowerDirectory : IFollowerNotes, IAsyncDisposable
 
     private string Folder => Path.Combine(Store.Root, FolderName);
 
+    private string SourcesFile => Path.Combine(Folder, "sources");
+
     private string EvidenceFolder => Path.Combine(Store.Root, "evidence");
 
     /// <summary>True if a directory is a follower's.</summary>
@@ -86,14 +88,25 @@ public sealed class FollowerDirectory : IFollowerNotes, IAsyncDisposable
             Warnings = Store.Warnings,
         };
 
+    /// <summary>Saves the addresses of the sources, which a promotion asks whether they still serve.</summary>
+    /// <exception cref="StoreException">The directory cannot be written.</exception>
+    public ValueTask KeepSourcesAsync(IEnumerable<string> addresses) =>
+        NoteFile.WriteAsync(SourcesFile, string.Concat(addresses.Select(address => address + "\n")), makesFolder: true);
+
+    /// <summary>The sources of the follower's last start.</summary>
+    /// <exception cref="IOException">They cannot be read.</exception>
+    public IReadOnlyList<string> ReadSources() => File.Exists(SourcesFile) ? File.ReadAllLines(SourcesFile) : [];
+
     /// <summary>Makes this a server's directory, whose checkpoints go on under the original's name.</summary>
-    /// <param name="origin">The original's prefix of origins.</param>
+    /// <param name="origin">The original's prefix of origins, without a timeline.</param>
+    /// <param name="timeline">The timeline in which it goes on.</param>
     /// <exception cref="IOException">The directory cannot be written. It is still a follower's.</exception>
-    public void Promote(string origin)
+    public void Promote(string origin, Timeline timeline)
     {
         var files = StoreFiles.In(Store.Root);
         using var held = DirectoryLock.Take(files.Lock);
-        (StoreManifest.Read(files.Manifest)! with { Origin = origin }).Write(files.Manifest);
+        (StoreManifest.Read(files.Manifest)! with { Origin = origin }).In(timeline).Write(files.Manifest);
+        File.Delete(files.Creation);
         Directory.Delete(Folder, recursive: true);
         DurableFile.SyncDirectory(Store.Root);
     }

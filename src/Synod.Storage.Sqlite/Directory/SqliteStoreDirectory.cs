@@ -1,4 +1,5 @@
 using Synod.Hosting;
+using Synod.Proofs;
 
 namespace Synod.Storage.Sqlite;
 
@@ -32,7 +33,7 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
         Format = new ManifestFormat(files);
         Processes = new DirectoryProcesses(files);
         StoreId = manifest.StoreId;
-        Origin = manifest.Origin;
+        Origin = manifest.PresentOrigin();
         CreatedAt = manifest.CreatedAt;
         Sets = acceptors;
         Index = index;
@@ -155,12 +156,36 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
         return OpenOrCreate(path, acceptors, origin, clock);
     }
 
+    /// <summary>Lets a stopped server's directory go on in place of the original that it was copied from.</summary>
+    /// <param name="path">The directory.</param>
+    /// <param name="timeline">The timeline of its next start; <see cref="Timeline.First"/> to stay in the present one.</param>
+    /// <exception cref="StoreDirectoryException">It is no single server's directory, or a process serves it.</exception>
+    /// <exception cref="IOException">It cannot be written.</exception>
+    public static void Promote(string path, Timeline timeline)
+    {
+        var files = StoreFiles.In(path);
+        Enter(files, timeline);
+        File.Delete(files.Creation);
+    }
+
+    /// <summary>Saves the timeline of a store that no process has served yet. It counts from the next opening on.</summary>
+    /// <exception cref="IOException">The directory cannot be written.</exception>
+    public void Enter(Timeline timeline) => Enter(StoreFiles.In(Root), timeline);
+
     /// <summary>Waits for running operations, then closes all files.</summary>
     public async ValueTask DisposeAsync()
     {
         await Sets.DisposeAsync();
         await Index.DisposeAsync();
         Signer.Dispose();
+    }
+
+    private static void Enter(StoreFiles files, Timeline timeline)
+    {
+        using var held = DirectoryLock.Take(files.Lock);
+        var manifest = StoreManifest.Require(files);
+        StoreDirectoryException.ThrowIf(files.IsServed() ? $"A process serves '{files.Root}'. Stop it first." : null);
+        manifest.In(timeline).Write(files.Manifest);
     }
 }
 

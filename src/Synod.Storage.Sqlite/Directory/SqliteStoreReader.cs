@@ -18,7 +18,7 @@ public sealed class SqliteStoreReader : IAsyncDisposable
     {
         Root = root;
         StoreId = manifest.StoreId;
-        Origin = manifest.Origin;
+        Origin = manifest.PresentOrigin();
         _acceptors = acceptors;
         Acceptors = acceptors.Base;
         Set = new AcceptorSetId(acceptors.Store, acceptors.Plan.Set);

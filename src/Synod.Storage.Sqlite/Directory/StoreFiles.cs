@@ -67,6 +67,9 @@ internal sealed record StoreFiles(string Root)
         return Directory.EnumerateFileSystemEntries(Root)
             .FirstOrDefault(entry => !known.Contains(entry) && entry != allowed && !MemberFiles.IsKey(entry));
     }
+
+    /// <summary>True if a process serves the directory.</summary>
+    public bool IsServed() => Directory.EnumerateFiles(Root, "*.lock").Any(path => path != Lock && DirectoryLock.IsHeld(path));
 }
 
 /// <summary>

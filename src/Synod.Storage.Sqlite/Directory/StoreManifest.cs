@@ -41,8 +41,19 @@ internal sealed record StoreManifest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AcceptorPlan? Plan { get; init; }
 
-    private bool IsPlausible =>
-        IsId(StoreId) && StoreOptions.IsSetSize(Acceptors) && StoreOptions.IsOrigin(Origin) && Plan?.IsPlausible != false;
+    /// <summary>The id of the store's timeline; null if it was never set back.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Timeline { get; init; }
+
+    private bool IsPlausible => IsId(StoreId) && StoreOptions.IsSetSize(Acceptors) && StoreOptions.IsOrigin(Origin)
+        && StoreOptions.IsTimeline(Timeline) && Plan?.IsPlausible != false;
+
+    /// <summary>The prefix of the shards' origins in the store's timeline.</summary>
+    public string PresentOrigin() => Proofs.Timeline.FromId(Timeline).PrefixOf(Origin);
+
+    /// <summary>The manifest in a timeline. Its format is raised, since an older program would go on under the old origin.</summary>
+    public StoreManifest In(Proofs.Timeline timeline) =>
+        timeline.IsFirst ? this : this with { Timeline = timeline.Id, Format = Math.Max(Format, StoreFormats.WithTimelines) };
 
     /// <summary><see cref="Plan"/>, or the one that the store began with.</summary>
     public AcceptorPlan PlanOrFirst() => Plan ?? AcceptorPlan.First(Acceptors);
@@ -73,6 +84,7 @@ internal sealed record StoreManifest
     private static bool MakesSense(MachineDescription machine) =>
         IsId(machine.Id) && (machine.Store is null || IsId(machine.Store))
         && StoreOptions.Fault(machine.Machines.Count, machine.Origin) is null
+        && (machine.Timeline == MachineDescription.NewTimeline || StoreOptions.IsTimeline(machine.Timeline))
         && machine.Place >= (machine.HasAcceptor ? 1 : 0) && machine.Plan?.IsPlausible != false;
 
     private static T? Read<T>(string path, Func<string, bool, T?> parse)

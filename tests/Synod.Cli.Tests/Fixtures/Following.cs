@@ -21,6 +21,14 @@ internal static class Following
         CliRun.Split(line),
         environment: new Dictionary<string, string> { ["SYNOD_SERVER"] = url, ["SYNOD_LEDGER"] = "bank", ["SYNOD_API_KEY"] = key });
 
+    /// <summary>Runs a command line that must end with a message. A server that starts instead is stopped.</summary>
+    public static async Task AssertRefusedAsync(string line, string message, ExitCode code = ExitCode.Usage)
+    {
+        var run = await CliRun.Of(CliRun.Split(line), until: "Listening on");
+        Assert.Contains(message, run.Error, StringComparison.Ordinal);
+        Assert.Equal(code, run.Code);
+    }
+
     /// <summary>Makes the ledger "bank" with the accounts a0 to a7, and writes the service's keys to a file.</summary>
     public static async Task OpenBankAsync(string url, int shards, string trust)
     {
@@ -44,6 +52,15 @@ internal static class Following
     }
 
     public static Task<HttpResponseMessage> GetAsync(string url) => Http.GetAsync(url);
+
+    /// <summary>The JSON of an answer that must have a status.</summary>
+    public static async Task<JsonElement> JsonAsync(string url, HttpStatusCode status = HttpStatusCode.OK)
+    {
+        using var answer = await GetAsync(url);
+        var text = await answer.Content.ReadAsStringAsync();
+        Assert.True(answer.StatusCode == status, $"{url}\n{answer.StatusCode} {text}");
+        return JsonDocument.Parse(text).RootElement;
+    }
 
     /// <summary>Waits until a follower has all blocks of a source to which nothing is written any more.</summary>
     public static Task CaughtUpAsync(string follower, string source, string key = "") => Eventually.TrueAsync(async () =>
@@ -87,7 +104,7 @@ internal static class Following
     public static async Task ForkAsync(string data, string fork)
     {
         await RunAsync("", $"backup --data {data} -o {fork}.backup");
-        await RunAsync("", $"restore {fork}.backup --replace --key {Path.Combine(data, "signing.key")} --data {fork}");
+        await RunAsync("", $"restore {fork}.backup --replace --nothing-lost --key {Path.Combine(data, "signing.key")} --data {fork}");
     }
 
     private static async Task<(string Shard, ulong Height)[]> HeightsAsync(string url, string key) =>

@@ -63,9 +63,11 @@ internal sealed class RunningServer : IAsyncDisposable
         }
     }
 
+    public Task RunUntilStoppedAsync() => _server.RunUntilStoppedAsync(CancellationToken.None);
+
     public Task StopAsync() => _server.StopAsync();
 
-    private static async Task<RunningServer> StartAsync(ServerOptions options) =>
+    public static async Task<RunningServer> StartAsync(ServerOptions options) =>
         new(await SynodServer.StartAsync(options, TextWriter.Null, CancellationToken.None), options.Data ?? "");
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();

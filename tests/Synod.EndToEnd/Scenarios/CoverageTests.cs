@@ -11,15 +11,15 @@ public sealed class CoverageTests
     [Fact]
     public async Task Scenarios_use_all_that_the_OpenAPI_document_offers()
     {
-        var server = new RecordedServer();
-        await PlayAllAsync(server);
+        RecordedServer[] servers = [new(), new() { IsSetBack = true }];
+        await Task.WhenAll(servers.Select(PlayAllAsync));
         var document = (await Server.Document).Json;
 
         var unused =
             from route in document.GetProperty("paths").EnumerateObject()
             let pattern = new Regex("^" + Regex.Replace(route.Name.Replace("{tile}", ".+"), @"\{\w+\}", "[^/]+") + "$")
             from operation in route.Value.EnumerateObject()
-            let used = server.Answers
+            let used = servers.SelectMany(server => server.Answers)
                 .Where(answer => answer.Status != 400 && pattern.IsMatch(answer.Request.Path.Split('?')[0])
                     && operation.Name.Equals(answer.Request.Method, StringComparison.OrdinalIgnoreCase))
                 .SelectMany(UsedBy)

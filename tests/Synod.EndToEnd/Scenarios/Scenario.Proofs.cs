@@ -139,10 +139,14 @@ public partial class Scenario
         Assert.InRange(page.Count, int.Parse(paid["height"], null), 99);
         Assert.Empty(BlockPage.Decode((await bank.GetAsync(shard + "/blocks?from=100&wait=0").Is(200)).Bytes));
 
-        var size = Checkpoint.Parse(SignedNote.Parse(await bank.TextAsync(shard + "/log/checkpoint")).Text).TreeSize;
-        var hashes = (await bank.GetAsync($"{shard}/log/tile/0/000.p/{size}").Is(200)).Bytes.Chunk(32).Select(Convert.ToHexStringLower);
+        var timeline = Timeline.Of(Checkpoint.Parse(SignedNote.Parse(await bank.TextAsync(shard + "/checkpoint")).Text).Origin);
+        var log = timeline.IsFirst ? shard + "/log" : $"{shard}/timelines/{timeline.Id}/log";
+        await bank.GetAsync(shard + "/timelines/00000001/log/checkpoint").Refuses("410 history-lost");
+        await bank.GetAsync(shard + "/timelines/first/log/checkpoint").IsMalformed("path.timeline");
+        var size = Checkpoint.Parse(SignedNote.Parse(await bank.TextAsync(log + "/checkpoint")).Text).TreeSize;
+        var hashes = (await bank.GetAsync($"{log}/tile/0/000.p/{size}").Is(200)).Bytes.Chunk(32).Select(Convert.ToHexStringLower);
         Assert.Subset(hashes.ToHashSet(), block.At("entries.*.leafHash").ToHashSet());
-        await bank.GetAsync($"{shard}/log/tile/entries/000.p/{size}").Is(200);
+        await bank.GetAsync($"{log}/tile/entries/000.p/{size}").Is(200);
         await bank.GetAsync(shard + "/blocks/999").Refuses("404 block-not-found");
         await bank.GetAsync("shards/9/checkpoint").Refuses("404 shard-not-found");
     });

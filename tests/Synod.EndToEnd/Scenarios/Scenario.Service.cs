@@ -21,7 +21,8 @@ public partial class Scenario
     [ContractFact]
     public Task The_service_reports_on_itself() => RunAsync(Feature.Status, async bank =>
     {
-        Assert.Empty(await bank.TextAsync("/health/key-changes"));
+        var origin = (await bank.GetAsync("/health/timeline").Is(200))["origin"];
+        Assert.Equal(origin.Contains("/timeline-", StringComparison.Ordinal), (await bank.TextAsync("/health/key-changes")).Length > 0);
         Assert.Equal(bank.Shards, (await bank.GetAsync("/v1/status").Is(200)).At("shards.*.ledger").Count(name => name == bank.Name));
         Assert.Matches("^(key|anyone)$", (await bank.GetAsync("/v1/caller").Is(200))["kind"]);
         await bank.GetAsync("/.well-known/oauth-protected-resource").Refuses("404 not-found");

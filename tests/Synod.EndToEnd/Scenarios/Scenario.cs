@@ -43,6 +43,9 @@ public sealed class OnFourShards(FourShards setting) : Scenario(setting), IClass
 [Trait("Tier", "Thorough")]
 public sealed class AmongHundredsOfLedgers(ManyLedgers setting) : Scenario(setting), IClassFixture<ManyLedgers>;
 
+[Trait("Tier", "Thorough")]
+public sealed class AfterASetback(SetBack setting) : Scenario(setting), IClassFixture<SetBack>;
+
 public sealed class InAnApplication(Application setting) : Scenario(setting), IClassFixture<Application>;
 
 public sealed class OnAMachineThatDoesNotLead(Machines setting) : Scenario(setting), IClassFixture<Machines>;

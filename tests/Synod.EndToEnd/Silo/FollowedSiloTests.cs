@@ -19,16 +19,58 @@ public sealed class FollowedSiloTests
         await CopyAsync(scratch, silo.Url, url);
         Assert.Equal(0, await silo.StopAsync());
 
-        await RunAsync($"promote --data {scratch["copy"]} --key {key}");
+        await RunAsync($"promote --after-loss --data {scratch["copy"]} --key {key}");
         await using var promoted = await ServerProcess.StartAsync(scratch["copy"], "--urls", url);
 
-        // The silo asks once and waits 3 s. A server's first answer may take longer, since its code is compiled then.
+        // The silo waits 3 s for an answer. A server's first answer may take longer, since its code is compiled then.
         using var http = new HttpClient { BaseAddress = new Uri(url) };
         await http.GetStringAsync("/health/key-changes");
         await using var again = await silo.StartAgainAsync();
 
         Assert.Equal(1, await again.EndAsync().WaitAsync(Timeout));
         Assert.Contains($"The follower {url} was promoted", again.Output, StringComparison.Ordinal);
+
+        // The way out that the message names.
+        await using var other = await AzuriteServer.StartAsync();
+        await RunAsync($"backup --store {azurite.ConnectionString} -o {scratch["backup"]}");
+        await RunAsync($"restore {scratch["backup"]} --replace --after-loss --force --store {other.ConnectionString} --key {key}");
+        await using var restored = await SiloProcess.StartAsync(other.ConnectionString, key);
+        await RunAsync($"account open bob --asset EUR/2 --ledger followed --server {restored.Url}");
+        Assert.Equal(
+            1, (await RunAsync($"ledger show followed --json --server {restored.Url}")).Json.GetProperty("timelines").GetArrayLength());
+    }
+
+    [FactIf(Has.Linux)]
+    public async Task Machines_that_come_back_beside_their_promoted_follower_acknowledge_nothing()
+    {
+        using var scratch = new Scratch();
+        await using var machines = new ThreeMachines(scratch);
+        var url = "http://127.0.0.1:" + Ports.Free();
+        int[] all = [1, 2, 3];
+        await (await ServerProcess.StartAsync(scratch.Data)).DisposeAsync();
+        await RunAsync($"backup --data {scratch.Data} -o {scratch["backup"]}");
+        File.Copy(scratch["data/signing.key"], machines.Key);
+        await Task.WhenAll(all.Select(n =>
+            RunAsync($"restore {scratch["backup"]} --replace --after-loss {string.Join(' ', machines.OptionsOf(n))}")));
+        await machines.RecoverAsync();
+        await CopyAsync(scratch, machines.UrlOf(1), url);
+        Assert.Equal(
+            1, (await RunAsync($"ledger show followed --json --server {machines.Server}")).Json.GetProperty("timelines").GetArrayLength());
+        await Task.WhenAll(all.Select(n => machines[n].KillAsync()));
+        await RunAsync($"promote --after-loss --data {scratch["copy"]} --key {machines.Key}");
+        await using var promoted = await ServerProcess.StartAsync(scratch["copy"], "--urls", url);
+        await RunAsync($"status --server {url}");
+
+        await Task.WhenAll(all.Select(n => machines.StartAsync(n, line: "")));
+
+        // The last machine may be left without a majority that confirms its suspicion.
+        await Task.WhenAll(all.Select(n => Eventually.TrueAsync(async () =>
+        {
+            var late = await CliRun.Of($"account open late{n} --asset EUR/2 --ledger followed --timeout 1 --server {machines.UrlOf(n)}");
+            Assert.NotEqual(ExitCode.Ok, late.Code);
+            return all.Count(one => machines[one].HasEnded) >= 2;
+        })));
+        Assert.Contains(all, n => machines[n].Output.Contains($"The follower {url} was promoted", StringComparison.Ordinal));
     }
 
     /// <summary>Starts a follower, makes a ledger in the source, and waits until the follower has it and the source has noted it.</summary>

@@ -122,7 +122,7 @@ public class SurrogateTests
         new AccountChanged(Noon, Account.Id, 1, 7, Overdraft.None, AccountStatus.Open, null),
         new BooksClosed(Noon, new Timestamp(5), IsSettled: true), new TimePassed(Noon),
         new OrderTaken(Noon, 2, 7, default, new byte[64]),
-        new ShardCut(1, 17, 19),
+        new ShardCut(1, 17, 19) { Timeline = new(7) }, new Timeline(7), new Setback(new(7), Noon, new([40UL])),
         new StateBalance(Account.Id), new BalanceProof("file", null), new BalanceProof(null, "No."),
         new BalanceStated(Noon, Account.Id, Account.Asset, Account.NormalSide, Account.Totals),
         new StateClosedBalance(Account.Id, Noon, new Amount(1), new Amount(2)),
@@ -313,6 +313,8 @@ public class SurrogateTests
         Assert.Equal("l", Assert.IsType<LedgerNotFoundException>(Travelled<Exception>(new LedgerNotFoundException("l"))).Name);
 
         Assert.Equal("Wait.", Assert.IsType<NotYetException>(Travelled<Exception>(new NotYetException("Wait."))).Message);
+        var lost = Travelled<Exception>(new HistoryLostException("Gone.") { After = [4] });
+        Assert.Equal([4UL], Assert.IsType<HistoryLostException>(lost).After);
 
         var failed = Travelled<CommandResult>(new CommandResult.Failed(new OutcomeUnknownException("So.")));
         Assert.IsType<OutcomeUnknownException>(Assert.IsType<CommandResult.Failed>(failed).Why);
@@ -331,7 +333,7 @@ public class SurrogateTests
             typeof(StatementPage), typeof(LedgerView), typeof(CommandResult.Failed), typeof(AccountList),
             typeof(Past), typeof(PastAccounts), typeof(ShardSums), typeof(TransactionList), typeof(EventPage), typeof(ShardEvents),
             typeof(UnavailableException), typeof(OutcomeUnknownException), typeof(LedgerNotFoundException),
-            typeof(NotYetException), typeof(MetadataErasure), typeof(JournalPage), typeof(BalanceHistory),
+            typeof(NotYetException), typeof(HistoryLostException), typeof(MetadataErasure), typeof(JournalPage), typeof(BalanceHistory),
         ];
 
         var sampled = ((IEnumerable<object[]>)Samples).Select(s => s[0].GetType()).ToHashSet();

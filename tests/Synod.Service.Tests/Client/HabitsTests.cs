@@ -110,7 +110,8 @@ public class HabitsTests
     {
         try
         {
-            await (Task)call.Invoke(client, arguments)!;
+            var result = call.Invoke(client, arguments)!;
+            await (result is IAsyncEnumerable<LedgerEvent> events ? events.GetAsyncEnumerator().MoveNextAsync().AsTask() : (Task)result);
         }
         catch (TargetInvocationException e)
         {

@@ -142,6 +142,8 @@ public class JsonTests
             {"status":"no-quorum","reason":"x","warnings":["y"],"processes":[{{Process}}],"shards":[{{Shard}}],
             "lastBackup":"{{Time}}","copies":{"surviveALoss":true,"verdict":"v"},"mending":["z"]}
             """,
+        [typeof(NotedFollower)] = $$"""{"address":"http://copy","answers":true,"newestBlock":"{{Time}}"}""",
+        [typeof(TimelineDetails)] = $$"""{"id":"7c41e0a9","began":"{{Time}}","keptEntries":[40]}""",
         [typeof(CopiesDetails)] = """{"surviveALoss":true,"verdict":"v"}""",
         [typeof(ProcessDetails)] = Process,
         [typeof(AcceptorDetails)] = Acceptor,

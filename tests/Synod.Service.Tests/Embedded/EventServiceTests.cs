@@ -133,6 +133,22 @@ public sealed class EventServiceTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_position_of_a_lost_history_is_unhealthy_and_is_not_skipped()
+    {
+        await OpenAsync("a");
+        _database.Position = new Gateway.ListCursor(Shop, "events").Write(Runtime.ShardPositions.Join([new(1, new Proofs.Timeline(7))]));
+        using var host = await StartAsync();
+
+        _time.Advance(await _time.NextAsync());
+        await _time.NextAsync();
+
+        var health = await HealthAsync(host);
+        Assert.Equal((HealthStatus.Unhealthy, 0), (health.Status, _database.Handled.Reader.Count));
+        Assert.NotNull(Assert.IsType<SynodProblemException>(health.Exception).Problem.After);
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task A_second_start_that_fails_at_its_address_leaves_the_ledgers_to_the_first()
     {
         await Assert.ThrowsAsync<IOException>(() => TestApplication.StartAsync(

@@ -21,22 +21,26 @@ public sealed class PromotionTests : IDisposable
     private string Copy => Path.Combine(_root, "copy");
 
     [Fact]
-    public async Task An_application_does_not_start_while_its_follower_shows_a_signed_change_of_its_key()
+    public async Task An_application_does_not_start_once_its_follower_has_shown_a_signed_change_of_its_key()
     {
         await using (var promoted = await StartFollowerAsync(changesKey: true))
         {
             var start = await Assert.ThrowsAsync<UnavailableException>(() => TestApplication.StartAsync(Old));
             Assert.StartsWith($"The follower {promoted.Addresses.Single()} was promoted", start.Message, StringComparison.Ordinal);
-
-            await using var services = new ServiceCollection().AddSynodLedger(Old).BuildServiceProvider();
-            var client = services.GetRequiredService<ISynodClient>();
-            var call = await Assert.ThrowsAsync<SynodProblemException>(() => client.ListLedgersAsync());
-            Assert.Equal(("fenced", start.Message), (call.Problem.Code, call.Problem.Detail));
-            Assert.Equal(start.Message, (await Assert.ThrowsAsync<ServerStartException>(() => StartServerAsync(Old))).Message);
         }
 
-        await using var unanswered = await TestApplication.StartAsync(Old);
-        Assert.Single(await unanswered.Ledger.ListLedgersAsync());
+        // The ledgers have saved the note, and need the follower no more.
+        await using (var services = new ServiceCollection().AddSynodLedger(Old).BuildServiceProvider())
+        {
+            var call = await Assert.ThrowsAsync<SynodProblemException>(
+                () => services.GetRequiredService<ISynodClient>().ListLedgersAsync());
+            Assert.Equal("fenced", call.Problem.Code);
+            Assert.Equal(call.Problem.Detail, (await Assert.ThrowsAsync<ServerStartException>(() => StartServerAsync(Old))).Message);
+        }
+
+        SqliteStoreDirectory.Promote(Old, new Proofs.Timeline(7));
+        await using var again = await TestApplication.StartAsync(Old);
+        Assert.Equal("00000007", Assert.Single((await again.Ledger.ReadLedgerAsync(LedgerName.Parse("shop"))).Timelines!).Id);
     }
 
     [Fact]
@@ -56,13 +60,13 @@ public sealed class PromotionTests : IDisposable
         var shown = new StartingLedgers();
         await using var first = new LeaderStandby(OpenOldAsync, shown, new FakeTimeProvider(), NullLogger<LeaderStandby>.Instance);
         await first.OpenAsync(default);
-        var second = await Assert.ThrowsAsync<UnavailableException>(() => TestApplication.StartAsync(Old));
+        await Assert.ThrowsAsync<UnavailableException>(() => TestApplication.StartAsync(Old));
 
         await first.ServeAsync(default);
         await first.LookAsync(default);
         await first.LookAsync(default);
 
-        Assert.Equal(second.Message, shown.Unavailable?.Message);
+        Assert.StartsWith("This store was replaced", shown.Unavailable?.Message, StringComparison.Ordinal);
     }
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
@@ -99,12 +103,16 @@ public sealed class PromotionTests : IDisposable
         }
 
         var follower = await StartServerAsync(Copy);
-        await using var source = await TestApplication.StartAsync(Old);
 
         // A start waits only 3 seconds for a follower, and a server's first request builds all its routes, which may take longer.
-        await source.Http.GetStringAsync(follower.Addresses.Single() + FollowerEndpoints.KeyChangesPath);
-        source.Http.DefaultRequestHeaders.Add(FollowerEndpoints.AddressHeader, follower.Addresses.Single());
-        await source.Http.GetByteArrayAsync("/v1/ledgers/shop/shards/0/blocks");
+        using var http = new HttpClient();
+        await http.GetStringAsync(follower.Addresses.Single() + FollowerEndpoints.KeyChangesPath);
+
+        // Without a host, which would ask the follower at once.
+        await using var store = DirectoryStore.Open(Old, null, null);
+        await using var source = store.CreateLedgers(TimeProvider.System, NullLoggerFactory.Instance);
+        await source.StartAsync(default);
+        Assert.True(await source.AskAsync(LedgerName.Parse("shop"), new NoteFollower(follower.Addresses.Single()), default));
         return follower;
     }
 }

@@ -5,6 +5,7 @@ using Synod.Ledger;
 using Synod.Runtime;
 using Synod.Server;
 using Synod.Storage.Memory;
+using Synod.Storage.Sqlite;
 
 namespace Synod.Telemetry.Tests;
 
@@ -62,7 +63,7 @@ public sealed partial class MetricNamesTests : IDisposable
 
     public void Dispose() => Directory.Delete(_data, recursive: true);
 
-    /// <summary>The metrics of a server on which something happened, with those of a silo that follows a shard, and of tokens.</summary>
+    /// <summary>The metrics of a server on which something happened, with those of a silo that stands by, a follower and tokens.</summary>
     private async Task<string> ReadMetricsAsync()
     {
         var (bank, key) = (LedgerName.Parse("bank"), new ShardKey(LedgerName.Parse("bank"), 0));
@@ -72,6 +73,9 @@ public sealed partial class MetricNamesTests : IDisposable
             NullLogger.Instance);
         await using var server = await SynodServer.StartAsync(
             new ServerOptions(_data, "http://127.0.0.1:0"), TextWriter.Null, CancellationToken.None);
+        await using var copy = await FollowerDirectory.OpenOrCreateAsync(Path.Combine(_data, "copy"), TimeProvider.System);
+        using var ofCopy = new CopyGauges(
+            new Follower(copy.PortsFor([], TimeProvider.System), [], new ShardOptions(), NullLogger.Instance));
         using var tokens = new TroubleGauge(BackgroundWork.Tokens, () => null);
         using var gauges = new ShardGauges(() => [], () => [follower], () => false);
         using var http = new HttpClient { BaseAddress = new Uri(server.Addresses.Single()) };

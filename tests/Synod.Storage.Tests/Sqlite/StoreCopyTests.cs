@@ -14,11 +14,11 @@ public sealed class StoreCopyTests : StoreDirectoryTest
             var warning = Assert.Single(await WarningsAsync(Beside("copy")));
             Assert.Contains("is a copy", warning, StringComparison.Ordinal);
             Assert.Contains("synod restore", warning, StringComparison.Ordinal);
-            Assert.Contains($"delete '{Beside("copy/synod.files")}'", warning, StringComparison.Ordinal);
+            Assert.Contains($"synod promote --data {Beside("copy")} --after-loss", warning, StringComparison.Ordinal);
             Assert.Empty(await WarningsAsync(Root));
         }
 
-        File.Delete(Beside("copy/synod.files"));
+        SqliteStoreDirectory.Promote(Beside("copy"), Proofs.Timeline.First);
         Assert.Empty(await WarningsAsync(Beside("copy")));
         Assert.Empty(await WarningsAsync(Beside("copy")));
     }

@@ -20,6 +20,35 @@ public sealed class SignerTests : IDisposable
     }
 
     [Fact]
+    public void A_key_is_repeated_only_to_begin_a_new_timeline_of_its_own_shard()
+    {
+        var shard = Opened().Next(2);
+        Assert.Throws<ArgumentException>(() => Repeat(shard, Make.Origin));
+        Assert.Throws<ArgumentException>(() => Repeat(shard, "other" + OriginIn(1)));
+        Repeat(shard, OriginIn(1));
+        Repeat(shard.Next(3), OriginIn(2));
+        shard.Next(4);
+        Assert.Throws<ArgumentException>(() => Repeat(shard, OriginIn(1)));
+        Assert.Throws<ArgumentException>(() => shard.Draft.ChangeSigner(OriginIn(1), _signers[1].PublicKey, default));
+
+        Assert.Equal([2UL, 3, ulong.MaxValue, 0], new uint[] { 0, 1, 2, 3 }.Select(id => shard.State.Signers.EndOf(new Timeline(id))));
+        Assert.Equal(StoreFormats.WithTimelines, StoreFormats.OfBlock(shard.Blocks[^1]));
+    }
+
+    [Fact]
+    public void An_audit_follows_old_keys_into_a_timeline_and_refuses_another_restore_of_the_same_backup()
+    {
+        var (first, second) = (Opened().Next(2), Opened().Next(2));
+        Repeat(first, OriginIn(1));
+        Repeat(second, OriginIn(2));
+        VerifierKey[] history = [.. TrustedKeys.Parse(second.Next(3).State.Signers.ToTrustedKeys())];
+
+        Assert.Equal(OriginIn(1), Audit(first.Next(3), Key(0)).Origin);
+        Assert.Equal(OriginIn(2), Audit(second, history).Origin);
+        Assert.Equal((2UL, 0), FaultOf(first, history));
+    }
+
+    [Fact]
     public void A_block_keeps_the_signer_of_its_time()
     {
         // A block is signed in the background, when the shard may have changed its signer already.
@@ -153,6 +182,12 @@ public sealed class SignerTests : IDisposable
         var signature = SignatureOf(next - 1, shard.State.Signers.ChangeTo(key, shard.Draft.FirstIndex));
         shard.Draft.ChangeSigner(Make.Origin, key, signature);
     }
+
+    private void Repeat(TestShard shard, string origin) => shard.Draft.ChangeSigner(
+        origin, _signers[0].PublicKey, SignatureOf(0, shard.State.Signers.ChangeTo(_signers[0].PublicKey, shard.Draft.FirstIndex)));
+
+    private static string OriginIn(uint timeline) =>
+        Make.Origin.Replace("/bank/", $"/timeline-{timeline:x8}/bank/", StringComparison.Ordinal);
 
     private VerifierKey Key(int number) => _signers[number].KeyOf(Make.Origin);
 

@@ -23,12 +23,29 @@ public class Server : Setting
     /// <summary>The OpenAPI document, which not every setting serves.</summary>
     internal static Task<Answer> Document => LazyDocument.Value;
 
+    /// <summary>True if its store begins a timeline first.</summary>
+    internal bool IsSetBack { get; init; }
+
     public override async Task InitializeAsync()
     {
         Directory.CreateDirectory(Scratch.Data);
         await LockAsync(Scratch.Data);
+        if (IsSetBack)
+        {
+            await (await SynodServer.StartAsync(new ServerOptions(Scratch.Data, AnyPort), TextWriter.Null, default)).DisposeAsync();
+            await TypeAsync("promote", "--data", Scratch.Data, "--after-loss");
+        }
+
         Url = await ServeAsync(new ServerOptions(Scratch.Data, AnyPort));
     }
+}
+
+/// <summary>A server that has begun a timeline.</summary>
+public sealed class SetBack : Server
+{
+    public SetBack() => IsSetBack = true;
+
+    internal override int Shards => 2;
 }
 
 /// <summary>A server whose ledgers have their three accounts on different shards.</summary>

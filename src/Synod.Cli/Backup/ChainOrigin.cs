@@ -1,0 +1,16 @@
+using Synod.Proofs;
+
+namespace Synod.Cli;
+
+/// <summary>The origin under which the chains of a backup or a follower go on.</summary>
+/// <param name="Prefix">The prefix that their store was created with.</param>
+/// <param name="Timeline">The timeline.</param>
+internal readonly record struct ChainOrigin(string Prefix, Timeline Timeline)
+{
+    /// <summary>The origin of the store that has made some chains.</summary>
+    /// <param name="directory">The signers of the list of ledgers.</param>
+    /// <param name="chains">Those of all chains. In a cluster, another shard may be the first to begin a timeline.</param>
+    public static ChainOrigin Of(SignerHistory directory, IEnumerable<SignerHistory> chains) => new(
+        directory.LastOrDefault(signer => signer.Timeline.IsFirst, directory[0]).Origin[..^$"/{ShardKey.Directory}".Length],
+        chains.Select(chain => chain.Newest!.Timeline).FirstOrDefault(one => directory.EndOf(one) == 0, directory.Newest!.Timeline));
+}

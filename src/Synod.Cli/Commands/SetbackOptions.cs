@@ -1,0 +1,90 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using Synod.Proofs;
+
+namespace Synod.Cli;
+
+/// <summary>The options with which a restore and a promotion say whether acknowledged blocks may be lost (docs/timelines.md).</summary>
+internal sealed class SetbackOptions
+{
+    private const string SayWhich = "Say either --after-loss or --nothing-lost.";
+
+    private readonly Option<bool> _afterLoss = new("--after-loss")
+    {
+        Description = "The original may have had later blocks. Begin a timeline, so that their receipts, event ids and cursors are "
+            + "not mistaken for those of new entries.",
+    };
+
+    private readonly Option<bool> _nothingLost = new("--nothing-lost")
+    {
+        Description = "This has every block of the original, which was stopped first, as in a planned move. Keep its origin.",
+    };
+
+    private readonly Option<bool> _force = new("--force")
+    {
+        Description = "Go on although a follower has newer blocks than the backup, or a source of the follower still serves.",
+    };
+
+    private Option<bool>[] All => [_afterLoss, _nothingLost, _force];
+
+    /// <summary>Says what a new timeline means for others, if one begins.</summary>
+    public static void Announce(CommandSession session, Timeline? begun)
+    {
+        if (begun is not null)
+        {
+            session.Output.Note(
+                "The first start begins a timeline. Its signed note ends the original as soon as that finds it at a follower's address, "
+                + "so a drill restores without --replace. Hand out the new synod signing-key history: without it, verifiers accept the "
+                + "lost receipts, and those of older versions refuse the new ones.");
+        }
+    }
+
+    public void AddTo(Command command) => Array.ForEach(All, command.Add);
+
+    /// <summary>The name of an option that is given; null for none.</summary>
+    /// <exception cref="CliException">They contradict each other.</exception>
+    public string? Given(CommandSession session) => session.Get(_afterLoss) && session.Get(_nothingLost)
+        ? throw CliException.Usage(SayWhich)
+        : Array.Find(All, session.Get)?.Name;
+
+    /// <summary>The timeline that begins; null if nothing was lost. A person who has said neither is asked.</summary>
+    /// <param name="session">The command.</param>
+    /// <param name="isRequired">False if a script may say neither, as those for older versions do. It gets a warning.</param>
+    public Timeline? Decide(CommandSession session, bool isRequired = false)
+    {
+        var isLoss = session.Get(_afterLoss) || session.Get(_nothingLost) ? session.Get(_afterLoss) : Ask(session.Host);
+        if (isLoss is null)
+        {
+            session.Output.Note(isRequired
+                ? throw CliException.Usage(SayWhich)
+                : $"Warning: {SayWhich} This goes on as if nothing was lost: if blocks were, one origin gets two histories.");
+        }
+
+        return isLoss == true ? NewTimeline() : null;
+    }
+
+    /// <summary>Ends the command because of a danger, or with <c>--force</c> only names it.</summary>
+    public void RefuseUnlessForced(CommandSession session, string danger, string advice) => session.Output.Note(session.Get(_force)
+        ? "Warning: " + danger
+        : throw new CliException(ExitCode.Refused, $"{danger} {advice} --force goes on all the same."));
+
+    // Null in a script.
+    private static bool? Ask(CliHost host)
+    {
+        if (host.In is null)
+        {
+            return null;
+        }
+
+        host.Error.Write("May the original have had later blocks? Yes is --after-loss, no is --nothing-lost. [Y/n] ");
+        return host.In.ReadLine()?.Trim().ToLowerInvariant() switch
+        {
+            "" or "y" or "yes" => true,
+            "n" or "no" => false,
+            _ => throw CliException.Usage(SayWhich),
+        };
+    }
+
+    private static Timeline NewTimeline() =>
+        Timeline.FromId(RandomNumberGenerator.GetHexString(8, lowercase: true)) is { IsFirst: false } drawn ? drawn : NewTimeline();
+}

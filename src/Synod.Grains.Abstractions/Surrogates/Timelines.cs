@@ -1,0 +1,38 @@
+using Synod.Proofs;
+
+namespace Synod.Grains.Surrogates;
+
+[GenerateSerializer, Immutable, Alias("synod.Timeline")]
+internal record struct TimelineSurrogate(uint Value);
+
+[GenerateSerializer, Immutable, Alias("synod.Setback")]
+internal record struct SetbackSurrogate(Timeline Timeline, Timestamp Began, ulong[] KeptEntries);
+
+[GenerateSerializer, Immutable, Alias("synod.HistoryLost")]
+internal record struct HistoryLostSurrogate(string Message, ulong[]? After);
+
+[RegisterConverter]
+internal sealed class TimelineConverter : IConverter<Timeline, TimelineSurrogate>
+{
+    public Timeline ConvertFromSurrogate(in TimelineSurrogate surrogate) => new(surrogate.Value);
+
+    public TimelineSurrogate ConvertToSurrogate(in Timeline value) => new(value.Value);
+}
+
+[RegisterConverter]
+internal sealed class SetbackConverter : IConverter<Setback, SetbackSurrogate>
+{
+    public Setback ConvertFromSurrogate(in SetbackSurrogate surrogate) =>
+        new(surrogate.Timeline, surrogate.Began, new(surrogate.KeptEntries));
+
+    public SetbackSurrogate ConvertToSurrogate(in Setback value) => new(value.Timeline, value.Began, [.. value.KeptEntries]);
+}
+
+[RegisterConverter]
+internal sealed class HistoryLostConverter : IConverter<HistoryLostException, HistoryLostSurrogate>
+{
+    public HistoryLostException ConvertFromSurrogate(in HistoryLostSurrogate surrogate) =>
+        new(surrogate.Message) { After = surrogate.After };
+
+    public HistoryLostSurrogate ConvertToSurrogate(in HistoryLostException value) => new(value.Message, value.After?.ToArray());
+}

@@ -1,0 +1,24 @@
+using System.Diagnostics.Metrics;
+
+namespace Synod.Runtime;
+
+/// <summary>The gauges of a follower, under the name <see cref="ShardTracing.Name"/>.</summary>
+public sealed class CopyGauges : IDisposable
+{
+    private readonly Meter _meter = new(ShardTracing.Name);
+
+    /// <summary>Reports on a follower until it is disposed of.</summary>
+    public CopyGauges(Follower follower)
+    {
+        Add("synod.copy.height", "{block}", "The newest block of the copy.", chain => chain.Shard.Read(state => state.Height));
+        Add("synod.copy.silence", "s", "The time since a source has answered for the shard.", chain => chain.Silence.TotalSeconds);
+        _meter.CreateObservableGauge(
+            "synod.copy.evidence", () => (double)follower.Evidence.Count, "{file}", "Evidence that a source has another history.");
+
+        void Add(string name, string unit, string description, Func<FollowedChain, double> read) => _meter.CreateObservableGauge(
+            name, () => follower.Chains.Select(chain => ShardGauges.Measured(read(chain), chain.Shard.Key)), unit, description);
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _meter.Dispose();
+}

@@ -1,0 +1,235 @@
+using Microsoft.Extensions.Logging;
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <summary>
+/// Finds out whether another store has taken this one's place, by asking the followers that its ledgers have noted, and then fences this
+/// process (docs/timelines.md, "Fencing").
+/// </summary>
+/// <remarks>
+/// A round reads this process's memory, and needs the other shards only to confirm a suspicion. So a silo asks before it joins. A follower
+/// is noted in every ledger, so the ledgers that a process holds stand for all.
+/// </remarks>
+/// <param name="origin">The prefix of the store's origins.</param>
+/// <param name="probe">Asks the followers.</param>
+/// <param name="led">The shards that this process leads now.</param>
+/// <param name="followed">The shards that it stands by for.</param>
+/// <param name="reachAsync">Returns the store's ledgers, as soon as this process can reach them.</param>
+/// <param name="log">Gets the warnings, and the reason for the fence.</param>
+public sealed class Succession(
+    string origin, IFollowerProbe probe, Func<IEnumerable<Shard>> led, Func<IEnumerable<ShardFollower>> followed,
+    Func<CancellationToken, Task<LedgerService>> reachAsync, ILogger log)
+{
+    /// <summary>The setting of each ledger that keeps the signed note, so that later starts are fenced without any follower.</summary>
+    public const string SettingName = "replaced";
+
+    private const string WayOut = "To go on with this store all the same, begin a timeline: 'synod promote --data DIR --after-loss' for "
+        + "the directory of a server or an application; 'synod backup' and 'synod restore --replace --after-loss' for tables and machines.";
+
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
+
+    // A new follower, a note that another process has saved, and a round that has failed do not wait for the period.
+    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
+
+    private readonly string _directory = new ShardOrigin(origin, ShardKey.Directory).ToString();
+    private readonly TaskCompletionSource _asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile string? _fence;
+    private volatile FollowerAnswer[] _followers = [];
+    private volatile string[] _warnings = [];
+
+    // The addresses in memory at the last round.
+    private string[] _noted = [];
+
+    /// <summary>Completes when a round has found the process free to take commands, or has fenced it.</summary>
+    public Task Asked => _asked.Task;
+
+    /// <summary>Why this process must not serve; null if it may.</summary>
+    public UnavailableException? Fence => _fence is { } why ? new UnavailableException(UnavailableReason.Fenced, why) : null;
+
+    /// <summary>The answers of the last round, without those of this service itself.</summary>
+    public IReadOnlyList<FollowerAnswer> Followers => _followers;
+
+    /// <summary>The dangers that the last round has found.</summary>
+    public IEnumerable<Trouble> Troubles => Trouble.Of(BackgroundWork.Fencing, _warnings.Prepend(_fence));
+
+    /// <inheritdoc cref="ILedgerService.Role"/>
+    public ServiceRole? Role => ServiceRole.Of(isFollower: false, Held.Select(chain => chain.Read(ChainSummary.Of)));
+
+    private IEnumerable<ShardChain> Held => led().Select(shard => shard.Chain).Concat(followed().Select(follower => follower.Chain));
+
+    /// <summary>Asks again and again. It ends, without an exception, when the process is fenced or stopped.</summary>
+    public async Task RunAsync(TimeProvider time, CancellationToken stop)
+    {
+        ArgumentNullException.ThrowIfNull(time);
+        long? last = Asked.IsCompleted ? time.GetTimestamp() : null;
+        try
+        {
+            while (_fence is null)
+            {
+                if (last is null || time.GetElapsedTime(last.Value) >= Period || HasNews())
+                {
+                    last = await TryAskAsync(stop) ? time.GetTimestamp() : null;
+                }
+
+                await Task.Delay(_fence is null ? Tick : TimeSpan.Zero, time, stop);
+            }
+        }
+        catch (Exception) when (stop.IsCancellationRequested)
+        {
+            // The process ends.
+        }
+    }
+
+    /// <summary>One round. A follower that does not answer counts as not promoted.</summary>
+    /// <exception cref="UnavailableException">A shard that the round needs does not answer.</exception>
+    public async Task AskAsync(CancellationToken cancellationToken)
+    {
+        var ledgers = ReadLedgers();
+        _noted = AddressesIn(ledgers.SelectMany(ledger => ledger.Settings.Values));
+        IReadOnlyList<Setting> settings = ledgers.Length > 0
+            ? [.. ledgers.SelectMany(ledger => ledger.Settings.Values)]
+            : await ReadElsewhereAsync(cancellationToken);
+        if (settings.Any(IsNoteOfThisTimeline))
+        {
+            SetFence("This store was replaced: a follower has shown a signed change of its key, which its ledgers have saved.");
+            return;
+        }
+
+        var answers = await Task.WhenAll(AddressesIn(settings).Select(address => probe.AskAsync(address, cancellationToken)));
+        if (answers.Any(answer => answer.KeyChanges is { Length: > 0 }))
+        {
+            await JudgeAsync(answers, cancellationToken);
+        }
+
+        Report(answers, ledgers);
+        _asked.TrySetResult();
+    }
+
+    private async Task<bool> TryAskAsync(CancellationToken stop)
+    {
+        try
+        {
+            await AskAsync(stop);
+            return true;
+        }
+        catch (Exception e) when (!stop.IsCancellationRequested)
+        {
+            // Without this loop nothing would fence the process, so it survives every exception.
+            Warn(["This process cannot find out now whether a follower has taken its place: " + e.Message]);
+            return false;
+        }
+    }
+
+    private async Task JudgeAsync(FollowerAnswer[] answers, CancellationToken cancellationToken)
+    {
+        var held = ChainSummary.KeyOfDirectory(Held.Select(chain => chain.Read(ChainSummary.Of)));
+        if (held is not null && answers.All(answer => FindNote(answer, held) is null))
+        {
+            return;
+        }
+
+        // The follower may have copied a change that this service has made itself, and that this process has not read yet.
+        var service = await reachAsync(cancellationToken);
+        var key = await service.ConfirmKeyAsync(cancellationToken);
+        if (answers.FirstOrDefault(answer => FindNote(answer, key) is not null) is { } successor)
+        {
+            SetFence(Explain(successor, key));
+            if (!await service.SetInEachLedgerAsync(SettingName, FindNote(successor, key)!.ToString(), cancellationToken))
+            {
+                log.LogWarning("Not every ledger has saved that this store was replaced. A start that reaches no follower may serve.");
+            }
+        }
+    }
+
+    private void SetFence(string reason)
+    {
+        _fence = $"{reason} {WayOut}";
+        log.LogError("{Reason}", _fence);
+        _asked.TrySetResult();
+    }
+
+    private string Explain(FollowerAnswer successor, VerifierKey key) => successor.Role switch
+    {
+        { IsFollower: true } role when role.Origin == origin =>
+            $"The follower {successor.Address} has a change of the signing key {key.KeyId:x8} that this store lacks: this store is older "
+            + "than the follower's copy, as after a restore. If no other service runs, stop the follower, and type there 'synod promote "
+            + "--data DIR --after-loss', with --key and the newer key, or with --lost.",
+        { IsFollower: true } role =>
+            $"The follower {successor.Address} follows {role.Origin}, which has replaced this store. Use that service.",
+        _ => $"The follower {successor.Address} was promoted, and has replaced the signing key {key.KeyId:x8} of this store. "
+            + "Use that service: whatever this one signed from now on would be refused.",
+    };
+
+    // A promoted follower finds its own address among the noted ones.
+    private void Report(FollowerAnswer[] answers, ChainSummary[] ledgers)
+    {
+        var own = answers.Any(answer => answer.Role is { IsFollower: false }) ? Role : null;
+        _followers = [.. answers.Where(one => one.Role is not { IsFollower: false } role || (role.Origin, role.Key) != (origin, own?.Key))];
+        Warn([
+            .. _followers.Where(one => one.Role is { IsFollower: false } && _fence is null).Select(one =>
+                $"The follower {one.Address} says that it is a service now, {one.Role!.Origin} with the key {one.Role.Key}. If it was "
+                + "promoted in this one's place, stop this one: both take writes."),
+            .. ledgers.Where(ledger => KnownFollower.In(ledger.Settings.Values).Count() >= KnownFollower.MostOfLedger).Take(1)
+                .Select(full => $"The ledger {full.Shard.Ledger} has noted {KnownFollower.MostOfLedger} followers, and notes a new one "
+                    + "only in place of one that was silent for a month. A follower that is not noted cannot fence this service."),
+        ]);
+    }
+
+    private void Warn(string[] warnings)
+    {
+        foreach (var warning in warnings.Except(_warnings))
+        {
+            log.LogWarning("{Warning}", warning);
+        }
+
+        _warnings = warnings;
+    }
+
+    private bool HasNews() => ReadLedgers().SelectMany(ledger => ledger.Settings.Values).ToArray() is var settings
+        && (settings.Any(IsNoteOfThisTimeline) || !AddressesIn(settings).SequenceEqual(_noted));
+
+    // The first shards, which have the settings. Those of a consortium ledger are shared with its other members.
+    private ChainSummary[] ReadLedgers() =>
+    [
+        .. Held.Select(chain => chain.Read(ChainSummary.Of))
+            .Where(chain => chain is { Shard.Number: 0, Signers.Members: null } && chain.Shard != ShardKey.Directory),
+    ];
+
+    // For a silo that holds the first shard of no ledger.
+    private async Task<IReadOnlyList<Setting>> ReadElsewhereAsync(CancellationToken cancellationToken)
+    {
+        var listed = Held.SelectMany(chain => chain.Read(LedgerInfo.ListedIn)).Where(ledger => ledger.Members is null);
+        try
+        {
+            return listed.MinBy(ledger => ledger.CreatedAt) is { } oldest
+                ? await (await reachAsync(cancellationToken)).ReadSettingsAsync(oldest, cancellationToken)
+                : [];
+        }
+        catch (UnavailableException e) when (e.Reason == UnavailableReason.Stopped)
+        {
+            // A ledger that needs an operator must not hold up the others.
+            return [];
+        }
+    }
+
+    private bool IsNoteOfThisTimeline(Setting setting) =>
+        setting.Name == SettingName && setting.Value.StartsWith(_directory + "\n", StringComparison.Ordinal);
+
+    private static string[] AddressesIn(IEnumerable<Setting> settings) =>
+        [.. KnownFollower.In(settings).Select(known => known.Follower.Address).Distinct().Order(StringComparer.Ordinal)];
+
+    // Only a change that the key itself has signed counts, so no follower can stop the service without that key.
+    private static SignedNote? FindNote(FollowerAnswer answer, VerifierKey key) => TrustedKeys.FindChange(key, answer.KeyChanges ?? "");
+}
+
+/// <summary>The present verifier key of a shard, read after leadership is confirmed.</summary>
+internal sealed record ConfirmKey : ShardQuestion<string>
+{
+    internal override async ValueTask<string> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    {
+        await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
+        var signer = shard.Read(state => state.Signers.Newest!);
+        return VerifierKey.For(signer.Origin, signer.Key).ToString();
+    }
+}
