@@ -25,6 +25,7 @@ public static class BugCatalog
         .. BookkeepingBugs.All,
         .. RuleBugs.All,
         .. CopyBugs.All,
+        .. SetbackBugs.All,
     ];
 
     /// <summary>Those that the simulator catches.</summary>

@@ -66,6 +66,12 @@ public static class Checkers
     /// <summary>At most half of the silos are demoted, and never one without a fault.</summary>
     public const string DemotesFew = "demotes few";
 
+    /// <summary>No origin has two trees, no event id two entries, and no reader a gap that it was not told of.</summary>
+    public const string OneHistory = "one history";
+
+    /// <summary>A service that reaches its promoted follower ends for good, and no other service does.</summary>
+    public const string Fences = "fences";
+
     /// <summary>The code throws no unexpected exception, and no shard stops.</summary>
     public const string NoCrash = "no crash of the code";
 
@@ -78,6 +84,6 @@ public static class Checkers
         OneValueASlot, VotesNeverGoBack, AnswersAreDurable, OneValueABallot, SlotsFollowEachOther, ChosenPrefix, PastIsFinal,
         IndexFollowsTheChain, ChainAudits,
         BooksBalance, AcknowledgedOnce, ReceiptsVerify, Linearizable, PastAddsUp, RulesHold, HoldsEndInTime, MemoryEqualsDisk,
-        Progress, FailsOver, DoesNotFlap, DemotesFew, NoCrash, Deterministic,
+        Progress, FailsOver, DoesNotFlap, DemotesFew, OneHistory, Fences, NoCrash, Deterministic,
     ];
 }

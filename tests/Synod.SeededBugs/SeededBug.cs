@@ -42,6 +42,9 @@ public sealed record SeededBug
     /// <summary>True if it is sought in the runs of a follower with two sources.</summary>
     public bool IsOfFollowers { get; init; }
 
+    /// <summary>True for the world of restores and promotions.</summary>
+    public bool IsOfSetbacks { get; init; }
+
     /// <summary>True if it is sought in the runs of a ledger whose acceptors change.</summary>
     public bool IsOfSets { get; init; }
 

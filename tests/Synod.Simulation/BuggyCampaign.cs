@@ -16,6 +16,7 @@ public static class BuggyCampaign
         {
             // Checking determinism takes two runs of a seed.
             var check = bug.IsOfMachines ? nameof(CheckerOfMachines)
+                : bug.IsOfSetbacks ? nameof(CheckerOfSetbacks)
                 : bug.IsOfFollowers ? nameof(CheckerOfFollowers)
                 : bug.IsOfFailover ? nameof(CheckerOfFailover)
                 : bug.IsOfSets ? nameof(CheckerOfSets)
@@ -48,6 +49,9 @@ public static class BuggyCampaign
     /// <summary>Runs a seed with a follower, and returns the checker that fails. Called in the bug's world.</summary>
     /// <returns>The checker; null for nothing.</returns>
     public static string? CheckerOfFollowers(ulong seed) => Simulation.Run(new RunOptions(seed) { IsOfFollowers = true }).Failure?.Checker;
+
+    /// <summary>The same for restores and promotions.</summary>
+    public static string? CheckerOfSetbacks(ulong seed) => Simulation.Run(new RunOptions(seed) { IsOfSetbacks = true }).Failure?.Checker;
 
     /// <summary>Runs a seed of the rule that demotes silos, and returns the checker that fails. Called in the bug's world.</summary>
     /// <returns>The checker; null for nothing.</returns>

@@ -16,6 +16,7 @@ var clients = new Option<int?>("--clients") { Description = "At most so many cli
 var operations = new Option<int?>("--operations") { Description = "At most so many operations a client." };
 var machines = new Option<bool>("--machines") { Description = "Three machines without a ledger: first starts, texts, lost disks." };
 var followers = new Option<bool>("--followers") { Description = "A follower of two sources, of which one is a fork of the other." };
+var setbacks = new Option<bool>("--setbacks") { Description = "Restores and promotions, with a follower and a reader of events." };
 var failover = new Option<bool>("--failover") { Description = "Three or five silos with nothing but the rule that demotes them." };
 var sets = new Option<bool>("--sets") { Description = "The acceptors change: those of a ledger, or of the three machines." };
 var members = new Option<bool>("--members") { Description = "The members of a consortium, with as many faulty as their protocol bears." };
@@ -29,7 +30,8 @@ var bug = new Option<string?>("--bug")
 
 var command = new RootCommand("Simulates whole deployments under faults, one seed a run.")
 {
-    seed, runs, minutes, threads, without, clients, operations, machines, followers, failover, sets, members, tooManyFaulty, transcript,
+    seed, runs, minutes, threads, without, clients, operations, machines, followers, setbacks,
+    failover, sets, members, tooManyFaulty, transcript,
     quiet, bug,
 };
 command.SetAction(parsed =>
@@ -53,6 +55,7 @@ command.SetAction(parsed =>
         First = new RunOptions(first)
         {
             IsOfMachines = parsed.GetValue(machines),
+            IsOfSetbacks = parsed.GetValue(setbacks),
             IsOfFollowers = parsed.GetValue(followers),
             IsOfFailover = parsed.GetValue(failover),
             ChangesSets = parsed.GetValue(sets),

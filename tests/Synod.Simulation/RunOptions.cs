@@ -10,6 +10,9 @@ public sealed record RunOptions(ulong Seed)
     /// <summary>True for a follower of two sources, of which one is a fork of the other.</summary>
     public bool IsOfFollowers { get; init; }
 
+    /// <summary>True for the world of restores and promotions.</summary>
+    public bool IsOfSetbacks { get; init; }
+
     /// <summary>True for silos that have nothing but the rule that demotes them.</summary>
     public bool IsOfFailover { get; init; }
 
@@ -30,6 +33,7 @@ public sealed record RunOptions(ulong Seed)
         "dotnet run -c Release --project tests/Synod.Simulation -- --seed ",
         Seed.ToString(System.Globalization.CultureInfo.InvariantCulture),
         IsOfMachines ? " --machines" : "",
+        IsOfSetbacks ? " --setbacks" : "",
         IsOfFollowers ? " --followers" : "",
         IsOfFailover ? " --failover" : "",
         ChangesSets ? " --sets" : "",

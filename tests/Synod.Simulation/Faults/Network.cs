@@ -77,7 +77,7 @@ public sealed class Network(World world)
     // defect too, since the simulation damages none here.
     private static bool IsAnAnswer(Exception e) =>
         e is UnavailableException or OutcomeUnknownException or LedgerNotFoundException or NotYetException or StoreException
-            or OperationCanceledException
+            or HistoryLostException or OperationCanceledException
         && !Causes(e).OfType<CorruptRecordException>().Any();
 
     private static IEnumerable<Exception> Causes(Exception e)
@@ -91,7 +91,7 @@ public sealed class Network(World world)
     // Leaves out text that differs between runs: the signature in a receipt, and an exception's stack trace (Transcript.HasStackTrace).
     private static string? Describe<T>(T result) => result switch
     {
-        string or BalanceProof { File: not null } => "a text",
+        string or FollowerAnswer or BalanceProof { File: not null } => "a text",
         LedgerCreation creation => Describe(creation.Result),
         CommandResult.Failed { Why: var why } => $"{why.GetType().Name}: {why.Message}",
         System.Collections.ICollection list => $"{list.Count} items",

@@ -66,7 +66,7 @@ internal sealed class FollowersSimulation : IDisposable
 
     public void Dispose() => _signer.Dispose();
 
-    private static FaultMix Draw(SimRandom random) => FaultMix.None with
+    internal static FaultMix Draw(SimRandom random) => FaultMix.None with
     {
         Loss = random.Chance(0.4) ? 0.05 * random.Fraction() : 0,
         LongDelay = random.Chance(0.6) ? 0.3 * random.Fraction() : 0,
@@ -248,25 +248,27 @@ internal sealed class FollowersSimulation : IDisposable
 
     private static Hash256 Hash(ReadOnlyMemory<byte> block) => Hash256.Of(block.Span);
 
-    // The conditions read whole chains, so they are not tested after every step.
-    private void Require(Func<bool> condition, string otherwise)
+    private void Require(Func<bool> condition, string otherwise) => Require(_world, condition, otherwise);
+
+    /// <summary>Runs a world until a condition holds. Conditions read whole chains, so they are not tested after every step.</summary>
+    internal static void Require(World world, Func<bool> condition, string otherwise)
     {
-        var (limit, next) = (_world.Now + LivenessLimit, TimeSpan.Zero);
-        if (_world.Failure is null && !_world.RunUntil(IsMet, limit))
+        var (limit, next) = (world.Now + LivenessLimit, TimeSpan.Zero);
+        if (world.Failure is null && !world.RunUntil(IsMet, limit))
         {
-            _world.Fail(new SimulationFailedException(Checkers.Progress, otherwise));
+            world.Fail(new SimulationFailedException(Checkers.Progress, otherwise));
         }
 
         bool IsMet()
         {
-            var isDue = _world.Now >= next;
-            next = isDue ? _world.Now + TimeSpan.FromMilliseconds(20) : next;
+            var isDue = world.Now >= next;
+            next = isDue ? world.Now + TimeSpan.FromMilliseconds(20) : next;
             return isDue && condition();
         }
     }
 
     /// <summary>The key of the follower's own store, which must sign nothing.</summary>
-    private sealed class NoKey : ICheckpointSigner
+    internal sealed class NoKey : ICheckpointSigner
     {
         public ReadOnlyMemory<byte> PublicKey { get; } = new byte[] { 1 };
 

@@ -1,4 +1,3 @@
-using System.Text;
 using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Runtime;
@@ -54,15 +53,20 @@ internal sealed class SimSource(World world, string name, int shards, ICheckpoin
     public IEnumerable<ReadOnlyMemory<byte>> BlocksOf(ShardKey shard) => BlocksIn(_disk, shard);
 
     /// <summary>Takes over the votes that another server has at this moment. From then on the two make two histories.</summary>
-    public void CopyFrom(SimSource other, IEnumerable<ShardKey> keys)
+    public void CopyFrom(SimSource other, IEnumerable<ShardKey> keys) => Copy(other._disk, _disk, keys);
+
+    /// <summary>Copies the votes of some shards to an empty disk, and returns that.</summary>
+    public static SlotDisk Copy(SlotDisk from, SlotDisk to, IEnumerable<ShardKey> keys)
     {
         foreach (var key in keys)
         {
-            for (var slot = new Slot(1); other._disk.Rows.Find(key, slot) is { } row; slot = slot.Next)
+            for (var slot = new Slot(1); from.Rows.Find(key, slot) is { } row; slot = slot.Next)
             {
-                _disk.Rows.Write(key, slot, SlotRecord.Encode(row.State), SlotVersion.None);
+                to.Rows.Write(key, slot, SlotRecord.Encode(row.State), SlotVersion.None);
             }
         }
+
+        return to;
     }
 
     /// <summary>Crashes it if it runs, and starts it after some time, without its index.</summary>
@@ -84,7 +88,7 @@ internal sealed class SimSource(World world, string name, int shards, ICheckpoin
     }
 
     /// <summary>This server as a follower's process reaches it, over the network.</summary>
-    public IBlockSource From(SimProcess follower, Network network) => new Way(this, follower, network);
+    public IBlockSource From(SimProcess follower, Network network) => new SimBlockSource(name, _ => (Process, _ledgers), follower, network);
 
     private static AccountId AccountOf(int number) => AccountId.Parse($"a{number}");
 
@@ -139,39 +143,4 @@ internal sealed class SimSource(World world, string name, int shards, ICheckpoin
 
     private static async Task SubmitAsync(EmbeddedLedgers ledgers, params Command[] commands) =>
         await ledgers.SubmitAsync(Topology.Ledger, commands, CancellationToken.None);
-
-    // Answers travel as text, which the transcript leaves out because signatures differ in every run.
-    private sealed class Way(SimSource source, SimProcess follower, Network network) : IBlockSource
-    {
-        private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
-
-        public string Name => source.Name;
-
-        public async ValueTask<ReadOnlyMemory<byte>> ReadBlocksAsync(
-            ShardKey shard, ulong from, TimeSpan wait, CancellationToken cancellationToken) => Convert.FromBase64String(await AskAsync(
-                $"{shard} from {from}", wait,
-                async ledgers => Convert.ToBase64String(
-                    (await ledgers.AskAsync(shard.Ledger, new ReadBlocks(shard.Number, from, wait), CancellationToken.None))!.Value.Span),
-                cancellationToken));
-
-        public async ValueTask<ReadOnlyMemory<byte>> ProveAsync(
-            ShardKey shard, ulong oldSize, ulong? height, CancellationToken cancellationToken) => Encoding.UTF8.GetBytes(await AskAsync(
-                $"prove {shard} since {oldSize}", TimeSpan.Zero,
-                async ledgers => (await ledgers.AskAsync(shard.Ledger, new ProveCheckpoint(shard.Number, oldSize, height), default))!,
-                cancellationToken));
-
-        private async Task<string> AskAsync(
-            string what, TimeSpan wait, Func<ILedgerService, Task<string>> ask, CancellationToken cancellationToken)
-        {
-            try
-            {
-                return await network.CallAsync(follower, Name, () => source.Process, what, _ => ask(source._ledgers!), mayRepeat: false)
-                    .WaitAsync(wait + Timeout, follower.Time, cancellationToken);
-            }
-            catch (Exception e) when (e is TimeoutException or UnavailableException or LedgerNotFoundException or NotYetException)
-            {
-                throw new SourceException(e.GetType().Name);
-            }
-        }
-    }
 }
