@@ -135,7 +135,7 @@ internal sealed record PendingRequestBody
     [Range(1, PendingTerms.MaxTimeoutSeconds), Description("Seconds of block time until it expires; without it, never.")]
     public long? Timeout { get; init; }
 
-    [Description("When it is posted by itself: RFC 3339, or a day of the ledger. Not with a timeout, and not for a refund.")]
+    [Description("When it is posted by itself: RFC 3339, or a day of the ledger. Not with a timeout.")]
     public string? PostAt { get; init; }
 }
 
@@ -179,7 +179,13 @@ internal record ReverseRequestBody
     public bool? PastOverdraft { get; init; }
 
     [Description("Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires.")]
-    public PendingRequestBody? Pending { get; init; }
+    public PendingRefundRequestBody? Pending { get; init; }
+}
+
+internal sealed record PendingRefundRequestBody
+{
+    [Range(1, PendingTerms.MaxTimeoutSeconds), Description("Seconds of block time until it expires; without it, never.")]
+    public long? Timeout { get; init; }
 }
 
 [Description("Several requests in one. Without a switch they are independent.")]

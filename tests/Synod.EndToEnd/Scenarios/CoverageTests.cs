@@ -27,10 +27,7 @@ public sealed class CoverageTests
             select $"{operation.Name} {route.Name}: {part}";
 
         // This server refuses both: it is in no consortium, whose scenarios read the members, and it has no provider of tokens.
-        // A refund shares the schema of a reservation's terms, and is malformed with a date to post at.
         AssertNone(unused.Except([
-            "post /v1/ledgers/{ledger}/transactions/{id}/reverse: field pending.postAt",
-            "post /v1/ledgers/{ledger}/batches: field items.reverse.pending.postAt",
             "get /v1/ledgers/{ledger}/members: answer application/json",
             "get /.well-known/oauth-protected-resource: answer application/json"]));
     }
