@@ -138,6 +138,14 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_reversed_transaction_stays_in_the_list()
+    {
+        Assert.Equal(ExitCode.Ok, (await _server.RunAsync("transaction reverse t-1 --id back")).Code);
+
+        Assert.Contains("t-1", (await _server.RunAsync("transaction list --reference 2026/0001")).Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_amount_in_major_units_needs_to_know_of_what()
     {
         var run = await _server.RunAsync("transaction list --min-amount 25.00");

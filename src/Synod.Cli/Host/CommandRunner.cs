@@ -146,7 +146,7 @@ internal sealed class CommandSession(CommonOptions options, ParseResult parsed, 
         : parsed.GetValue(option)!;
 
     /// <summary>True if an option was given.</summary>
-    public bool Has<T>(Option<T> option) => parsed.GetResult(option) is not null;
+    public bool Has<T>(Option<T> option) => parsed.GetResult(option) is { Implicit: false };
 
     public T Get<T>(Argument<T> argument) => parsed.GetValue(argument)!;
 
