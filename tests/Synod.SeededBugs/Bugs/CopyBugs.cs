@@ -11,18 +11,20 @@ internal static class CopyBugs
     [
         OfFollowers(
             "follower-takes-a-block-early", ChainAudits, "A follower takes a block before what it names in other shards.",
-            new(Chain, "state => state.TreeSize > position", "state => state.TreeSize >= position")),
+            new SourceEdit(Chain, "state => state.TreeSize > position", "state => state.TreeSize >= position"),
+            new SourceEdit(Chain, "await shards[shard].LeafOfCopyAsync(position) != leaf", "leaf == default")),
         OfFollowers(
             "follower-settles-books-early", BooksBalance, "A follower takes the last step of a closing before all shards have the first.",
-            new(Chain, "state.Closing.Before >= closed.Before", "state.Height > 0")),
+            new SourceEdit(Chain, "state.Closing.Before >= closed.Before", "state.Height > 0")),
         OfFollowers(
             "follower-misses-an-erasure", VotesNeverGoBack, "A follower keeps metadata that the source has erased.",
-            new(Chain, "await Shard.EraseCopyAsync(erased);", "await Task.CompletedTask;")),
+            new SourceEdit(Chain, "await Shard.EraseCopyAsync(erased);", "await Task.CompletedTask;")),
         OfFollowers(
             "follower-forgets-its-checkpoints", ReceiptsVerify, "After a crash a follower has no checkpoint to show as evidence.",
-            new(Chain, "await _ports.Notes.KeepCheckpointsAsync(Key, [.. signed.Values.Select(note => note.ToString())]);", "")),
+            new SourceEdit(
+                Chain, "await _ports.Notes.KeepCheckpointsAsync(Key, [.. signed.Values.Select(note => note.ToString())]);", "")),
     ];
 
-    private static SeededBug OfFollowers(string name, string checker, string harm, SourceEdit edit) =>
-        new() { Name = name, Checker = checker, MaxSeeds = 300, IsOfFollowers = true, Harm = harm, Edits = [edit] };
+    private static SeededBug OfFollowers(string name, string checker, string harm, params SourceEdit[] edits) =>
+        new() { Name = name, Checker = checker, MaxSeeds = 300, IsOfFollowers = true, Harm = harm, Edits = edits };
 }

@@ -111,7 +111,7 @@ public sealed partial class OrleansClient : Machines
             ProveBalance q => grain.ProveBalanceAsync(q.Id, q.From, token),
             ListVerifierKeys => grain.VerifierKeysAsync(token),
             ReadKeyHistory => grain.KeyHistoryAsync(token),
-            FindCheckpoint q => grain.CheckpointAsync(q.Shard, token),
+            FindCheckpoint { Log: null } q => grain.CheckpointAsync(q.Shard, token),
             FindBlock q => grain.FindBlockAsync(q.Shard, q.Height, token),
             _ => null,
         };
