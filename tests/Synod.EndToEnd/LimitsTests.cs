@@ -64,8 +64,12 @@ public sealed class LimitsTests
         foreach (var question in new[] { "", $"&at={time}", $"&effectiveBefore={time}" })
         {
             var answers = await Task.WhenAll(Enumerable.Range(0, AtOnce).Select(
-                _ => http.GetStringAsync("/v1/ledgers/bank/balances?prefix=" + question)));
-            Assert.All(answers, answer => Assert.Contains($"\"accounts\":{Accounts},", answer, StringComparison.Ordinal));
+                _ => http.GetAsync("/v1/ledgers/bank/balances?prefix=" + question)));
+            foreach (var answer in answers)
+            {
+                Assert.True(answer.IsSuccessStatusCode, $"{answer.StatusCode} for '{question}':\n{server.Output}");
+                Assert.Contains($"\"accounts\":{Accounts},", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+            }
         }
     }
 
