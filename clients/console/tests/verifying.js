@@ -152,7 +152,7 @@ promise('a restored server, a rewritten chain and a second history are named; on
   await older.stop();
 });
 
-test('each of two setbacks is an alarm, and stays among the facts of the ledger', async () => {
+promise('each of two setbacks is an alarm, and stays among the facts of the ledger', async ({ visit, frontOf }) => {
   const [pay, front] = [await newLedger('set-back'), await frontOf(open)];
   const page = await visit(front);
   let [name, server] = ['open', open];
