@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.OpenApi;
 using Microsoft.Extensions.DependencyInjection;
 using Synod.Gateway;
 using Synod.Hosting;
@@ -84,6 +85,7 @@ internal sealed class GatewayHost
             PublicUrl = _publicUrl,
         });
         builder.Services.AddSingleton(ledgers).AddSingleton(backup);
+        builder.Services.Configure<OpenApiOptions>(GatewayDocument.Name, api => api.AddSchemaTransformer(ImportSchemas.DescribeAsync));
         var app = builder.Build();
         app.UseSynodFastPath();
         app.MapSynodGateway();

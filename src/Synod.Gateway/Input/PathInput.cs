@@ -57,7 +57,7 @@ internal sealed class PathInput(HttpContext httpContext, InputErrors errors)
             ? month
             : Wrong<DateOnly>("month", FieldRules.Month);
 
-    public TilePath Tile(string? text) => TilePath.Parse(text) ?? Wrong<TilePath>("tile", TilePath.Rule);
+    public TilePath Tile(string? text) => TilePath.Parse(Decode(text ?? "")) ?? Wrong<TilePath>("tile", TilePath.Rule);
 
     /// <summary>The timeline that the path names; the first if it names none.</summary>
     public Proofs.Timeline Timeline(string? text) => Proofs.Timeline.FromId(text) is var timeline && timeline.Id == text

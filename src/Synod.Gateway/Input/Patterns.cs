@@ -12,6 +12,5 @@ internal static class Patterns
     public const string Sum = "^(0|-?[1-9][0-9]{0,49})$";
     public const string Overdraft = "^(unlimited|0|[1-9][0-9]{0,38})$";
     public const string Hash = "^[0-9a-f]{64}$";
-    public const string Time = "RFC 3339, UTC, microseconds";
     public const string Together = "1 if accounts whose ids have the same first part are on one shard; otherwise left out.";
 }

@@ -9,11 +9,15 @@ namespace Synod.Gateway;
 /// <param name="MaxTimes">For a parameter that may be repeated, the most occurrences; otherwise null.</param>
 /// <param name="Pattern">The pattern that a text must match; null for any.</param>
 /// <param name="Min">The least number.</param>
+/// <param name="Format">For a time, one of <see cref="Formats"/>; otherwise null.</param>
 internal sealed record QueryDoc(
     string Name, string Description, string? Default = null, IReadOnlyList<string>? Choices = null, int? Max = null,
-    int? MaxTimes = null, string? Pattern = null, int Min = 1)
+    int? MaxTimes = null, string? Pattern = null, int Min = 1, string? Format = null)
 {
     private const string Key = "KEY";
+
+    /// <summary>For a name with the wildcard KEY, the part before its dot; otherwise null.</summary>
+    public string? MapName => Name.Split('.') is [var map, Key] ? map : null;
 
     /// <summary>True if a name in the query matches this parameter. The word KEY in a parameter's name is a wildcard.</summary>
     public bool Is(string name) => Name.EndsWith(Key, StringComparison.Ordinal)
@@ -70,13 +74,16 @@ internal sealed record QueryDoc(
     public static QueryDoc EffectiveBefore { get; } = new(
         "effectiveBefore",
         "An RFC 3339 time, or a day, month, quarter or year of the ledger such as 2026-02, not in the future. The totals include "
-        + "only postings effective before it, whenever they were recorded, and nothing pending.");
+        + "only postings effective before it, whenever they were recorded, and nothing pending.",
+        Format: Formats.LedgerTime);
 
     public static QueryDoc DatesFrom { get; } = new(
         "effectiveFrom",
-        "Only postings with this effective date or a later one: an RFC 3339 time, or a day, month, quarter or year such as 2026-02.");
+        "Only postings with this effective date or a later one: an RFC 3339 time, or a day, month, quarter or year such as 2026-02.",
+        Format: Formats.LedgerTime);
 
-    public static QueryDoc DatesBefore { get; } = new("effectiveBefore", "Only postings with an earlier effective date than this.");
+    public static QueryDoc DatesBefore { get; } = new(
+        "effectiveBefore", "Only postings with an earlier effective date than this.", Format: Formats.LedgerTime);
 
     public static QueryDoc Period { get; } = new(
         "period", "A day, month, quarter or year of the ledger, such as 2026-Q4, in place of effectiveFrom and effectiveBefore.");
@@ -84,7 +91,8 @@ internal sealed record QueryDoc(
     public static QueryDoc Known { get; } = new(
         "known", "With effectiveBefore: the value of known from an earlier answer, to repeat that answer regardless of later postings.");
 
-    public static QueryDoc AtTime { get; } = new("at", "An RFC 3339 time: after the newest blocks that are not later.");
+    public static QueryDoc AtTime { get; } = new(
+        "at", "An RFC 3339 time: after the newest blocks that are not later.", Format: Formats.Time);
 
     public static QueryDoc Group { get; } = new(
         "group", "Group by this many leading parts of the ids, which colons separate; or by account, for a trial balance.",
@@ -99,8 +107,8 @@ internal sealed record QueryDoc(
     public static QueryDoc Limit { get; } = new("limit", "The most lines of the page.", "100", Max: ReadStatement.MaxLimit);
 
     public static QueryDoc From { get; } = new(
-        "from", "The index of the entry with which the last statement ended, or that of a balance that was proved.",
-        "the account's opening");
+        "from", "The index of the entry with which the last statement ended, or that of a balance that was proved. "
+            + "Without it, the account's opening.");
 
     public static QueryDoc Order { get; } = new(
         "order",

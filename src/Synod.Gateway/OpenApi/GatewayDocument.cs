@@ -1,7 +1,3 @@
-using System.ComponentModel.DataAnnotations;
-using System.Text.Json.Nodes;
-using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
@@ -44,6 +40,11 @@ internal static class GatewayDocument
         // The empty requirement stands for a service without keys or a provider, which needs no credentials.
         document.Security = [new OpenApiSecurityRequirement(), SchemeOf("key", "A key of the service."), SchemeOf(
             "token", "A token of the OpenID Connect provider that the service trusts.", "JWT")];
+        document.Webhooks = new Dictionary<string, IOpenApiPathItem>
+        {
+            ["event"] = new OpenApiPathItem { Operations = new() { [HttpMethod.Post] = DescribeWebhook(document) } },
+        };
+        SchemaExamples.AddTo(document);
         return Task.CompletedTask;
 
         OpenApiSecurityRequirement SchemeOf(string name, string description, string? format = null)
@@ -59,63 +60,52 @@ internal static class GatewayDocument
         }
     }
 
-    private static OpenApiSchema TextLike(string pattern, string? description = null) => new()
+    private static OpenApiOperation DescribeWebhook(OpenApiDocument document) => new()
     {
-        Type = JsonSchemaType.String,
-        Pattern = pattern,
-        Description = description,
-    };
-
-    private static OpenApiSchema DescribeFormula() => new()
-    {
-        Type = JsonSchemaType.Object,
-        AdditionalPropertiesAllowed = false,
-        Properties = new Dictionary<string, IOpenApiSchema>
+        OperationId = "ReceiveEvent",
+        Summary = "Delivers an event to a webhook's address",
+        Description = "At least once, in no order, and signed according to Standard Webhooks 1.0.0.",
+        Security = [],
+        Parameters =
+        [
+            HeaderDocs.Parameter("webhook-id", "The same in every delivery of the event.", isRequired: true),
+            HeaderDocs.Parameter("webhook-timestamp", "The time of this delivery, in seconds since 1970.", isRequired: true),
+            HeaderDocs.Parameter("webhook-signature", "A signature for each secret, with spaces between them.", isRequired: true),
+        ],
+        RequestBody = new OpenApiRequestBody
         {
-            ["share"] = TextLike(
-                "^[1-9][0-9]{0,19}(/[1-9][0-9]{0,19})?$", "The multiple of the account's free balance, rounded down; 1 if left out."),
-            ["of"] = TextLike(Patterns.Id, "The account; the debited one if left out."),
-            ["atMost"] = TextLike(Patterns.Amount, "The most, in minor units."),
+            Required = true,
+            Description = "Webhooks that older versions made send application/json.",
+            Content = new Dictionary<string, OpenApiMediaType>
+            {
+                ["application/cloudevents+json"] = new() { Schema = new OpenApiSchemaReference("Event", document) },
+                ["application/json"] = new() { Schema = new OpenApiSchemaReference("Event", document) },
+            },
+        },
+        Responses = new()
+        {
+            ["2XX"] = new OpenApiResponse { Description = "The event is taken." },
+            ["410"] = new OpenApiResponse { Description = "The webhook is dead until it is replayed." },
+            ["default"] = new OpenApiResponse { Description = "The event is sent again, and not before Retry-After." },
         },
     };
 
+    // ASP.NET Core calls this for an object first, and then for each of its members.
     private static Task DescribeSchemaAsync(
         OpenApiSchema schema, OpenApiSchemaTransformerContext context, CancellationToken cancellationToken)
     {
-        var attributes = context.JsonPropertyInfo?.AttributeProvider?.GetCustomAttributes(typeof(AllowedValuesAttribute), true);
-        if (attributes is [AllowedValuesAttribute { Values: var words }])
+        if (schema.Properties is not null && !ModelSchemas.TryDescribe(schema, context.JsonTypeInfo.Type))
         {
-            schema.Enum = [.. words.Select(word => (JsonNode)(string)word!)];
+            BodySchemas.Describe(schema, context.JsonTypeInfo);
         }
 
-        // A string or an object: no .NET type expresses that.
-        if (context.JsonPropertyInfo is { Name: "amount" } amount && amount.DeclaringType == typeof(TransferRequestBody))
-        {
-            schema.OneOf = [TextLike(Patterns.Amount), DescribeFormula()];
-        }
+        // Generators know int64, and not uint64. No height or position reaches 2^63.
+        schema.Format = schema.Format == "uint64" ? "int64" : schema.Format ?? Formats.Of(schema.Pattern);
 
-        // A property that is left out when it is null is not required.
-        foreach (var property in context.JsonPropertyInfo is null ? context.JsonTypeInfo.Properties : [])
+        // A value has to fit both the type and the enum.
+        if (schema.Type?.HasFlag(JsonSchemaType.Null) == true)
         {
-            if (property.AttributeProvider?.GetCustomAttributes(typeof(JsonIgnoreAttribute), true) is { Length: > 0 })
-            {
-                schema.Required?.Remove(property.Name);
-            }
-        }
-
-        ModelSchemas.Describe(schema, context.JsonTypeInfo.Type);
-
-        // Every problem's type is one of docs/api.md; a client may switch on it.
-        if (context.JsonTypeInfo.Type == typeof(ProblemBody) && schema.Properties?["type"] is OpenApiSchema type)
-        {
-            type.Enum = [.. ProblemType.All.Select(problem => problem.Urn).Distinct().Select(urn => (JsonNode)urn)];
-        }
-
-        // Unknown fields are refused.
-        if (context.JsonTypeInfo.Kind == JsonTypeInfoKind.Object
-            && context.JsonTypeInfo.Type.Name.EndsWith("RequestBody", StringComparison.Ordinal))
-        {
-            schema.AdditionalPropertiesAllowed = false;
+            schema.Enum?.Add(null!);
         }
 
         return Task.CompletedTask;

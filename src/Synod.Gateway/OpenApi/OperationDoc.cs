@@ -87,10 +87,11 @@ internal sealed record OperationDoc
             ? []
             : [ProblemType.RequestTimeout, ProblemType.TooLarge, ProblemType.UnsupportedMediaType, ProblemType.HeadersTooLarge];
 
-        // In a consortium, any write to a ledger may be another member's.
+        // In a consortium, any write to a ledger may be another member's, or of a kind that its members do not decide.
         var isWrite = Problems.Contains(ProblemType.OutcomeUnknown) && Problems.Contains(ProblemType.LedgerNotFound);
+        ProblemType[] ofWrites = isWrite ? [ProblemType.NotYours, ProblemType.LedgerConflict] : [];
         ProblemType[] ofCursors = Query.Any(query => query.Name is "cursor" or "after") ? [ProblemType.HistoryLost] : [];
-        return [.. common, .. ofBodies, .. ofCursors, .. Problems, .. isWrite ? [ProblemType.NotYours] : Array.Empty<ProblemType>()];
+        return [.. common, .. ofBodies, .. ofCursors, .. Problems, .. ofWrites];
     }
 }
 

@@ -29,7 +29,7 @@ internal static class OperationTransformer
         }
 
         await AddProblemsAsync(operation, doc, context, cancellationToken);
-        DescribeHeaders(operation, doc);
+        HeaderDocs.AddTo(operation, doc);
         if (doc.OtherType is { } other)
         {
             operation.Responses!["200"].Content![other] = other.StartsWith("text/", StringComparison.Ordinal) ? Text() : Bytes();
@@ -38,7 +38,7 @@ internal static class OperationTransformer
         if (doc.OtherAnswer is { } otherAnswer)
         {
             var json = operation.Responses!["200"].Content!["application/json"];
-            json.Schema = new OpenApiSchema { OneOf = [json.Schema!, await ReferenceAsync(context, otherAnswer, cancellationToken)] };
+            json.Schema = new OpenApiSchema { AnyOf = [json.Schema!, await ReferenceAsync(context, otherAnswer, cancellationToken)] };
         }
 
         if (doc.TakesMany)
@@ -62,7 +62,7 @@ internal static class OperationTransformer
                 "timeline" => ("The timeline's id.", "^[0-9a-f]{8}$"),
                 "name" => ("The key's name.", "^[a-z0-9-]{1,63}$"),
                 "shard" => ("The shard's number, from 0.", "^(0|[1-9][0-9]{0,2})$"),
-                "tile" => (TilePath.Rule + ". Its slashes are not escaped.", TilePath.Pattern),
+                "tile" => (TilePath.Rule + ". Its slashes may be written %2F.", TilePath.Pattern),
                 "height" => ("The block's height, from 1.", "^[1-9][0-9]{0,19}$"),
                 _ => throw new InvalidOperationException($"There is no description of the parameter {parameter.Name}."),
             };
@@ -71,20 +71,27 @@ internal static class OperationTransformer
 
         foreach (var query in doc.Query)
         {
-            (operation.Parameters ??= []).Add(ParameterOf(query));
-        }
-
-        if (doc.TakesKey)
-        {
-            (operation.Parameters ??= []).Add(new OpenApiParameter
-            {
-                Name = HeaderInput.IdempotencyKey,
-                In = ParameterLocation.Header,
-                Description = "The id, in place of the body's, bare or in quotes. If both are there they are equal.",
-                Schema = new OpenApiSchema { Type = JsonSchemaType.String, Pattern = Patterns.Id },
-            });
+            (operation.Parameters ??= []).Add(query.MapName is { } map ? MapOf(map, query) : ParameterOf(query));
         }
     }
+
+    // By OpenAPI's default style, each pair of an object is a parameter of the query, and the object's name is not sent.
+    private static OpenApiParameter MapOf(string name, QueryDoc query) => new()
+    {
+        Name = name,
+        In = ParameterLocation.Query,
+        Description = $"Pairs whose names are {query.Name}. {query.Description}",
+        Example = new JsonObject { [name + ".order"] = "4711" },
+        Schema = new OpenApiSchema
+        {
+            Type = JsonSchemaType.Object,
+            AdditionalProperties = SchemaOf(query),
+            Extensions = new Dictionary<string, IOpenApiExtension>
+            {
+                ["propertyNames"] = new JsonNodeExtension(new JsonObject { ["pattern"] = $@"^{name}\.." }),
+            },
+        },
+    };
 
     private static OpenApiParameter ParameterOf(QueryDoc query) => new()
     {
@@ -102,6 +109,7 @@ internal static class OperationTransformer
     {
         Type = query.Max is null ? JsonSchemaType.String : JsonSchemaType.Integer,
         Pattern = query.Pattern,
+        Format = query.Max is null ? query.Format ?? Formats.Of(query.Pattern) : "int32",
         Minimum = query.Max is null ? null : query.Min.ToString(CultureInfo.InvariantCulture),
         Maximum = query.Max?.ToString(CultureInfo.InvariantCulture),
         Enum = query.Choices is null ? null : [.. query.Choices.Select(word => (JsonNode)word)],
@@ -150,36 +158,6 @@ internal static class OperationTransformer
             }
         }
     }
-
-    // Describes the headers of the responses.
-    private static void DescribeHeaders(OpenApiOperation operation, OperationDoc doc)
-    {
-        foreach (var (status, response) in operation.Responses!)
-        {
-            if (response is not OpenApiResponse known)
-            {
-                continue;
-            }
-
-            if (status is "200" or "304" && doc.HasETag)
-            {
-                known.Headers = HeaderOf("ETag", "The block that the read saw: \"<shard>.<height>.<hash>\".");
-            }
-            else if (status == "201")
-            {
-                known.Headers = HeaderOf("Location", "Where it can be read.");
-            }
-            else if (status is "429" or "503")
-            {
-                known.Headers = HeaderOf("Retry-After", "Seconds after which to ask again, where waiting helps.");
-            }
-        }
-    }
-
-    private static Dictionary<string, IOpenApiHeader> HeaderOf(string name, string description) => new()
-    {
-        [name] = new OpenApiHeader { Description = description, Schema = new OpenApiSchema { Type = JsonSchemaType.String } },
-    };
 
     private static async Task AddProblemsAsync(
         OpenApiOperation operation, OperationDoc doc, OpenApiOperationTransformerContext context,

@@ -16,7 +16,7 @@ internal sealed record BlockBody(
     [property: Description("How many entries the tree has after this block.")] ulong TreeSize,
     [property: RegularExpression(Patterns.Hash)] string Root,
     [property: RegularExpression(Patterns.Hash)] string StateDigest,
-    [property: Description(Patterns.Time)] string Timestamp,
+    Timestamp Timestamp,
     [property: Description("The incarnation that made it, 32 hex digits.")] string Proposer,
     IReadOnlyList<EntryBody> Entries)
 {
@@ -32,12 +32,12 @@ internal sealed record BlockBody(
             entries[i] = EntryBody.From(entry, attachments.GetValueOrDefault(i)) with
             {
                 Index = first + (ulong)i,
-                EffectiveAt = entry.Additions?.EffectiveAt?.ToString(),
+                EffectiveAt = entry.Additions?.EffectiveAt,
                 Formulas = entry.Additions?.Formulas?.Select(FormulaBody.From).ToArray(),
                 Refund = RefundBody.From(entry.Additions),
-                Total = entry.Additions?.Total?.ToString(),
+                Total = entry.Additions?.Total,
                 Bounds = entry.Additions?.Bounds,
-                PostAt = entry.Additions?.PostAt?.ToString(),
+                PostAt = entry.Additions?.PostAt,
                 Capture = CaptureBody.From(entry.Additions?.Capture),
                 PastOverdraft = entry.Additions?.IsPastOverdraft == true ? true : null,
                 LeafHash = MerkleHash.Leaf(block.EntryBytes[i].Span).ToString(),
@@ -47,7 +47,7 @@ internal sealed record BlockBody(
         return new BlockBody(
             header.Shard.Ledger.Value, header.Shard.Number, header.Height, header.Hash().ToString(),
             header.Previous.ToString(), header.TreeSize, header.TreeRoot.ToString(), header.StateDigest.ToString(),
-            header.Timestamp.ToString(), header.Proposer.ToString("x32", CultureInfo.InvariantCulture), entries);
+            header.Timestamp, header.Proposer.ToString("x32", CultureInfo.InvariantCulture), entries);
     }
 }
 
@@ -87,7 +87,7 @@ internal abstract record EntryBody
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), JsonPropertyOrder(1)]
     [Description("The effective date; left out if that is the block's time.")]
-    public string? EffectiveAt { get; init; }
+    public Timestamp? EffectiveAt { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), JsonPropertyOrder(2)]
     [Description("How amounts of it were computed; left out if all were given.")]
@@ -107,7 +107,7 @@ internal abstract record EntryBody
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), JsonPropertyOrder(4)]
     [Description("The sum that its amounts were computed from; left out for none.")]
-    public string? Total { get; init; }
+    public Amount? Total { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), JsonPropertyOrder(4)]
     [Description("The ranges in which it left some of its accounts; left out for none.")]
@@ -115,7 +115,7 @@ internal abstract record EntryBody
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), JsonPropertyOrder(4)]
     [Description("When the reservation is posted by itself; left out for never.")]
-    public string? PostAt { get; init; }
+    public Timestamp? PostAt { get; init; }
 
     public static EntryBody From(Entry entry, Attachment? attachment)
     {
@@ -125,13 +125,13 @@ internal abstract record EntryBody
             ShardOpened e => new ShardOpenedBody(
                 e.Shard.Ledger.Value, e.Shard.Number, e.Shards, e.Origin, Convert.ToBase64String(e.SignerKey.Span), e.Layout.Together),
             AccountOpened e => new AccountOpenedBody(
-                e.Id.Value, e.Asset.Value, WireNames.Of(e.NormalSide), e.Overdraft.ToString(),
+                e.Id.Value, e.Asset.Value, WireNames.Of(e.NormalSide), e.Overdraft,
                 e.MetadataCommitment?.ToString(), MetadataOf(e.MetadataCommitment, attachment), salt),
             TransactionPosted e => new TransactionPostedBody(
                 e.Id.Value, e.Transfers, e.Reference.Value, e.Reverses?.Value,
                 e.MetadataCommitment?.ToString(), MetadataOf(e.MetadataCommitment, attachment), salt, AgreementBody.From(e)),
             TransactionReserved e => new TransactionReservedBody(
-                e.Id.Value, e.Transfers, e.Reference.Value, e.Expiry?.ToString(),
+                e.Id.Value, e.Transfers, e.Reference.Value, e.Expiry,
                 e.MetadataCommitment?.ToString(), MetadataOf(e.MetadataCommitment, attachment), salt, AgreementBody.From(e),
                 e.Original?.Value),
             MetadataChanged e => new MetadataChangedBody(
@@ -147,17 +147,17 @@ internal abstract record EntryBody
             HoldReleased e => new HoldReleasedBody(e.Id.Value, e.Position, LinkBody.From(e.Decision)),
             TransactionAborted e => new TransactionAbortedBody(e.Id.Value, e.Attempt),
             AccountChanged e => new AccountChangedBody(
-                e.Id.Value, e.Revision, e.Before, e.Overdraft.ToString(), WireNames.Of(e.Status), e.Metadata is not null,
+                e.Id.Value, e.Revision, e.Before, e.Overdraft, WireNames.Of(e.Status), e.Metadata is not null,
                 e.Metadata?.Commitment?.ToString(), e.Metadata is { } words ? MetadataOf(words.Commitment, attachment) : null, salt),
-            BooksClosed e => new BooksClosedBody(e.Before.ToString(), e.IsSettled),
+            BooksClosed e => new BooksClosedBody(e.Before, e.IsSettled),
             TimePassed => new TimePassedBody(),
             SettingChanged e => new SettingChangedBody(e.Name, e.Value),
             ChartSet e => new ChartSetBody(e.Chart.Revision, e.Chart.Rules),
             ClosedBalanceStated e => new ClosedBalanceStatedBody(
-                e.Id.Value, e.Asset.Value, WireNames.Of(e.NormalSide), e.Before.ToString(), e.Debits.ToString(), e.Credits.ToString()),
+                e.Id.Value, e.Asset.Value, WireNames.Of(e.NormalSide), e.Before, e.Debits, e.Credits),
             BalanceStated e => new BalanceStatedBody(
-                e.Id.Value, e.Asset.Value, WireNames.Of(e.NormalSide), e.Totals.DebitsPosted.ToString(), e.Totals.CreditsPosted.ToString(),
-                e.Totals.DebitsPending.ToString(), e.Totals.CreditsPending.ToString()),
+                e.Id.Value, e.Asset.Value, WireNames.Of(e.NormalSide), e.Totals.DebitsPosted, e.Totals.CreditsPosted,
+                e.Totals.DebitsPending, e.Totals.CreditsPending),
             SignerChanged e => new SignerChangedBody(
                 e.Origin, Convert.ToBase64String(e.SignerKey.Span),
                 e.Signature.IsEmpty ? null : Convert.ToBase64String(e.Signature.Span)),
@@ -178,26 +178,23 @@ internal sealed record FormulaBody(
     [property: Description("The number of the transfer, from 0.")] int Transfer,
     string Share,
     string Of,
-    string? AtMost)
+    Amount? AtMost)
 {
     public static FormulaBody From(Formula formula) =>
-        new(formula.Transfer, formula.ShareText, formula.Of.Value, formula.AtMost?.ToString());
+        new(formula.Transfer, formula.ShareText, formula.Of.Value, formula.AtMost);
 }
 
 [Description("The running totals of a partial or reserved refund's original, one item for each of its transfers.")]
 internal sealed record RefundBody(
     [property: Description("What the original posted.")] IReadOnlyList<Transfer> Original,
-    [property: Description("The amount refunded earlier.")] IReadOnlyList<string> Before,
-    [property: Description("What is refunded now.")] IReadOnlyList<string> Now,
+    [property: Description("The amount refunded earlier.")] IReadOnlyList<Amount> Before,
+    [property: Description("What is refunded now.")] IReadOnlyList<Amount> Now,
     [property: Description("The position of the refund before; null for the first.")] ulong? Previous,
     [property: Description("The earlier refunds that were still reserved, and count in full.")] IReadOnlyList<string> Pending)
 {
     public static RefundBody? From(Additions? additions) => additions?.Refund is not { } refund
         ? null
-        : new(
-            refund.Original, [.. refund.Before.Select(amount => amount.ToString())],
-            [.. refund.Now.Select(amount => amount.ToString())], refund.Previous,
-            [.. additions.PendingRefunds?.Select(id => id.Value) ?? []]);
+        : new(refund.Original, refund.Before, refund.Now, refund.Previous, [.. additions.PendingRefunds?.Select(id => id.Value) ?? []]);
 }
 
 [Description("A reservation that is posted in parts.")]
@@ -219,7 +216,7 @@ internal sealed record ShardOpenedBody(
 
 [Description("An account was opened.")]
 internal sealed record AccountOpenedBody(
-    string Id, string Asset, string NormalSide, string Overdraft,
+    string Id, string Asset, string NormalSide, Overdraft Overdraft,
     [property: Description("The salted hash of its metadata; null for none.")] string? MetadataCommitment,
     [property: Description("Null if it was erased.")] IReadOnlyDictionary<string, string>? Metadata,
     string? MetadataSalt) : EntryBody;
@@ -236,7 +233,7 @@ internal sealed record TransactionPostedBody(
 [Description("A transaction reserved its amounts.")]
 internal sealed record TransactionReservedBody(
     string Id, IReadOnlyList<Transfer> Transfers, string Reference,
-    [property: Description(Patterns.Time + "; null for never.")] string? ExpiresAt,
+    [property: Description("Null for never.")] Timestamp? ExpiresAt,
     [property: Description("The salted hash of its metadata; null for none.")] string? MetadataCommitment,
     [property: Description("Null if it was erased.")] IReadOnlyDictionary<string, string>? Metadata,
     string? MetadataSalt,
@@ -275,7 +272,7 @@ internal sealed record AccountChangedBody(
     string Id,
     [property: Description("How often it was changed, this one included.")] int Revision,
     [property: Description("The position of the change before, or of the account's opening.")] ulong Before,
-    string Overdraft,
+    Overdraft Overdraft,
     string Status,
     [property: Description("False if the metadata is unchanged.")] bool HasNewMetadata,
     [property: Description("The salted hash of the new metadata; null for none.")] string? MetadataCommitment,
@@ -287,7 +284,7 @@ internal sealed record TimePassedBody : EntryBody;
 
 [Description("The books were closed for the time before a date.")]
 internal sealed record BooksClosedBody(
-    [property: Description(Patterns.Time)] string Before,
+    Timestamp Before,
     [property: Description("False if this shard decides nothing more for that period; true if no shard does, and all is recorded.")]
     bool IsSettled) : EntryBody;
 
@@ -322,11 +319,11 @@ internal sealed record AuthorRunBody(
 
 [Description("The balance of an account, written down for a proof. It changes nothing.")]
 internal sealed record BalanceStatedBody(
-    string Id, string Asset, string NormalSide, string DebitsPosted, string CreditsPosted, string DebitsPending, string CreditsPending)
+    string Id, string Asset, string NormalSide, Amount DebitsPosted, Amount CreditsPosted, Amount DebitsPending, Amount CreditsPending)
     : EntryBody;
 
 [Description("An account's totals before a date whose books are closed, written down for a proof. It changes nothing.")]
-internal sealed record ClosedBalanceStatedBody(string Id, string Asset, string NormalSide, string Before, string Debits, string Credits)
+internal sealed record ClosedBalanceStatedBody(string Id, string Asset, string NormalSide, Timestamp Before, Amount Debits, Amount Credits)
     : EntryBody;
 
 [Description("The shard took a chart of accounts.")]

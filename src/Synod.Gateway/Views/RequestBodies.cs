@@ -7,14 +7,13 @@ namespace Synod.Gateway;
 [Description("How to create a ledger.")]
 internal sealed record LedgerRequestBody
 {
-    [Range(1, ShardKey.MaxShards), DefaultValue(1), Description("How many shards it is split into, for good.")]
+    [Range(1, ShardKey.MaxShards), Description("How many shards it is split into, for good; 1 if left out.")]
     public int? Shards { get; init; }
 
     [Range(1, 1), Description("1 to keep accounts whose ids are the same up to the first colon on one shard, for good.")]
     public int? Together { get; init; }
 
-    [DefaultValue(LedgerCalendar.Utc)]
-    [Description("The time zone of its days and months, by its name in the IANA database, for good.")]
+    [Description("The time zone of its days and months, by its name in the IANA database, for good; UTC if left out.")]
     public string? TimeZone { get; init; }
 
     [Description("To join a consortium: its member list, as text. It goes with 'as', and with no other field.")]
@@ -27,6 +26,7 @@ internal sealed record LedgerRequestBody
 [Description("The date before which the books are to be closed.")]
 internal sealed record ClosingRequestBody
 {
+    [DataType(Formats.LedgerTime)]
     [Description("RFC 3339, or a day or month of the ledger such as 2026-02, not in the future. No later posting may precede it.")]
     public required string Before { get; init; }
 }
@@ -40,11 +40,11 @@ internal sealed record AccountRequestBody
     [RegularExpression(Patterns.Asset), Description("Its asset, CODE/scale: USD/2 counts cents.")]
     public required string Asset { get; init; }
 
-    [AllowedValues("credit", "debit"), DefaultValue("credit"), Description("The side on which its balance grows.")]
+    [AllowedValues("credit", "debit"), Description("The side on which its balance grows; credit if left out.")]
     public string? NormalSide { get; init; }
 
-    [RegularExpression(Patterns.Overdraft), DefaultValue("0")]
-    [Description("How far its balance may go against the normal side, in minor units, or unlimited.")]
+    [RegularExpression(Patterns.Overdraft)]
+    [Description("How far its balance may go against the normal side, in minor units, or unlimited; 0 if left out.")]
     public string? Overdraft { get; init; }
 
     [Description("At most 64 pairs and 4,096 bytes. The chain holds only a salted hash of it.")]
@@ -87,7 +87,7 @@ internal sealed record TransactionRequestBody
     [MaxLength(Ledger.Reference.MaxBytes), Description("The client's own reference, in the clear and for good.")]
     public string? Reference { get; init; }
 
-    [Description(EffectiveDates.Request + " Not for a reservation.")]
+    [DataType(Formats.LedgerTime), Description(EffectiveDates.Request + " Not for a reservation.")]
     public string? EffectiveAt { get; init; }
 
     [Description(PastOverdraftDescription)]
@@ -135,7 +135,7 @@ internal sealed record PendingRequestBody
     [Range(1, PendingTerms.MaxTimeoutSeconds), Description("Seconds of block time until it expires; without it, never.")]
     public long? Timeout { get; init; }
 
-    [Description("When it is posted by itself: RFC 3339, or a day of the ledger. Not with a timeout.")]
+    [DataType(Formats.LedgerTime), Description("When it is posted by itself: RFC 3339, or a day of the ledger. Not with a timeout.")]
     public string? PostAt { get; init; }
 }
 
@@ -147,13 +147,13 @@ internal record PostRequestBody
     public string? Id { get; init; }
 
     [MinLength(1), MaxLength(Transfer.MaxPerTransaction), Description("One amount for each transfer; without it, all of it.")]
-    public IReadOnlyList<string>? Amounts { get; init; }
+    public IReadOnlyList<Amount>? Amounts { get; init; }
 
     [RegularExpression(Patterns.Amount)]
     [Description("Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order.")]
     public string? Total { get; init; }
 
-    [Description(EffectiveDates.Request)]
+    [DataType(Formats.LedgerTime), Description(EffectiveDates.Request)]
     public string? EffectiveAt { get; init; }
 }
 
@@ -168,12 +168,12 @@ internal record ReverseRequestBody
 
     public IReadOnlyDictionary<string, string>? Metadata { get; init; }
 
-    [Description(EffectiveDates.Request)]
+    [DataType(Formats.LedgerTime), Description(EffectiveDates.Request)]
     public string? EffectiveAt { get; init; }
 
     [MinLength(1), MaxLength(Transfer.MaxPerTransaction)]
     [Description("One amount for each transfer of the original, 0 allowed; without it, all that is left.")]
-    public IReadOnlyList<string>? Amounts { get; init; }
+    public IReadOnlyList<Amount>? Amounts { get; init; }
 
     [Description(TransactionRequestBody.PastOverdraftDescription)]
     public bool? PastOverdraft { get; init; }

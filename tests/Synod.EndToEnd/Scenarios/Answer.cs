@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace Synod.Scenarios;
 
@@ -13,6 +14,9 @@ internal sealed record Request(string Method, string Path, string? Body = null)
 
     public (string Name, string Value)[] Headers { get; init; } = [];
 
+    /// <summary>The names of a form's parts.</summary>
+    public IEnumerable<string> FormFields => Regex.Matches(Body ?? "", "; name=\"(.+?)\"").Select(part => part.Groups[1].Value);
+
     public bool IsRead => Method is "GET" or "HEAD";
 
     public override string ToString() => $"{Method} {Path} {Body?[..Math.Min(Body.Length, 300)]}";
@@ -21,6 +25,8 @@ internal sealed record Request(string Method, string Path, string? Body = null)
 /// <summary>An answer, read to its end.</summary>
 internal sealed record Answer(Request Request, int Status, IReadOnlyDictionary<string, string> Headers, byte[] Bytes)
 {
+    public string MediaType => Headers.GetValueOrDefault("Content-Type", "").Split(';')[0];
+
     public string Text => Encoding.UTF8.GetString(Bytes);
 
     public string[] Lines => Text.ReplaceLineEndings("\n").TrimEnd('\n').Split('\n');

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 
 namespace Synod.Scenarios;
 
@@ -13,23 +12,20 @@ public sealed class CoverageTests
     {
         RecordedServer[] servers = [new(), new() { IsSetBack = true }];
         await Task.WhenAll(servers.Select(PlayAllAsync));
-        var document = (await Server.Document).Json;
 
         var unused =
-            from route in document.GetProperty("paths").EnumerateObject()
-            let pattern = new Regex("^" + Regex.Replace(route.Name.Replace("{tile}", ".+"), @"\{\w+\}", "[^/]+") + "$")
-            from operation in route.Value.EnumerateObject()
+            from operation in ApiDocument.Operations
             let used = servers.SelectMany(server => server.Answers)
-                .Where(answer => answer.Status != 400 && pattern.IsMatch(answer.Request.Path.Split('?')[0])
-                    && operation.Name.Equals(answer.Request.Method, StringComparison.OrdinalIgnoreCase))
+                .Where(answer => answer.Status != 400 && operation.Path.IsMatch(answer.Request.Path.Split('?')[0])
+                    && operation.Method == answer.Request.Method)
                 .SelectMany(UsedBy)
-            from part in OfferedBy(operation.Value, document).Except(used)
-            select $"{operation.Name} {route.Name}: {part}";
+            from part in OfferedBy(operation.Json).Except(used)
+            select $"{operation.Method} {operation.Route}: {part}";
 
         // This server refuses both: it is in no consortium, whose scenarios read the members, and it has no provider of tokens.
         AssertNone(unused.Except([
-            "get /v1/ledgers/{ledger}/members: answer application/json",
-            "get /.well-known/oauth-protected-resource: answer application/json"]));
+            "GET /v1/ledgers/{ledger}/members: answer application/json",
+            "GET /.well-known/oauth-protected-resource: answer application/json"]));
     }
 
     [Fact]
@@ -65,24 +61,24 @@ public sealed class CoverageTests
         }
     }
 
-    private static IEnumerable<string> OfferedBy(JsonElement operation, JsonElement document) =>
+    private static IEnumerable<string> OfferedBy(JsonElement operation) =>
     [
         "the route",
-        .. Items(operation, "parameters").Where(parameter => parameter.GetProperty("in").GetString() != "path")
+        .. operation.Items("parameters").Where(parameter => parameter.GetProperty("in").GetString() != "path")
             .Select(parameter => "parameter " + parameter.GetProperty("name")),
-        .. Fields(operation, "requestBody").SelectMany(body => Fields(body.Value)).Where(content => content.Name.Contains('/'))
-            .SelectMany(content => FieldsOf(content.Value.GetProperty("schema"), "field ", document).Append("body " + content.Name)),
-        .. Fields(operation, "responses").Where(response => response.Name.StartsWith('2'))
-            .SelectMany(response => Fields(response.Value, "content")).Select(content => "answer " + content.Name),
+        .. operation.Fields("requestBody").SelectMany(body => body.Value.Fields()).Where(content => content.Name.Contains('/'))
+            .SelectMany(content => FieldsOf(content.Value.GetProperty("schema"), "field ").Append("body " + content.Name)),
+        .. operation.Fields("responses").Where(response => response.Name.StartsWith('2'))
+            .SelectMany(response => response.Value.Fields("content")).Select(content => "answer " + content.Name),
     ];
 
-    private static IEnumerable<string> FieldsOf(JsonElement schema, string above, JsonElement document) =>
+    private static IEnumerable<string> FieldsOf(JsonElement schema, string above) =>
         schema.TryGetProperty("$ref", out var reference)
-            ? FieldsOf(reference.GetString()!.Split('/')[1..].Aggregate(document, (node, name) => node.GetProperty(name)), above, document)
-            : Items(schema, "oneOf").Concat(Items(schema, "anyOf")).Concat(schema.TryGetProperty("items", out var item) ? [item] : [])
-                .SelectMany(inner => FieldsOf(inner, above, document))
-                .Concat(Fields(schema, "properties")
-                    .SelectMany(field => FieldsOf(field.Value, $"{above}{field.Name}.", document).Append(above + field.Name)));
+            ? FieldsOf(ApiDocument.Resolve(reference.GetString()!), above)
+            : schema.Items("oneOf").Concat(schema.Items("anyOf")).Concat(schema.TryGetProperty("items", out var item) ? [item] : [])
+                .SelectMany(inner => FieldsOf(inner, above))
+                .Concat(schema.Fields("properties")
+                    .SelectMany(field => FieldsOf(field.Value, $"{above}{field.Name}.").Append(above + field.Name)));
 
     private static IEnumerable<string> UsedBy(Answer answer)
     {
@@ -91,25 +87,18 @@ public sealed class CoverageTests
         return
         [
             "the route", "body " + request.MediaType.Split(';')[0],
-            "answer " + answer.Headers.GetValueOrDefault("Content-Type")?.Split(';')[0],
-            .. query.Select(name => Regex.Replace(name, @"^metadata\..*", "metadata.KEY")).Concat(request.Headers.Select(one => one.Name))
+            "answer " + answer.MediaType,
+            .. query.Select(name => name.Split('.')[0]).Concat(request.Headers.Select(one => one.Name))
                 .Select(name => "parameter " + name),
             .. request is { MediaType: "application/json", Body: { } json }
                 ? FieldsIn(JsonDocument.Parse(json).RootElement, "field ")
-                : Regex.Matches(request.Body ?? "", "; name=\"(.+?)\"").Select(part => "field " + part.Groups[1].Value),
+                : request.FormFields.Select(name => "field " + name),
         ];
     }
 
     private static IEnumerable<string> FieldsIn(JsonElement value, string above) => value.ValueKind == JsonValueKind.Array
         ? value.EnumerateArray().SelectMany(item => FieldsIn(item, above))
-        : Fields(value).SelectMany(field => FieldsIn(field.Value, $"{above}{field.Name}.").Append(above + field.Name));
-
-    private static JsonElement[] Items(JsonElement value, string name) =>
-        value.TryGetProperty(name, out var items) ? [.. items.EnumerateArray()] : [];
-
-    private static JsonProperty[] Fields(JsonElement value, string name) => value.TryGetProperty(name, out var inner) ? Fields(inner) : [];
-
-    private static JsonProperty[] Fields(JsonElement value) => value.ValueKind == JsonValueKind.Object ? [.. value.EnumerateObject()] : [];
+        : value.Fields().SelectMany(field => FieldsIn(field.Value, $"{above}{field.Name}.").Append(above + field.Name));
 
 #pragma warning disable xUnit1000 // Not public, so that xUnit does not run its scenarios a second time.
     private sealed class Played(Setting setting) : Scenario(setting);

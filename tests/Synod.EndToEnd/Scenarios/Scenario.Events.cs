@@ -20,6 +20,7 @@ public partial class Scenario
 
         await waiting.Is(200, "events.*.subject=my:1", "events.0.data.transaction.transfers.0.amount=7");
         await bank.GetAsync("events?after=" + now["next"], ("Accept", "text/event-stream")).Is(200, "subject=my:1");
+        await bank.GetAsync("events", ("Accept", "text/event-stream"), ("Last-Event-ID", now["next"])).Is(200, "subject=my:1");
     });
 
     [ContractFact]
@@ -43,11 +44,13 @@ public partial class Scenario
     {
         await using var receiver = await WebhookReceiver.StartAsync();
         var hook = $$"""{"url": "{{receiver.Url}}", "prefix": "my:bob", "kinds": ["posted"], "receipts": true}""";
-        var created = await bank.PutAsync(Hook, hook).Is(201, "status=active");
+        var created = await bank.PutAsync(Hook, WithNulls("WebhookRequest", hook)).Is(201, "status=active");
         await bank.PayAsync("my:1", 7).Is(201);
         await bank.PayAsync("my:2", 7, credit: "my:bob").Is(201);
 
         var received = await receiver.NextAsync();
+        var declared = ApiDocument.Root.Find("webhooks", "event", "post", "requestBody", "content", "application/cloudevents+json");
+        Assert.Empty(ApiDocument.Errors(declared!.Value.GetProperty("schema"), received.Json));
         Assert.True(received.IsSignedWith(created["secret"]));
         Assert.Equal(($"{bank.Path}/{Hook}", "synod.posted"), (created.Headers["Location"], received.Json.GetProperty("type").GetString()));
         Assert.Equal("my:2", received.Json.GetProperty("subject").GetString());

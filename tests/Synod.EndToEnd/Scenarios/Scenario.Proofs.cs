@@ -146,7 +146,9 @@ public partial class Scenario
         var size = Checkpoint.Parse(SignedNote.Parse(await bank.TextAsync(log + "/checkpoint")).Text).TreeSize;
         var hashes = (await bank.GetAsync($"{log}/tile/0/000.p/{size}").Is(200)).Bytes.Chunk(32).Select(Convert.ToHexStringLower);
         Assert.Subset(hashes.ToHashSet(), block.At("entries.*.leafHash").ToHashSet());
-        await bank.GetAsync($"{log}/tile/entries/000.p/{size}").Is(200);
+        var bundle = await bank.GetAsync($"{log}/tile/entries/000.p/{size}").Is(200);
+        Assert.Equal(bundle.Bytes, (await bank.GetAsync($"{log}/tile/entries%2F000.p%2F{size}").Is(200)).Bytes);
+        await bank.GetAsync($"{log}/tile/entries%252F000").IsMalformed("path.tile");
         await bank.GetAsync(shard + "/blocks/999").Refuses("404 block-not-found");
         await bank.GetAsync("shards/9/checkpoint").Refuses("404 shard-not-found");
     });

@@ -40,6 +40,8 @@ public partial class Scenario
 
         await bank.DeleteAsync("/v1/authors/" + bank.Name).Refuses("409 key-conflict");
         await bank.DeleteAsync("/v1/keys/" + bank.Name).Is(200);
+        var stranger = await bank.GetAsync("/v1/keys", ("Authorization", "Bearer none")).Refuses("401 unauthorized");
+        Assert.Equal("Bearer", stranger.Headers["WWW-Authenticate"]);
         await bank.DeleteAsync("/v1/authors/" + bank.Name).Is(200);
     });
 
@@ -89,16 +91,17 @@ public partial class Scenario
     {
         await bank.PayAsync("my:ada", 1).Is(201);
         var names = new Dictionary<string, string> { ["ledger"] = bank.Name, ["id"] = "my:ada", ["event"] = "0.1", ["tile"] = "0/000.p/1" };
-        var routes = (await Server.Document).Json.GetProperty("paths").EnumerateObject()
+        var routes = ApiDocument.Root.Fields("paths")
             .Where(route => setting is not Application || route.Name.StartsWith("/v1/ledgers", StringComparison.Ordinal));
         foreach (var route in routes)
         {
             var path = Regex.Replace(
                 route.Name.Replace("webhooks/{id}", "webhooks/none", StringComparison.Ordinal), @"\{(\w+)\}",
                 name => names.GetValueOrDefault(name.Groups[1].Value, "0"));
-            foreach (var method in route.Value.EnumerateObject().Select(operation => operation.Name.ToUpperInvariant()))
+            foreach (var operation in route.Value.Fields())
             {
-                var answer = await bank.SendAsync(new(method, path, method is "GET" or "DELETE" ? null : "{}"));
+                var body = operation.Value.Find("requestBody") is null ? null : "{}";
+                var answer = await bank.SendAsync(new(operation.Name.ToUpperInvariant(), path, body));
                 Assert.True(answer.Status < 300 || (answer.Status < 500 && answer.Problem is not null), $"{answer}");
             }
         }

@@ -116,22 +116,25 @@ public sealed partial class DocumentTests : IAsyncLifetime
     [InlineData("Account", "id", true, "string " + Patterns.Id)]
     [InlineData("Account", "metadata", true, "null object")]
     [InlineData("Account", "status", true, "string open frozen closed")]
-    [InlineData("Balance", "opening", false, "null string " + Patterns.Sum)]
+    [InlineData("Balance", "opening", false, "null string signed-amount " + Patterns.Sum)]
+    [InlineData("Block", "timestamp", true, "string date-time")]
     [InlineData("Caller", "kind", true, "string key token anyone")]
     [InlineData("Erasure", "followers", false, "null array")]
     [InlineData("Event", "subject", true, "string " + Patterns.Id)]
     [InlineData("Resolution", "kind", true, "string posted voided expired")]
     [InlineData("Resolution", "transfers", true, "array")]
-    [InlineData("Statement", "debits", false, "null string " + Patterns.Amount)]
+    [InlineData("Statement", "debits", false, "null string amount " + Patterns.Amount)]
     [InlineData("Status", "mending", false, "array")]
-    [InlineData("Transaction", "effectiveAt", true, "null string")]
-    [InlineData("Transfer", "amount", true, "string " + Patterns.Amount)]
+    [InlineData("Transaction", "effectiveAt", true, "null string date-time")]
+    [InlineData("Transaction", "height", true, "integer int64")]
+    [InlineData("TransactionRequest", "effectiveAt", false, "null string ledger-time")]
+    [InlineData("Transfer", "amount", true, "string amount " + Patterns.Amount)]
     public void A_member_has_the_type_that_is_written(string name, string member, bool isRequired, string words)
     {
         var schema = _document.GetProperty("components").GetProperty("schemas").GetProperty(name);
         var property = schema.GetProperty("properties").GetProperty(member);
 
-        Assert.Equal(words.Split(' '), WordsOf("type").Concat(WordsOf("pattern")).Concat(WordsOf("enum")));
+        Assert.Equal(words.Split(' '), WordsOf("type").Concat(WordsOf("format")).Concat(WordsOf("pattern")).Concat(WordsOf("enum")));
         Assert.Equal(isRequired, schema.GetProperty("required").EnumerateArray().Any(required => required.ValueEquals(member)));
 
         IEnumerable<string> WordsOf(string keyword) => !property.TryGetProperty(keyword, out var value) ? []

@@ -11,18 +11,6 @@ namespace Synod.Scenarios;
 /// <summary>A server with keys.</summary>
 public class Server : Setting
 {
-    private static readonly Lazy<Task<Answer>> LazyDocument = new(async () =>
-    {
-        var server = new Server();
-        await server.InitializeAsync();
-        var document = await server.SendAsync(new Request("GET", "/openapi/v1.json")).Is(200);
-        await server.DisposeAsync();
-        return document;
-    });
-
-    /// <summary>The OpenAPI document, which not every setting serves.</summary>
-    internal static Task<Answer> Document => LazyDocument.Value;
-
     /// <summary>True if its store begins a timeline first.</summary>
     internal bool IsSetBack { get; init; }
 
@@ -94,6 +82,8 @@ public class Application : Setting
         Feature.Keys or Feature.Status => "404",
         _ => null,
     };
+
+    private protected override bool IsOutsideTheApi(Answer answer) => answer is { Status: 404, Problem: null or "404 not-found" };
 
     private protected virtual void Configure(IServiceCollection services)
     {

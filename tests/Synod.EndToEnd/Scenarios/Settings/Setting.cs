@@ -70,11 +70,15 @@ public abstract class Setting : IAsyncLifetime
 
     internal virtual Task<Answer> SendAsync(Request request) => SendAsync(Url, request, Key);
 
-    private protected static async Task<Answer> SendAsync(string url, Request request, string? key)
+    /// <summary>True for the answer to a route that the setting does not map.</summary>
+    private protected virtual bool IsOutsideTheApi(Answer answer) => false;
+
+    /// <summary>Sends a request, and fails if it or its answer contradicts the OpenAPI document.</summary>
+    private protected async Task<Answer> SendAsync(string url, Request request, string? key)
     {
         using var message = new HttpRequestMessage(new HttpMethod(request.Method), url + request.Path);
-        message.Headers.Authorization = key is null ? null : new AuthenticationHeaderValue("Bearer", key);
         Array.ForEach(request.Headers, header => message.Headers.Add(header.Name, header.Value));
+        message.Headers.Authorization ??= key is null ? null : new AuthenticationHeaderValue("Bearer", key);
         if ((request.Body is { } text ? Encoding.UTF8.GetBytes(text) : request.Bytes) is { } body)
         {
             message.Content = new ByteArrayContent(body) { Headers = { ContentType = MediaTypeHeaderValue.Parse(request.MediaType) } };
@@ -83,7 +87,13 @@ public abstract class Setting : IAsyncLifetime
         using var response = await Http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead);
         var headers = response.Headers.Concat(response.Content.Headers)
             .ToDictionary(header => header.Key, header => string.Join(", ", header.Value), StringComparer.OrdinalIgnoreCase);
-        return new Answer(request, (int)response.StatusCode, headers, await ReadAsync(response.Content).WaitAsync(Http.Timeout));
+        var answer = new Answer(request, (int)response.StatusCode, headers, await ReadAsync(response.Content).WaitAsync(Http.Timeout));
+        if (!IsOutsideTheApi(answer) && DocumentCheck.Errors(answer).ToArray() is [_, ..] errors)
+        {
+            Assert.Fail($"Against docs/openapi.json:\n{string.Join('\n', errors)}\n{answer}");
+        }
+
+        return answer;
     }
 
     private protected static int FreePort() => int.Parse(Ports.Free(), null);

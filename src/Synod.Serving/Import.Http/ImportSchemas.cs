@@ -1,0 +1,27 @@
+using Microsoft.AspNetCore.OpenApi;
+using Microsoft.OpenApi;
+using Synod.Gateway;
+
+namespace Synod.Import.Http;
+
+/// <summary>Completes the OpenAPI schemas of the import's answers, which leave out nulls, and hold amounts and times as text.</summary>
+internal static class ImportSchemas
+{
+    public static Task DescribeAsync(OpenApiSchema schema, OpenApiSchemaTransformerContext context, CancellationToken cancellationToken)
+    {
+        if (context.JsonTypeInfo.Type.Assembly == typeof(ImportPreview).Assembly)
+        {
+            schema.Required?.ExceptWith(context.JsonTypeInfo.Properties.Where(field => field.IsGetNullable).Select(field => field.Name));
+        }
+
+        schema.Format = (context.JsonPropertyInfo?.DeclaringType.Name, context.JsonPropertyInfo?.Name) switch
+        {
+            (nameof(PlannedAccount), "overdraft") => Formats.Of(Patterns.Overdraft),
+            (nameof(PlannedBalance), "balance") => Formats.Of(Patterns.Signed),
+            (nameof(PlannedTransfer), "amount") => Formats.Of(Patterns.Amount),
+            (nameof(PlannedTransaction), "effectiveAt") => Formats.Time,
+            _ => schema.Format,
+        };
+        return Task.CompletedTask;
+    }
+}
