@@ -109,7 +109,11 @@ public sealed partial class SynodClient
     {
         try
         {
-            return await ReadTextAsync(ApiPath.Ledger(ledger) + "/key/changes", cancellationToken);
+            var changes = await ReadTextAsync(ApiPath.Ledger(ledger) + "/key/changes", cancellationToken);
+
+            // Refuses a key outside a signed note, which would be trusted at the end of a file of keys.
+            _ = TransactionReceipt.Follow([], changes);
+            return changes;
         }
         catch (SynodProblemException exception) when (exception.Status == 404)
         {

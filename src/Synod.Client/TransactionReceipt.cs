@@ -63,7 +63,7 @@ public sealed record TransactionReceipt(ReadOnlyMemory<byte> File, LedgerReceipt
         }
     }
 
-    private static IReadOnlyList<VerifierKey> Follow(IReadOnlyList<VerifierKey> trusted, string changes)
+    internal static IReadOnlyList<VerifierKey> Follow(IReadOnlyList<VerifierKey> trusted, string changes)
     {
         try
         {
