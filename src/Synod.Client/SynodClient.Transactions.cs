@@ -206,13 +206,16 @@ public sealed partial class SynodClient
         Func<IReadOnlyList<T>, ApiAnswer, IReadOnlyList<ItemResult>> read,
         CancellationToken cancellationToken) => RepeatedBatch.SubmitAsync(
             items,
-            async asked => read(asked, await _sender.SendAsync(request(asked), cancellationToken)),
+            async asked => RepeatedBatch.ResultsOf(
+                await _sender.SendAsync(request(asked), cancellationToken), answer => read(asked, answer)),
             _sender.Begin,
             cancellationToken);
 
     private async Task<IReadOnlyList<ItemResult>> SendBatchAsync(
-        LedgerName ledger, byte[] body, bool isPreview, CancellationToken cancellationToken) => ReadJson(await _sender.SendAsync(
-            ApiRequest.Post(ApiPath.Ledger(ledger) + "/batches") with { Body = body, IsWrite = !isPreview }, cancellationToken));
+        LedgerName ledger, byte[] body, bool isPreview, CancellationToken cancellationToken) => RepeatedBatch.ResultsOf(
+            await _sender.SendAsync(
+                ApiRequest.Post(ApiPath.Ledger(ledger) + "/batches") with { Body = body, IsWrite = !isPreview }, cancellationToken),
+            ReadJson);
 
     private static IReadOnlyList<ItemResult> ReadJson(ApiAnswer answer) => answer.Read(WireJson.Default.ItemResults).Results;
 

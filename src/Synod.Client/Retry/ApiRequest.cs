@@ -69,6 +69,9 @@ internal sealed record ApiAnswer(int Status, byte[] Body, TimeSpan? RetryAfter)
     /// <summary>The query of the next page, where the body does not say it; null for none.</summary>
     public string? NextPage { get; init; }
 
+    /// <summary>True if an earlier attempt of the write may have happened.</summary>
+    public bool FollowsUnknown { get; init; }
+
     public bool IsSuccess => Status is >= 200 and < 300;
 
     /// <summary>Reads the body.</summary>

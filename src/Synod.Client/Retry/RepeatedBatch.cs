@@ -46,8 +46,7 @@ internal static class RepeatedBatch
             }
             catch (SynodOutcomeUnknownException exception)
             {
-                var problem = Problem.Of("outcome-unknown", exception.Message);
-                Array.ForEach(open, i => results[i] = results[i] with { Status = OutcomeUnknown, Problem = problem });
+                Array.ForEach(open, i => results[i] = AsUnknown(results[i], exception.Message));
                 return results;
             }
             catch (SynodException exception) when (exception is SynodUnavailableException or SynodProblemException)
@@ -67,6 +66,15 @@ internal static class RepeatedBatch
                 : throw new SynodProtocolException($"A batch of {asked.Count} was answered with {answered.Count} results.");
         }
     }
+
+    /// <summary>Reads an answer's results. After a lost answer, an item's 429 or 503 does not show that nothing happened.</summary>
+    public static IReadOnlyList<ItemResult> ResultsOf(ApiAnswer answer, Func<ApiAnswer, IReadOnlyList<ItemResult>> read) =>
+        answer.FollowsUnknown
+            ? [.. read(answer).Select(item => IsPassing(item.Status) ? AsUnknown(item, "An earlier answer was lost.") : item)]
+            : read(answer);
+
+    private static ItemResult AsUnknown(ItemResult item, string why) =>
+        item with { Status = OutcomeUnknown, Problem = Problem.Of("outcome-unknown", why) };
 
     private static int[] OpenOf(ItemResult[] results) =>
         [.. Enumerable.Range(0, results.Length).Where(i => IsPassing(results[i].Status))];

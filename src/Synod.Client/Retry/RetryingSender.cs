@@ -35,7 +35,7 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
             var attempt = await TryAtAsync(server, request, schedule.Remaining, cancellationToken);
             if (attempt.Answer is { IsSuccess: true } answer)
             {
-                return answer;
+                return mayHaveHappened ? answer with { FollowsUnknown = true } : answer;
             }
 
             mayHaveHappened |= request.IsWrite && attempt.MayHaveHappened;
@@ -169,8 +169,8 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
         {
             var problem = new SynodProblemException(answer.Status, answer.ReadProblem());
 
-            // A refusal by the ledger's rules is final for this id, regardless of earlier attempts.
-            return mayHaveHappened && answer.Status is 408 or >= 429
+            // A refusal by the ledger's rules is final for this id. A refusal of the caller says nothing about earlier attempts.
+            return mayHaveHappened && answer.Status is 401 or 403 or 408 or >= 429
                 ? new SynodOutcomeUnknownException($"After {times} the outcome is unknown: {problem.Message}", problem)
                 : problem;
         }
