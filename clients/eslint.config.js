@@ -1,11 +1,14 @@
 import js from '@eslint/js';
 import stylistic from '@stylistic/eslint-plugin';
 import globals from 'globals';
+import typescript from 'typescript-eslint';
 
 const html = 'Users\' text is never read as HTML.';
 
 export default [
+  { ignores: ['**/dist', 'console/openapi.d.ts'] },
   js.configs.recommended,
+  ...typescript.configs.strict.map(config => ({ ...config, files: ['**/*.ts'] })),
   {
     plugins: { '@stylistic': stylistic },
     languageOptions: { globals: globals.browser },
@@ -23,7 +26,7 @@ export default [
     },
   },
   {
-    files: ['console/*.js', 'console/pages/*.js'],
+    files: ['console/*.js', 'console/actions/*.js', 'console/pages/*.js'],
     rules: {
       'no-console': 'error',
       'no-restricted-globals': ['error', { name: 'parseFloat', message: 'Amounts are BigInts.' }],
@@ -32,5 +35,8 @@ export default [
       ],
     },
   },
-  { files: ['console/tests/*.js', '**/*.test.js'], languageOptions: { globals: globals.node } },
+
+  // The generator does not wrap lines.
+  { files: ['typescript/src/{models,shapes}.ts'], rules: { '@stylistic/max-len': 'off' } },
+  { files: ['*/tests/*.js', '**/*.test.js', 'conformance/**', 'generate/*'], languageOptions: { globals: globals.node } },
 ];

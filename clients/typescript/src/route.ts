@@ -1,0 +1,50 @@
+import type { Answers } from './shapes.js';
+import type { Answer, Transport } from './transport.js';
+import { decode, encode, queryOf, segmentOf } from './wire.js';
+
+/** The answer to a write. `isNew` is false for a repeat, which may be this client's own after a lost answer. */
+export type Written<T> = T & { isNew: boolean };
+
+type Paged = { [Name in keyof Answers]: Answers[Name] extends { next: string | null } ? Name : never }[keyof Answers];
+
+export const MAX_PAGE = 1_000;
+
+/** A path of the API, and the kinds of requests to it. */
+export class Route {
+  constructor(readonly transport: Transport, readonly path: string, readonly signal?: AbortSignal) {}
+
+  at(...segments: string[]): Route {
+    return new Route(this.transport, this.path + segments.map(segmentOf).join(''), this.signal);
+  }
+
+  send(method: string, body?: object, isWrite = true): Promise<Answer> {
+    return this.transport.send({ method, path: this.path, body: body && encode(body), isWrite, signal: this.signal });
+  }
+
+  async text(query: object = {}): Promise<string> {
+    return (await this.transport.send({ method: 'GET', path: this.path + queryOf(query), signal: this.signal })).text;
+  }
+
+  async get<Name extends keyof Answers>(name: Name, query?: object): Promise<Answers[Name]> {
+    return decode(name, await this.text(query));
+  }
+
+  async change<Name extends keyof Answers>(method: string, name: Name, body?: object): Promise<Answers[Name]> {
+    return decode(name, (await this.send(method, body)).text);
+  }
+
+  async create<Name extends keyof Answers>(method: string, name: Name, body?: object): Promise<Written<Answers[Name]>> {
+    const { status, text } = await this.send(method, body);
+    return Object.assign(decode(name, text), { isNew: status === 201 });
+  }
+
+  /** A page may be empty and still have a next one. */
+  async *list<Name extends Paged, T>(name: Name, query: object, itemsOf: (page: Answers[Name]) => T[]): AsyncGenerator<T, void> {
+    let page = await this.get(name, { limit: MAX_PAGE, ...query });
+    yield* itemsOf(page);
+    while (page.next) {
+      page = await this.get(name, { limit: MAX_PAGE, ...query, cursor: page.next });
+      yield* itemsOf(page);
+    }
+  }
+}

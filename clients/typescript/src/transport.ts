@@ -1,0 +1,148 @@
+// Sends a request until it is answered (docs/api.md, "Retries").
+
+import { codeOf, OutcomeUnknown, Refused, type RequestError, Unavailable } from './errors.js';
+import type { Problem } from './models.js';
+import { type RetryPolicy, Schedule, withDefaults, within } from './retry.js';
+import { Servers } from './servers.js';
+
+export interface Options {
+  /** The addresses of the service. The client stays with one until it fails or hangs. */
+  servers: readonly string[];
+
+  /** An access key or a token; none for a service without access control. */
+  apiKey?: string | undefined;
+  retry?: RetryPolicy;
+
+  /** Replaces the global `fetch`, for a proxy, a private certificate authority or tracing. */
+  fetch?: (url: string, init: RequestInit) => Promise<Response>;
+}
+
+export interface Call { method: string; path: string; body?: string; isWrite?: boolean; signal?: AbortSignal }
+
+/** `followsUnknown` is true if an earlier attempt of the write may have happened. */
+export interface Answer { status: number; text: string; followsUnknown: boolean }
+
+/** Status 0 stands for no answer, and then `text` says why. */
+interface Attempt { status: number; text: string; retryAfter?: number; isUnsent?: boolean; cause?: unknown }
+
+const BEFORE_SENDING = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT|UNABLE_TO_VERIFY_LEAF_SIGNATURE)$|CERT/;
+
+const isFaultOfMachine = ({ status }: Attempt) => [0, 502, 503, 504].includes(status);
+const mayHaveHappened = ({ status, isUnsent }: Attempt) => status === 0 ? !isUnsent : status >= 500 && status !== 503;
+const isWorthRepeating = ({ status, retryAfter }: Attempt) =>
+  [0, 408, 429, 502, 504].includes(status) || (status === 503 && retryAfter !== undefined);
+
+export class Transport {
+  readonly policy: Required<RetryPolicy>;
+  readonly #servers: Servers;
+  readonly #headers: Record<string, string>;
+  readonly #fetch: Options['fetch'];
+
+  constructor(options: Options) {
+    const key = options.apiKey?.trim();
+    if (key && !/^[!-~]+$/.test(key)) {
+      throw new RangeError('The API key has a character that no key has.');
+    }
+
+    this.policy = withDefaults(options.retry);
+    this.#servers = new Servers(options.servers);
+    this.#headers = key ? { Authorization: `Bearer ${key}` } : {};
+    this.#fetch = options.fetch;
+  }
+
+  async send(call: Call): Promise<Answer> {
+    const schedule = new Schedule(this.policy, call.signal);
+    for (let isUnknown = false; ;) {
+      call.signal?.throwIfAborted();
+      const server = this.#servers.current;
+      const attempt = await this.#attempt(server, call, Math.min(schedule.remaining, this.policy.attemptMs));
+      if (attempt.status >= 200 && attempt.status < 300) {
+        return { status: attempt.status, text: attempt.text, followsUnknown: isUnknown };
+      }
+
+      isUnknown ||= call.isWrite === true && mayHaveHappened(attempt);
+      if (isFaultOfMachine(attempt)) {
+        this.#servers.leave(server);
+      }
+
+      // Retry-After is about the machine that answered.
+      if (!isWorthRepeating(attempt) || !await schedule.wait(this.#servers.current === server ? attempt.retryAfter : 0)) {
+        throw errorOf(attempt, isUnknown, `attempt ${schedule.attempts} at ${server}`);
+      }
+    }
+  }
+
+  async #attempt(server: string, call: Call, limit: number): Promise<Attempt> {
+    const stop = new AbortController();
+    const exchange = this.#exchange(server, call, stop.signal);
+    const watched = this.#servers.all.length > 1 ? this.#watch(server, exchange, stop.signal) : exchange;
+    try {
+      return await within(watched, limit, call.signal) ?? { status: 0, text: `no answer within ${Math.round(limit)} ms` };
+    } finally {
+      stop.abort();
+    }
+  }
+
+  // A hung machine keeps its connections open. Probes distinguish it from one that is busy with a long request.
+  async #watch(server: string, exchange: Promise<Attempt>, signal: AbortSignal): Promise<Attempt> {
+    for (let probes = 0; !await within(exchange, probes < 3 ? 600 : 2_000, signal); probes++) {
+      const probe = this.#exchange(server, { method: 'GET', path: '/health/ready' }, signal);
+      const hasFailed = await within(Promise.race([exchange.then(() => false), probe.then(isFaultOfMachine)]), this.#servers.probeTime);
+      if (hasFailed === undefined) {
+        this.#servers.noteSlow(server);
+      }
+
+      if (hasFailed !== false) {
+        return { status: 0, text: 'no answer, and a probe of /health/ready failed' };
+      }
+    }
+
+    return exchange;
+  }
+
+  async #exchange(server: string, { method, path, body }: Call, signal: AbortSignal): Promise<Attempt> {
+    const headers = body === undefined ? this.#headers : { ...this.#headers, 'Content-Type': 'application/json' };
+    try {
+      // A redirect may turn a POST into a GET, whose 200 would pass for the write's.
+      const response = await (this.#fetch ?? fetch)(server + path, { method, headers, body, signal, redirect: 'manual' });
+      return { status: response.status, text: await response.text(), retryAfter: delayOf(response.headers.get('Retry-After')) };
+    } catch (cause) {
+      const code = (cause as { cause?: { code?: string } }).cause?.code ?? '';
+      return { status: 0, text: `${String(cause)} ${code}`.trim(), isUnsent: BEFORE_SENDING.test(code), cause };
+    }
+  }
+}
+
+function delayOf(retryAfter: string | null): number | undefined {
+  const delay = /^\d+$/.test(retryAfter ?? '') ? Number(retryAfter) * 1000 : Date.parse(retryAfter ?? '') - Date.now();
+  return Number.isNaN(delay) ? undefined : delay;
+}
+
+function errorOf({ status, text, cause }: Attempt, isUnknown: boolean, where: string): RequestError {
+  const problem = problemOf(text);
+  const why = status === 0 ? text : describe(status, problem);
+  const isRefusal = status !== 0 && status !== 408 && status !== 429 && status < 500;
+
+  // A refusal by the ledger's rules is final for this id. A refusal of the caller says nothing about earlier attempts.
+  if (isUnknown && (!isRefusal || status === 401 || status === 403)) {
+    return new OutcomeUnknown(`The outcome is unknown after ${where}: ${why}`, status, problem, { cause });
+  }
+
+  return isRefusal ? new Refused(why, status, problem) : new Unavailable(`Gave up after ${where}: ${why}`, status, problem, { cause });
+}
+
+function describe(status: number, problem: Partial<Problem>): string {
+  const item = typeof problem.item === 'number' ? `Item ${problem.item}: ` : '';
+  const errors = (problem.errors ?? []).map(error => `\n  ${error.path}: ${error.message}`).join('');
+  return `${item}${problem.detail ?? 'The request failed.'} (HTTP ${`${status} ${codeOf(problem)}`.trim()})${errors}`;
+}
+
+// A proxy may answer with any body.
+function problemOf(text: string): Partial<Problem> {
+  try {
+    const problem = JSON.parse(text) as Problem;
+    return codeOf(problem) ? problem : {};
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,79 @@
+// Values as the API writes them: JSON, queries and paths.
+
+import { ProtocolError } from './errors.js';
+import { type Answers, shapes } from './shapes.js';
+
+/** JSON with amounts as strings. */
+export function encode(body: object): string {
+  return JSON.stringify(body, function (this: Record<string, unknown>, key, value: unknown) {
+    // JSON has null for NaN and for an invalid Date, which the service would take for an absent field.
+    if (typeof value === 'number' ? !Number.isFinite(value) : value === null && this[key] !== null) {
+      throw new RangeError(`'${key}' is ${String(this[key])}.`);
+    }
+
+    return typeof value === 'bigint' ? value.toString() : value;
+  });
+}
+
+/** Reads an answer, with amounts as bigints. Unknown fields stay as they are. */
+export function decode<Name extends keyof Answers>(name: Name, text: string): Answers[Name] {
+  try {
+    return convert(name, JSON.parse(text)) as Answers[Name];
+  } catch (cause) {
+    throw new ProtocolError(`The answer is not one of this API: ${String(cause)}`, { cause });
+  }
+}
+
+function convert(type: string, value: unknown): unknown {
+  if (type === 'amount') {
+    return value === 'unlimited' ? value : BigInt(value as string);
+  }
+
+  const [object, { needs, converts }] = [value as Record<string, unknown>, shapes[type]];
+  if (needs !== undefined && !(needs in object)) {
+    throw new TypeError(`${type} lacks '${needs}'.`);
+  }
+
+  for (const key in converts) {
+    const field = object[key];
+    if (field !== undefined && field !== null) {
+      object[key] = Array.isArray(field) ? field.map(item => convert(converts[key], item)) : convert(converts[key], field);
+    }
+  }
+
+  return object;
+}
+
+/** A query with its `?`, or nothing. */
+export function queryOf(parameters: object): string {
+  const query = new URLSearchParams(Object.entries(parameters).flatMap(([name, value]) => pairsOf(name, value))).toString();
+  return query && `?${query}`;
+}
+
+function pairsOf(name: string, value: unknown): string[][] {
+  if (value === undefined || value === null) {
+    return [];
+  }
+
+  if (Array.isArray(value)) {
+    // An empty list of ids must be refused, and not be taken for "any".
+    return name === 'id' && value.length === 0 ? [[name, '']] : value.flatMap(item => pairsOf(name, item));
+  }
+
+  if (value instanceof Date) {
+    return [[name, value.toISOString()]];
+  }
+
+  return typeof value === 'object'
+    ? Object.entries(value).map(([key, item]) => [`${name}.${key}`, String(item)])
+    : [[name, String(value)]];
+}
+
+/** URLs resolve `.` and `..`, escaped or not, so that the request would go to another route. */
+export function segmentOf(id: string): string {
+  if (!id || id === '.' || id === '..') {
+    throw new RangeError(`The id '${id}' cannot be written in a URL's path.`);
+  }
+
+  return `/${encodeURIComponent(id)}`;
+}
