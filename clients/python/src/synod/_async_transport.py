@@ -1,0 +1,168 @@
+"""Sends requests, pages and batches until they are answered."""
+
+import re
+import time
+from collections.abc import AsyncIterator, Callable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Protocol, Self, TypeVar
+
+import httpx
+
+from ._async_tasks import any_done, sleep, started
+from ._retry import Attempt, RetryPolicy, Schedule, as_unknown, delay_of, is_transient
+from ._servers import Servers
+from ._wire import decode, encode, query_of, segment_of
+from .errors import ItemsFailed, OutcomeUnknown, ProtocolError, RequestError
+from .models import BatchRequest, BatchResults, ItemResult
+
+MAX_PAGE = 1_000
+
+
+class _Page(Protocol):
+    next: str | None
+
+
+class _Written(Protocol):
+    is_new: bool
+
+
+T = TypeVar("T")
+P = TypeVar("P", bound=_Page)
+W = TypeVar("W", bound=_Written)
+
+
+class AsyncTransport:
+    def __init__(self, servers: Sequence[str], api_key: str | None, policy: RetryPolicy, http: httpx.AsyncClient | None) -> None:
+        key = (api_key or "").strip()
+        if not re.fullmatch("[!-~]*", key):
+            raise ValueError("The API key has a character that no key has.")
+        self.policy = policy
+        self._servers = Servers(servers)
+        self._headers = {"Authorization": f"Bearer {key}"} if key else {}
+        self._owns_http = http is None
+
+        # With a limit on connections, probes would queue behind the requests that they watch.
+        self._http = http or httpx.AsyncClient(limits=httpx.Limits(max_connections=None, max_keepalive_connections=100))
+
+    async def aclose(self) -> None:
+        if self._owns_http:
+            await self._http.aclose()
+
+    async def send(self, method: str, path: str, body: bytes | None, is_write: bool) -> Attempt:
+        schedule = Schedule(self.policy)
+        is_unknown = False
+        while True:
+            server = self._servers.current
+            attempt = await self._attempt(server, method, path, body, schedule.attempt_time())
+            if 200 <= attempt.status < 300:
+                attempt.follows_unknown = is_unknown
+                return attempt
+            is_unknown |= is_write and attempt.may_have_happened
+            if attempt.is_fault_of_machine:
+                self._servers.leave(server)
+
+            # Retry-After is about the machine that answered.
+            retry_after = attempt.retry_after if self._servers.current == server else None
+            if not attempt.is_worth_repeating or (delay := schedule.next_delay(retry_after)) is None:
+                raise attempt.error(is_unknown, f"attempt {schedule.attempts} at {server}") from attempt.failure
+            await sleep(delay)
+
+    async def _attempt(self, server: str, method: str, path: str, body: bytes | None, limit: float) -> Attempt:
+        """A hung machine keeps its connections open. Probes distinguish it from one that is busy with a long request."""
+        end = time.monotonic() + limit
+        pauses = iter([0.6] * 3)
+        with started(lambda: self._exchange(method, server + path, body, limit)) as exchange:
+            while not await any_done(min(next(pauses, 2), end - time.monotonic()), exchange):
+                if time.monotonic() >= end:
+                    return Attempt(failure=TimeoutError(f"no answer within {limit:.1f} s"))
+                if len(self._servers.all) == 1:
+                    continue
+                with started(lambda: self._exchange("GET", server + "/health/ready", None, limit)) as probe:
+                    if not await any_done(min(self._servers.probe_time(), end - time.monotonic()), exchange, probe):
+                        self._servers.note_slow(server)
+                    elif exchange.done() or not probe.result().is_fault_of_machine:
+                        continue
+                    return Attempt(failure=TimeoutError("no answer, and a probe of /health/ready failed"))
+            return exchange.result()
+
+    async def _exchange(self, method: str, url: str, body: bytes | None, limit: float) -> Attempt:
+        headers = self._headers if body is None else {**self._headers, "Content-Type": "application/json"}
+        try:
+            # A redirect may turn a POST into a GET, whose 200 would pass for the write's.
+            response = await self._http.request(method, url, content=body, headers=headers, timeout=limit, follow_redirects=False)
+        except httpx.RequestError as error:
+            return Attempt(failure=error, is_unsent=isinstance(error, httpx.ConnectError | httpx.ConnectTimeout | httpx.PoolTimeout))
+        return Attempt(response.status_code, response.content, delay_of(response.headers.get("Retry-After", "")))
+
+
+@dataclass(frozen=True)
+class AsyncRoute:
+    """A path of the API, and the kinds of requests to it."""
+
+    transport: AsyncTransport
+    path: str
+
+    def at(self, *segments: str) -> Self:
+        return replace(self, path=self.path + "".join(map(segment_of, segments)))
+
+    async def send(self, method: str, body: object = None, *, is_write: bool = True) -> Attempt:
+        return await self.transport.send(method, self.path, None if body is None else encode(body), is_write)
+
+    async def read(self, query: Mapping[str, object] | None = None) -> bytes:
+        attempt = await self.transport.send("GET", self.path + query_of(query or {}), None, is_write=False)
+        return attempt.body
+
+    async def get(self, model: type[T], query: Mapping[str, object] | None = None) -> T:
+        return decode(model, await self.read(query))
+
+    async def change(self, method: str, model: type[T], body: object = None) -> T:
+        attempt = await self.send(method, body)
+        return decode(model, attempt.body)
+
+    async def create(self, method: str, model: type[W], body: object = None) -> W:
+        attempt = await self.send(method, body)
+        written = decode(model, attempt.body)
+        written.is_new = attempt.status == 201
+        return written
+
+    async def items(self, model: type[P], query: Mapping[str, object], items_of: Callable[[P], list[T]]) -> AsyncIterator[T]:
+        """A page may be empty and still have a next one."""
+        parameters = {"limit": MAX_PAGE, **query}
+        while True:
+            page = await self.get(model, parameters)
+            for item in items_of(page):
+                yield item
+            if not page.next:
+                return
+            parameters["cursor"] = page.next
+
+
+async def submit_batch(ledger: AsyncRoute, batch: BatchRequest) -> list[ItemResult]:
+    """Submits a batch, and repeats the items that failed transiently."""
+    schedule = Schedule(ledger.transport.policy)
+    results = await _ask(ledger, batch) if batch.items else []
+    while not (batch.atomic or batch.preview) and any(map(is_transient, results)) and (delay := schedule.next_delay()):
+        await sleep(delay)
+        places = [i for i, result in enumerate(results) if is_transient(result)]
+        try:
+            answers = await _ask(ledger, replace(batch, items=[batch.items[i] for i in places]))
+        except OutcomeUnknown:
+            results = [as_unknown(result) if is_transient(result) else result for result in results]
+            break
+        except RequestError:
+            break
+        for i, answer in zip(places, answers, strict=True):
+            # An unknown outcome stays unknown: a later 503 is only about the later request.
+            if results[i].status != 504 or not is_transient(answer):
+                results[i] = answer
+    if any(result.status >= 300 for result in results):
+        raise ItemsFailed(results)
+    return results
+
+
+async def _ask(ledger: AsyncRoute, batch: BatchRequest) -> list[ItemResult]:
+    attempt = await ledger.at("batches").send("POST", batch, is_write=not batch.preview)
+    results = decode(BatchResults, attempt.body).results
+    if len(results) != len(batch.items):
+        raise ProtocolError(f"A batch of {len(batch.items)} was answered with {len(results)} results.")
+    return [as_unknown(result) if attempt.follows_unknown and is_transient(result) else result for result in results]

@@ -1,0 +1,8 @@
+"""Verifies receipts of a Synod ledger, offline (docs/formats.md). Needs the extra `verify`."""
+
+from ._entry import Entry, Kind
+from ._part import Checkpoint, Part, verify_checkpoint
+from ._receipt import Receipt, verify_receipt
+from ._text import ProofError
+
+__all__ = ["Checkpoint", "Entry", "Kind", "Part", "ProofError", "Receipt", "verify_checkpoint", "verify_receipt"]

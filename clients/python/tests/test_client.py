@@ -1,0 +1,79 @@
+"""Behaviour that only this language has. The rest is in clients/conformance."""
+
+import asyncio
+import json
+import pickle
+from datetime import date, datetime
+from decimal import Decimal
+from pathlib import Path
+from typing import Any
+
+import httpx
+import pytest
+
+import synod
+from synod.verify import ProofError, verify_receipt
+
+SERVERS = ["http://a.invalid/below/"]
+GOLDEN = Path(__file__).parents[3] / "tests/Synod.Simulation.Tests/Members/golden"
+
+
+@pytest.fixture
+def books() -> synod.Ledger:
+    """Every request is refused, with itself as the detail."""
+
+    def refuse(request: httpx.Request) -> httpx.Response:
+        detail = f"{request.url} {json.loads(request.content)}"
+        return httpx.Response(422, json={"type": "urn:synod:problem:period-closed", "title": "", "status": 422, "detail": detail})
+
+    return synod.Synod(SERVERS, http=httpx.Client(transport=httpx.MockTransport(refuse))).ledger("x")
+
+
+@pytest.mark.parametrize("wrong", [{"servers": []}, {"servers": SERVERS[0]}, {"servers": ["a.lan:5080"]}, {"api_key": "a\nb"}])
+def test_wrong_options_are_refused_at_once(wrong: dict[str, Any]) -> None:
+    with pytest.raises(ValueError, match="servers|key"):
+        synod.Synod(**{"servers": SERVERS, **wrong})
+
+
+@pytest.mark.parametrize("amount", [25.0, Decimal(25), True, "25"])
+def test_an_amount_is_an_int(books: synod.Ledger, amount: Any) -> None:
+    with pytest.raises(TypeError, match="minor units"):
+        books.transactions.post("a", amounts=[amount])
+
+
+def test_a_time_needs_a_zone(books: synod.Ledger) -> None:
+    with pytest.raises(ValueError, match="no time zone"):
+        books.close_books(datetime.fromisoformat("2026-01-31T12:00"))
+
+
+def test_a_refusal_has_its_class_also_in_another_process(books: synod.Ledger) -> None:
+    with pytest.raises(synod.PeriodClosed, match="a.invalid/below/v1/ledgers/x/closed {'before': '2026-01-31'}") as raised:
+        books.close_books(date(2026, 1, 31))
+    copy = pickle.loads(pickle.dumps(raised.value))
+    assert (type(copy), vars(copy)) == (synod.PeriodClosed, vars(raised.value))
+
+
+def test_cancelling_a_call_ends_its_request() -> None:
+    async def run() -> None:
+        ended = asyncio.Event()
+
+        async def hang(_: httpx.Request) -> httpx.Response:
+            call.cancel()
+            try:
+                return await asyncio.Future[httpx.Response]()
+            finally:
+                ended.set()
+
+        call = asyncio.create_task(synod.AsyncSynod(SERVERS, http=httpx.AsyncClient(transport=httpx.MockTransport(hang))).ledgers())
+        await asyncio.wait_for(ended.wait(), 10)
+        assert call.cancelled()
+
+    asyncio.run(run())
+
+
+def test_files_that_were_saved_on_windows() -> None:
+    keys = "\ufeff" + (GOLDEN / "trade.keys").read_text().replace("\n", "\r\n")
+    receipt = (GOLDEN / "votes.tlog-proof").read_bytes()
+    assert len(verify_receipt(receipt, keys).subject.signers) == 4
+    with pytest.raises(ProofError, match="CRLF"):
+        verify_receipt(receipt.replace(b"\n", b"\r\n"), keys)
