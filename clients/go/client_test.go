@@ -1,0 +1,84 @@
+package synod_test
+
+// Behaviour that only this language has. The rest is in clients/conformance.
+
+import (
+	"context"
+	"errors"
+	"math"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"synod.example/synod"
+)
+
+func serve(t *testing.T, handler http.HandlerFunc) []string {
+	server := httptest.NewServer(handler)
+	t.Cleanup(server.Close)
+	return []string{server.URL}
+}
+
+func errorOf[T any](_ T, err error) error { return err }
+
+func TestAmountsHaveOneFormAndNoOverflow(t *testing.T) {
+	most := synod.Units(math.MaxInt64)
+	more := most.Add(synod.Units(1))
+	if _, fits := more.Int64(); fits || more.String() != "9223372036854775808" || more.Cmp(most) != 1 {
+		t.Errorf("one more than %v is %v", most, more)
+	}
+	if most.Sub(more) != synod.Units(-1) || more.Sub(more) != (synod.Amount{}) {
+		t.Error("equal amounts differ")
+	}
+	for _, text := range []string{"", "-", "-0", "01", "+1", "1.50", "1e3", " 1", "--1"} {
+		if amount, err := synod.ParseAmount(text); err == nil {
+			t.Errorf("%q was read as %v", text, amount)
+		}
+	}
+}
+
+func TestAMomentIsInUTCAndCutToMicroseconds(t *testing.T) {
+	if got := synod.At(time.Date(2026, 2, 1, 0, 30, 0, 999_999_999, time.FixedZone("", 3600))); got != "2026-01-31T23:30:00.999999Z" {
+		t.Error(got)
+	}
+}
+
+func TestWrongArgumentsSendNothing(t *testing.T) {
+	servers := serve(t, func(_ http.ResponseWriter, r *http.Request) { t.Error("sent", r.URL) })
+	ctx, books := t.Context(), synod.New(synod.Config{Servers: servers}).Ledger("x")
+	for name, err := range map[string]error{
+		"no servers":         errorOf(synod.New(synod.Config{}).Ledgers(ctx)),
+		"no scheme":          errorOf(synod.New(synod.Config{Servers: []string{servers[0][len("http://"):]}}).Ledgers(ctx)),
+		"two lines of key":   errorOf(synod.New(synod.Config{Servers: servers, APIKey: "a\nb"}).Ledgers(ctx)),
+		"negative attempts":  errorOf(synod.New(synod.Config{Servers: servers, Retry: synod.RetryPolicy{Attempts: -1}}).Ledgers(ctx)),
+		"empty id":           errorOf(books.Account(ctx, "")),
+		"negative timeout":   errorOf(books.Reserve(ctx, "a", -time.Millisecond)),
+		"amount and formula": errorOf(books.Submit(ctx, "a", synod.Transfer{Amount: synod.Units(1), Formula: &synod.Formula{}})),
+	} {
+		if !errors.Is(err, synod.ErrInvalidArgument) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestACancelledWriteIsUnknownOnceItWasSent(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	servers := serve(t, func(_ http.ResponseWriter, r *http.Request) {
+		cancel()
+		<-r.Context().Done()
+	})
+	books := synod.New(synod.Config{Servers: servers}).Ledger("x")
+	for _, want := range []error{synod.ErrOutcomeUnknown, synod.ErrUnavailable} {
+		if _, err := books.Void(ctx, "a"); !errors.Is(err, want) || !errors.Is(err, context.Canceled) {
+			t.Errorf("got %v, want %v", err, want)
+		}
+	}
+}
+
+func TestARedirectIsNotFollowed(t *testing.T) {
+	servers := serve(t, func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, "/", http.StatusFound) })
+	if _, err := synod.New(synod.Config{Servers: servers}).Ledger("x").Void(t.Context(), "a"); !errors.Is(err, synod.ErrRefused) {
+		t.Error(err)
+	}
+}

@@ -1,0 +1,3 @@
+module synod.example/synod
+
+go 1.24

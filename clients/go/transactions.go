@@ -1,0 +1,119 @@
+package synod
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"math"
+	"net/http"
+	"time"
+)
+
+// Submit posts a transaction. Its id makes it happen once, however often it is repeated.
+func (l *Ledger) Submit(ctx context.Context, id string, transfers ...Transfer) (Transaction, error) {
+	return l.SubmitWith(ctx, TransactionRequest{ID: id, Transfers: transfers})
+}
+
+// Reserve reserves amounts. The timeout is rounded up to seconds; with 0 the reservation never expires.
+// A repeat succeeds even after the reservation has ended: check Status.
+func (l *Ledger) Reserve(ctx context.Context, id string, timeout time.Duration, transfers ...Transfer) (Transaction, error) {
+	if timeout < 0 {
+		return Transaction{}, fmt.Errorf("%w: the timeout %v is negative", ErrInvalidArgument, timeout)
+	}
+	pending := Pending{Timeout: int64(math.Ceil(timeout.Seconds()))}
+	return l.SubmitWith(ctx, TransactionRequest{ID: id, Transfers: transfers, Pending: &pending})
+}
+
+// SubmitWith posts or reserves a transaction with any options.
+func (l *Ledger) SubmitWith(ctx context.Context, request TransactionRequest) (Transaction, error) {
+	return transact(ctx, l.at("transactions"), request)
+}
+
+// SubmitMany submits up to 8,192 independent transactions, as a [Ledger.Batch].
+func (l *Ledger) SubmitMany(ctx context.Context, transactions []TransactionRequest) ([]ItemResult, error) {
+	items := make([]BatchItem, len(transactions))
+	for i := range transactions {
+		items[i].Submit = &transactions[i]
+	}
+	return l.Batch(ctx, BatchRequest{Items: items})
+}
+
+// Post posts all of a reservation. With an amount for each transfer it posts these, and releases the rest.
+func (l *Ledger) Post(ctx context.Context, reservation string, amounts ...Amount) (Transaction, error) {
+	return l.PostWith(ctx, reservation, PostRequest{Amounts: amounts})
+}
+
+// PostWith posts a reservation with any options. If the part has an ID of its own, the rest stays reserved.
+func (l *Ledger) PostWith(ctx context.Context, reservation string, part PostRequest) (Transaction, error) {
+	return transact(ctx, l.at("transactions", reservation, "post"), part)
+}
+
+// Void releases a reservation.
+func (l *Ledger) Void(ctx context.Context, reservation string) (Transaction, error) {
+	return transact(ctx, l.at("transactions", reservation, "void"), nil)
+}
+
+// Reverse refunds a posted transaction or a part of it, and returns the refund.
+func (l *Ledger) Reverse(ctx context.Context, original string, refund ReverseRequest) (Transaction, error) {
+	return transact(ctx, l.at("transactions", original, "reverse"), refund)
+}
+
+// Transaction returns a transaction as it is now.
+func (l *Ledger) Transaction(ctx context.Context, id string) (Transaction, error) {
+	return l.TransactionWith(ctx, id, TransactionQuery{})
+}
+
+// TransactionWith returns a transaction, with the query's consistency.
+func (l *Ledger) TransactionWith(ctx context.Context, id string, query TransactionQuery) (Transaction, error) {
+	return get[Transaction](ctx, l.at("transactions", id).with(queryOf(query)))
+}
+
+// Transactions yields transactions, newest first.
+func (l *Ledger) Transactions(ctx context.Context, filter TransactionFilter) iter.Seq2[Transaction, error] {
+	return list(ctx, l.at("transactions"), filter, func(p TransactionPage) ([]Transaction, string) { return p.Transactions, p.Next })
+}
+
+// Mark sets pairs of a transaction's metadata, and removes those that are nil.
+func (l *Ledger) Mark(ctx context.Context, id string, change MetadataChangeRequest) (Transaction, error) {
+	return call[Transaction](ctx, http.MethodPatch, l.at("transactions", id), change)
+}
+
+// MetadataVersions returns all versions of a transaction's metadata, oldest first.
+func (l *Ledger) MetadataVersions(ctx context.Context, id string) ([]MetadataVersion, error) {
+	all, err := get[MetadataVersions](ctx, l.at("transactions", id, "metadata"))
+	return all.Versions, err
+}
+
+// EraseTransactionMetadata erases all versions of a transaction's metadata, for good.
+func (l *Ledger) EraseTransactionMetadata(ctx context.Context, id string) (Erasure, error) {
+	return call[Erasure](ctx, http.MethodDelete, l.at("transactions", id, "metadata"), nil)
+}
+
+// Author returns the caller who submitted a transaction. It is empty if access control was off.
+func (l *Ledger) Author(ctx context.Context, id string) (Author, error) {
+	// A pointer, since decode refuses a model without any value.
+	author, err := get[*Author](ctx, l.at("transactions", id, "author"))
+	if err != nil {
+		return Author{}, err
+	}
+	return *author, nil
+}
+
+// Receipt returns the receipt of the entry that gave a transaction its status, for the package verify.
+func (l *Ledger) Receipt(ctx context.Context, id string) ([]byte, error) {
+	return l.ReceiptWith(ctx, id, ReceiptQuery{})
+}
+
+// ReceiptWith returns the receipt that the query selects.
+func (l *Ledger) ReceiptWith(ctx context.Context, id string, query ReceiptQuery) ([]byte, error) {
+	return l.at("transactions", id, "receipt").with(queryOf(query)).read(ctx)
+}
+
+func transact(ctx context.Context, r route, body any) (Transaction, error) {
+	transaction, a, err := ask[Transaction](ctx, http.MethodPost, r, body)
+	transaction.IsNew = a.is(http.StatusCreated)
+	if err == nil && transaction.ID == "" {
+		return Transaction{}, fmt.Errorf("%w: it is no transaction", ErrProtocol)
+	}
+	return transaction, err
+}
