@@ -44,7 +44,7 @@ async function start(words) {
       return address && resolve(address);
     });
   });
-  return { url, stop: () => stop(child), send: (...request) => send(url, ...request) };
+  return { url, stop: () => stop(child), kill: () => child.kill('SIGKILL'), send: (...request) => send(url, ...request) };
 }
 
 async function stop(child) {

@@ -1,0 +1,19 @@
+#!/usr/bin/env bash
+# Checks and tests the clients, against the Debug build of the solution. `npm run check` lints their JavaScript and TypeScript.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+tools=$PWD/artifacts/client-tools
+export PATH=$tools/bin:$PWD/clients/node_modules/.bin:$PATH CGO_ENABLED=0 GOTOOLCHAIN=local GOPROXY=off
+
+if ! cmp -s clients/environment.yml "$tools/environment.yml"; then
+  micromamba create --yes --quiet --prefix "$tools" --file clients/environment.yml
+  cp clients/environment.yml "$tools"
+fi
+[ -d clients/node_modules ] || npm ci --prefix clients --no-audit --no-fund
+
+node clients/generate/generate.js --check
+npm run --prefix clients/typescript prepare
+eslint --config clients/eslint.config.js samples/credits
+(cd clients/python && ruff check && ruff format --check && mypy && pytest -q)
+(cd clients/go && golangci-lint run && go test ./...)
+node --test --test-reporter=spec --test-concurrency=1 clients/typescript/tests/*.test.js clients/conformance/*.test.js

@@ -1,0 +1,54 @@
+// Runs every scenario with every client, and prints the table.
+
+import { after, before, test } from 'node:test';
+import { scratch, serve, stopAll, synod } from '../console/tests/synod.js';
+import { startDrivers } from './drivers.js';
+import { payThroughKill } from './machines.js';
+import calls from './scenarios/calls.js';
+import faults from './scenarios/faults.js';
+import options from './scenarios/options.js';
+import proofs from './scenarios/proofs.js';
+import webhooks from './scenarios/webhooks.js';
+import { createLedger, inSession, payment } from './session.js';
+
+const drivers = startDrivers();
+const table = {};
+let server, apiKey, earlier;
+
+// The service has access control, and has changed its signing key since the `earlier` ledger's first payment.
+before(async () => {
+  server = await serve('service');
+  const { ledger, send } = await createLedger(server, undefined, { shards: 4 });
+  await send('POST', '/transactions', payment('before'));
+  earlier = { ledger, keys: await send('GET', '/key/history'), receipt: await send('GET', '/transactions/before/receipt') };
+  await server.stop();
+  await synod('signing-key', 'change', '--data', scratch('service'));
+  ({ secret: apiKey } = await synod('key', 'create', 'shop', '--may', 'administer', '--data', scratch('service')));
+  server = await serve('service', '--private-webhooks');
+});
+
+after(async () => {
+  drivers.forEach(driver => driver.stop());
+  await stopAll();
+  console.table(table);
+});
+
+for (const { name, ledger, notDotNet, run } of [...calls, ...options, ...faults, ...webhooks, ...proofs]) {
+  test(name, { concurrency: true, timeout: 180_000 }, t => withEach(t, notDotNet, async driver => {
+    const books = { ...await createLedger(server, apiKey, ledger), apiKey };
+    await inSession(driver, Array(3).fill(server.url), books, session => run({ ...session, earlier }));
+  }));
+}
+
+test('answers are lost, and one of three machines is killed', { concurrency: true, timeout: 300_000 }, async t => {
+  await withEach(t, undefined, await payThroughKill(drivers));
+});
+
+async function withEach(t, notDotNet, run) {
+  const row = table[t.name] = Object.fromEntries(drivers.map(({ name }) => [name, '-']));
+  await Promise.all(drivers.map(driver => t.test(driver.name, { skip: driver.name === '.NET' && notDotNet }, async () => {
+    row[driver.name] = 'FAILED';
+    await run(driver);
+    row[driver.name] = 'ok';
+  })));
+}

@@ -1,0 +1,63 @@
+// The scenario on three real machines.
+
+import assert from 'node:assert/strict';
+import { scratch, serve } from '../console/tests/synod.js';
+import { afterCommit, listen, lose } from './proxy.js';
+import { createLedger, inSession, payment } from './session.js';
+
+const ROUNDS = 20;
+
+/** Returns each client's part. The ledger's leader is killed while every client waits for the answer to a payment from it. */
+export async function payThroughKill(drivers) {
+  const machines = await startMachines();
+  const { ledger } = await createLedger(machines[0]);
+  const { shards } = await read(machines[0], '/status');
+  const leader = machines.find(machine => shards.find(shard => shard.ledger === ledger).leader.endsWith(`:${machine.siloPort}`));
+  const others = machines.filter(machine => machine !== leader);
+  const waiting = [];
+  const kill = afterCommit(({ response }) => {
+    if (waiting.push(response) === drivers.length) {
+      leader.kill();
+      waiting.forEach(one => one.destroy());
+    }
+  });
+
+  return driver => inSession(driver, [leader, ...others].map(machine => machine.url), { ledger }, async ({ connect, gives, proxy }) => {
+    const ids = [];
+    const next = () => payment(ids[ids.length] = `${driver.name}-${ids.length}`);
+    const reconnect = () => connect({ servers: proxy.servers, firstDelayMs: 50, attempts: 30, attemptMs: 60_000 });
+    await reconnect();
+    for (let round = 0; round < ROUNDS; round++) {
+      if (round === ROUNDS / 2) {
+        await reconnect();
+        await gives(['transactions.submit', next()], { status: 'posted' }, [kill]);
+      }
+
+      await gives(['transactions.submit', next()], { status: 'posted' }, [lose]);
+      await gives(['transactions.submitMany', [next(), next(), next()]], [{}, {}, {}], [lose]);
+    }
+
+    await assert.rejects(leader.send('GET', '/status'));
+    const { entries } = await read(others[0], `/ledgers/${ledger}/accounts/ada/entries?limit=1000`);
+    assert.deepEqual(entries.map(line => line.transaction).filter(id => id.startsWith(driver.name)).sort(), ids.sort());
+  });
+}
+
+// A machine answers 503 with Retry-After while the leader changes.
+async function read(machine, path) {
+  const answer = await fetch(`${machine.url}/v1${path}`);
+  const json = await answer.json();
+  return answer.headers.has('Retry-After') ? read(machine, path) : json;
+}
+
+async function startMachines() {
+  const free = await Promise.all(Array.from({ length: 9 }, () => listen()));
+  free.forEach(one => one.close());
+  const [votes, silos, gateways] = [0, 3, 6].map(at => free.slice(at, at + 3).map(one => String(one.port)));
+  return Promise.all(votes.map(async (port, i) => ({
+    siloPort: silos[i],
+    ...await serve(
+      `machine-${i}`, '--machines', votes.map(one => `127.0.0.1:${one}`).join(), '--key', scratch('service', 'signing.key'),
+      '--machine-port', port, '--silo-port', silos[i], '--gateway-port', gateways[i]),
+  })));
+}

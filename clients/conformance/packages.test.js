@@ -1,0 +1,86 @@
+// Installs each client as a package in an empty folder, and there type-checks and runs the examples of the READMEs.
+
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { promisify } from 'node:util';
+import { scratch, serve, stopAll } from '../console/tests/synod.js';
+import { inCheckout } from './drivers.js';
+
+let server;
+
+// The main README goes on from its quick start.
+before(async () => {
+  server = await serve('examples', '--private-webhooks');
+  await server.send('PUT', '/ledgers/shop');
+  await server.send('POST', '/ledgers/shop/accounts', ['bank', 'wallets:ada'].map(id => ({ id, asset: 'EUR/2', overdraft: 'unlimited' })));
+});
+after(stopAll);
+
+function project(language) {
+  const cwd = scratch(language);
+  const env = { ...process.env, SYNOD_SERVER: server.url, PYTHONPATH: join(cwd, 'packages') };
+  mkdirSync(cwd);
+  const run = (program, ...words) => promisify(execFile)(program, words, { cwd, env, timeout: 300_000 })
+    .then(({ stdout }) => stdout, error => assert.fail(error.message + error.stdout));
+  const built = extension => `./${readdirSync(cwd).find(name => name.endsWith(extension))}`;
+  return { cwd, run, built, write: (name, text) => writeFileSync(join(cwd, name), text) };
+}
+
+const blocksOf = (page, fence) =>
+  [...readFileSync(inCheckout(page), 'utf8').matchAll(new RegExp(`\`\`\`${fence}\n(.*?)\`\`\``, 'gs'))].map(match => match[1]).join('\n');
+
+const examplesOf = (language, fence) => [`clients/${language}/README.md`, 'README.md']
+  .map(page => blocksOf(page, fence).replaceAll('http://127.0.0.1:5080', server.url).replaceAll('billing', language));
+
+function assertPrints(example, output) {
+  assert.deepEqual(output.trim().split('\n'), example.match(/(?<= prints ).*/g));
+}
+
+test('TypeScript, and samples/credits', async () => {
+  const { cwd, run, built, write } = project('typescript');
+  write('package.json', '{"type": "module"}');
+  await run('npm', 'pack', inCheckout('clients/typescript'));
+  await run('npm', 'install', '--offline', '--no-audit', built('.tgz'));
+  const examples = examplesOf('typescript', 'ts');
+  examples.forEach((example, i) => write(`example${i}.ts`, example));
+  cpSync(inCheckout('samples/credits'), cwd, { recursive: true, filter: path => /(credits|\.ts|tsconfig\.json)$/.test(path) });
+  await run('node', inCheckout('clients/node_modules/typescript/bin/tsc'), '--typeRoots', inCheckout('clients/node_modules/@types'));
+  for (const [i, example] of examples.entries()) {
+    assertPrints(example, await run('node', `dist/example${i}.js`));
+  }
+
+  for (const time of ['first', 'second']) {
+    assert.equal(await run('node', 'dist/main.js'), blocksOf('samples/credits/README.md', 'text'), time);
+  }
+});
+
+test('Python', async () => {
+  const { run, built, write } = project('python');
+  await run('python3', '-m', 'pip', 'wheel', '--no-index', '--no-deps', '--no-build-isolation', inCheckout('clients/python'));
+  await run('python3', '-m', 'pip', 'install', '--no-index', '--no-deps', '--target', 'packages', built('.whl'));
+  for (const [i, example] of examplesOf('python', 'python').entries()) {
+    write(`example${i}.py`, example);
+    await run('mypy', '--strict', `example${i}.py`);
+    assertPrints(example, await run('python3', `example${i}.py`));
+  }
+});
+
+test('Go', async () => {
+  const { cwd, run, write } = project('go');
+  const known = ['errors', 'fmt', 'io', 'net/http', 'os', 'time', 'synod.example/synod', 'synod.example/synod/verify'];
+  cpSync(inCheckout('clients/go'), join(cwd, 'client'), { recursive: true });
+  await run('go', 'mod', 'init', 'example');
+  await run('go', 'mod', 'edit', '-replace', 'synod.example/synod=./client');
+  for (const example of examplesOf('go', 'go')) {
+    const imports = ['context', ...known.filter(path => example.includes(`${path.split('/').at(-1)}.`))];
+    write('main.go', `package main
+      ${imports.map(path => `import "${path}"\n`).join('')}
+      func main() { if err := run(context.Background()); err != nil { panic(err) } }
+      func run(ctx context.Context) error {\n${example}return nil\n}`);
+    await run('go', 'mod', 'tidy');
+    assertPrints(example, await run('go', 'run', '.'));
+  }
+});

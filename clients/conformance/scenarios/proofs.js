@@ -1,0 +1,103 @@
+// The verifiers, on the service's receipts and on the golden files of Synod.Proofs and Synod.Ledger.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { inCheckout } from '../drivers.js';
+import { rewrite } from '../proxy.js';
+import { payment } from '../session.js';
+
+const ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
+
+const golden = (name, folder = 'Ledger') => JSON.parse(readFileSync(inCheckout(`tests/Synod.Core.Tests/${folder}/golden/${name}.json`)));
+const ofMembers = name => readFileSync(inCheckout(`tests/Synod.Simulation.Tests/Members/golden/${name}`), 'utf8');
+const file = lines => lines.map(line => `${line}\n`).join('');
+const resigned = (text, change) => text.replace(/\S+\n$/, old => `${change(Buffer.from(old, 'base64')).toString('base64')}\n`);
+const mirrored = s => Buffer.from((ORDER - BigInt(`0x${s.toString('hex')}`)).toString(16), 'hex');
+
+// The other signature that ECDSA accepts. The bytes are the key's id, and DER of r and s.
+function withHighS(bytes) {
+  const r = bytes.subarray(6, 8 + bytes[7]);
+  return Buffer.from([...bytes.subarray(0, 5), r.length + 35, ...r, 2, 33, 0, ...mirrored(bytes.subarray(8 + r.length))]);
+}
+
+export default [{
+  name: 'receipts across shards and after a change of key',
+  async run({ gives, fails, connect, send, ledger: id, earlier: { ledger, keys, receipt } }) {
+    await connect({ ledger });
+    const transfers = ['ada', 'sales'].map(credit => ({ debit: 'bank', credit, amount: '7' }));
+    await gives(['transactions.submit', { id, transfers }]);
+    const [later, followed] = [await gives(['transactions.receipt', id]), keys + await gives(['keyChanges'])];
+    await fails(['verifyReceipt', later, keys], 'proof');
+    assert.ok((await gives(['verifyReceipt', later, followed, { ledger, transaction: id }], { entry: { transfers } })).legs > 0);
+    await gives(['verifyReceipt', receipt, await gives(['keys'])], { entry: { transfers: payment().transfers } });
+    await fails(['verifyReceipt', later, followed, { ledger, transaction: 'before' }], 'proof');
+    await fails(['verifyReceipt', later, followed, { ledger: id, transaction: id }], 'proof');
+    const [opening, others] = [await send('GET', '/accounts/ada/receipt'), await send('GET', '/key/history')];
+    await fails(['verifyReceipt', opening, others, { ledger: id, transaction: 'ada' }], 'proof');
+    await fails(['keyChanges'], 'protocol', [rewrite(changes => changes + others)]);
+  },
+}, {
+  name: 'golden receipts, and parts that do not belong together',
+  async run({ gives, fails }) {
+    for (const { keys, parts, receipts } of [golden('receipts'), golden('metadata')]) {
+      for (const { parts: names, fault } of receipts) {
+        const call = ['verifyReceipt', file(names.flatMap(name => parts[name].text ?? parts[name])), file(keys)];
+        const { origin, index } = parts[names[0]];
+        await (fault ? fails(call, { error: 'proof', part: fault }) : gives(call, origin && { origin, index }));
+      }
+    }
+
+    const { receipt, keys } = golden('together');
+    await gives(['verifyReceipt', file(receipt), file(keys)], { legs: 1 });
+  },
+}, {
+  name: 'golden changes of key and timelines',
+  async run({ gives, fails }) {
+    const { keys, receipts, refusedKeys } = golden('changed-key');
+    const check = (holds, ...call) => holds ? gives(call) : fails(call, 'proof');
+    for (const trusted of [file(keys), keys.join('\r\n'), file([keys[0], ...keys, ...keys])]) {
+      for (const { holds, text } of receipts) {
+        await check(holds, 'verifyReceipt', file(text), trusted);
+      }
+    }
+
+    for (const refused of refusedKeys) {
+      await check(false, 'verifyReceipt', file(receipts[0].text), file(refused));
+    }
+
+    const { checkpoints, files } = golden('timelines', 'Proofs');
+    for (const { keys: trusted, verifies } of files) {
+      for (const [which, text] of Object.entries(checkpoints)) {
+        await check(verifies.includes(which), 'verifyCheckpoint', text.slice(text.indexOf('\n\n') + 2), trusted);
+      }
+    }
+  },
+}, {
+  name: 'golden receipts of a consortium',
+  async run({ gives, fails }) {
+    const [list, votes, finals] = ['trade.keys', 'votes.tlog-proof', 'finals.tlog-proof'].map(ofMembers);
+    await gives(['verifyReceipt', votes, list], { signers: ['acme', 'bolt', 'cargo', 'delta'] });
+    await gives(['verifyReceipt', finals, list], { signers: ['acme', 'bolt', 'cargo'] });
+    await fails(['verifyReceipt', resigned(votes, bytes => bytes.subarray(0, -65)), list], 'proof');
+    await fails(['verifyReceipt', resigned(finals, bytes => bytes.copyWithin(139, 74, 139)), list], 'proof');
+    await fails(['verifyReceipt', resigned(finals, bytes => bytes.fill(mirrored(bytes.subarray(-32)), bytes.length - 32)), list], 'proof');
+  },
+}, {
+  name: 'a receipt with any character changed, or cut short',
+  async run({ gives, fails }) {
+    const { keys, parts } = golden('receipts');
+    const receipt = file(parts['payment on one shard'].text);
+    await fails(['verifyReceipt', resigned(receipt, withHighS), file(keys)], 'proof');
+    for (const [text, trusted] of [[receipt, file(keys)], [ofMembers('finals.tlog-proof'), ofMembers('trade.keys')]]) {
+      await gives(['verifyReceipt', `${text}— a.witness AAAAAAAA\n`, trusted]);
+      for (let i = 0; i < text.length; i++) {
+        const changed = String.fromCharCode(text.charCodeAt(i) ^ (1 << i % 7));
+        await fails(['verifyReceipt', text.slice(0, i) + changed + text.slice(i + 1), trusted], 'proof');
+      }
+
+      for (const { index } of text.matchAll(/^(?=.)|\s/gm)) {
+        await fails(['verifyReceipt', text.slice(0, index), trusted], 'proof');
+      }
+    }
+  },
+}];

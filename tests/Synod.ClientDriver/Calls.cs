@@ -1,0 +1,85 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Synod.Client;
+using Synod.Ledger;
+using Synod.Proofs;
+
+namespace Synod.ClientDriver;
+
+/// <summary>The calls of scenarios, on one ledger.</summary>
+internal sealed class Calls(SynodClient client, LedgerName ledger)
+{
+    public async Task<object?> RunAsync(string call, JsonArray arguments)
+    {
+        var (first, second, third) = (arguments.ElementAtOrDefault(0), arguments.ElementAtOrDefault(1), arguments.ElementAtOrDefault(2));
+        return call switch
+        {
+            "accounts.open" => Flat(await client.OpenAccountAsync(ledger, Commands.Open(first))),
+            "accounts.openMany" => await client.SubmitBatchAsync(ledger, [.. first!.AsArray().Select(Commands.Open)]),
+            "accounts.get" => await client.ReadAccountAsync(ledger, first.As<AccountId>()),
+            "accounts.list" => await client.ListAccountsAsync(ledger, pageSize: first.Get<int>("limit")).ToListAsync(),
+            "transactions.submit" or "transactions.reserve" => Flat(await client.SubmitAsync(ledger, Commands.Submit(first))),
+            "transactions.submitMany" => await client.SubmitBatchAsync(ledger, [.. first!.AsArray().Select(Commands.Submit)]),
+            "transactions.post" => Flat(await client.PostAsync(ledger, first.As<TransactionId>(), second.Get<Amount[]?>("amounts"))),
+            "transactions.void" => Flat(await client.VoidAsync(ledger, first.As<TransactionId>())),
+            "transactions.reverse" => Flat(await client.ReverseAsync(ledger, Commands.Reverse(first, second))),
+            "transactions.get" => await client.ReadTransactionAsync(ledger, first.As<TransactionId>()),
+            "transactions.list" => await client.ListTransactionsAsync(ledger, QueryOf(first)).ToListAsync(),
+            "transactions.receipt" => Encoding.UTF8.GetString(await client.ReadReceiptAsync(ledger, first.As<TransactionId>())),
+            "batch" => await client.SubmitBatchAsync(
+                ledger, [.. first!["items"]!.AsArray().Select(Commands.Item)], first.Get<bool>("atomic"), first.Get<bool>("preview")),
+            "events" => await client.WatchAsync(ledger, second.Get<string?>("after")).Take(first.As<int>()).ToListAsync(),
+            "keys" => await client.ReadKeyHistoryAsync(ledger),
+            "keyChanges" => await client.ReadKeyChangesAsync(ledger),
+            "verifyWebhook" => SynodWebhook.Verify(second.As<Dictionary<string, string>>(), first.As<string>(), third.As<string[]>()),
+            "verifyReceipt" => VerifyReceipt(Encoding.UTF8.GetBytes(first.As<string>()), TrustedKeys.Parse(second.As<string>()), third),
+            "verifyCheckpoint" => VerifyCheckpoint(first.As<string>(), TrustedKeys.Parse(second.As<string>())),
+            "pay" => await PayAsync(first.As<string>(), second.As<int>(), third.As<int>()),
+            _ => throw new NotSupportedException(call),
+        };
+    }
+
+    private static JsonNode Flat<T>(Written<T> written)
+    {
+        var json = JsonSerializer.SerializeToNode(written.Value, JsonSerializerOptions.Web)!;
+        json["isNew"] = written.IsNew;
+        return json;
+    }
+
+    private static TransactionQuery QueryOf(JsonNode? json) => new()
+    {
+        Ids = json.Get<TransactionId[]?>("id"),
+        Reference = json.Get<Reference>("reference"),
+        Metadata = Commands.MetadataOf(json),
+        Reversed = json.Get<bool?>("reversed"),
+    };
+
+    private static object VerifyReceipt(byte[] file, IReadOnlyList<VerifierKey> keys, JsonNode? expected)
+    {
+        var receipt = expected is null
+            ? LedgerReceipt.Verify(file, keys)
+            : TransactionReceipt.Verify(
+                file, keys, expected.Get<LedgerName>("ledger"), expected.Get<TransactionId>("transaction"), ReceiptSubject.Latest).Proven;
+        var (proof, transfers) = (receipt.Subject.Proof, (receipt.Subject.Entry as TransactionEntry)?.Transfers.ToArray());
+        return new { proof.Checkpoint.Origin, proof.Index, proof.Signers, legs = receipt.Legs.Count, entry = new { transfers } };
+    }
+
+    private static bool VerifyCheckpoint(string note, IReadOnlyList<VerifierKey> keys)
+    {
+        CheckpointProof.Parse(Encoding.UTF8.GetBytes("old 0\n\n" + note)).Verify(keys);
+        return true;
+    }
+
+    private async Task<bool> PayAsync(string prefix, int requests, int size)
+    {
+        for (var request = 0; request < requests; request++)
+        {
+            var payments = Enumerable.Range(request * size, size).Select(i => new SubmitTransaction(
+                TransactionId.Parse($"{prefix}{i}"), new Transfer(AccountId.Parse("bank"), AccountId.Parse("ada"), new Amount(1))));
+            await (size == 1 ? client.SubmitAsync(ledger, payments.Single()) : (Task)client.SubmitManyAsync(ledger, [.. payments]));
+        }
+
+        return true;
+    }
+}

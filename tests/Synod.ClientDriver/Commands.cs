@@ -1,0 +1,39 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Synod.Ledger;
+
+namespace Synod.ClientDriver;
+
+/// <summary>Reads the arguments of scenarios, which are the API's JSON, as the client's commands.</summary>
+internal static class Commands
+{
+    public static T As<T>(this JsonNode? node) => node is null ? default! : node.Deserialize<T>(JsonSerializerOptions.Web)!;
+
+    public static T Get<T>(this JsonNode? node, string name) => As<T>(node?[name]);
+
+    public static Metadata MetadataOf(JsonNode? json) => json.Get<Metadata?>("metadata") ?? Metadata.None;
+
+    public static OpenAccount Open(JsonNode? json) => new(
+        json.Get<AccountId>("id"), json.Get<Asset>("asset"), json.Get<NormalSide?>("normalSide") ?? NormalSide.Credit,
+        json.Get<Overdraft?>("overdraft") ?? Overdraft.None, MetadataOf(json));
+
+    public static SubmitTransaction Submit(JsonNode? json) => new(json.Get<TransactionId>("id"), json.Get<Transfer[]>("transfers"))
+    {
+        Metadata = MetadataOf(json),
+        Reference = json.Get<Reference>("reference"),
+        Pending = json?["timeout"] is null ? null : new PendingTerms(json.Get<long>("timeout")),
+        EffectiveAt = json.Get<DateTimeOffset?>("effectiveAt") is { } time ? Timestamp.From(time) : null,
+    };
+
+    public static ReverseTransaction Reverse(JsonNode? original, JsonNode? json) =>
+        new(json.Get<TransactionId>("id"), original.As<TransactionId>()) { Amounts = json.Get<Amount[]?>("amounts") };
+
+    public static Command Item(JsonNode? item) => item!.AsObject().Single() switch
+    {
+        ("open", var json) => Open(json),
+        ("submit", var json) => Submit(json),
+        ("post", var json) => new PostPending(json.Get<TransactionId>("transaction"), json.Get<Amount[]?>("amounts")),
+        ("void", var json) => new VoidPending(json.Get<TransactionId>("transaction")),
+        var (_, json) => Reverse(json!["transaction"], json),
+    };
+}
