@@ -57,6 +57,14 @@ test('TypeScript, and samples/credits', async () => {
   }
 });
 
+test('the package for a git URL is the same client', () => {
+  const [root, own] = ['', 'clients/typescript/'].map(folder => readFileSync(inCheckout(`${folder}package.json`), 'utf8'))
+    .map(text => JSON.parse(text.replaceAll('./clients/typescript/', './')));
+  for (const field of ['name', 'version', 'exports', 'types', 'devDependencies']) {
+    assert.deepEqual(root[field], own[field], field);
+  }
+});
+
 test('Python', async () => {
   const { run, built, write } = project('python');
   await run('python3', '-m', 'pip', 'wheel', '--no-index', '--no-deps', '--no-build-isolation', inCheckout('clients/python'));
