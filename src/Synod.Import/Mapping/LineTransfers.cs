@@ -92,8 +92,7 @@ internal sealed class StatementTransfers(
 
     public LineMove? Of(LineValues line, Asset asset, out string problem)
     {
-        if (!accounts.TryName(account, line, out var own, out problem)
-            || !amount.TryRead(line, asset, out var change, out problem)
+        if (!TryOwnSide(line, asset, out var own, out var change, out problem)
             || !TryFee(line, asset, change, out var taken, out problem))
         {
             return null;
@@ -127,6 +126,13 @@ internal sealed class StatementTransfers(
         }
 
         return new LineMove(transfers, own, change, change - taken);
+    }
+
+    /// <summary>Reads the account whose statement it is, and the incoming amount.</summary>
+    public bool TryOwnSide(LineValues line, Asset asset, out AccountId own, out BigInteger incoming, out string problem)
+    {
+        incoming = default;
+        return accounts.TryName(account, line, out own, out problem) && amount.TryRead(line, asset, out incoming, out problem);
     }
 
     private Template? OtherOf(LineValues line, BigInteger change)

@@ -32,6 +32,8 @@ internal sealed class MappedFile : IAsyncDisposable
         set => _mapper.Calendar = value;
     }
 
+    private IEnumerable<StatementLine> Closings { get; init; } = [];
+
     /// <summary>Finds the table.</summary>
     /// <param name="map">The mapping.</param>
     /// <param name="file">The file.</param>
@@ -48,6 +50,10 @@ internal sealed class MappedFile : IAsyncDisposable
     public static MappedFile Of(ImportMap map, IReadOnlyList<string> header, IReadOnlyList<TableRow> rows) => new(
         map, MapperOf(map, header, TableColumns.Find(header, map.Columns, out _), ""), rows.ToAsyncEnumerable,
         map.File.IsNewestFirst ? all => all.Reverse() : null);
+
+    /// <summary>Each account's latest closing balance in a camt, MT940 or OFX file. Other formats have none.</summary>
+    public IReadOnlyList<ClosingBalance> ClosingBalances() =>
+        [.. Closings.Select(_mapper.ClosingOf).OfType<ClosingBalance>().OrderBy(b => b.Date).GroupBy(b => b.Account, (_, of) => of.Last())];
 
     /// <summary>Begins a second reading, in the order of the file.</summary>
     public MappedFile Again() => new(_map, _mapper, _lines, null) { _reversals = _reversals };
@@ -155,6 +161,7 @@ internal sealed class MappedFile : IAsyncDisposable
                     return new MappedFile(map, mapper, () => reading.Read().Skip(skipped).Where(IsData(row, map)), order)
                     {
                         Warning = file.WarningOf(map.File.Encoding),
+                        Closings = file.Lines(map.File).Where(line => line.Summary == Summary.Closing),
                     };
                 }
 

@@ -52,3 +52,6 @@ internal sealed record ReadLine(TableRow Row, LineValues Values, LineMove? Move,
     /// <inheritdoc cref="MappedRow.Texts"/>
     public string[] Texts { get; init; } = [];
 }
+
+/// <summary>An account's balance at the end of a day, as a statement gives it: in minor units, signed like a line's change.</summary>
+internal sealed record ClosingBalance(AccountId Account, Asset Asset, DateOnly Date, BigInteger Balance);

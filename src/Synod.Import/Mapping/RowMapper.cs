@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Numerics;
 
 namespace Synod.Import;
@@ -125,6 +126,17 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
             IsIgnored = true,
             Withdrawn = before.Transaction is null ? null : before,
         };
+    }
+
+    /// <summary>Maps a statement's closing balance; null if it is malformed, or the mapping has no account for it.</summary>
+    public ClosingBalance? ClosingOf(StatementLine balance)
+    {
+        var (values, asset) = (ValuesOf(balance.ToRow(0)), map.Assets[0]);
+        return map.Transfers is StatementTransfers transfers && TryAsset(values, isContinued: false, ref asset, out _)
+            && transfers.TryOwnSide(values, asset, out var account, out var amount, out _)
+            && DateOnly.TryParse(balance.Date, CultureInfo.InvariantCulture, out var date)
+            ? new ClosingBalance(account, asset, date, amount)
+            : null;
     }
 
     private static MappedRow Refuse(TableRow line, string problem) => new(line, null, problem);

@@ -18,9 +18,17 @@ internal static class CamtStatement
     {
         using var reader = XmlReader.Create(file, new XmlReaderSettings { DtdProcessing = DtdProcessing.Prohibit, XmlResolver = null });
         var account = "";
+        StatementLine? closing = null;
         while (Guard(() => !reader.EOF && (reader.NodeType != XmlNodeType.None || reader.Read())))
         {
-            if (reader.NodeType != XmlNodeType.Element || reader.LocalName is not ("Acct" or "Ntry"))
+            // The closing balance stands before the entries, and counts after them.
+            if (closing is not null && reader is { NodeType: XmlNodeType.EndElement, LocalName: "Stmt" or "Rpt" })
+            {
+                yield return closing;
+                closing = null;
+            }
+
+            if (reader.NodeType != XmlNodeType.Element || reader.LocalName is not ("Acct" or "Bal" or "Ntry"))
             {
                 Guard(reader.Read);
                 continue;
@@ -31,9 +39,13 @@ internal static class CamtStatement
             {
                 account = Value(element, "Id", "IBAN") is { Length: > 0 } iban ? iban : Value(element, "Id", "Othr", "Id");
             }
-            else
+            else if (element.Name.LocalName == "Ntry")
             {
                 yield return LineOf(element, account);
+            }
+            else if (Value(element, "Tp", "CdOrPrtry", "Cd") == "CLBD")
+            {
+                closing = LineOf(element, account) with { Summary = Summary.Closing, Date = DateOf(Child(element, "Dt")) };
             }
         }
     }
@@ -93,10 +105,14 @@ internal static class CamtStatement
             Name = Value(party, "Nm") is { Length: > 0 } name ? name : Value(party, "Pty", "Nm"),
             CounterAccount = Value(Child(single, "RltdPties"), other + "Acct", "Id", "IBAN"),
             Text = texts.Length > 0 ? string.Join(' ', texts) : Value(entry, "AddtlNtryInf"),
+            References = [.. entry.Descendants().Where(IsReference).Select(e => e.Value.Trim()).Where(text => text != "NOTPROVIDED")],
             Status = status,
             LeftOut = status is "INFO" or "FUTR" ? $"status is '{status}'" : "",
         };
     }
+
+    private static bool IsReference(XElement element) => (element.Parent!.Name.LocalName, element.Name.LocalName)
+        is (_, "EndToEndId") or ("CdtrRefInf", "Ref" or "CdtrRef") or ("RfrdDocInf", "Nb");
 
     // A time of day is left out: the bank books days.
     private static string DateOf(XElement? date)

@@ -20,11 +20,22 @@ internal static class OfxStatement
         {
             switch (tag)
             {
-                case "STMTTRN":
+                case "STMTTRN" or "LEDGERBAL":
                     transaction = [];
                     break;
                 case "/STMTTRN" when transaction is not null:
                     yield return LineOf(transaction, currency) with { Account = account };
+                    transaction = null;
+                    break;
+                case "/LEDGERBAL" when transaction is not null:
+                    yield return new StatementLine
+                    {
+                        Summary = Summary.Closing,
+                        Account = account,
+                        Currency = currency,
+                        Date = DateOf(transaction.GetValueOrDefault("DTASOF", "")),
+                        Amount = transaction.GetValueOrDefault("BALAMT", ""),
+                    };
                     transaction = null;
                     break;
                 case "CURDEF":

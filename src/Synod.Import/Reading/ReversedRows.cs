@@ -44,11 +44,8 @@ internal static class ReversedRows
             writer.Write(row.Problem);
             writer.Write(row.LeftOut);
             writer.Write(row.IsWithdrawn);
-            writer.Write(row.Fields.Length);
-            foreach (var field in row.Fields)
-            {
-                writer.Write(field);
-            }
+            Write(writer, row.Fields);
+            Write(writer, row.References);
         }
 
         writer.Flush();
@@ -63,15 +60,34 @@ internal static class ReversedRows
         {
             var (number, text, problem) = (reader.ReadInt64(), reader.ReadString(), reader.ReadString());
             var (leftOut, isWithdrawn) = (reader.ReadString(), reader.ReadBoolean());
-            var fields = new string[reader.ReadInt32()];
-            for (var i = 0; i < fields.Length; i++)
+            rows.Add(new TableRow(number, text, ReadTexts(reader), problem)
             {
-                fields[i] = reader.ReadString();
-            }
-
-            rows.Add(new TableRow(number, text, fields, problem) { LeftOut = leftOut, IsWithdrawn = isWithdrawn });
+                LeftOut = leftOut,
+                IsWithdrawn = isWithdrawn,
+                References = ReadTexts(reader),
+            });
         }
 
         return [.. rows];
+    }
+
+    private static void Write(BinaryWriter writer, string[] texts)
+    {
+        writer.Write(texts.Length);
+        foreach (var text in texts)
+        {
+            writer.Write(text);
+        }
+    }
+
+    private static string[] ReadTexts(BinaryReader reader)
+    {
+        var texts = new string[reader.ReadInt32()];
+        for (var i = 0; i < texts.Length; i++)
+        {
+            texts[i] = reader.ReadString();
+        }
+
+        return texts;
     }
 }

@@ -101,11 +101,18 @@ internal sealed class StatementFile
                     .Select(delimiter => OfText(new CsvStyle(delimiter, style.Quote, encoding, HasBreaksInCells: true))),
             ],
             "xlsx" => [.. SheetRows.Sheets(Open()).Select(OfSheet)],
-            "camt.053" => [OfStatement(() => CamtStatement.Read(Open()))],
-            "mt940" => [OfStatement(() => SwiftStatement.Read(Text(encoding)))],
-            _ => [OfStatement(() => ReadOfx(encoding))],
+            _ => [new(null, () => StatementLine.ToTable(Lines(style)).ToAsyncEnumerable())],
         };
     }
+
+    /// <summary>The lines of camt, MT940 or OFX, each statement's between its balances. Other formats have none.</summary>
+    public IEnumerable<StatementLine> Lines(FileStyle style) => style.Format switch
+    {
+        "camt.053" => CamtStatement.Read(Open()),
+        "mt940" => SwiftStatement.Read(Text(style.Encoding)),
+        "ofx" => ReadOfx(style.Encoding),
+        _ => [],
+    };
 
     private char[] DelimitersOf(FileStyle style, Encoding encoding)
     {
@@ -119,9 +126,6 @@ internal sealed class StatementFile
         style.Delimiter, () => new CsvLines(style).ReadAsync(new StreamView(_content, Cancel) { Position = _mark?.Bytes ?? 0 }, Cancel));
 
     private TableReading OfSheet(string name) => new(null, () => SheetRows.Read(Open(), name, Cancel).ToAsyncEnumerable());
-
-    private static TableReading OfStatement(Func<IEnumerable<StatementLine>> read) =>
-        new(null, () => StatementLine.ToTable(read()).ToAsyncEnumerable());
 
     private IEnumerable<StatementLine> ReadOfx(Encoding encoding) => OfxStatement.Read(Text(encoding))
         .Select((_corrections ??= new OfxCorrections(() => OfxStatement.Read(Text(encoding)))).Apply);
@@ -148,6 +152,9 @@ internal sealed record TableRow(long Number, string Text, string[] Fields, strin
 
     /// <summary>True if the line that is left out once counted, so that an earlier file may have brought it.</summary>
     public bool IsWithdrawn { get; init; }
+
+    /// <summary>The end-to-end ids and structured references of a camt entry. They are no columns, so ids do not depend on them.</summary>
+    public string[] References { get; init; } = [];
 
     /// <summary>True if no field has a text: a line of bare separators, as spreadsheets write empty rows.</summary>
     public bool IsBlank => Problem.Length == 0 && Array.TrueForAll(Fields, string.IsNullOrWhiteSpace);

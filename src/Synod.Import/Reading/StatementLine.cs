@@ -10,6 +10,9 @@ internal sealed record StatementLine
     public static readonly string[] Columns =
         ["account", "currency", "date", "valueDate", "amount", "id", "name", "counterAccount", "text", "status"];
 
+    /// <summary>Which balance it states; <see cref="Summary.None"/> for a booking. Balances are no rows of the table.</summary>
+    public Summary Summary { get; init; }
+
     /// <summary>The account whose statement it is.</summary>
     public string Account { get; init; } = "";
 
@@ -40,6 +43,9 @@ internal sealed record StatementLine
     /// <summary>The purpose of the payment.</summary>
     public string Text { get; init; } = "";
 
+    /// <inheritdoc cref="TableRow.References"/>
+    public string[] References { get; init; } = [];
+
     /// <summary>The format's own word for booked or pending, if it has one.</summary>
     public string Status { get; init; } = "";
 
@@ -62,17 +68,24 @@ internal sealed record StatementLine
     /// The header, and a row for each line. Rows are numbered from 1, since the file's own line numbers mean nothing to users.
     /// </summary>
     public static IEnumerable<TableRow> ToTable(IEnumerable<StatementLine> lines) => lines
+        .Where(line => line.Summary == Summary.None)
         .Select((line, i) => line.ToRow(i + 1))
         .Prepend(new TableRow(0, string.Join('\t', Columns), Columns, ""));
 
-    private TableRow ToRow(long number)
+    /// <summary>The line as a row with <see cref="Columns"/>.</summary>
+    public TableRow ToRow(long number)
     {
         string[] fields =
         [
             Account, Currency, Date, ValueDate, (IsDebit ? "-" : "") + Plain(Amount), Id, Name, CounterAccount, Text, Status,
         ];
         fields = [.. fields.Select(f => string.Join(' ', f.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)))];
-        return new TableRow(number, string.Join('\t', fields), fields, Problem) { LeftOut = LeftOut, IsWithdrawn = IsWithdrawn };
+        return new TableRow(number, string.Join('\t', fields), fields, Problem)
+        {
+            LeftOut = LeftOut,
+            IsWithdrawn = IsWithdrawn,
+            References = References,
+        };
     }
 
     // The formats allow either decimal mark and any number of zeros, and no marks between thousands.

@@ -39,6 +39,17 @@ internal static partial class SwiftStatement
                 case "60F" or "60M" when value.Length >= 10:
                     currency = value[7..10];
                     break;
+                case "62F" when value.Length > 10 && TryDate(value[1..7], out var day):
+                    yield return new StatementLine
+                    {
+                        Summary = Summary.Closing,
+                        Account = account,
+                        Currency = currency,
+                        Date = day.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture),
+                        Amount = value.Split('\n')[0][10..],
+                        IsDebit = value[0] == 'D',
+                    };
+                    break;
                 case "61":
                     line = LineOf(value) with { Account = account, Currency = currency };
                     break;
