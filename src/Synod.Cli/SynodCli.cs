@@ -78,6 +78,7 @@ public static class SynodCli
             StatementCommands.Build(options),
             CheckpointCommand.Build(options),
             ImportCommand.Build(options),
+            ReconcileCommand.Build(options),
             ExportCommand.Build(options),
             MirrorCommand.Build(options),
             AuditCommand.Build(options),

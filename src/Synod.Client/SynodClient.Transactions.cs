@@ -116,6 +116,7 @@ public sealed partial class SynodClient
                 Query("asset", query.Asset),
                 Query("minAmount", query.MinAmount),
                 Query("maxAmount", query.MaxAmount),
+                Query("sum", query.Sum),
                 query.IsByDate ? OrderQuery(StatementOrder.NewestDateFirst) : "",
                 Query("effectiveFrom", query.EffectiveFrom),
                 Query("effectiveBefore", query.EffectiveBefore),

@@ -22,7 +22,7 @@ public class LayerTests
             "Ports", "Answers", "Acceptors", "Chain", "Shards", "Failover", "Machines", "Mending", "Changes", "Ledgers", "Questions",
             "Access", "Followers",
         ],
-        ["Synod.Import"] = [".", "Words", "Reading", "Mapping", "Running", "Suggesting", "Previewing"],
+        ["Synod.Import"] = [".", "Words", "Reading", "Mapping", "Running", "Suggesting", "Reconciling", "Previewing"],
         ["Synod.Gateway"] =
         [
             "Options", "Problems", "Input", "Views", "OpenApi", "Requests", "Access", "Pipeline", "Webhooks", "Connections", "Endpoints",

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using Synod.Client;
 using Synod.Hosting;
+using Synod.Import.Http;
 
 namespace Synod.Cli;
 
@@ -15,8 +16,8 @@ internal sealed class ImportCommand
     private readonly Option<string> _suggest = Parsed.Option(
         "--suggest", "MAP.json", "Find the mapping for the file, write it there, and show what it would do.", Parsed.FileName);
 
-    private readonly Dictionary<AnswerOption, Option> _answers = AnswerOption.All.ToDictionary(answer => answer, OptionOf);
-    private readonly Option<TypedDate?> _effective = ImportLedger.EffectiveOption();
+    private readonly SharedOptions _answers = new(AnswerOption.All, "With --suggest: ");
+    private readonly Option<TypedDate?> _effective = ImportDates.EffectiveOption();
     private readonly Option<bool> _allowSimilar = new("--allow-similar")
     {
         Description = "Let lines in although the ledger has other transactions with their account, date and amount.",
@@ -50,13 +51,13 @@ internal sealed class ImportCommand
             import._allowSimilar,
             ImportUndoCommand.Build(options),
         };
-        import._answers.Values.ToList().ForEach(command.Add);
+        import._answers.AddTo(command);
         return options.Online(command).Does(options, import.RunAsync);
     }
 
     /// <summary>Reads a mapping.</summary>
     /// <exception cref="CliException">It makes no sense, or it comes from the pipe that the file comes from.</exception>
-    public static ImportMap ReadMap(string mapPath, string path)
+    public static (ImportMap Map, string Text) ReadMap(string mapPath, string path)
     {
         if (FileStatus.Of(path) is { IsPlain: false } pipe && pipe.Id == FileStatus.Of(mapPath)?.Id)
         {
@@ -65,7 +66,8 @@ internal sealed class ImportCommand
 
         try
         {
-            return ImportMap.Parse(InputFile.ReadAllText(mapPath));
+            var text = InputFile.ReadAllText(mapPath);
+            return (ImportMap.Parse(text), text);
         }
         catch (FormatException exception)
         {
@@ -73,20 +75,14 @@ internal sealed class ImportCommand
         }
     }
 
-    private static Option OptionOf(AnswerOption answer)
+    /// <summary>Prints a file's warnings, of which each is a line.</summary>
+    public static void Warn(CommandSession session, string? warnings)
     {
-        var (name, description) = ($"--{answer.Name}", $"With --suggest: {answer.Description}.");
-        return answer.Repeats
-            ? new Option<string[]>(name) { Description = description, HelpName = answer.Value }
-            : Parsed.Option(name, answer.Value, description, answer.Check);
+        foreach (var warning in warnings?.Split('\n') ?? [])
+        {
+            session.Output.Note($"Warning: {warning}.");
+        }
     }
-
-    private SuggestAnswers AnswersOf(CommandSession session) => new(
-    [
-        .. _answers.SelectMany(
-            answer => answer.Value is Option<string> one ? [session.Get(one)] : session.Get((Option<string[]>)answer.Value) ?? [],
-            (answer, value) => (Option: answer.Key, Value: value)).Where(answer => answer.Value is not null),
-    ]);
 
     private Task<ExitCode> RunAsync(CommandSession session) => (session.Get(_map), session.Get(_suggest)) switch
     {
@@ -100,7 +96,7 @@ internal sealed class ImportCommand
         var path = session.Get(_file);
         using var input = await ImportFile.OpenAsync(path, session.Cancel);
         using var output = OutputFile.Create(mapPath, path);
-        var (suggestion, run) = await input.SuggestAsync(AnswersOf(session), session.Host.Clock.GetUtcNow());
+        var (suggestion, run) = await input.SuggestAsync(new(_answers.GivenIn(session)), session.Host.Clock.GetUtcNow());
         var report = run is null ? null : ReportOf(session, run.Tally, run.Warning, run.Target, TimeSpan.Zero);
         var result = new SuggestReport(path, mapPath, [.. suggestion.Questions.Select(q => q.Text)], suggestion.Questions, report);
         output.Stream.Write(Encoding.UTF8.GetBytes(MapText.Write(suggestion)));
@@ -132,7 +128,7 @@ internal sealed class ImportCommand
     private async Task<ExitCode> ImportAsync(CommandSession session, string mapPath)
     {
         var path = session.Get(_file);
-        var map = ReadMap(mapPath, path);
+        var map = ReadMap(mapPath, path).Map;
         using var input = await ImportFile.OpenAsync(path, session.Cancel);
         using var report = session.Get(_report) is { } name ? new RefusalReport(OutputFile.Create(name, path, mapPath)) : null;
         await using var file = await input.ReadAsync(map);
@@ -168,7 +164,9 @@ internal sealed class ImportCommand
             return Stopped(session, tally, exception);
         }
 
-        var result = ReportOf(session, tally, file.Warning, dryRun, session.Host.Clock.GetElapsedTime(started));
+        var doubt = (target as LedgerTarget)?.Warning;
+        Warn(session, doubt);
+        var result = ReportOf(session, tally, Warnings.Join(file.Warning, doubt), dryRun, session.Host.Clock.GetElapsedTime(started));
         session.Output.Result(
             result, CliJson.Default.ImportReport, console => console.WriteImport(session.Host.Out, result, tally.Describe()));
         return tally.Refused > 0 ? ExitCode.LinesRefused : ExitCode.Ok;
@@ -189,10 +187,11 @@ internal sealed class ImportCommand
 
         var books = found is null
             ? new ImportLedger(ledger, file.Calendar)
-            : await ImportLedger.OfAsync(session, found, session.Get(_effective));
+            : await ImportDates.OfAsync(session, found, session.Get(_effective));
         file.Calendar = books.Calendar;
-        var overlap = new Overlap(map, file, new LedgerLines(session.Client, ledger, session.Cancel), scratch, session.Get(_allowSimilar));
-        return new LedgerTarget(session.Client, books, isMissing: found is null, map, overlap, session.Cancel);
+        var source = new LedgerLines(session.Client, ledger, session.Cancel);
+        var guard = new ImportGuard(map, file, source, books, scratch, session.Get(_allowSimilar));
+        return new LedgerTarget(session.Client, books, isMissing: found is null, map, guard, session.Cancel);
     }
 
     private static ExitCode Stopped(CommandSession session, ImportTally tally, Exception exception)
@@ -226,7 +225,7 @@ internal static class ImportUndoCommand
     {
         var file = Parsed.Argument("FILE", "The file that was imported.", Parsed.FileName);
         var map = Parsed.Option("--map", "MAP.json", "The mapping by which it was imported.", Parsed.FileName);
-        var effective = ImportLedger.EffectiveOption();
+        var effective = ImportDates.EffectiveOption();
         var command = new Command("undo", "Reverse what a file brought, so that it can be imported again by another mapping.")
         {
             file, map, effective, options.Ledger,
@@ -237,9 +236,9 @@ internal static class ImportUndoCommand
 
     private static async Task<ExitCode> RunAsync(CommandSession session, string path, string? mapPath, TypedDate? effective)
     {
-        var map = mapPath is null ? null : ImportCommand.ReadMap(mapPath, path);
+        var map = mapPath is null ? null : ImportCommand.ReadMap(mapPath, path).Map;
         using var input = await ImportFile.OpenAsync(path, session.Cancel);
-        var ledger = await ImportLedger.OfAsync(session, await session.Client.ReadLedgerAsync(session.Ledger, session.Cancel), effective);
+        var ledger = await ImportDates.OfAsync(session, await session.Client.ReadLedgerAsync(session.Ledger, session.Cancel), effective);
         var undo = new ImportUndo(session.Client, ledger, input, session.Cancel);
         await undo.RunAsync(map);
         var report = undo.ReportOf(path);

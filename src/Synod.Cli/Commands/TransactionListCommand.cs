@@ -28,6 +28,7 @@ internal static class TransactionListCommand
         var asset = Parsed.Option<Asset?>("--asset", "CODE/SCALE", "Only transactions that move this asset.", text => Asset.Parse(text));
         var least = AmountOption("--min-amount", "Only transactions that move at least this: 2500, or with --asset 25.00.");
         var most = AmountOption("--max-amount", "Only transactions that move at most this.");
+        var sum = AmountOption("--sum", "With --asset: only transactions with this total, over all their transfers.");
         var dates = new PeriodOptions();
         var order = Parsed.OneOf<StatementOrder?>(
             "--order", "Newest first by recording, or postings by effective date. Dates imply effective.", "An order is",
@@ -36,7 +37,7 @@ internal static class TransactionListCommand
         var command = new Command("list", "List transactions, newest first.")
         {
             options.Ledger, ids, search, reference, original, metadata, without, account, author, status, reversed, asset, least, most,
-            dates.Period, dates.From, dates.Before, order, lines.Limit, lines.Csv,
+            sum, dates.Period, dates.From, dates.Before, order, lines.Limit, lines.Csv,
         };
         return options.Online(command).Does(options, async session =>
         {
@@ -62,6 +63,7 @@ internal static class TransactionListCommand
                 Asset = counts,
                 MinAmount = MinorOf(session.Get(least), counts),
                 MaxAmount = MinorOf(session.Get(most), counts),
+                Sum = MinorOf(session.Get(sum), counts),
                 EffectiveFrom = begin,
                 EffectiveBefore = end,
                 IsByDate = hasDates || session.Get(order) == StatementOrder.NewestDateFirst,

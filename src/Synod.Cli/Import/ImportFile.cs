@@ -56,12 +56,7 @@ internal sealed class ImportFile : IDisposable
     /// <summary>Finds a mapping for the file, and tries it on all of it unless a question is open.</summary>
     /// <exception cref="CliException">It is no table of transactions.</exception>
     public Task<(Suggestion Suggestion, Rehearsal? Rehearsal)> SuggestAsync(SuggestAnswers answers, DateTimeOffset today) =>
-        GuardAsync<(Suggestion, Rehearsal?)>(async () =>
-        {
-            var suggestion = await Suggester.SuggestAsync(Content, answers, today, Scratch);
-            return suggestion.Questions.Count > 0 ? (suggestion, null) : await Rehearsal.TryAsync(
-                suggestion, map => Rehearsal.RunAsync(map, Content, Scratch, LedgerCalendar.OfUtc, new ImportTally(), new DryRun()));
-        });
+        GuardAsync(() => Rehearsal.SuggestAsync(Content, answers, today, Scratch));
 
     public void Dispose()
     {
@@ -69,7 +64,8 @@ internal sealed class ImportFile : IDisposable
         _input.Dispose();
     }
 
-    private async Task<T> GuardAsync<T>(Func<Task<T>> read)
+    /// <summary>Reports the faults of the file, and of options that do not fit it, as faults of usage.</summary>
+    public async Task<T> GuardAsync<T>(Func<Task<T>> read)
     {
         try
         {
@@ -78,6 +74,14 @@ internal sealed class ImportFile : IDisposable
         catch (FormatException exception)
         {
             throw CliException.Usage($"{_path}: {exception.Message}.", exception);
+        }
+        catch (ChoiceException exception)
+        {
+            throw CliException.Usage($"--{exception.Option}: {exception.Message}", exception);
+        }
+        catch (TooManyItemsException exception)
+        {
+            throw CliException.Usage(exception.Message, exception);
         }
     }
 }

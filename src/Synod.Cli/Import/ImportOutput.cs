@@ -69,7 +69,8 @@ internal static class ImportOutput
     private static string MoneyOf(string minor, string asset) =>
         Texts.Money(BigInteger.Parse(minor, CultureInfo.InvariantCulture), Asset.Parse(asset));
 
-    private static string Shortened(string text)
+    /// <summary>A user's text for a cell of a table.</summary>
+    public static string Shortened(string text)
     {
         text = string.Concat(text.Select(c => char.IsControl(c) ? ' ' : c));
         return text.Length <= MaxText ? text : text[..(MaxText - 1)] + "…";

@@ -1,4 +1,5 @@
 using Synod.Client;
+using Synod.Import.Http;
 
 namespace Synod.Cli;
 
@@ -145,7 +146,7 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
                 : _isMarked && known.Metadata is null
                     ? new Result(Outcome.Refused, "metadata-erased", $"{id} no longer says which file brought it: reverse it by hand")
                 : file is not null || _isMarked ? new Result(Outcome.OfOtherFile)
-                : ledger.IsLine(known, line) ? await ReverseAsync(known)
+                : ledger.IsLine(LedgerLines.Of(known), line) ? await ReverseAsync(known)
                 : new Result(
                     Outcome.Refused, "transaction-conflict",
                     $"{id} is not what this mapping makes of the line: undo with the mapping of the import");

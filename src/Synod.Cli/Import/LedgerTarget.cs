@@ -1,5 +1,6 @@
 using System.Globalization;
 using Synod.Client;
+using Synod.Import.Http;
 
 namespace Synod.Cli;
 
@@ -8,22 +9,22 @@ namespace Synod.Cli;
 /// <param name="ledger">The ledger.</param>
 /// <param name="isMissing">True if it is still to be created.</param>
 /// <param name="map">The mapping.</param>
-/// <param name="overlap">Finds the lines that the ledger has under other ids.</param>
+/// <param name="guard">Finds the lines that the ledger has under other ids.</param>
 /// <param name="cancellationToken">Stops requests.</param>
 internal sealed class LedgerTarget(
-    SynodClient client, ImportLedger ledger, bool isMissing, ImportMap map, Overlap overlap, CancellationToken cancellationToken)
+    SynodClient client, ImportLedger ledger, bool isMissing, ImportMap map, ImportGuard guard, CancellationToken cancellationToken)
     : IImportTarget
 {
     private const string Conflict = "transaction-conflict";
-
-    // The key under which a line of a closed period keeps its own day.
-    private const string DayKey = "lineDate";
 
     private bool _isMissing = isMissing;
     private bool? _hasUndone;
 
     // The file that brought the last line that was looked up; null for an import that is older than the ids of files.
     private string? _earlierFile;
+
+    /// <summary>A warning about the lines that went in; null for none.</summary>
+    public string? Warning => guard.Warning;
 
     public async Task CreateAsync()
     {
@@ -49,7 +50,7 @@ internal sealed class LedgerTarget(
                 tally.Opened(isNew: result.Status == 201);
                 if (result.Status == 201)
                 {
-                    overlap.Opened(account.Id);
+                    guard.Opened(account.Id);
                 }
             }
         }
@@ -57,7 +58,7 @@ internal sealed class LedgerTarget(
 
     public async Task SubmitAsync(IReadOnlyList<MappedRow> rows, ImportTally tally)
     {
-        rows = await overlap.SiftAsync(rows, tally);
+        rows = await guard.SiftAsync(rows, tally);
 
         // A line whose transaction was undone is imported again under the next id, until that id is new or not undone.
         for (var undos = 0; rows.Count > 0; undos++)
@@ -71,7 +72,7 @@ internal sealed class LedgerTarget(
         }
     }
 
-    public Task LeaveOutAsync(IReadOnlyList<MappedRow> rows, ImportTally tally) => overlap.LeaveOutAsync(rows, tally);
+    public Task LeaveOutAsync(IReadOnlyList<MappedRow> rows, ImportTally tally) => guard.LeaveOutAsync(rows, tally);
 
     private static bool IsConflict(ItemResult result) => result.Problem?.Code == Conflict;
 
@@ -79,16 +80,8 @@ internal sealed class LedgerTarget(
     private async Task<bool> IsOfJournalAsync(OpenAccount account) => map.Journal is not null
         && (await client.FindAccountAsync(ledger.Name, account.Id, cancellationToken: cancellationToken))?.Asset == account.Asset;
 
-    private SubmitTransaction TransactionOf(MappedRow row, int undos)
-    {
-        var line = undos == 0 ? row.Transaction! : row.Transaction! with { Id = ImportedLine.IdAfter(row.Transaction.Id, undos) };
-        return ledger.DateFor(line.EffectiveAt) is var date && date == line.EffectiveAt ? line : line with
-        {
-            EffectiveAt = date,
-            Metadata =
-                line.Metadata.With(DayKey, ledger.Calendar.DayOf(line.EffectiveAt!.Value).ToString("O", CultureInfo.InvariantCulture)),
-        };
-    }
+    private SubmitTransaction TransactionOf(MappedRow row, int undos) =>
+        ledger.Dated(undos == 0 ? row.Transaction! : row.Transaction! with { Id = ImportedLine.IdAfter(row.Transaction.Id, undos) });
 
     // Lines that an earlier file imported usually differ only in the file's id. Resubmitting them with the earlier id saves a look-up for
     // each line. The request cannot write anything, since the transaction ids are taken.
@@ -117,7 +110,7 @@ internal sealed class LedgerTarget(
             {
                 isUndone[i] = known.IsUndone();
                 _earlierFile = IsConflict(results[i]) ? ImportedLine.FileOf(known.Metadata) : _earlierFile;
-                results[i] = ledger.IsLine(known, rows[i].Transaction!) ? new ItemResult(results[i].Id, 200) : results[i];
+                results[i] = ledger.IsLine(LedgerLines.Of(known), rows[i].Transaction!) ? new ItemResult(results[i].Id, 200) : results[i];
             }
         });
         return isUndone;

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -14,7 +15,7 @@ namespace Synod.Cli;
 /// Serves the console on this machine, and passes its requests on to a service. The service is not trusted: its answers arrive under the
 /// address at which the browser keeps its keys, so they must be data and nothing else.
 /// </summary>
-internal sealed class ConsoleRelay(Uri address, TimeProvider time) : IDisposable
+internal sealed partial class ConsoleRelay(Uri address, TimeProvider time) : IDisposable
 {
     private const string Provider = "/.well-known/oauth-protected-resource";
 
@@ -38,7 +39,8 @@ internal sealed class ConsoleRelay(Uri address, TimeProvider time) : IDisposable
         var app = builder.Build();
         app.Use(GuardAsync);
         app.MapSynodConsole(issuer, _server);
-        app.MapPost("/v1/ledgers/{ledger}/imports/preview", PreviewAsync);
+        app.MapPost(PreviewWork.OfImport.Route, http => PreviewAsync(http, PreviewWork.OfImport));
+        app.MapPost(PreviewWork.OfReconciliation.Route, http => PreviewAsync(http, PreviewWork.OfReconciliation));
         app.Map("/v1/{**path}", PassOnAsync);
         app.MapGet(Provider, PassOnAsync);
         return app;
@@ -65,6 +67,7 @@ internal sealed class ConsoleRelay(Uri address, TimeProvider time) : IDisposable
         var target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
         using var request = new HttpRequestMessage(HttpMethod.Parse(http.Request.Method), $"{_server}/{target.TrimStart('/')}");
         request.Headers.TryAddWithoutValidation("Authorization", http.Request.Headers.Authorization.AsEnumerable());
+        request.Headers.TryAddWithoutValidation("Accept", http.Request.Headers.Accept.AsEnumerable());
         if (http.Request.ContentType is { } type)
         {
             request.Content = new StreamContent(http.Request.Body) { Headers = { ContentLength = http.Request.ContentLength } };
@@ -76,7 +79,9 @@ internal sealed class ConsoleRelay(Uri address, TimeProvider time) : IDisposable
             using var invoker = new HttpMessageInvoker(_transport, disposeHandler: false);
             using var answer = await invoker.SendAsync(request, http.RequestAborted);
 
-            // No header is passed on: one could clear the browser's memory, or make the answer a page or a script.
+            // Only the next page's query is passed on. Other headers could clear the browser's memory, or make it load a script.
+            http.Response.Headers.Link =
+                answer.Headers.TryGetValues("Link", out var links) ? links.FirstOrDefault(NextPage().IsMatch) : null;
             http.Response.StatusCode = (int)answer.StatusCode;
             http.Response.ContentType = "text/plain; charset=utf-8";
             await answer.Content.CopyToAsync(http.Response.Body, http.RequestAborted);
@@ -87,25 +92,29 @@ internal sealed class ConsoleRelay(Uri address, TimeProvider time) : IDisposable
         }
     }
 
-    // The service is asked only for the ledger's time zone. The file stays on this machine.
-    private async Task PreviewAsync(HttpContext http)
+    // The file stays on this machine. The service sees only reads: of accounts, days and ids.
+    private async Task PreviewAsync(HttpContext http, PreviewKind kind)
     {
         using var transport = new HttpClient(_transport, disposeHandler: false) { BaseAddress = new Uri(_server + "/") };
         var key = http.Request.Headers.Authorization.ToString().Split(' ') is [_, var sent] ? sent : null;
         try
         {
-            var ledgers = await new SynodClient(transport, new SynodClientOptions { ApiKey = key, Retry = new() { MaxAttempts = 1 } })
-                .ListLedgersAsync(http.RequestAborted);
-            var zone = ledgers.FirstOrDefault(ledger => ledger.Name.Value.Equals(http.Request.RouteValues["ledger"]))?.TimeZone;
-            await (zone is null ? RefuseAsync(http, 404, "There is no such ledger.")
-                : LedgerCalendar.TryFind(zone, out var calendar) ? PreviewEndpoint.AnswerLocallyAsync(http, calendar, time)
-                : RefuseAsync(http, 503, $"This machine does not know the ledger's time zone, {zone}: its tzdata is missing."));
+            var client = new SynodClient(transport, new SynodClientOptions { ApiKey = key, Retry = new() { MaxAttempts = 3 } });
+            var ledgers = await client.ListLedgersAsync(http.RequestAborted);
+            var found = ledgers.FirstOrDefault(ledger => ledger.Name.Value.Equals(http.Request.RouteValues["ledger"]));
+            await (found is null ? RefuseAsync(http, 404, "There is no such ledger.")
+                : LedgerCalendar.TryFind(found.TimeZone, out var calendar)
+                    ? PreviewEndpoint.AnswerLocallyAsync(http, kind, client, new ImportLedger(found.Name, calendar), time)
+                : RefuseAsync(http, 503, $"This machine does not know the ledger's time zone, {found.TimeZone}: its tzdata is missing."));
         }
         catch (Exception e) when (e is SynodException or ScratchException)
         {
             await RefuseAsync(http, (e as SynodProblemException)?.Status ?? 503, e.Message);
         }
     }
+
+    [GeneratedRegex("""^<\?[!-~-[<>"]]*>; rel="next"\z""")]
+    private static partial Regex NextPage();
 
     private static Task RefuseAsync(HttpContext http, int status, string detail)
     {

@@ -191,6 +191,9 @@ public sealed record TransactionQuery
     /// <summary>The maximum amount that the transfer moves, or originally reserved; null for any.</summary>
     public Amount? MaxAmount { get; init; }
 
+    /// <summary>Its total in the <see cref="Asset"/>, which must be set: its accounts' net debits above zero. Null for any.</summary>
+    public Amount? Sum { get; init; }
+
     /// <summary>Only transactions effective on or after this date; null for all.</summary>
     public Timestamp? EffectiveFrom { get; init; }
 

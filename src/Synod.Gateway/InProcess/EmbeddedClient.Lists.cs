@@ -68,6 +68,7 @@ internal sealed partial class EmbeddedClient
         CheckPageSize(pageSize);
         var filter = FilterOf(query ?? new TransactionQuery());
         Failures.ThrowIfMalformed(filter.MinAmount > filter.MaxAmount ? "The least amount is more than the most." : null);
+        Failures.ThrowIfMalformed(filter is { Sum: not null, Asset: null } ? "A sum needs an asset." : null);
         Failures.ThrowIfMalformed(query?.Author is null || AccessKey.IsName(query.Author) ? null : FieldRules.Author + ".");
         Failures.ThrowIfMalformed(filter.Ids?.Count is 0 or > TransactionFilter.MaxIds ? FieldRules.TransactionIds + "." : null);
         Failures.ThrowIfMalformed(filter.Search.Length > TransactionFilter.MaxSearch ? FieldRules.Text + "." : null);
@@ -133,6 +134,7 @@ internal sealed partial class EmbeddedClient
         Asset = query.Asset,
         MinAmount = query.MinAmount,
         MaxAmount = query.MaxAmount,
+        Sum = query.Sum,
         Dates = query is { IsByDate: false, EffectiveFrom: null, EffectiveBefore: null }
             ? null
             : new DateRange(query.EffectiveFrom, query.EffectiveBefore),

@@ -59,6 +59,7 @@ internal sealed record QueryDoc(
         new("asset", "Only transactions that move this asset.", Pattern: Patterns.Asset),
         new("minAmount", "Only transactions with a transfer of at least this, in minor units.", Pattern: Patterns.Amount),
         new("maxAmount", "Only transactions with a transfer of at most this, in minor units.", Pattern: Patterns.Amount),
+        new("sum", "With asset: only transactions whose accounts' net debits above zero add up to this.", Pattern: Patterns.Amount),
     ];
 
     public static QueryDoc Consistency { get; } = new(

@@ -255,11 +255,17 @@ internal sealed class QueryInput
             Asset = Asset(),
             MinAmount = Amount("minAmount"),
             MaxAmount = Amount("maxAmount"),
+            Sum = Amount("sum"),
             Dates = Order(ListOrders.OfTransactions, range != default) == ListOrders.NewestDateFirst ? range : null,
         };
         if (filter.MinAmount > filter.MaxAmount)
         {
             _errors.AddAt("query.minAmount", "This is more than maxAmount.");
+        }
+
+        if (filter is { Sum: not null, Asset: null })
+        {
+            _errors.AddAt("query.sum", "A sum needs an asset.");
         }
 
         return filter;

@@ -33,7 +33,7 @@ internal record struct PostedLegSurrogate(
 internal record struct TransactionFilterSurrogate(
     Reference Reference, Metadata? Metadata, TransactionStatus? Status, AccountId? Account, Asset? Asset, Amount? MinAmount,
     Amount? MaxAmount, DateRange? Dates, ulong[]? Heights, UInt128[]? Authors, string[]? Without, Reference OriginalReference,
-    TransactionId[]? Ids, string? Search, bool? Reversed);
+    TransactionId[]? Ids, string? Search, bool? Reversed, Amount? Sum);
 
 [GenerateSerializer, Immutable, Alias("synod.TransactionList")]
 internal record struct TransactionListSurrogate(TransactionView[] Transactions, ChainPlace? Next, ulong[]? Heights);
@@ -152,6 +152,7 @@ internal sealed class TransactionFilterConverter : IConverter<TransactionFilter,
         Asset = surrogate.Asset,
         MinAmount = surrogate.MinAmount,
         MaxAmount = surrogate.MaxAmount,
+        Sum = surrogate.Sum,
         Dates = surrogate.Dates,
         Heights = Heights.Of(surrogate.Heights),
     };
@@ -159,7 +160,7 @@ internal sealed class TransactionFilterConverter : IConverter<TransactionFilter,
     public TransactionFilterSurrogate ConvertToSurrogate(in TransactionFilter value) => new(
         value.Reference, value.Metadata.IsEmpty ? null : value.Metadata, value.Status, value.Account, value.Asset, value.MinAmount,
         value.MaxAmount, value.Dates, value.Heights?.ToArray(), value.Authors?.Select(author => author.Value).ToArray(),
-        [.. value.Without], value.OriginalReference, value.Ids?.ToArray(), value.Search, value.Reversed);
+        [.. value.Without], value.OriginalReference, value.Ids?.ToArray(), value.Search, value.Reversed, value.Sum);
 }
 
 [RegisterConverter]

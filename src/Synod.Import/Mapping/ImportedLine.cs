@@ -10,6 +10,9 @@ internal static class ImportedLine
     /// <summary>The key in the metadata whose value is the id of the file.</summary>
     public const string FileKey = "import";
 
+    /// <summary>The key under which a line of a closed period keeps its own day.</summary>
+    public const string DayKey = "lineDate";
+
     /// <summary>
     /// The account that the first undo opens in a ledger. It never has money. Without it, imports need not look for undone lines.
     /// </summary>
@@ -19,11 +22,18 @@ internal static class ImportedLine
     /// <summary>The id of a line's transaction after this many undos.</summary>
     public static TransactionId IdAfter(TransactionId id, int undos) => undos == 0 ? id : IdText.Derive(id, $"/{undos + 1}");
 
+    /// <summary>The first of a line's ids that is not undone.</summary>
+    public static TransactionId CurrentId(TransactionId id, Func<TransactionId, bool> isUndone) =>
+        Enumerable.InfiniteSequence(0, 1).Select(undos => IdAfter(id, undos)).First(next => !isUndone(next));
+
     /// <summary>The id of the reversal that undoes an import.</summary>
     public static TransactionId UndoOf(TransactionId id) => IdText.Derive(id, "/undo");
 
     /// <summary>The id of the file that brought a transaction; null if the metadata does not say it.</summary>
-    public static string? FileOf(Metadata? metadata) => metadata?.Pairs.FirstOrDefault(pair => pair.Key == FileKey).Value;
+    public static string? FileOf(Metadata? metadata) => metadata?.ValueOf(FileKey);
+
+    /// <summary>The value of a key; null if the metadata lacks it.</summary>
+    public static string? ValueOf(this Metadata metadata, string key) => metadata.Pairs.FirstOrDefault(pair => pair.Key == key).Value;
 
     /// <summary>Metadata with another value of a key, or without the key. Unchanged if there is no room.</summary>
     public static Metadata With(this Metadata metadata, string key, string? value)

@@ -24,7 +24,16 @@ namespace Synod.Import;
 internal sealed record ImportPreview(
     string Mapping, IReadOnlyList<OpenQuestion> Questions, IReadOnlyDictionary<string, string> Remarks, string? Warning, long New,
     long Refused, long Ignored, IReadOnlyList<IgnoredLines> IgnoredLines, IReadOnlyList<PlannedAccount> Accounts,
-    IReadOnlyList<PlannedBalance> Balances, IReadOnlyList<RefusedLine> RefusedLines, IReadOnlyList<PlannedTransaction> Transactions);
+    IReadOnlyList<PlannedBalance> Balances, IReadOnlyList<RefusedLine> RefusedLines, IReadOnlyList<PlannedTransaction> Transactions)
+{
+    /// <summary>After a comparison with the ledger: how many lines it has already.</summary>
+    [JsonPropertyOrder(-1)]
+    public long? AlreadyThere { get; init; }
+
+    /// <summary>After a comparison with the ledger: how many of the transactions resemble a posting.</summary>
+    [JsonPropertyOrder(-1)]
+    public long? Proposed { get; init; }
+}
 
 /// <summary>An account that an import opens.</summary>
 internal sealed record PlannedAccount(string Id, string Asset, string NormalSide, string Overdraft);
@@ -32,8 +41,11 @@ internal sealed record PlannedAccount(string Id, string Asset, string NormalSide
 /// <summary>Writes an <see cref="ImportPreview"/> as JSON. Its two long lists are in temporary files and never in memory.</summary>
 /// <param name="file">The file.</param>
 /// <param name="scratch">Room for the lists.</param>
-/// <param name="calendar">The ledger's calendar.</param>
-internal sealed class PreviewWriter(StatementFile file, ScratchFiles scratch, LedgerCalendar calendar)
+/// <param name="ledger">The ledger's dates.</param>
+/// <param name="source">The postings to compare the lines with; null for no comparison.</param>
+/// <param name="allowsSimilar">True to let lines in that the comparison would refuse as similar.</param>
+internal sealed class PreviewWriter(
+    StatementFile file, ScratchFiles scratch, ImportLedger ledger, ILedgerLines? source = null, bool allowsSimilar = false)
 {
     private JsonList<RefusedLine> _refused = new(new MemoryStream(), PreviewJson.Default.RefusedLine);
     private JsonList<PlannedTransaction> _transactions = new(new MemoryStream(), PreviewJson.Default.PlannedTransaction);
@@ -61,9 +73,10 @@ internal sealed class PreviewWriter(StatementFile file, ScratchFiles scratch, Le
     {
         _refused = new(scratch.Create(), PreviewJson.Default.RefusedLine);
         _transactions = new(scratch.Create(), PreviewJson.Default.PlannedTransaction);
+        var run = new DryRun(row => _transactions.Add(PlannedTransaction.Of(row)));
         return Rehearsal.RunAsync(
-            map, file, scratch, calendar, new ImportTally((line, _) => _refused.Add(line)),
-            new DryRun(row => _transactions.Add(PlannedTransaction.Of(row))));
+            map, file, scratch, ledger.Calendar, new ImportTally((line, _) => _refused.Add(line)), run,
+            lines => source is null ? null : new(run, new ImportGuard(map, lines, source, ledger, scratch, allowsSimilar), source, ledger));
     }
 
     private Stream[] Parts(
@@ -75,7 +88,11 @@ internal sealed class PreviewWriter(StatementFile file, ScratchFiles scratch, Le
         var tally = run.Tally;
         var preview = new ImportPreview(
             mapping, questions, remarks, run.Warning, tally.New, tally.Refused, tally.Ignored, tally.IgnoredByReason, [.. accounts],
-            run.Target.Balances, [], []);
+            run.Target.Balances, [], [])
+        {
+            AlreadyThere = source is null ? null : tally.AlreadyThere,
+            Proposed = run.Proposed,
+        };
 
         // The serialized object ends with its two lists, both empty. They are cut off, and the files are spliced in.
         var head = JsonSerializer.SerializeToUtf8Bytes(preview, PreviewJson.Default.ImportPreview);
@@ -135,4 +152,5 @@ internal sealed class PreviewWriter(StatementFile file, ScratchFiles scratch, Le
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(ImportPreview))]
+[JsonSerializable(typeof(Reconciliation), GenerationMode = JsonSourceGenerationMode.Metadata)]
 internal sealed partial class PreviewJson : JsonSerializerContext;

@@ -8,15 +8,31 @@ internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warni
 {
     private const int Batch = 256;
 
+    /// <summary>How many new lines resemble a posting; null if they were not compared with a ledger.</summary>
+    public long? Proposed { get; private init; }
+
     /// <summary>Reads a file by a mapping, and sends nothing.</summary>
     /// <exception cref="FormatException">The file does not fit the mapping.</exception>
     public static async Task<Rehearsal> RunAsync(
-        ImportMap map, StatementFile file, ScratchFiles scratch, LedgerCalendar calendar, ImportTally tally, DryRun target)
+        ImportMap map, StatementFile file, ScratchFiles scratch, LedgerCalendar calendar, ImportTally tally, DryRun target,
+        Func<MappedFile, ComparedRun?>? compare = null)
     {
         await using var lines = await MappedFile.OpenAsync(map, file, scratch);
         lines.Calendar = calendar;
-        await new Importer(map, target, tally, new LineIds(scratch), Batch).RunAsync(lines, () => { });
-        return new Rehearsal(tally, target, lines.Warning);
+        var compared = compare?.Invoke(lines);
+        await new Importer(map, compared ?? (IImportTarget)target, tally, new LineIds(scratch), Batch).RunAsync(lines, () => { });
+        return new Rehearsal(tally, target, Warnings.Join(lines.Warning, compared?.Guard.Warning)) { Proposed = compared?.Guard.Proposed };
+    }
+
+    /// <summary>Finds a mapping for a file, and tries it on all of it unless a question is open.</summary>
+    /// <exception cref="FormatException">It is no table of transactions.</exception>
+    public static async Task<(Suggestion Suggestion, Rehearsal? Rehearsal)> SuggestAsync(
+        StatementFile file, SuggestAnswers answers, DateTimeOffset today, ScratchFiles scratch)
+    {
+        var suggestion = await Suggester.SuggestAsync(file, answers, today, scratch);
+        return suggestion.Questions.Count > 0
+            ? (suggestion, null)
+            : await TryAsync(suggestion, map => RunAsync(map, file, scratch, LedgerCalendar.OfUtc, new ImportTally(), new DryRun()));
     }
 
     /// <summary>

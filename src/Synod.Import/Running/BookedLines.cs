@@ -2,22 +2,6 @@ using System.Numerics;
 
 namespace Synod.Import;
 
-/// <summary>The reads that an import makes of its ledger.</summary>
-internal interface ILedgerLines
-{
-    /// <summary>An account's postings that were given a date, the newest first; <paramref name="before"/> is null for no end.</summary>
-    Task<List<BookedLine>> ReadAsync(AccountId account, Timestamp from, Timestamp? before);
-
-    /// <summary>The metadata of a transaction, empty if it was erased; null if the transaction is reversed, or is a reversal.</summary>
-    Task<Metadata?> FindStandingAsync(TransactionId id);
-}
-
-/// <summary>A posting on an account's statement.</summary>
-/// <param name="Id">Its transaction.</param>
-/// <param name="EffectiveAt">Its date.</param>
-/// <param name="Debit">Its debits less its credits.</param>
-internal sealed record BookedLine(TransactionId Id, Timestamp EffectiveAt, BigInteger Debit);
-
 /// <summary>
 /// The postings that a ledger had before an import, on the accounts and days of its lines, as long as no line has claimed them. A day of an
 /// account is read before any of its lines is sent, so the import's own postings are not among them.
@@ -61,10 +45,10 @@ internal sealed class BookedLines(ILedgerLines ledger, LedgerCalendar calendar)
             _read[dates.Key] = (from < read.From ? from : read.From, before > read.Before ? before : read.Before);
         }
 
-        await Parallel.ForEachAsync(wanted, Reads, async (part, _) =>
+        await Parallel.ForEachAsync(wanted, Reads, async (part, cancel) =>
         {
-            var before = part.Before == DateOnly.MaxValue ? (Timestamp?)null : BeginOf(part.Before);
-            var lines = await ledger.ReadAsync(part.Account, BeginOf(part.From), before);
+            var before = part.Before == DateOnly.MaxValue ? (Timestamp?)null : calendar.BeginOf(part.Before);
+            var lines = await ledger.ReadAsync(part.Account, calendar.BeginOf(part.From), before).Where(l => l.IsDated).ToListAsync(cancel);
             lock (_alike)
             {
                 Add(part.Account, lines);
@@ -88,12 +72,7 @@ internal sealed class BookedLines(ILedgerLines ledger, LedgerCalendar calendar)
     /// <summary>The first unclaimed postings with the account, the day and the amount of a line.</summary>
     public BookedLine[] Alike(MappedRow row, int most)
     {
-        var debit = BigInteger.Zero;
-        foreach (var transfer in row.Transaction!.Transfers)
-        {
-            debit += (BigInteger)transfer.Amount.Value * (transfer.Debit == row.Account ? 1 : transfer.Credit == row.Account ? -1 : 0);
-        }
-
+        var debit = row.Transaction!.Transfers.DebitOf(row.Account);
         return _alike.TryGetValue((row.Account, DayOf(row), debit), out var lines) ? [.. lines.Take(most)] : [];
     }
 
@@ -107,8 +86,6 @@ internal sealed class BookedLines(ILedgerLines ledger, LedgerCalendar calendar)
     }
 
     private static DateOnly DayAfter(DateOnly day) => day == DateOnly.MaxValue ? day : day.AddDays(1);
-
-    private Timestamp BeginOf(DateOnly day) => calendar.TryFind(day.ToDateTime(TimeOnly.MinValue), out var begin) ? begin : default;
 
     private void Add(AccountId account, List<BookedLine> lines)
     {

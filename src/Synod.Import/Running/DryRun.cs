@@ -16,14 +16,17 @@ internal sealed record PlannedTransaction(
             transaction.Id.Value,
             transaction.EffectiveAt?.ToString(),
             row.Asset.Value,
-            [.. transaction.Transfers.Select(t => new PlannedTransfer(t.Debit.Value, t.Credit.Value, t.Amount.ToString()))],
+            [.. transaction.Transfers.Select(PlannedTransfer.Of)],
             transaction.Reference.Value is { Length: > 0 } reference ? reference : null,
             transaction.Metadata.IsEmpty ? null : transaction.Metadata);
     }
 }
 
 /// <summary>A transfer of a planned transaction.</summary>
-internal sealed record PlannedTransfer(string Debit, string Credit, string Amount);
+internal sealed record PlannedTransfer(string Debit, string Credit, string Amount)
+{
+    public static PlannedTransfer Of(Transfer transfer) => new(transfer.Debit.Value, transfer.Credit.Value, transfer.Amount.ToString());
+}
 
 /// <summary>The balance of an account after an import that finds it empty, in minor units, on its normal side.</summary>
 internal sealed record PlannedBalance(string Account, string Asset, string Balance);

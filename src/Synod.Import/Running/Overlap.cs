@@ -33,6 +33,25 @@ internal sealed class Overlap(ImportMap map, MappedFile file, ILedgerLines ledge
         Different,
     }
 
+    /// <summary>Reads a file's transactions once more, with equal lines numbered, and adds their ids to a table.</summary>
+    public static async IAsyncEnumerable<MappedRow> ReadAgainAsync(ImportMap map, MappedFile file, LineIds ids)
+    {
+        await using var again = file.Again();
+        while (await again.ReadAsync() is { } row)
+        {
+            if (row.Transaction is { Id: var id })
+            {
+                if (ids.Count(id) is > 1 and var number && map.Id.NumbersEqualLines)
+                {
+                    row = row.Under(LineId.Numbered(id, number));
+                    ids.Count(row.Transaction!.Id);
+                }
+
+                yield return row;
+            }
+        }
+    }
+
     /// <inheritdoc cref="BookedLines.Opened"/>
     public void Opened(AccountId account) => _booked.Opened(account);
 
@@ -222,15 +241,7 @@ internal sealed class Overlap(ImportMap map, MappedFile file, ILedgerLines ledge
     private async Task<LineIds> ReadIdsAsync()
     {
         var ids = new LineIds(scratch);
-        await using var again = file.Again();
-        while (await again.ReadAsync() is { } row)
-        {
-            if (row.Transaction is { Id: var id } && ids.Count(id) is > 1 and var number && map.Id.NumbersEqualLines)
-            {
-                ids.Count(LineId.Numbered(id, number));
-            }
-        }
-
+        await ReadAgainAsync(map, file, ids).LongCountAsync();
         return ids;
     }
 }

@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace Synod.Runtime;
 
 /// <summary>The status of a transaction.</summary>
@@ -66,6 +68,9 @@ public sealed record TransactionFilter
     /// <summary>The maximum amount that the transfer moves, or originally reserved; null for any.</summary>
     public Amount? MaxAmount { get; init; }
 
+    /// <summary>Its total in the <see cref="Asset"/>, which must be set: its accounts' net debits above zero. Null for any.</summary>
+    public Amount? Sum { get; init; }
+
     /// <summary>
     /// Only transactions effective in this range, the newest date first; null for all, in the order of recording. Only posted transactions
     /// have a date. For a reservation that was posted in parts, only the parts have one.
@@ -88,7 +93,8 @@ public sealed record TransactionFilter
         (Reference == default || entry.Reference == Reference)
         && Ids?.Contains(entry.Id) != false
         && ((Account is null && Asset is null && MinAmount is null && MaxAmount is null)
-            || Enumerable.Range(0, entry.Transfers.Count).Any(i => Fits(entry.Transfers[i], assets?[i])));
+            || Enumerable.Range(0, entry.Transfers.Count).Any(i => Fits(entry.Transfers[i], assets?[i])))
+        && (Sum is not { } sum || SumOf(entry.Transfers.Where((_, i) => assets?[i] == Asset)) == sum.Value);
 
     /// <summary>True if the status, the reversals and the metadata of a transaction match.</summary>
     internal bool Fits(TransactionView view) =>
@@ -98,6 +104,19 @@ public sealed record TransactionFilter
         && !Without.Any(key => view.Metadata?.Has(key) == true)
         && (Search.Length == 0 || HasSearch(view.Creation.Id.Value) || HasSearch(view.Creation.Reference.Value)
             || view.Metadata?.Pairs.Any(pair => HasSearch(pair.Value)) == true);
+
+    // Money that only passes through an account counts once.
+    private static BigInteger SumOf(IEnumerable<Transfer> transfers)
+    {
+        var debits = new Dictionary<AccountId, BigInteger>();
+        foreach (var (debit, credit, amount) in transfers)
+        {
+            debits[debit] = debits.GetValueOrDefault(debit) + amount.Value;
+            debits[credit] = debits.GetValueOrDefault(credit) - amount.Value;
+        }
+
+        return debits.Values.Where(net => net.Sign > 0).Aggregate(BigInteger.Zero, BigInteger.Add);
+    }
 
     private bool HasSearch(string text) => text.Contains(Search, StringComparison.OrdinalIgnoreCase);
 

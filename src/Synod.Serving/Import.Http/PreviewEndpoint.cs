@@ -1,61 +1,60 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Synod.Client;
+using Synod.Embedded;
 using Synod.Gateway;
-using Synod.Ledger;
 using Synod.Runtime;
+using Problem = Synod.Gateway.Problem;
 
 namespace Synod.Import.Http;
 
-/// <summary>The preview of a bank's file (docs/import.md, "Preview"). It writes nothing.</summary>
+/// <summary>The previews of a bank's file (docs/import.md and docs/reconcile.md, "Preview"). They write nothing.</summary>
 public static class PreviewEndpoint
 {
     private const string RoomNeeded = "A preview needs some 200 MB there.";
-
-    // A workbook's shared texts are in memory as a whole.
-    private const int MaxUnpackedBytes = 64 << 20;
 
     // Each preview keeps its upload and its answer in temporary files. Only one is processed at a time, so previews use one core at most.
     private const int MaxUnderWay = 8;
 
     private static readonly TimeSpan MaxWork = TimeSpan.FromSeconds(20);
 
-    /// <summary>Adds <c>POST /v1/ledgers/{ledger}/imports/preview</c> to an application that has the gateway.</summary>
+    /// <summary>Adds the previews of an import and of a reconciliation to an application that has the gateway.</summary>
     public static void MapImportPreview(this WebApplication app)
     {
         ArgumentNullException.ThrowIfNull(app);
         var (parts, places, turn) = (GatewayParts.From(app.Services), new SemaphoreSlim(MaxUnderWay), new SemaphoreSlim(1));
-        app.MapPost("/v1/ledgers/{ledger}/imports/preview", (string ledger, GatewayCall call) =>
-            AnswerAsync(ledger, call, parts, places, turn))
+        Map(PreviewWork.OfImport, "PreviewImport", "Shows what an import of a bank's file would do").Produces<ImportPreview>();
+        Map(PreviewWork.OfReconciliation, "PreviewReconciliation", "Matches a bank's file with the books").Produces<Reconciliation>();
+
+        RouteHandlerBuilder Map(PreviewKind kind, string id, string summary) => app
+            .MapPost(kind.Route, (string ledger, GatewayCall call) => AnswerAsync(kind, ledger, call, places, turn))
             .WithMetadata(parts)
-            .Produces<ImportPreview>()
             .Document(new()
             {
-                Id = "PreviewImport",
+                Id = id,
                 Tag = "Transactions",
-                Summary = "Shows what an import of a bank's file would do, and writes nothing",
+                Summary = summary + ", and writes nothing",
                 Right = Right.Write,
                 Problems = [ProblemType.LedgerNotFound, ProblemType.RequestTimeout, ProblemType.TooLarge, ProblemType.UnsupportedMediaType],
             })
             .AddOpenApiOperationTransformer((operation, _, _) =>
             {
-                operation.RequestBody = PreviewForm.Describe();
+                operation.RequestBody = PreviewForm.Describe(kind.Options);
                 return Task.CompletedTask;
             });
     }
 
     /// <summary>Answers a request for a preview in an application without the gateway, whose only caller is the machine's user.</summary>
-    /// <param name="http">The request.</param>
-    /// <param name="calendar">The ledger's calendar.</param>
-    /// <param name="time">Says what day it is.</param>
-    public static async Task AnswerLocallyAsync(HttpContext http, LedgerCalendar calendar, TimeProvider time)
+    /// <exception cref="SynodException">The ledger cannot be read.</exception>
+    internal static async Task AnswerLocallyAsync(
+        HttpContext http, PreviewKind kind, ISynodClient client, ImportLedger ledger, TimeProvider time)
     {
-        ArgumentNullException.ThrowIfNull(http);
-        ArgumentNullException.ThrowIfNull(time);
         try
         {
             using var scratch = new ScratchFiles(Path.GetTempPath(), RoomNeeded, http.RequestAborted);
-            var form = await PreviewForm.ReadAsync(http.Request, scratch, http.RequestAborted);
-            var answer = await WriteAsync(form, scratch, calendar, time.GetUtcNow(), http.RequestAborted);
+            var form = await PreviewForm.ReadAsync(http.Request, kind.Options, scratch, http.RequestAborted);
+            var answer = await new PreviewWork(form, scratch, client, ledger, time.GetUtcNow(), http.RequestAborted).WriteAsync(kind);
             http.Response.ContentType = Answers.JsonType;
             foreach (var part in answer)
             {
@@ -68,7 +67,7 @@ public static class PreviewEndpoint
         }
     }
 
-    private static async Task AnswerAsync(string ledger, GatewayCall call, GatewayParts parts, SemaphoreSlim places, SemaphoreSlim turn)
+    private static async Task AnswerAsync(PreviewKind kind, string ledger, GatewayCall call, SemaphoreSlim places, SemaphoreSlim turn)
     {
         var name = call.Path.Ledger(ledger);
         var ledgers = await call.SendAsync(new ListLedgers());
@@ -82,27 +81,28 @@ public static class PreviewEndpoint
             throw new ProblemException(new Problem(ProblemType.Overloaded, $"{MaxUnderWay} previews are under way already."));
         }
 
-        using var limit = new CancellationTokenSource(parts.Options.BodyTimeout, parts.Time);
+        using var limit = new CancellationTokenSource(call.Options.BodyTimeout, call.Time);
         var late = Problem.TooSlow;
         try
         {
             using var end = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, call.Http.RequestAborted);
             using var scratch = new ScratchFiles(Path.GetTempPath(), RoomNeeded, end.Token);
-            var form = await PreviewForm.ReadAsync(call.Http.Request, scratch, end.Token);
+            var form = await PreviewForm.ReadAsync(call.Http.Request, kind.Options, scratch, end.Token);
             limit.CancelAfter(Timeout.InfiniteTimeSpan);
+            var books = new ImportLedger(name, LedgerDates.CalendarOf(name, ledgers));
+            var work = new PreviewWork(form, scratch, ClientOf(call), books, call.Time.GetUtcNow(), end.Token);
             await turn.WaitAsync(end.Token);
             IReadOnlyList<Stream> answer;
             try
             {
                 late = new Problem(
                     ProblemType.TooLarge,
-                    $"The file takes longer than {MaxWork.TotalSeconds} seconds to read. `synod import` has no such limit.");
+                    $"The file takes longer than {MaxWork.TotalSeconds} seconds to read. The terminal has no such limit.");
                 limit.CancelAfter(MaxWork);
 
                 // This computes for seconds, so it gets its own thread. On a pool thread it would hold up other requests.
                 answer = await Task.Factory.StartNew(
-                    () => WriteAsync(form, scratch, LedgerDates.CalendarOf(name, ledgers), parts.Time.GetUtcNow(), end.Token),
-                    end.Token, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap();
+                    () => work.WriteAsync(kind), end.Token, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap();
                 limit.CancelAfter(Timeout.InfiniteTimeSpan);
             }
             finally
@@ -116,35 +116,20 @@ public static class PreviewEndpoint
         {
             throw new ProblemException(late);
         }
+        catch (SynodProblemException failed)
+        {
+            throw new ProblemException(new Problem(ProblemType.All.First(type => type.Urn == failed.Type), failed.Detail));
+        }
         finally
         {
             places.Release();
         }
     }
 
-    private static async Task<IReadOnlyList<Stream>> WriteAsync(
-        PreviewForm form, ScratchFiles scratch, LedgerCalendar calendar, DateTimeOffset today, CancellationToken cancellationToken)
-    {
-        var file = new StatementFile(form.File, cancellationToken);
-        if (file.Kind.UnpackedBytes > MaxUnpackedBytes)
-        {
-            throw new ProblemException(new Problem(
-                ProblemType.TooLarge,
-                $"The file unpacks to {file.Kind.UnpackedBytes / (1 << 20):N0} MiB: a preview reads {MaxUnpackedBytes >> 20} MiB."));
-        }
-
-        var (writer, part) = (new PreviewWriter(file, scratch, calendar), PreviewForm.MappingPart);
-        try
-        {
-            var map = form.Mapping is null ? null : ImportMap.Parse(form.Mapping);
-            part = PreviewForm.FilePart;
-            return await (map is null ? writer.WriteAsync(form.Answers, today) : writer.WriteAsync(map, form.Mapping!));
-        }
-        catch (FormatException exception)
-        {
-            throw PreviewForm.Malformed(part, $"The {part} cannot be used: {exception.Message.TrimEnd('.')}.");
-        }
-    }
+    // It checks no rights: the route's right to write includes the right to read the whole ledger.
+    private static EmbeddedClient ClientOf(GatewayCall call) => new(
+        new OpenLedgers(call.Http.RequestServices.GetRequiredService<ILedgerService>()),
+        new SynodClientOptions { Retry = new() { MaxAttempts = 1 } }, call.Options);
 
     private static async Task SendAsync(HttpContext httpContext, IReadOnlyList<Stream> answer)
     {
@@ -171,5 +156,10 @@ public static class PreviewEndpoint
         }
 
         await writer.FlushAsync();
+    }
+
+    private sealed record OpenLedgers(ILedgerService Ledgers) : ILedgerHost
+    {
+        public ValueTask<ILedgerService> OpenedAsync(CancellationToken cancellationToken) => new(Ledgers);
     }
 }

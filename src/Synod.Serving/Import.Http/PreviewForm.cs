@@ -11,7 +11,8 @@ namespace Synod.Import.Http;
 /// <param name="File">The bank's file, in a temporary file.</param>
 /// <param name="Mapping">The text of the mapping; null to have one found.</param>
 /// <param name="Answers">The answers to questions.</param>
-internal sealed record PreviewForm(Stream File, string? Mapping, SuggestAnswers Answers)
+/// <param name="Choices">The values of the route's own options.</param>
+internal sealed record PreviewForm(Stream File, string? Mapping, SuggestAnswers Answers, Choices Choices)
 {
     public const string FilePart = "file";
     public const string MappingPart = "mapping";
@@ -20,22 +21,23 @@ internal sealed record PreviewForm(Stream File, string? Mapping, SuggestAnswers 
     private const int MaxFileBytes = 16 << 20;
     private const int MaxMappingBytes = 256 << 10;
     private const int MaxAnswerBytes = 1 << 10;
-    private const int MaxParts = 64;
+    private const int MaxChoiceBytes = 16 << 10;
+    private const int MaxParts = 1_024;
     private const int MaxBoundary = 70;
 
     private static readonly Problem TooLarge = new(
         ProblemType.TooLarge,
-        $"A preview takes a file of {MaxFileBytes >> 20} MiB, a mapping of {MaxMappingBytes >> 10} KiB and {MaxParts} parts at most. "
+        $"A preview takes a file of {MaxFileBytes >> 20} MiB, a mapping of {MaxMappingBytes >> 10} KiB and {MaxParts:N0} parts at most. "
         + "`synod import` takes a file of any length.");
 
     /// <summary>The form for the OpenAPI document.</summary>
-    public static OpenApiRequestBody Describe()
+    public static OpenApiRequestBody Describe(IReadOnlyList<AnswerOption> own)
     {
         static OpenApiSchema Text(string description, string? format = null) =>
             new() { Type = JsonSchemaType.String, Description = description, Format = format };
-        var parts = AnswerOption.All.ToDictionary(option => option.Name, IOpenApiSchema (option) => option.Repeats
-            ? new OpenApiSchema { Type = JsonSchemaType.Array, Items = Text($"Without a mapping: {option.Description}.") }
-            : Text($"Without a mapping: {option.Description}."));
+        OpenApiSchema Value(AnswerOption option) => Text($"{(own.Contains(option) ? "" : "Without a mapping: ")}{option.Description}.");
+        var parts = own.UnionBy(AnswerOption.All, option => option.Name).ToDictionary(option => option.Name, IOpenApiSchema (option) =>
+            option.Repeats ? new OpenApiSchema { Type = JsonSchemaType.Array, Items = Value(option) } : Value(option));
         parts[FilePart] = Text("The bank's file.", "binary");
         parts[MappingPart] = Text("The mapping; without it one is found.");
         var form = new OpenApiSchema { Type = JsonSchemaType.Object, Properties = parts, Required = new HashSet<string> { FilePart } };
@@ -46,7 +48,8 @@ internal sealed record PreviewForm(Stream File, string? Mapping, SuggestAnswers 
     /// <summary>Reads the form.</summary>
     /// <exception cref="ProblemException">It is no such form, or too large.</exception>
     /// <exception cref="ClientGoneException">The connection broke.</exception>
-    public static async Task<PreviewForm> ReadAsync(HttpRequest request, ScratchFiles scratch, CancellationToken cancellationToken)
+    public static async Task<PreviewForm> ReadAsync(
+        HttpRequest request, IReadOnlyList<AnswerOption> own, ScratchFiles scratch, CancellationToken cancellationToken)
     {
         if (!MediaTypeHeaderValue.TryParse(request.ContentType, out var type) || request.Headers.ContentEncoding.Any(c => c != "identity")
             || !type.MediaType.Equals(MediaType, StringComparison.OrdinalIgnoreCase)
@@ -64,7 +67,7 @@ internal sealed record PreviewForm(Stream File, string? Mapping, SuggestAnswers 
 
         try
         {
-            return await ReadAsync(new MultipartReader(boundary.Value!, request.Body, 1 << 16), scratch, cancellationToken);
+            return await ReadAsync(new MultipartReader(boundary.Value!, request.Body, 1 << 16), own, scratch, cancellationToken);
         }
         catch (Exception e) when (e is InvalidDataException or IOException and not BadHttpRequestException)
         {
@@ -77,18 +80,21 @@ internal sealed record PreviewForm(Stream File, string? Mapping, SuggestAnswers 
     /// <summary>Says what is wrong with a part.</summary>
     public static ProblemException Malformed(string part, string message) => new(Problem.Malformed([new InputError(part, message)]));
 
-    private static async Task<PreviewForm> ReadAsync(MultipartReader reader, ScratchFiles scratch, CancellationToken cancellationToken)
+    private static async Task<PreviewForm> ReadAsync(
+        MultipartReader reader, IReadOnlyList<AnswerOption> own, ScratchFiles scratch, CancellationToken cancellationToken)
     {
         var (file, mapping) = (default(Stream), default(string));
-        var (answers, names) = (new List<(AnswerOption, string)>(), new List<string>());
+        var (given, names) = (new List<(AnswerOption Option, string Value)>(), new List<string>());
+        AnswerOption[] options = [.. AnswerOption.All, .. own];
         while (await reader.ReadNextSectionAsync(cancellationToken) is { } section)
         {
             var name = HeaderUtilities.RemoveQuotes(section.GetContentDispositionHeader()?.Name ?? "").ToString();
-            var option = AnswerOption.All.FirstOrDefault(known => known.Name == name);
+            var option = options.LastOrDefault(known => known.Name == name);
             if (option is null && name is not (FilePart or MappingPart))
             {
                 throw Malformed(
-                    name, $"Unknown part. There are {FilePart}, {MappingPart}, {string.Join(", ", AnswerOption.All.Select(o => o.Name))}.");
+                    name,
+                    $"Unknown part. There are {FilePart}, {MappingPart}, {string.Join(", ", options.Select(o => o.Name).Distinct())}.");
             }
 
             if (names.Count == MaxParts || (names.Contains(name) && option?.Repeats != true))
@@ -104,18 +110,21 @@ internal sealed record PreviewForm(Stream File, string? Mapping, SuggestAnswers 
             }
 
             using var bytes = new MemoryStream();
-            await CopyAsync(section.Body, bytes, option is null ? MaxMappingBytes : MaxAnswerBytes, cancellationToken);
+            var most = option is null ? MaxMappingBytes : own.Contains(option) ? MaxChoiceBytes : MaxAnswerBytes;
+            await CopyAsync(section.Body, bytes, most, cancellationToken);
             var text = Encoding.UTF8.GetString(bytes.ToArray()).TrimStart('\uFEFF');
 
             // A browser sends the empty fields of a form too.
             mapping = option is null && text.Length > 0 ? text : mapping;
-            answers.AddRange(option is null || text.Length == 0 ? [] : [(option, Check(option, text))]);
+            given.AddRange(options.Where(known => known.Name == name && text.Length > 0).Select(known => (known, Check(known, text))));
         }
 
+        // A part may be both an answer and an option of the route.
+        var answers = given.FindAll(part => !own.Contains(part.Option));
         return file is null ? throw Malformed(FilePart, "The bank's file is missing.")
-            : mapping is not null && answers.Count > 0
-                ? throw Malformed(answers[0].Item1.Name, "Beside a mapping there is no question to answer.")
-            : new PreviewForm(file, mapping, new SuggestAnswers(answers));
+            : mapping is not null && answers.Select(a => a.Option.Name).Except(own.Select(o => o.Name)).FirstOrDefault() is { } idle
+                ? throw Malformed(idle, "Beside a mapping there is no question to answer.")
+            : new PreviewForm(file, mapping, new SuggestAnswers(answers), new Choices(given));
     }
 
     private static string Check(AnswerOption option, string text)

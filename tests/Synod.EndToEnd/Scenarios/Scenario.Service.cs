@@ -75,15 +75,71 @@ public partial class Scenario
         Assert.StartsWith("2026-02-01", suggested["transactions.0.effectiveAt"], StringComparison.Ordinal);
         Assert.Empty(await bank.FindAsync("status=posted"));
 
-        Task<Answer> PreviewAsync(params string[] fields)
+        async Task<Answer> PreviewAsync(params string[] fields)
         {
-            var parts = fields.Select(field => field.Split('=', 2)).Select(field =>
-                $"--part\r\nContent-Disposition: form-data; name=\"{field[0]}\"{(field[0] == "file" ? "; filename=\"a.csv\"" : "")}\r\n\r\n"
-                + field[1] + "\r\n");
-            return bank.SendAsync(
-                new("POST", "imports/preview", string.Concat(parts) + "--part--\r\n") { MediaType = "multipart/form-data; boundary=part" });
+            await bank.SendAsync(new("POST", "accounts", """{"id": "my:bank", "asset": "USD/2", "normalSide": "debit"}"""));
+            var import = await bank.SendAsync(Form("imports/preview", fields));
+            var reconciled = await bank.SendAsync(Form("reconciliations/preview", fields)).Is(200);
+            Assert.Equal(import.At("transactions.*.id"), reconciled.At("openLines.*.id"));
+            return import;
         }
     });
+
+    [ContractFact]
+    public Task The_writes_of_a_reconciliation_save_it_and_an_import_sees_that() => RunAsync(Feature.Imports, async bank =>
+    {
+        string[] file =
+        [
+            "file=Date,Text,Amount\n2025-03-03,Order ORD-1,0.70\n2025-03-04,Order ORD-2,0.48\n2025-03-05,Cash,0.09\n2025-03-06,Tip,0.03\n",
+            """
+            mapping={"version": 2, "assets": ["USD/2"], "dates": {"Date": {"format": "yyyy-MM-dd"}},
+              "transaction": {"id": "my:{#}", "texts": ["Text"], "account": "my:ada", "amount": {"column": "Amount"},
+                "effectiveAt": "Date"},
+              "accounts": [{"match": "*", "overdraft": "unlimited"}], "rules": [{"from": "my:tips"}]}
+            """,
+            "effective=2025-04-01",
+        ];
+        await bank.PayAsync("my:opening", 100, Bank.Dated("2025-03-01")).Is(201);
+        await bank.PayAsync("my:a/1", 70, """ "reference": "ORD-1", """ + Bank.Dated("2025-03-02")).Is(201);
+        await bank.PayAsync("my:b", 50, """ "reference": "ORD-2", """ + Bank.Dated("2025-03-02")).Is(201);
+        await bank.PayAsync("my:c", 9, Bank.Dated("2025-03-20")).Is(201);
+        string[] choices =
+        [
+            "account=my:ada", "accept=fee", "fee-account=my:fees", "match=4=my:c", "book=5", "clear=my:opening", "days=3",
+            "since=2025-03-01",
+        ];
+
+        await ImportAsync().Is(200, "new=3", "proposed=1", "refusedLines.*.problem=similar-transaction");
+        await ImportAsync("allow-similar=true").Is(200, "new=4");
+        await SaveAsync(await ReconcileAsync(choices).Is(200, "matches.*.rule=cleared reference fee hand booked"));
+        await ReconcileAsync(choices).Is(200, "writes=[]", "statement.books=230", "openPostings=[]");
+        await ImportAsync().Is(200, "alreadyThere=4", "transactions=[]");
+        await SaveAsync(await ReconcileAsync("unmatch=2"));
+        await ReconcileAsync().Is(200, "matches.*.state=saved new saved saved saved");
+
+        Task<Answer> ImportAsync(params string[] more) => bank.SendAsync(Form("imports/preview", [.. file, "compare=true", .. more]));
+
+        Task<Answer> ReconcileAsync(params string[] more) => bank.SendAsync(
+            Form("reconciliations/preview", [.. file, "closing-balance=2.30", "closing-date=2025-03-31", .. more]));
+
+        async Task SaveAsync(Answer plan)
+        {
+            foreach (var write in plan.Json.GetProperty("writes").EnumerateArray())
+            {
+                var method = $"{write.GetProperty("method")}";
+                await bank.SendAsync(new(method, $"{write.GetProperty("path")}".Split('/', 5)[4], write.GetProperty("body").GetRawText()))
+                    .Is(method == "POST" ? 201 : 200);
+            }
+        }
+    });
+
+    private static Request Form(string path, string[] fields)
+    {
+        var parts = fields.Select(field => field.Split('=', 2)).Select(field =>
+            $"--part\r\nContent-Disposition: form-data; name=\"{field[0]}\"{(field[0] == "file" ? "; filename=\"a.csv\"" : "")}\r\n\r\n"
+            + field[1] + "\r\n");
+        return new("POST", path, string.Concat(parts) + "--part--\r\n") { MediaType = "multipart/form-data; boundary=part" };
+    }
 
     /// <summary>Also asks the routes that a scenario never reaches, since its setting has refused an earlier request.</summary>
     [ContractFact]

@@ -134,7 +134,7 @@ public partial class Scenario
             ("id=my:rent&id=my:EVE-3&status=pending", "my:EVE-3"), ("search=eve", "my:EVE-3 my:order/7"), ("search=M%C3%84RZ", "my:rent"),
             ("search=memo", ""), ("reference=Miete%20M%C3%A4rz", "my:rent"), ("account=my:bob&asset=USD/2", "my:EVE-3"),
             ("minAmount=6&maxAmount=70", "my:order/7"), ("effectiveFrom=2025-02&effectiveBefore=2026", "my:rent"),
-            ("period=2025-Q1", "my:rent my:order/7"), ("", "my:EVE-3 my:order/7 my:rent"),
+            ("period=2025-Q1", "my:rent my:order/7"), ("", "my:EVE-3 my:order/7 my:rent"), ("asset=USD/2&sum=70", "my:order/7"),
         ];
 
         foreach (var (query, found) in lists)

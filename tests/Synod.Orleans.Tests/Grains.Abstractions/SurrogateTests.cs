@@ -70,7 +70,7 @@ public class SurrogateTests
         new TransactionFilter
         {
             Reference = Posted.Reference, Metadata = Pairs, Status = TransactionStatus.Expired, Account = Account.Id,
-            Asset = Account.Asset, MinAmount = new Amount(1), MaxAmount = new Amount(UInt128.MaxValue),
+            Asset = Account.Asset, MinAmount = new Amount(1), MaxAmount = new Amount(UInt128.MaxValue), Sum = new Amount(7),
             Dates = new DateRange(null, Noon), Heights = new([1, ulong.MaxValue]),
             Authors = new([new AuthorId(UInt128.MaxValue), new AuthorId(5)]), Ids = new([Id]), Search = "ö",
         },

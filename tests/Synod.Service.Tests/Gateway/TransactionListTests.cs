@@ -75,6 +75,7 @@ public class TransactionListTests(QuietHost quiet) : IClassFixture<QuietHost>
     [InlineData("?asset=USD", "query.asset")]
     [InlineData("?minAmount=1.5", "query.minAmount")]
     [InlineData("?minAmount=2&maxAmount=1", "query.minAmount")]
+    [InlineData("?sum=2", "query.sum")]
     [InlineData("?effectiveFrom=2026-13", "query.effectiveFrom")]
     [InlineData("?effectiveFrom=2026-02&effectiveBefore=2026-01", "query.effectiveFrom")]
     [InlineData("?effectiveFrom=2026-01&order=desc", "query.order")]

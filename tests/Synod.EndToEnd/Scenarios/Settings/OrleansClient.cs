@@ -46,7 +46,7 @@ public sealed partial class OrleansClient : Machines
         OfTheSilo().IsMatch(request.Path) ? base.SendAsync(request) : SendAsync(_app, request, key: null);
 
     // The routes that the silo's own gateway carries out, without a call to a ledger.
-    [GeneratedRegex("^/(?!v1/ledgers)|/webhooks|/imports/|author")]
+    [GeneratedRegex("^/(?!v1/ledgers)|/webhooks|/imports/|/reconciliations/|author")]
     private static partial Regex OfTheSilo();
 
     /// <summary>Calls the grain wherever it has a method, and a silo's own service for the rest.</summary>

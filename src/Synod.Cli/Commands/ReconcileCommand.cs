@@ -1,0 +1,98 @@
+using System.Collections.Concurrent;
+using System.CommandLine;
+using Synod.Client;
+using Synod.Import.Http;
+
+namespace Synod.Cli;
+
+/// <summary><c>synod reconcile</c>: a bank's file against the books (docs/reconcile.md).</summary>
+internal sealed class ReconcileCommand
+{
+    private const int MaxItems = 1_000_000;
+    private const int MarksAtOnce = 128;
+    private const string Interrupted = "Not everything was saved. Running the same command again is safe.";
+
+    private readonly Argument<string> _file = Parsed.Argument("FILE", "The bank's file.", Parsed.FileName);
+    private readonly Option<string> _map =
+        Parsed.Required("--map", "MAP.json", "The mapping, as `synod import --suggest` writes it.", Parsed.FileName);
+
+    private readonly Option<bool> _save = new("--save") { Description = "Write the sure matches and the choices." };
+    private readonly Option<TypedDate?> _effective = ImportDates.EffectiveOption();
+    private readonly SharedOptions _choices = new(ReconcileOption.All, "");
+
+    public static Command Build(CommonOptions options)
+    {
+        var reconcile = new ReconcileCommand();
+        var command = new Command("reconcile", "Match a bank's file with the books, and explain the difference of their balances.")
+        {
+            reconcile._file, reconcile._map, options.Ledger, reconcile._save, reconcile._effective,
+        };
+        reconcile._choices.AddTo(command);
+        return options.Online(command).Does(options, reconcile.RunAsync);
+    }
+
+    private async Task<ExitCode> RunAsync(CommandSession session)
+    {
+        var (map, mapText) = ImportCommand.ReadMap(session.Get(_map), session.Get(_file));
+        using var input = await ImportFile.OpenAsync(session.Get(_file), session.Cancel);
+        var details = await session.Client.ReadLedgerAsync(session.Ledger, session.Cancel);
+        var ledger = await ImportDates.OfAsync(session, details, session.Get(_effective));
+        var reconciler = new Reconciler(
+            new LedgerLines(session.Client, ledger.Name, session.Cancel), ledger, new Choices(_choices.GivenIn(session)), MaxItems);
+        var (result, writes) = await input.GuardAsync(() => reconciler.RunAsync(map, mapText, input.Content, input.Scratch));
+        if (result.Statement is not { } statement)
+        {
+            throw CliException.Usage(result.Questions[0].Text);
+        }
+
+        ImportCommand.Warn(session, result.Warning);
+        var saved = session.Get(_save) ? await SaveAsync(session, writes) : 0;
+        await ReconcileOutput.WriteAsync(session, result, saved, input.Scratch);
+        var isOpen = result.OpenLines.Any() || result.RefusedLines.Count > 0 || result.Matches.Any(ReconcileOutput.IsProposed);
+        return isOpen || statement.Unexplained != "0" ? ExitCode.LinesRefused : ExitCode.Ok;
+    }
+
+    // A refused mark does not stop the others: in a consortium, a member marks only its own transactions.
+    private static async Task<int> SaveAsync(CommandSession session, IEnumerable<Ledger.Command> writes)
+    {
+        var (client, ledger, count, refused) = (session.Client, session.Ledger, 0, new ConcurrentQueue<string>());
+        try
+        {
+            foreach (var write in writes.TakeWhile(write => write is not ChangeMetadata))
+            {
+                await (write switch
+                {
+                    OpenAccount open => client.OpenAccountAsync(ledger, open, session.Cancel),
+                    ReverseTransaction undo => client.ReverseAsync(ledger, undo, session.Cancel),
+                    _ => (Task)client.SubmitAsync(ledger, (SubmitTransaction)write, session.Cancel),
+                });
+                count++;
+            }
+
+            var parallel = new ParallelOptions { MaxDegreeOfParallelism = MarksAtOnce, CancellationToken = session.Cancel };
+            await Parallel.ForEachAsync(writes.OfType<ChangeMetadata>(), parallel, MarkAsync);
+        }
+        catch (Exception exception) when (exception is SynodException or OperationCanceledException)
+        {
+            session.Output.Note(Interrupted);
+            throw;
+        }
+
+        return refused.IsEmpty ? count : throw new CliException(
+            ExitCode.Refused,
+            $"{string.Join('\n', refused.Take(ImportTally.MaxShown))}\n{refused.Count:N0} of the marks were refused. {Interrupted}");
+
+        async ValueTask MarkAsync(ChangeMetadata mark, CancellationToken cancel)
+        {
+            try
+            {
+                await client.ChangeMetadataAsync(ledger, mark, cancel);
+                Interlocked.Increment(ref count);
+            }
+            catch (SynodProblemException problem) when (problem.Status is 403 or 409 or 422)
+            {
+                refused.Enqueue($"{mark.Id}: {problem.Detail}");
+            }
+        }
+    }
+}

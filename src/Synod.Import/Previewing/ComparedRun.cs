@@ -1,0 +1,40 @@
+namespace Synod.Import;
+
+/// <summary>A dry run of only those lines that <c>synod import</c> would add to a ledger.</summary>
+internal sealed class ComparedRun(DryRun run, ImportGuard guard, ILedgerLines source, ImportLedger ledger) : IImportTarget
+{
+    public ImportGuard Guard => guard;
+
+    public Task CreateAsync() => run.CreateAsync();
+
+    public Task OpenAsync(IReadOnlyList<OpenAccount> accounts, ImportTally tally) => run.OpenAsync(accounts, tally);
+
+    public Task LeaveOutAsync(IReadOnlyList<MappedRow> rows, ImportTally tally) => guard.LeaveOutAsync(rows, tally);
+
+    public async Task SubmitAsync(IReadOnlyList<MappedRow> rows, ImportTally tally)
+    {
+        rows = await guard.SiftAsync(rows, tally);
+        var found = await source.FindImportsAsync([.. rows.Select(row => row.Transaction!.Id)]);
+        foreach (var row in rows)
+        {
+            var line = row.Transaction!;
+            var id = ImportedLine.CurrentId(line.Id, each => found.GetValueOrDefault(each) is { IsUndone: true });
+            if (found.TryGetValue(id, out var known) && ledger.IsLine(known, line))
+            {
+                tally.Done(isNew: false);
+            }
+            else if (known is not null)
+            {
+                tally.Refuse(row, "transaction-conflict", $"{id} is in the ledger with other transfers, another reference or another day");
+            }
+            else if (ledger.WhyClosed(line.EffectiveAt) is { } why)
+            {
+                tally.Refuse(row, ImportLedger.PeriodClosed, why);
+            }
+            else
+            {
+                await run.SubmitAsync([row with { Transaction = ledger.Dated(line with { Id = id }) }], tally);
+            }
+        }
+    }
+}

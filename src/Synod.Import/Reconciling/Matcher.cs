@@ -1,0 +1,169 @@
+using System.Numerics;
+using System.Runtime.InteropServices;
+using Candidate = (Synod.Import.Item One, System.ArraySegment<Synod.Import.Item> Others);
+
+namespace Synod.Import;
+
+/// <summary>Pairs lines with postings (docs/reconcile.md, "Rules"). Each rule sees the items that the earlier ones left.</summary>
+internal sealed class Matcher
+{
+    public const int DefaultDays = 5;
+
+    /// <summary>The most lines of a match. Its mark lists them all.</summary>
+    public const int MaxLines = 20;
+
+    private const int LateDays = 21;
+    private const int MaxFeePercent = 10;
+
+    private readonly List<BankLine> _lines;
+    private readonly List<Posting> _postings;
+    private readonly int _days;
+
+    private Matcher(List<BankLine> lines, List<Posting> postings, int days) => (_lines, _postings, _days) = (lines, postings, days);
+
+    /// <summary>The sure and the proposed matches, within a window of some days in both directions.</summary>
+    public static List<Pairing> Match(IEnumerable<BankLine> lines, IEnumerable<Posting> postings, int days) =>
+        new Matcher([.. lines], [.. postings], days).Match();
+
+    private List<Pairing> Match()
+    {
+        if (_lines.Count == 0 || _postings.Count == 0)
+        {
+            return [];
+        }
+
+        Naming.Link(_lines, _postings);
+        var matches = new List<Pairing>();
+
+        // A sure match may resolve an ambiguity. The rules repeat until they find none, so that a second run has nothing to save.
+        var round = TakeByNames();
+        for (; round.Contains(MatchState.New); round = TakeByNames())
+        {
+            matches.AddRange(round[MatchState.New]);
+            _lines.AddRange(round[MatchState.Proposed].SelectMany(match => match.Lines));
+            _postings.AddRange(round[MatchState.Proposed].SelectMany(match => match.Postings));
+        }
+
+        matches.AddRange(round[MatchState.Proposed]);
+        matches.AddRange(Take(MatchRule.Late, Pairs(item => item.Names, LateDays)));
+        matches.AddRange(Take(MatchRule.Fee, Sets(_lines, _postings, item => item.Keys, IsLessFee)));
+        matches.AddRange(Take(MatchRule.Amount, Pairs(_ => [""], _days)));
+        matches.AddRange(Take(MatchRule.Day, DayTotals()));
+        return matches;
+    }
+
+    private static bool IsLessFee(BigInteger line, BigInteger booked) =>
+        booked > line && (booked - line) * 100 <= BigInteger.Abs(booked) * MaxFeePercent;
+
+    private ILookup<MatchState, Pairing> TakeByNames()
+    {
+        var single = Take(MatchRule.Reference, Pairs(item => item.Names, _days));
+        var batches = Take(MatchRule.Batch, Sets(_lines, _postings, item => item.Keys, (a, b) => a == b).Where(c => c.Others.Count > 1));
+        var parts = Take(
+            MatchRule.Parts,
+            Sets(_postings, _lines, item => item.Names, (a, b) => a == b).Where(c => c.Others.Count is > 1 and <= MaxLines));
+
+        // A reference may be mistyped, or used twice. The true partner is then among the items that are left.
+        var left = new DayIndex<BigInteger>(_lines.Concat<Item>(_postings), item => [item.Amount]);
+        return single
+            .Select(match => match.Items.Any(item => left.Near(item.Amount, item.Day, _days).Count > 0)
+                ? match with { Rule = MatchRule.Equal, State = MatchState.Proposed }
+                : match)
+            .Concat(batches).Concat(parts).ToLookup(match => match.State);
+    }
+
+    // Candidates that share an item are all dropped.
+    private List<Pairing> Take(MatchRule rule, IEnumerable<Candidate> found)
+    {
+        var (candidates, uses) = (found.ToList(), new Dictionary<Item, int>());
+        candidates.ForEach(candidate => CollectionsMarshal.GetValueRefOrAddDefault(uses, candidate.One, out _)++);
+        foreach (var (others, count) in candidates.CountBy(candidate => candidate.Others))
+        {
+            foreach (var item in others)
+            {
+                CollectionsMarshal.GetValueRefOrAddDefault(uses, item, out _) += count;
+            }
+        }
+
+        var state = rule <= MatchRule.Parts ? MatchState.New : MatchState.Proposed;
+        var matches = candidates.FindAll(c => uses[c.One] == 1 && c.Others.All(item => uses[item] == 1))
+            .ConvertAll(c => c.One is BankLine line
+                ? new Pairing(rule, state, [line], [.. c.Others.Cast<Posting>()])
+                : new Pairing(rule, state, [.. c.Others.Cast<BankLine>()], [(Posting)c.One]));
+        var taken = matches.SelectMany(match => match.Items).ToHashSet();
+        _lines.RemoveAll(taken.Contains);
+        _postings.RemoveAll(taken.Contains);
+        return matches;
+    }
+
+    // A line and a posting of one amount and key, each the other's only candidate.
+    private IEnumerable<Candidate> Pairs(Func<Item, string[]> keysOf, int days)
+    {
+        var (lines, postings) = (IndexOf(_lines), IndexOf(_postings));
+        return _lines.Select(line => (One: (Item)line, Others: Only(postings, line)))
+            .Where(pair => pair.Others is [var posting] && Only(lines, posting).Count == 1);
+
+        DayIndex<(string, BigInteger)> IndexOf(IEnumerable<Item> items) =>
+            new(items, item => keysOf(item).Select(key => (key, item.Amount)));
+
+        ArraySegment<Item> Only(DayIndex<(string, BigInteger)> index, Item item)
+        {
+            var only = ArraySegment<Item>.Empty;
+            foreach (var key in keysOf(item))
+            {
+                var near = index.Near((key, item.Amount), item.Day, days);
+                if (near.Count > 1 || (near is [var one] && only is [var other] && one != other))
+                {
+                    return ArraySegment<Item>.Empty;
+                }
+
+                only = near.Count == 1 ? near : only;
+            }
+
+            return only;
+        }
+    }
+
+    // For each item: all others that share one of its keys, and all others that share any of its names, if their sum fits its amount.
+    private IEnumerable<Candidate> Sets(
+        IEnumerable<Item> ones, IEnumerable<Item> others, Func<Item, string[]> keysOf, Func<BigInteger, BigInteger, bool> fits)
+    {
+        var (byKey, byName) = (new DayIndex<string>(others, keysOf), new DayIndex<string>(others, item => item.Names));
+        foreach (var one in ones.Where(one => one.Keys.Length > 0))
+        {
+            var sets = keysOf(one).Select(key => byKey.Near(key, one.Day, _days))
+                .Where(set => set.Count > 0 && fits(one.Amount, byKey.SumOf(set))).ToList();
+
+            // A name of many items is not joined with others, which would take quadratic time.
+            var named = one.Names.Select(name => byName.Near(name, one.Day, _days)).Where(set => set.Count > 0).ToList();
+            if (named.TrueForAll(set => set.Count <= MaxLines) && named.SelectMany(set => set).Distinct().ToArray() is [_, ..] all
+                && fits(one.Amount, Item.Sum(all)))
+            {
+                sets.Add(all);
+            }
+
+            // Several keys may lead to the same set.
+            foreach (var set in sets.Where((set, i) => i == 0 || set.Count != sets[0].Count || set.Except(sets[0]).Any()))
+            {
+                yield return (one, set);
+            }
+        }
+    }
+
+    private IEnumerable<Candidate> DayTotals()
+    {
+        var totals = _postings
+            .GroupBy(p => (p.Day, p.Amount.Sign, string.Join(' ', p.OtherSide.Select(id => id.Value.Split(':')[0]).Distinct().Order())))
+            .Where(day => day.Count() > 1)
+            .ToDictionary(day => new Item(day.Key.Day, Item.Sum(day)), day => new ArraySegment<Item>([.. day]));
+        var index = new DayIndex<BigInteger>(totals.Keys, total => [total.Amount]);
+        var lines = new DayIndex<BigInteger>(_lines, line => [line.Amount]);
+        foreach (var line in _lines)
+        {
+            if (index.Near(line.Amount, line.Day, _days) is [var total] && lines.Near(total.Amount, total.Day, _days).Count == 1)
+            {
+                yield return (line, totals[total]);
+            }
+        }
+    }
+}

@@ -1,0 +1,97 @@
+namespace Synod.Import;
+
+/// <summary>Compares a bank's file with the books (docs/reconcile.md). It writes nothing.</summary>
+/// <param name="source">Reads the ledger.</param>
+/// <param name="ledger">The ledger's dates.</param>
+/// <param name="choices">The options.</param>
+/// <param name="most">The most lines, and the most postings, to hold.</param>
+internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choices choices, int most)
+{
+    /// <summary>The result, and its writes as commands.</summary>
+    /// <exception cref="FormatException">The file does not fit the mapping.</exception>
+    /// <exception cref="ChoiceException">A choice cannot be carried out.</exception>
+    /// <exception cref="TooManyItemsException">There are too many lines or postings.</exception>
+    public async Task<(Reconciliation Result, IEnumerable<Command> Writes)> RunAsync(
+        ImportMap map, string mapText, StatementFile content, ScratchFiles scratch)
+    {
+        if (!BankStatement.IsMadeBy(map))
+        {
+            throw new FormatException("only a statement can be reconciled, by a mapping of version 2 with 'effectiveAt' and no 'journal'");
+        }
+
+        await using var file = await MappedFile.OpenAsync(map, content, scratch);
+        file.Calendar = ledger.Calendar;
+        var tally = new ImportTally();
+        var statements = await BankStatement.ReadAsync(map, file, scratch, tally, choices, most);
+        if (statements.Length == 0)
+        {
+            throw new FormatException(
+                "it has no line to reconcile" + (tally.Shown is [var refused, ..] ? $". Line {refused.Line}: {refused.Detail}" : ""));
+        }
+
+        var chosen = choices.AccountOf(ReconcileOption.Account);
+        if (Array.FindAll(statements, each => each.Account == (chosen ?? each.Account)) is not [var statement])
+        {
+            var names = string.Join(", ", statements.Take(ImportTally.MaxShown).Select(each => each.Account));
+            var question = new OpenQuestion(
+                $"Which account is to be reconciled? For --account, the file has {names}.",
+                [.. statements.Select(each => new OpenReading(ReconcileOption.Account.Name, each.Account.Value, null))]);
+            return (Reconciliation.Asking(mapText, [question]), []);
+        }
+
+        var books = new AccountPostings(source, ledger, map, statement.Account, statement.Asset);
+        string?[] warnings =
+            [file.Warning, await CheckAccountAsync(books), tally.Refused > 0 ? $"lines that cannot be read: {tally.Refused:N0}" : null];
+        var date = choices.DayOf(ReconcileOption.ClosingDate) ?? statement.ClosingDate;
+        var bank = choices.Of(ReconcileOption.ClosingBalance) is not { } typed
+            ? statement.BalanceOn(date)
+            : Marks.AmountOf(typed, books.Asset)
+                ?? throw new ChoiceException(ReconcileOption.ClosingBalance, $"A balance is written like {books.Asset.ToMajor(-3588560)}.");
+        var balance = books.Sign * await source.ReadDebitAsync(books.Account, ledger.Calendar.BeginOf(date.AddDays(1)));
+        await books.ReadAsync(
+            statement.Lines, statement.First, new[] { statement.Last, date }.Max(), choices.DayOf(ReconcileOption.Since), most);
+
+        var sheet = new Worksheet(statement, books, ledger, choices);
+        sheet.Fill();
+        var bookings = sheet.Bookings.ConvertAll(booking => booking.Command);
+        var writes = (await AccountsToOpenAsync(bookings, map, books.Asset)).Concat(bookings).Concat(sheet.MarkChanges());
+        var report = new ClosingReport(sheet, statement, books, date, choices);
+        var result = new Reconciliation(
+            mapText, [], tally.Shown, report.Matches(), report.OpenLines, report.OpenPostings(),
+            writes.Select(write => PlannedWrite.Of(ledger.Name, write)), report.Explain(balance, bank), Warnings.Join(warnings));
+        return (result, writes);
+    }
+
+    // Returns a warning, or null.
+    private async Task<string?> CheckAccountAsync(AccountPostings books) => await source.FindAccountAsync(books.Account) switch
+    {
+        null => throw new ChoiceException(ReconcileOption.Account, $"The mapping's account '{books.Account}' is not in the ledger."),
+        var (asset, _) when asset != books.Asset =>
+            throw new ChoiceException(ReconcileOption.Account, $"'{books.Account}' counts {asset}, and the file counts {books.Asset}."),
+        var (_, side) when (side == NormalSide.Debit) != (books.Sign > 0) =>
+            $"'{books.Account}' has another normal side than in the mapping, so its amounts are shown with the opposite sign",
+        _ => null,
+    };
+
+    // An account that the mapping has no terms for is left to the ledger's chart.
+    private async Task<List<Command>> AccountsToOpenAsync(List<Command> bookings, ImportMap map, Asset asset)
+    {
+        List<Command> missing = bookings.OfType<ReverseTransaction>().Any() ? [ImportedLine.Marker] : [];
+        var transfers = bookings.OfType<SubmitTransaction>().SelectMany(booking => booking.Transfers);
+        foreach (var id in transfers.SelectMany(transfer => new[] { transfer.Debit, transfer.Credit }).Distinct())
+        {
+            if (map.Accounts.Of(id) is { } terms && await source.FindAccountAsync(id) is null)
+            {
+                missing.Add(new OpenAccount(id, asset, terms.NormalSide, terms.Overdraft, Metadata.None));
+            }
+        }
+
+        return missing;
+    }
+}
+
+/// <summary>Warnings travel as one text, with one on each line.</summary>
+internal static class Warnings
+{
+    public static string? Join(params string?[] warnings) => string.Join('\n', warnings.OfType<string>()) is [_, ..] all ? all : null;
+}
