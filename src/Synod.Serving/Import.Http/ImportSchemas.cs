@@ -14,12 +14,21 @@ internal static class ImportSchemas
             schema.Required?.ExceptWith(context.JsonTypeInfo.Properties.Where(field => field.IsGetNullable).Select(field => field.Name));
         }
 
+        // Null removes a mark.
+        if (context.JsonPropertyInfo is { DeclaringType.Name: nameof(PlannedFields), Name: "metadata" })
+        {
+            schema.AdditionalProperties = new OpenApiSchema { Type = JsonSchemaType.String | JsonSchemaType.Null };
+        }
+
         schema.Format = (context.JsonPropertyInfo?.DeclaringType.Name, context.JsonPropertyInfo?.Name) switch
         {
-            (nameof(PlannedAccount), "overdraft") => Formats.Of(Patterns.Overdraft),
+            (nameof(PlannedAccount) or nameof(PlannedFields), "overdraft") => Formats.Of(Patterns.Overdraft),
             (nameof(PlannedBalance), "balance") => Formats.Of(Patterns.Signed),
             (nameof(PlannedTransfer), "amount") => Formats.Of(Patterns.Amount),
-            (nameof(PlannedTransaction), "effectiveAt") => Formats.Time,
+            (nameof(PlannedTransaction) or nameof(PlannedFields), "effectiveAt") => Formats.Time,
+            (nameof(ReconciledLine) or nameof(ReconciledPosting), "amount") => Formats.Of(Patterns.Signed),
+            (nameof(ReconciledMatch), "difference") => Formats.Of(Patterns.Signed),
+            (nameof(ReconciledStatement), "books" or "notAtBank" or "notInBooks" or "unexplained" or "bank") => Formats.Of(Patterns.Signed),
             _ => schema.Format,
         };
         return Task.CompletedTask;
