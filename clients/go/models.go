@@ -1391,6 +1391,9 @@ type TransactionFilter struct {
 	// Only transactions with a transfer of at most this, in minor units.
 	MaxAmount *Amount `json:"maxAmount,omitzero"`
 
+	// With asset: only transactions whose accounts' net debits above zero add up to this.
+	Sum *Amount `json:"sum,omitzero"`
+
 	// desc: as they were recorded, newest first. effective: posted transactions, by their effective date, newest first. Values:
 	// desc, effective.
 	Order string `json:"order,omitzero"`

@@ -1137,6 +1137,8 @@ export interface TransactionFilter {
   minAmount?: bigint;
   /** Only transactions with a transfer of at most this, in minor units. */
   maxAmount?: bigint;
+  /** With asset: only transactions whose accounts' net debits above zero add up to this. */
+  sum?: bigint;
   /** desc: as they were recorded, newest first. effective: posted transactions, by their effective date, newest first. */
   order?: 'desc' | 'effective';
   /** A day, month, quarter or year of the ledger, such as 2026-Q4, in place of effectiveFrom and effectiveBefore. */

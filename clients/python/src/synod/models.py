@@ -1429,6 +1429,8 @@ class TransactionFilter(TypedDict, total=False):
     """Only transactions with a transfer of at least this, in minor units."""
     max_amount: Amount | None
     """Only transactions with a transfer of at most this, in minor units."""
+    sum: Amount | None
+    """With asset: only transactions whose accounts' net debits above zero add up to this."""
     order: Literal["desc", "effective"] | None
     """desc: as they were recorded, newest first. effective: posted transactions, by their effective date, newest first."""
     period: str | None
