@@ -46,7 +46,9 @@ jobs:
         if: always()
         with:
           name: logs
-          path: artifacts
+          path: |
+            artifacts
+            !artifacts/rabbitmq
 
   # A report to read. No figure of it fails a build.
   coverage:

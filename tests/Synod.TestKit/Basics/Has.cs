@@ -18,6 +18,9 @@ internal enum Has
     /// <summary>The bank's whole file, of which the repository has an excerpt.</summary>
     WholeBankFile = 128,
 
+    /// <summary>The broker that samples/relay/README.md installs.</summary>
+    RabbitMq = 1024,
+
     /// <summary>The emulator of Azure tables, which a shell starts.</summary>
     Azurite = Linux | Node,
 }

@@ -8,6 +8,9 @@ internal static class ThisMachine
         ? null
         : Directory.EnumerateFiles("/usr/lib/postgresql", "initdb", SearchOption.AllDirectories).Select(Path.GetDirectoryName).Max();
 
+    /// <summary>The folder into which .ci/run installs the programs of RabbitMQ and Erlang.</summary>
+    public static string RabbitMqPrograms => Path.Combine(Checkout.Root, "artifacts", "rabbitmq", "bin");
+
     /// <summary>The bank's whole file, in or above the checkout; null for none.</summary>
     public static string? WholeBankFile { get; } = FindAbove(Path.Combine("shared", "data", "berka", "trans.asc"));
 
@@ -20,6 +23,7 @@ internal static class ThisMachine
         : needs.HasFlag(Has.Node) && !IsOnPath("node") ? "Needs Node.js."
         : needs.HasFlag(Has.Go) && !(IsOnPath("go") && Directory.Exists("/usr/share/gocode/src/golang.org/x/mod/sumdb"))
             ? "Needs Go. On Debian: apt-get install golang-go golang-golang-x-mod-dev"
+        : needs.HasFlag(Has.RabbitMq) && !Directory.Exists(RabbitMqPrograms) ? "Needs RabbitMQ: see samples/relay/README.md."
         : needs.HasFlag(Has.Postgres) && PostgresPrograms is null ? "Needs PostgreSQL. On Debian: apt-get install postgresql"
         : needs.HasFlag(Has.WholeBankFile) && WholeBankFile is null ? "Needs shared/data/berka/trans.asc in or above the checkout."
         : null;
