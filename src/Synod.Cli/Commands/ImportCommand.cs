@@ -122,6 +122,7 @@ internal sealed class ImportCommand
                 ? $"The mapping is in {mapPath}. Import with: synod import {path} --map {mapPath}"
                 : $"The mapping is in {mapPath}, and cannot be used before that is answered: suggest again with the answer.");
         });
+        Warn(session, run?.Warning);
         return ExitCode.Ok;
     }
 
@@ -132,11 +133,7 @@ internal sealed class ImportCommand
         using var input = await ImportFile.OpenAsync(path, session.Cancel);
         using var report = session.Get(_report) is { } name ? new RefusalReport(OutputFile.Create(name, path, mapPath)) : null;
         await using var file = await input.ReadAsync(map);
-        if (file.Warning is { } warning)
-        {
-            session.Output.Note($"Warning: {warning}.");
-        }
-
+        Warn(session, file.Warning);
         var tally = new ImportTally(report is null ? null : report.Write);
         var dryRun = session.Get(_dryRun) ? new DryRun() : null;
         var target = dryRun ?? await TargetAsync(session, map, file, input.Scratch);

@@ -30,6 +30,8 @@ internal sealed partial class DateText
         _isRfc3339 = _hasZone && _format.StartsWith("yyyy-MM-dd H", StringComparison.Ordinal);
         HasTime = format != Serial && format.AsSpan().ContainsAny('H', 'h');
 
+        Day = HasTime && !_hasZone && DayBeforeTime().Match(_format) is { Success: true } day ? day.Value : null;
+
         // The century of two-digit years must not depend on the machine's settings.
         _culture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
         _culture.DateTimeFormat.Calendar = new GregorianCalendar { TwoDigitYearMax = twoDigitYearsFrom + 99 };
@@ -44,6 +46,9 @@ internal sealed partial class DateText
     /// <summary>True if the dates have a time of day.</summary>
     public bool HasTime { get; }
 
+    /// <summary>The format without its time, which reads midnight as spreadsheets save it; null if it has no time, or a zone.</summary>
+    public string? Day { get; }
+
     /// <summary>Finds the moment of a date: in its own time zone, or else in that of the ledger. False before 1970.</summary>
     public bool TryFindMoment(DateTimeOffset date, LedgerCalendar calendar, out Timestamp moment) =>
         (_hasZone ? LedgerCalendar.OfUtc : calendar).TryFind(DateTime.SpecifyKind(date.UtcDateTime, DateTimeKind.Unspecified), out moment);
@@ -51,7 +56,21 @@ internal sealed partial class DateText
     /// <summary>
     /// Reads a date, as if it were in UTC if it names no time zone; false if <paramref name="text"/> is not one in this format.
     /// </summary>
-    public bool TryParse(string text, out DateTimeOffset date)
+    public bool TryParse(string text, out DateTimeOffset date) =>
+        TryParseExact(text, out date) || TryParse(WrittenDate.Of(text), out date);
+
+    /// <summary>Reads a date that is not written to the letter. A format without a zone takes only a zone that is not known.</summary>
+    public bool TryParse(WrittenDate written, out DateTimeOffset date)
+    {
+        date = default;
+        return (_hasZone ? written.Offset is not null : string.IsNullOrEmpty(written.Offset))
+            && (TryParseExact(written.Local + written.Offset, out date)
+                || (Day is not null
+                    && DateTimeOffset.TryParseExact(written.Local, Day, _culture, DateTimeStyles.AssumeUniversal, out date)));
+    }
+
+    /// <summary>Reads a date that is written in this format to the letter.</summary>
+    public bool TryParseExact(string text, out DateTimeOffset date)
     {
         if (Format != Serial)
         {
@@ -72,7 +91,7 @@ internal sealed partial class DateText
     {
         foreach (var day in LateDay().EnumerateMatches(text))
         {
-            if (TryParse($"{text[..day.Index]}28{text[(day.Index + 2)..]}", out date) && date is { Month: 2, Day: 28 })
+            if (TryParseExact($"{text[..day.Index]}28{text[(day.Index + 2)..]}", out date) && date is { Month: 2, Day: 28 })
             {
                 date = date.AddDays(DateTime.IsLeapYear(date.Year) ? 1 : 0);
                 return true;
@@ -86,6 +105,9 @@ internal sealed partial class DateText
     /// <summary>The date as <c>yyyy-MM-dd</c>, with <c>T</c> and the time if the column has times.</summary>
     public string ToIso(DateTimeOffset date) =>
         date.ToString("s", CultureInfo.InvariantCulture) is var iso && HasTime ? iso : iso[.."yyyy-MM-dd".Length];
+
+    [GeneratedRegex("^[^Hh']+?(?=,? [Hh][^dMy]*$)")]
+    private static partial Regex DayBeforeTime();
 
     [GeneratedRegex("(?=29|30)")]
     private static partial Regex LateDay();

@@ -13,7 +13,7 @@ namespace Synod.Import;
 /// <param name="Dates">The columns that are dates.</param>
 /// <param name="Id">The transactions' ids.</param>
 /// <param name="Transfers">How a line's transfers are made.</param>
-/// <param name="Balance">The column with the balance after the line, and how it writes numbers; null for none.</param>
+/// <param name="Balance">The column with the balance after the line; null for none.</param>
 /// <param name="EffectiveAt">The column with a line's effective date; null to use the time of recording.</param>
 /// <param name="Reference">The transactions' reference.</param>
 /// <param name="Metadata">The transactions' metadata.</param>
@@ -28,7 +28,7 @@ internal sealed record ImportMap(
     IReadOnlyDictionary<string, DateText> Dates,
     LineId Id,
     ILineTransfers Transfers,
-    BalanceColumn? Balance,
+    string? Balance,
     string? EffectiveAt,
     Template Reference,
     IReadOnlyDictionary<string, Template> Metadata,
@@ -38,6 +38,12 @@ internal sealed record ImportMap(
 {
     /// <summary>The columns that say whether a line happened.</summary>
     public IReadOnlyList<StatusColumn> Status { get; init; } = [];
+
+    /// <summary>How balances are written.</summary>
+    public NumberText Numbers { get; init; } = new(null, 0);
+
+    /// <summary>True if a balance that does not follow from the amounts is a warning, and false if it ends the import.</summary>
+    public bool AllowsGaps { get; init; }
 
     /// <summary>How the lines of a journal make entries; null for a statement.</summary>
     public JournalDocument? Journal { get; init; }
@@ -55,7 +61,7 @@ internal sealed record ImportMap(
         .Concat(Status.Select(status => status.Column))
         .Concat(Journal?.By ?? [])
         .Concat(File.Repeat)
-        .Concat(new[] { Currency, Balance?.Column, EffectiveAt }.OfType<string>())
+        .Concat(new[] { Currency, Balance, EffectiveAt }.OfType<string>())
         .Distinct();
 
     /// <summary>Reads a mapping file's text.</summary>
@@ -80,9 +86,6 @@ internal sealed record ImportMap(
         }
     }
 }
-
-/// <summary>The column with the balance after each line.</summary>
-internal sealed record BalanceColumn(string Column, NumberText Numbers);
 
 /// <summary>The kinds of lines that <c>ignore</c> names by a word.</summary>
 [Flags]

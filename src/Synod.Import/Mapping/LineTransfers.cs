@@ -62,7 +62,7 @@ internal sealed class DebitAndCredit(
 /// <param name="To">The destination of outgoing money; null if the rule is for incoming money.</param>
 internal sealed record OtherSide(IReadOnlyList<ColumnCondition> When, Template? From, Template? To);
 
-/// <summary>A fee beside the amount.</summary>
+/// <summary>A fee, or other money that moves beside the amount.</summary>
 /// <param name="Document">The fee's columns.</param>
 /// <param name="Net">The amount less the fee, if the fee is the difference; else null.</param>
 /// <param name="To">The account that gets it.</param>
@@ -77,14 +77,14 @@ internal sealed record LineFee(FeeDocument Document, LineAmount? Net, Template T
 /// its normal side, and a fee lowers it.
 /// </summary>
 internal sealed class StatementTransfers(
-    Template account, LineAmount amount, NumberText numbers, LineFee? fee, AccountPatterns accounts, IReadOnlyList<OtherSide> rules)
+    Template account, LineAmount amount, NumberText numbers, LineFee[] fees, AccountPatterns accounts, IReadOnlyList<OtherSide> rules)
     : ILineTransfers
 {
     public IEnumerable<string> Columns =>
     [
         .. account.Columns,
         .. amount.Columns,
-        .. fee is null ? [] : fee.To.Columns.Concat(fee.Columns),
+        .. fees.SelectMany(fee => fee.To.Columns.Concat(fee.Columns)),
         .. rules.SelectMany(r => r.When.Select(w => w.Column).Concat(r.From?.Columns ?? []).Concat(r.To?.Columns ?? [])),
     ];
 
@@ -92,8 +92,7 @@ internal sealed class StatementTransfers(
 
     public LineMove? Of(LineValues line, Asset asset, out string problem)
     {
-        if (!TryOwnSide(line, asset, out var own, out var change, out problem)
-            || !TryFee(line, asset, change, out var taken, out problem))
+        if (!TryOwnSide(line, asset, out var own, out var change, out problem))
         {
             return null;
         }
@@ -115,17 +114,27 @@ internal sealed class StatementTransfers(
             transfers.Add(Move(own, other, change));
         }
 
-        if (!taken.IsZero)
+        var net = change;
+        foreach (var fee in fees)
         {
-            if (!accounts.TryName(fee!.To, line, out var collector, out problem))
+            if (!TryFee(fee, line, asset, change, out var taken, out problem))
             {
                 return null;
             }
 
-            transfers.Add(Move(own, collector, -taken));
+            if (!taken.IsZero)
+            {
+                if (!accounts.TryName(fee.To, line, out var collector, out problem))
+                {
+                    return null;
+                }
+
+                transfers.Add(Move(own, collector, -taken));
+                net -= taken;
+            }
         }
 
-        return new LineMove(transfers, own, change, change - taken);
+        return new LineMove(transfers, own, change, net);
     }
 
     /// <summary>Reads the account whose statement it is, and the incoming amount.</summary>
@@ -149,10 +158,10 @@ internal sealed class StatementTransfers(
         return null;
     }
 
-    private bool TryFee(LineValues line, Asset asset, BigInteger gross, out BigInteger taken, out string problem)
+    private bool TryFee(LineFee fee, LineValues line, Asset asset, BigInteger gross, out BigInteger taken, out string problem)
     {
         (taken, problem) = (BigInteger.Zero, "");
-        for (var i = 0; i < fee?.Columns.Count; i++)
+        for (var i = 0; i < fee.Columns.Count; i++)
         {
             var (column, part) = (fee.Columns[i], BigInteger.Zero);
             if (WrittenNumber.IsEmpty(line[column]))

@@ -60,7 +60,7 @@ internal sealed record StatusDocument(
 /// <summary>How the file is written.</summary>
 internal sealed record FileDocument(
     string Format = "csv", string Encoding = "utf-8", string Delimiter = "", string Quote = "\"", IReadOnlyList<string>? Columns = null,
-    string Order = FileDocument.OldestFirst, IReadOnlyList<string>? Repeat = null)
+    string Order = FileDocument.OldestFirst, IReadOnlyList<string>? Repeat = null, bool JoinExtraCells = false)
 {
     public const string OldestFirst = "oldest-first";
     public const string NewestFirst = "newest-first";
@@ -74,7 +74,9 @@ internal sealed record TransactionDocument2(
     [property: JsonPropertyOrder(-1)] IReadOnlyList<string>? Same = null,
     [property: JsonPropertyOrder(-1)] IReadOnlyList<string>? Texts = null,
     FeeDocument? Fee = null,
+    IReadOnlyList<FeeDocument>? Extras = null,
     string? Balance = null,
+    bool AllowGaps = false,
     string? EffectiveAt = null,
     string Reference = "",
     Dictionary<string, string>? Metadata = null);
@@ -121,6 +123,7 @@ internal sealed record AccountDocument(
 [JsonSerializable(typeof(MapDocument2))]
 [JsonSerializable(typeof(Dictionary<string, JsonElement>))]
 [JsonSerializable(typeof(Dictionary<string, string[]>))]
+[JsonSerializable(typeof(Dictionary<string, Dictionary<string, string>>))]
 [JsonSerializable(typeof(string))]
 internal sealed partial class MapJson : JsonSerializerContext;
 

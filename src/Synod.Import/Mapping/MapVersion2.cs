@@ -30,6 +30,7 @@ internal static class MapVersion2
                 .. (document.Dates ?? []).Values, .. (transaction.Metadata ?? []).Values,
                 .. transaction.Amount.Direction?.In ?? [], .. transaction.Amount.Direction?.Out ?? [], .. transaction.Texts ?? [],
                 .. file.Repeat ?? [], .. document.Status ?? [], .. document.Journal?.By ?? [], .. transaction.Fee?.More ?? [],
+                .. transaction.Extras ?? [], .. (transaction.Extras ?? []).SelectMany(extra => extra?.More ?? []),
             ]);
         CheckAnswered(document);
         var accounts = new AccountPatterns([.. document.Accounts.Select(AccountPattern.From)]);
@@ -49,7 +50,7 @@ internal static class MapVersion2
             dates,
             IdOf(transaction),
             document.Journal is null ? TransfersOf(document, numbers, accounts) : JournalOf(document, numbers, accounts),
-            transaction.Balance is { } balance ? new BalanceColumn(balance, numbers) : null,
+            transaction.Balance,
             transaction.EffectiveAt,
             Template.Parse(transaction.Reference),
             (transaction.Metadata ?? []).ToDictionary(m => m.Key, m => Template.Parse(m.Value)),
@@ -59,6 +60,8 @@ internal static class MapVersion2
         {
             Status = [.. (document.Status ?? []).Select(status => new StatusColumn(status))],
             Journal = document.Journal,
+            Numbers = numbers,
+            AllowsGaps = transaction.AllowGaps,
         };
     }
 
@@ -71,6 +74,7 @@ internal static class MapVersion2
         Answered("transaction.amount.in", amount.In, $"which column is money that came in? Write 'in' and 'out', or {again}");
         Answered("transaction.amount.direction", amount.Direction?.In, $"which words mean money that came in? Write them, or {again}");
         Answered("transaction.fee.taken", transaction.Fee?.Taken, $"is the fee in the amount already? To say it, {again}");
+        Answered("transaction.extras", transaction.Extras?.Select(e => e.Taken ?? ""), $"does the column move money? To say it, {again}");
         Answered("status", document.Status?.SelectMany(s => s.Booked ?? []), $"which lines happened? Write their words, or {again}");
         Answered("ignore", document.Ignore?.Select(item => item.ToString()),
             $"are the lines booked that the question names? To say it, {again}");
@@ -79,6 +83,7 @@ internal static class MapVersion2
     private static FileStyle StyleOf(FileDocument file)
     {
         MapRules.CheckMarks(file.Delimiter.Length == 0 ? "\t" : file.Delimiter, file.Quote);
+        file = file.Format is "camt.052" or "camt.054" ? file with { Format = FileKind.Camt.Format! } : file;
         var formats = FileKind.Readable.Select(k => k.Format!).ToArray();
         if (!formats.Contains(file.Format))
         {
@@ -100,6 +105,7 @@ internal static class MapVersion2
             })
         {
             Repeat = file.Repeat ?? [],
+            JoinsExtraCells = file.JoinExtraCells,
         };
     }
 
@@ -145,9 +151,10 @@ internal static class MapVersion2
             .ToArray();
         MapRules.CheckRules(rules.Length);
         var account = AccountOf(transaction.Account)!;
-        var fee = transaction.Fee is { } f ? FeeOf(f, transaction.Amount, numbers) : null;
-        accounts.Check(rules.SelectMany(r => new[] { r.From, r.To }).Append(account).Append(fee?.To).OfType<Template>());
-        return new StatementTransfers(account, AmountOf(transaction.Amount, numbers), numbers, fee, accounts, rules);
+        var fees = (transaction.Extras ?? []).Prepend(transaction.Fee).OfType<FeeDocument>()
+            .Select(fee => FeeOf(fee, transaction.Amount, numbers)).ToArray();
+        accounts.Check(rules.SelectMany(r => new[] { r.From, r.To }).Append(account).Concat(fees.Select(f => f.To)).OfType<Template>());
+        return new StatementTransfers(account, AmountOf(transaction.Amount, numbers), numbers, fees, accounts, rules);
     }
 
     private static LineFee FeeOf(FeeDocument fee, AmountDocument2 amount, NumberText numbers) => fee switch
@@ -163,10 +170,10 @@ internal static class MapVersion2
     {
         var (journal, transaction) = (document.Journal!, document.Transaction);
         if (journal.By is null == journal.Against is null || transaction is not { EffectiveAt: not null, Fee: null, Balance: null }
-            || document.Rules is not null || document.File?.Order == FileDocument.NewestFirst)
+            || transaction.Extras is not null || document.Rules is not null || document.File?.Order == FileDocument.NewestFirst)
         {
             throw new FormatException(
-                "a 'journal' has 'by' or 'against'; its mapping has 'effectiveAt', and no 'rules', 'fee', 'balance' or 'order'");
+                "a 'journal' has 'by' or 'against'; its mapping has 'effectiveAt', and no 'rules', 'fee', 'extras', 'balance' or 'order'");
         }
 
         var against = journal.Against is null ? null : Template.Parse(journal.Against, IdText.OfAccount);

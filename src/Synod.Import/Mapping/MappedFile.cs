@@ -22,7 +22,7 @@ internal sealed class MappedFile : IAsyncDisposable
 
     private delegate IAsyncEnumerable<TableRow> Ordering(IAsyncEnumerable<TableRow> rows);
 
-    /// <summary>A warning about a file that can be read; null for none.</summary>
+    /// <summary>The warnings about a file that can be read, one a line; null for none.</summary>
     public string? Warning { get; private init; }
 
     /// <summary>The calendar of the ledger that the lines are for. It is set before the first line is read.</summary>
@@ -43,13 +43,12 @@ internal sealed class MappedFile : IAsyncDisposable
     public static Task<MappedFile> OpenAsync(ImportMap map, StatementFile file, ScratchFiles scratch, bool isBackwards = false)
     {
         Ordering? order = map.File.IsNewestFirst == isBackwards ? null : rows => ReversedRows.ReadAsync(rows, scratch.Create());
-        return map.IsExact ? OpenExactAsync(map, file, order) : FindAsync(map, file, order);
+        return map.IsExact ? OpenExactAsync(map, file, order) : FindAsync(map, file, order, isChecked: !isBackwards);
     }
 
     /// <summary>Some rows of a table as a file of their own.</summary>
     public static MappedFile Of(ImportMap map, IReadOnlyList<string> header, IReadOnlyList<TableRow> rows) => new(
-        map, MapperOf(map, header, TableColumns.Find(header, map.Columns, out _), ""), rows.ToAsyncEnumerable,
-        map.File.IsNewestFirst ? all => all.Reverse() : null);
+        map, MapperOf(map, header), rows.ToAsyncEnumerable, map.File.IsNewestFirst ? all => all.Reverse() : null);
 
     /// <summary>Each account's latest closing balance in a camt, MT940 or OFX file. Other formats have none.</summary>
     public IReadOnlyList<ClosingBalance> ClosingBalances() =>
@@ -78,6 +77,26 @@ internal sealed class MappedFile : IAsyncDisposable
         return isWithdrawn ? _mapper.Withdraw(row) : _mapper.Build(_mapper.Read(row));
     }
 
+    /// <summary>Reads the lines, and checks them against the table's balances.</summary>
+    /// <param name="titles">The rows above the header, which may state balances.</param>
+    /// <param name="patience">Ends the reading when the misfits outnumber the fits by this many.</param>
+    public async Task<BalanceCheck> CheckAsync(IEnumerable<TableRow> titles, long patience = long.MaxValue)
+    {
+        var check = new BalanceCheck(isStrict: false);
+        foreach (var title in titles)
+        {
+            check.Take(_mapper.LeaveOut(title, ""));
+        }
+
+        while (check.Misfits - check.Fits < patience && await ReadAsync() is { } row)
+        {
+            check.Take(row);
+        }
+
+        check.End();
+        return check;
+    }
+
     public ValueTask DisposeAsync() => _rows.DisposeAsync();
 
     private async ValueTask<MappedRow?> ReadEntryAsync(JournalEntries entries)
@@ -100,7 +119,8 @@ internal sealed class MappedFile : IAsyncDisposable
     private IAsyncEnumerable<TableRow> Rows()
     {
         TableRow? above = null;
-        return _map.File.Repeat.Count == 0 ? _lines() : _lines().Select(row => above = _mapper.Repeat(row, above));
+        var lines = _map.File.JoinsExtraCells ? _lines().Select(_mapper.JoinExtraCells) : _lines();
+        return _map.File.Repeat.Count == 0 ? lines : lines.Select(row => above = _mapper.Repeat(row, above));
     }
 
     // The names of the columns are in the first line, unless the mapping has them.
@@ -119,6 +139,9 @@ internal sealed class MappedFile : IAsyncDisposable
         { Problem.Length: > 0 } => throw new FormatException($"line {first.Number}, the names of the columns: {first.Problem}"),
         _ => first.Fields,
     };
+
+    private static RowMapper MapperOf(ImportMap map, IReadOnlyList<string> header) =>
+        MapperOf(map, header, TableColumns.Find(header, map.Columns, out _), "");
 
     // Spreadsheets add separators to a header. A last column without a name counts if the mapping uses it.
     private static RowMapper MapperOf(ImportMap map, IReadOnlyList<string> header, IReadOnlyDictionary<string, int> positions, string id)
@@ -143,10 +166,10 @@ internal sealed class MappedFile : IAsyncDisposable
     }
 
     // Tries each way to read the file as a table, and in each the first lines, until one of them has all columns of the mapping.
-    private static async Task<MappedFile> FindAsync(ImportMap map, StatementFile file, Ordering? order)
+    private static async Task<MappedFile> FindAsync(ImportMap map, StatementFile file, Ordering? order, bool isChecked)
     {
         (IReadOnlyList<string> Missing, TableRow Row)? nearest = null;
-        foreach (var reading in file.Readings(map.File))
+        foreach (var reading in await ReadingsAsync(map, file))
         {
             var above = 0;
             await foreach (var row in reading.Read().Take(MaxRowsAbove))
@@ -158,9 +181,13 @@ internal sealed class MappedFile : IAsyncDisposable
                 {
                     var skipped = map.File.Columns is null ? above : above - 1;
                     var mapper = MapperOf(map, header, positions, file.Id);
-                    return new MappedFile(map, mapper, () => reading.Read().Skip(skipped).Where(IsData(row, map)), order)
+                    IAsyncEnumerable<TableRow> Lines() => reading.Read().Skip(skipped).Where(IsData(row, map));
+                    MappedFile By(ImportMap other) => new(other, MapperOf(other, header), Lines, order);
+                    var gaps = isChecked ? await FileProof.WarningsAsync(map, file, reading, header, skipped, By) : [];
+                    var warnings = string.Join('\n', gaps.Prepend(file.WarningOf(map.File.Encoding)).OfType<string>());
+                    return new MappedFile(map, mapper, Lines, order)
                     {
-                        Warning = file.WarningOf(map.File.Encoding),
+                        Warning = warnings.Length > 0 ? warnings : null,
                         Closings = file.Lines(map.File).Where(line => line.Summary == Summary.Closing),
                     };
                 }
@@ -171,6 +198,14 @@ internal sealed class MappedFile : IAsyncDisposable
 
         throw nearest is var (lost, best) ? Missing(lost, best.Fields) : new FormatException("the file is empty");
     }
+
+    // Without a header, the delimiter that gives most rows their columns comes first: one text may have enough commas by chance.
+    private static async Task<IEnumerable<TableReading>> ReadingsAsync(ImportMap map, StatementFile file) =>
+        map.File is { Format: "csv", Columns.Count: var width }
+            ? await file.Readings(map.File).ToAsyncEnumerable()
+                .OrderByDescending((way, cancel) => way.Read().Take(MaxRowsAbove).CountAsync(row => row.Fields.Length >= width, cancel))
+                .ToArrayAsync()
+            : file.Readings(map.File);
 
     // Exports of several pages have the header on each of them.
     private static Func<TableRow, bool> IsData(TableRow header, ImportMap map) =>

@@ -29,6 +29,9 @@ internal sealed record MappedRow(TableRow Line, SubmitTransaction? Transaction, 
     /// <summary>The balance after it, as the file gives it; null for none.</summary>
     public BigInteger? Balance { get; init; }
 
+    /// <summary>The balance that a left-out row states; null for other rows.</summary>
+    public StatedBalance? Stated { get; init; }
+
     /// <summary>The values of the mapping's <c>texts</c> that are not empty.</summary>
     public string[] Texts { get; init; } = [];
 
@@ -52,6 +55,9 @@ internal sealed record ReadLine(TableRow Row, LineValues Values, LineMove? Move,
     /// <inheritdoc cref="MappedRow.Texts"/>
     public string[] Texts { get; init; } = [];
 }
+
+/// <summary>An opening or closing balance in a row of a table, in minor units.</summary>
+internal sealed record StatedBalance(Summary Kind, BigInteger Balance);
 
 /// <summary>An account's balance at the end of a day, as a statement gives it: in minor units, signed like a line's change.</summary>
 internal sealed record ClosingBalance(AccountId Account, Asset Asset, DateOnly Date, BigInteger Balance);

@@ -36,6 +36,12 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
         return line with { Fields = fields };
     }
 
+    /// <summary>A line whose cells beyond the header are joined to its last column.</summary>
+    public TableRow JoinExtraCells(TableRow line) => line.Fields.Length <= width ? line : line with
+    {
+        Fields = [.. line.Fields[..(width - 1)], string.Join(' ', line.Fields[(width - 1)..].Where(cell => cell.Length > 0))],
+    };
+
     /// <summary>Reads dates, currency, accounts and amounts of a line. A reversed line is read as if it were booked.</summary>
     /// <param name="line">The line.</param>
     /// <param name="first">The first line of the journal's entry that this one continues without a date; else null.</param>
@@ -71,13 +77,13 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
         var (line, values, move, problem) = read;
         if (move is null)
         {
-            return new MappedRow(line, null, problem) { IsIgnored = read.IsIgnored };
+            return read.IsIgnored ? LeaveOut(line, problem) : Refuse(line, problem);
         }
 
         if (move.Transfers.Count == 0)
         {
             return map.Ignores.HasFlag(Ignorable.Zero)
-                ? new MappedRow(line, null, "its amount is zero") { IsIgnored = true }
+                ? LeaveOut(line, "its amount is zero")
                 : Refuse(line, "its amount is zero, and a transfer moves something");
         }
 
@@ -116,6 +122,9 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
         };
     }
 
+    /// <summary>Leaves out a row, and keeps the balance that it states.</summary>
+    public MappedRow LeaveOut(TableRow line, string why) => new(line, null, why) { IsIgnored = true, Stated = StatedIn(line) };
+
     /// <summary>Leaves out a line that the bank took back, and keeps its former transaction.</summary>
     public MappedRow Withdraw(TableRow line)
     {
@@ -140,6 +149,26 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
     }
 
     private static MappedRow Refuse(TableRow line, string problem) => new(line, null, problem);
+
+    // The balance is the row's only amount. Without a sign of its own, a column or a word for debits makes it negative.
+    private StatedBalance? StatedIn(TableRow line)
+    {
+        var kind = SummaryWords.Of(line.Fields);
+        if (kind is not (Summary.Opening or Summary.Closing) || map is not { Assets: [var asset], Transfers: StatementTransfers transfers })
+        {
+            return null;
+        }
+
+        var cells = line.Fields.Where(cell => WrittenNumber.OfMoney(cell) is { DecimalMark: not null }).Distinct().ToArray();
+        if (cells is not [var text] || !map.Numbers.TryRead(text, asset, out var balance, out _))
+        {
+            return null;
+        }
+
+        var isDebit = line.Fields.Length >= width && transfers.AmountColumns.Count() > 1
+            && transfers.TryOwnSide(ValuesOf(line), asset, out _, out var amount, out _) && amount.Sign < 0;
+        return new StatedBalance(kind, isDebit ? -BigInteger.Abs(balance) : balance);
+    }
 
     private LineStatus StatusOf(LineValues values, out string column)
     {
@@ -175,7 +204,8 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
 
     // In a journal, a line without a date usually continues an entry. A line of totals differs in that it names no account.
     private bool IsHeading(TableRow line, LineValues values, bool isContinued) =>
-        map.EffectiveAt is { } date && values[date].Length == 0
+        map.EffectiveAt is { } date
+        && (values[date].Length == 0 || (char.IsLetter(values[date][0]) && SummaryWords.IsTotal([values[date]])))
         && (map.Transfers.AmountColumns.All(column => WrittenNumber.IsEmpty(values[column]))
             || (isContinued
                 ? map.Transfers.Columns.Count(column => values[column].Length > 0) == 2
@@ -272,14 +302,14 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
     private bool TryBalance(LineValues values, Asset asset, out BigInteger? balance, out string problem)
     {
         (balance, problem) = (null, "");
-        if (map.Balance is not var (column, numbers) || WrittenNumber.IsEmpty(values[column]))
+        if (map.Balance is not { } column || WrittenNumber.IsEmpty(values[column]))
         {
             return true;
         }
 
-        var isRead = numbers.TryRead(values, column, asset, out var given, out problem);
-        balance = given;
-        return isRead;
+        var isRead = map.Numbers.TryRead(values, column, asset, out var given, out problem);
+        balance = isRead ? given : null;
+        return isRead || map.AllowsGaps;
     }
 
     // Empty columns give no metadata.

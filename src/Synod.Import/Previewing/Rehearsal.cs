@@ -37,7 +37,7 @@ internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warni
 
     /// <summary>
     /// Runs a suggestion that has no open question. Its balances were tried on the first lines only: if later ones do not fit, it runs
-    /// again without them.
+    /// again and allows gaps.
     /// </summary>
     public static async Task<(Suggestion Suggestion, Rehearsal Rehearsal)> TryAsync(
         Suggestion suggestion, Func<ImportMap, Task<Rehearsal>> run)
@@ -46,9 +46,9 @@ internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warni
         {
             return (suggestion, await run(MapVersion2.Read(suggestion.Document)));
         }
-        catch (BalanceException exception)
+        catch (BalanceException)
         {
-            return await TryAsync(suggestion.WithoutBalance(exception.Message + "."), run);
+            return await TryAsync(suggestion.WithGaps(), run);
         }
     }
 }

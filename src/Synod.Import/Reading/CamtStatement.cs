@@ -4,8 +4,8 @@ using System.Xml.Linq;
 namespace Synod.Import;
 
 /// <summary>
-/// Reads the entries of an ISO 20022 statement, <c>camt.053.001</c> of any version: they differ in their namespaces, and in
-/// elements that a statement line has no use for. One entry is in memory at a time.
+/// Reads the entries of ISO 20022's reports, statements and notifications: camt.052, camt.053 and camt.054 of any version. They differ in
+/// their namespaces, and in elements that a statement line has no use for. One entry is in memory at a time.
 /// </summary>
 internal static class CamtStatement
 {
@@ -18,14 +18,19 @@ internal static class CamtStatement
     {
         using var reader = XmlReader.Create(file, new XmlReaderSettings { DtdProcessing = DtdProcessing.Prohibit, XmlResolver = null });
         var account = "";
-        StatementLine? closing = null;
+        var (opening, closing) = (default(StatementLine), default(StatementLine));
         while (Guard(() => !reader.EOF && (reader.NodeType != XmlNodeType.None || reader.Read())))
         {
-            // The closing balance stands before the entries, and counts after them.
-            if (closing is not null && reader is { NodeType: XmlNodeType.EndElement, LocalName: "Stmt" or "Rpt" })
+            // Balances stand before the entries, and count after them. A report may lack either one.
+            if (reader is { NodeType: XmlNodeType.EndElement, LocalName: "Stmt" or "Rpt" })
             {
-                yield return closing;
-                closing = null;
+                if (opening is not null)
+                {
+                    yield return opening with { Summary = Summary.Opening };
+                }
+
+                yield return (closing ?? (opening ?? new StatementLine()) with { Amount = "" }) with { Summary = Summary.Closing };
+                (opening, closing) = (null, null);
             }
 
             if (reader.NodeType != XmlNodeType.Element || reader.LocalName is not ("Acct" or "Bal" or "Ntry"))
@@ -43,9 +48,19 @@ internal static class CamtStatement
             {
                 yield return LineOf(element, account);
             }
-            else if (Value(element, "Tp", "CdOrPrtry", "Cd") == "CLBD")
+            else
             {
-                closing = LineOf(element, account) with { Summary = Summary.Closing, Date = DateOf(Child(element, "Dt")) };
+                // Interim balances open and close the pages of a long statement. The first version of camt has no CdOrPrtry.
+                var code = Value(element, "Tp", "CdOrPrtry") + Value(element, "Tp", "Cd");
+                var balance = LineOf(element, account) with { Date = DateOf(Child(element, "Dt")), Status = code };
+                (opening, closing) = code switch
+                {
+                    "OPBD" => (balance, closing),
+                    "PRCD" => (opening ?? balance, closing),
+                    "ITBD" when closing?.Status == "CLBD" => (opening, closing),
+                    "CLBD" or "ITBD" => (opening ?? (closing?.Status == "ITBD" ? closing : null), balance),
+                    _ => (opening, closing),
+                };
             }
         }
     }
@@ -97,7 +112,7 @@ internal static class CamtStatement
         {
             Account = account,
             Currency = amount?.Attribute("Ccy")?.Value ?? "",
-            Date = DateOf(Child(entry, "BookgDt")),
+            Date = DateOf(Child(entry, "BookgDt") ?? Child(entry, "ValDt")),
             ValueDate = DateOf(Child(entry, "ValDt")),
             Amount = amount?.Value ?? "",
             IsDebit = isDebit,

@@ -1,12 +1,13 @@
 using System.IO.Compression;
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace Synod.Import;
 
 /// <summary>The kind of a file, by its first bytes. Its name does not count.</summary>
 /// <param name="Format">The format's name in a mapping; null for a file that is not a table.</param>
 /// <param name="Name">The kind's name for people.</param>
-internal sealed record FileKind(string? Format, string Name)
+internal sealed partial record FileKind(string? Format, string Name)
 {
     public static readonly FileKind Csv = new("csv", "a table of text");
     public static readonly FileKind Sheet = new("xlsx", "an Excel workbook");
@@ -60,13 +61,16 @@ internal sealed record FileKind(string? Format, string Name)
         bool Begins(string with) => text.StartsWith(with, StringComparison.OrdinalIgnoreCase);
         bool Has(string part) => text.Contains(part, StringComparison.OrdinalIgnoreCase);
         return Begins("OFXHEADER") || (Begins("<") && Has("<OFX>")) ? Ofx
-            : Begins("{1:") || Begins(":20:") || (Has("\n:20:") && Has("\n:25:")) ? Swift
-            : Begins("<") && Has("BkToCstmrStmt") ? Camt
+            : Begins("{1:") || Begins(":20:") || (Has("\n:20:") && Has("\n:25:")) || SwiftFields().IsMatch(text) ? Swift
+            : Begins("<") && (Has("BkToCstmrStmt") || Has("BkToCstmrAcctRpt") || Has("BkToCstmrDbtCdtNtfctn")) ? Camt
             : Begins("<!doctype html") || Begins("<html") || (Begins("<") && Has("<table")) ? new(null, "a web page")
-            : Begins("<?xml") ? new(null, "an XML file, and no camt.053 statement")
+            : Begins("<?xml") ? new(null, "an XML file, and no camt.053 statement, camt.052 report or camt.054 notification")
             : Begins("{\\rtf") ? new(null, "an RTF document")
             : Begins("{\"") || Begins("{\n") || Begins("{\r") || Begins("[{") || Begins("[\n") ? new(null, "a JSON file")
             : Begins("!Type:") || Begins("!Account") ? new(null, "a QIF file")
             : Csv;
     }
+
+    [GeneratedRegex(@"(^|[\r\n]|@@) *:(60[FM]?:[CD]\d{6}|61:\d{6,10}R?[CD])")]
+    private static partial Regex SwiftFields();
 }

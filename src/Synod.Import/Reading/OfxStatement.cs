@@ -10,44 +10,82 @@ namespace Synod.Import;
 internal static class OfxStatement
 {
     private const int MaxValue = 1 << 20;
+    private const string CData = "![CDATA[";
 
-    /// <summary>The transactions of all statements in the file.</summary>
+    // A key among a transaction's values that no tag has.
+    private const string CutOff = "<";
+
+    /// <summary>The transactions and balances of all statements in the file.</summary>
     public static IEnumerable<StatementLine> Read(TextReader file)
     {
-        var (account, currency) = ("", "");
-        Dictionary<string, string>? transaction = null;
-        foreach (var (tag, value) in Tags(file))
+        var (account, currency, lastDay) = ("", "", "");
+        var (opening, closing) = (default(StatementLine), new StatementLine());
+        foreach (var (name, values) in Parts(file))
         {
-            switch (tag)
+            string Of(string tag) => values.GetValueOrDefault(tag, "");
+            switch (name)
             {
-                case "STMTTRN" or "LEDGERBAL":
-                    transaction = [];
+                case "STMTTRN":
+                    // OFX has no opening balance. Some banks write one as a transaction, others in the list of balances.
+                    var (line, stated) = (LineOf(values, currency), SummaryWords.Of([Of("NAME"), Of("MEMO")]));
+                    opening ??= stated == Summary.Opening ? line : null;
+                    yield return line with { Account = account, IsOutsideSums = stated != Summary.None };
                     break;
-                case "/STMTTRN" when transaction is not null:
-                    yield return LineOf(transaction, currency) with { Account = account };
-                    transaction = null;
+                case "BAL" when SummaryWords.Of([Of("NAME"), Of("DESC")]) == Summary.Opening:
+                    opening = new StatementLine { Date = DateOf(Of("DTASOF")), Amount = Of("VALUE") };
                     break;
-                case "/LEDGERBAL" when transaction is not null:
-                    yield return new StatementLine
+                case "LEDGERBAL":
+                    closing = new StatementLine { Date = DateOf(Of("DTASOF")), Amount = Of("BALAMT") };
+                    break;
+                case "/STMTRS" or "/CCSTMTRS" or "/INVSTMTRS":
+                    if (opening is not null)
                     {
-                        Summary = Summary.Closing,
-                        Account = account,
-                        Currency = currency,
-                        Date = DateOf(transaction.GetValueOrDefault("DTASOF", "")),
-                        Amount = transaction.GetValueOrDefault("BALAMT", ""),
-                    };
-                    transaction = null;
+                        yield return opening with { Summary = Summary.Opening, Account = account, Currency = currency };
+                    }
+
+                    closing = closing with { IsOutsideSums = lastDay.Length > 0 && string.CompareOrdinal(closing.Date, lastDay) > 0 };
+                    yield return closing with { Summary = Summary.Closing, Account = account, Currency = currency };
+                    (opening, closing, lastDay) = (null, new StatementLine(), "");
                     break;
                 case "CURDEF":
-                    currency = value;
+                    currency = Of(name);
                     break;
-                case "ACCTID" when transaction is null:
-                    account = value;
+                case "ACCTID":
+                    account = Of(name);
                     break;
-                default:
-                    transaction?.TryAdd(tag, value);
+                case "DTEND":
+                    lastDay = DateOf(Of(name));
                     break;
             }
+        }
+    }
+
+    // Each transaction and balance with its values, and each other tag by itself. Some banks omit the end tag of a transaction.
+    private static IEnumerable<(string Name, Dictionary<string, string> Values)> Parts(TextReader file)
+    {
+        var (open, values) = (default(string), new Dictionary<string, string>());
+        foreach (var (tag, value) in Tags(file))
+        {
+            var begins = tag is "STMTTRN" or "LEDGERBAL" or "BAL";
+            if (open is not null && (begins || tag is "/STMTTRN" or "/LEDGERBAL" or "/BAL" or "/BANKTRANLIST" or "/STMTRS" or "/CCSTMTRS"))
+            {
+                yield return (open, values);
+                (open, values) = (null, []);
+            }
+
+            open = begins ? tag : open;
+            values.TryAdd(tag, value);
+            if (open is null)
+            {
+                yield return (tag, values);
+                values = [];
+            }
+        }
+
+        if (open == "STMTTRN")
+        {
+            values[CutOff] = "the file ends within this transaction: it is cut off";
+            yield return (open, values);
         }
     }
 
@@ -65,6 +103,7 @@ internal static class OfxStatement
             Name = Of("NAME"),
             CounterAccount = Of("ACCTID"),
             Text = Of("MEMO"),
+            Problem = Of(CutOff),
             Corrects = Of("CORRECTFITID"),
             Deletes = Of("CORRECTACTION").Equals("DELETE", StringComparison.OrdinalIgnoreCase),
         };
@@ -75,28 +114,32 @@ internal static class OfxStatement
 
     private static IEnumerable<(string Tag, string Value)> Tags(TextReader file)
     {
-        var text = new StringBuilder();
-        string? tag = null;
+        var (text, value) = (new StringBuilder(), new StringBuilder());
+        var (tag, isInTag) = (default(string), false);
         for (int next; (next = file.Read()) >= 0;)
         {
             if (next == '<')
             {
+                value.Append(isInTag ? "" : WebUtility.HtmlDecode(text.ToString()));
+                isInTag = true;
+                text.Clear();
+            }
+            else if (next == '>' && isInTag)
+            {
                 if (tag is not null)
                 {
-                    yield return (tag, WebUtility.HtmlDecode(text.ToString()).Trim());
+                    yield return (tag, value.ToString().Trim());
                 }
 
-                tag = null;
+                (tag, isInTag) = (text.ToString().Trim().ToUpperInvariant(), false);
                 text.Clear();
+                value.Clear();
             }
-            else if (next == '>' && tag is null)
+            else if (Append(text, next).Equals(CData.AsSpan()) && isInTag)
             {
-                tag = text.ToString().Trim().ToUpperInvariant();
+                ReadCData(file, value);
+                isInTag = false;
                 text.Clear();
-            }
-            else if (text.Append((char)next).Length > MaxValue)
-            {
-                throw new FormatException("a value of the OFX file is longer than any that a bank writes");
             }
         }
 
@@ -105,4 +148,22 @@ internal static class OfxStatement
             yield return (tag, "");
         }
     }
+
+    private static void ReadCData(TextReader file, StringBuilder value)
+    {
+        for (int next, start = value.Length; (next = file.Read()) >= 0;)
+        {
+            if (Append(value, next) is [.., ']', ']', '>'] && value.Length - start >= "]]>".Length)
+            {
+                value.Length -= "]]>".Length;
+                return;
+            }
+        }
+
+        throw new FormatException("a CDATA section of the OFX file does not end");
+    }
+
+    private static StringBuilder Append(StringBuilder text, int next) => text.Length < MaxValue
+        ? text.Append((char)next)
+        : throw new FormatException("a value of the OFX file is longer than any that a bank writes");
 }

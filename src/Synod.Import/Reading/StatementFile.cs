@@ -15,6 +15,9 @@ internal sealed record FileStyle(
 {
     /// <summary>The columns in which an empty cell has the value above it.</summary>
     public IReadOnlyList<string> Repeat { get; init; } = [];
+
+    /// <summary>True if cells beyond the header go on with the text of the last column.</summary>
+    public bool JoinsExtraCells { get; init; }
 }
 
 /// <summary>One way to read a file as a table: a sheet of a workbook, or a delimiter between fields.</summary>
@@ -105,7 +108,7 @@ internal sealed class StatementFile
         };
     }
 
-    /// <summary>The lines of camt, MT940 or OFX, each statement's between its balances. Other formats have none.</summary>
+    /// <summary>The lines of camt, MT940 or OFX, with balances. A closing balance ends a statement. Other formats have none.</summary>
     public IEnumerable<StatementLine> Lines(FileStyle style) => style.Format switch
     {
         "camt.053" => CamtStatement.Read(Open()),

@@ -31,6 +31,12 @@ internal sealed record StatementLine
     /// <summary>True if the file marks the amount as a debit.</summary>
     public bool IsDebit { get; init; }
 
+    /// <summary>The amount with its sign, and a point before its decimals.</summary>
+    public string SignedAmount => (IsDebit ? "-" : "") + Plain(Amount);
+
+    /// <summary>True for a line that only repeats a balance, and for a balance of a later day than its statement's last.</summary>
+    public bool IsOutsideSums { get; init; }
+
     /// <summary>The bank's id of the line.</summary>
     public string Id { get; init; } = "";
 
@@ -77,7 +83,7 @@ internal sealed record StatementLine
     {
         string[] fields =
         [
-            Account, Currency, Date, ValueDate, (IsDebit ? "-" : "") + Plain(Amount), Id, Name, CounterAccount, Text, Status,
+            Account, Currency, Date, ValueDate, SignedAmount, Id, Name, CounterAccount, Text, Status,
         ];
         fields = [.. fields.Select(f => string.Join(' ', f.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)))];
         return new TableRow(number, string.Join('\t', fields), fields, Problem)

@@ -5,13 +5,13 @@ using System.Text.RegularExpressions;
 namespace Synod.Import;
 
 /// <summary>
-/// Reads the lines of SWIFT MT940 statements: fields such as <c>:61:</c>, each with its own fixed form, and the line's text in the
-/// <c>:86:</c> after it.
+/// Reads the lines of SWIFT MT940 statements and MT942 reports: fields such as <c>:61:</c>, each with its own form, and the line's text
+/// in the <c>:86:</c> after it.
 /// </summary>
 internal static partial class SwiftStatement
 {
     /// <summary>The lines of all statements in the file.</summary>
-    /// <exception cref="FormatException">A statement line has another form than the standard's.</exception>
+    /// <exception cref="FormatException">A statement line lacks its date, its direction or its amount.</exception>
     public static IEnumerable<StatementLine> Read(TextReader file)
     {
         var (account, currency) = ("", "");
@@ -36,19 +36,13 @@ internal static partial class SwiftStatement
                 case "25" or "25P":
                     account = value.Split('\n')[0];
                     break;
-                case "60F" or "60M" when value.Length >= 10:
-                    currency = value[7..10];
+                case "34F" when value.Length >= 3:
+                    currency = value[..3];
                     break;
-                case "62F" when value.Length > 10 && TryDate(value[1..7], out var day):
-                    yield return new StatementLine
-                    {
-                        Summary = Summary.Closing,
-                        Account = account,
-                        Currency = currency,
-                        Date = day.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture),
-                        Amount = value.Split('\n')[0][10..],
-                        IsDebit = value[0] == 'D',
-                    };
+                case "60" or "60F" or "60M" or "62" or "62F" or "62M":
+                    var balance = BalanceOf(value, tag[1] == '0' ? Summary.Opening : Summary.Closing);
+                    currency = balance is { Summary: Summary.Opening, Currency.Length: > 0 } ? balance.Currency : currency;
+                    yield return balance with { Account = account, Currency = currency };
                     break;
                 case "61":
                     line = LineOf(value) with { Account = account, Currency = currency };
@@ -62,22 +56,39 @@ internal static partial class SwiftStatement
         }
     }
 
+    // A malformed balance has no amount, and so checks nothing.
+    private static StatementLine BalanceOf(string value, Summary kind)
+    {
+        var parts = Balance().Match(value).Groups;
+        var date = parts["date"].Success && TryDate(parts["date"].Value, out var day) ? day : (DateOnly?)null;
+        return new StatementLine
+        {
+            Summary = kind,
+            Currency = parts["currency"].Value,
+            Date = date?.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture) ?? "",
+            Amount = date is null ? "" : parts["amount"].Value,
+            IsDebit = parts["mark"].Value == "D",
+        };
+    }
+
     private static StatementLine LineOf(string value)
     {
-        var match = Line().Match(value);
+        // Some programs break lines at a fixed width, even within the amount.
+        var match = Line().Match(value) is { Success: true } whole ? whole : Line().Match(string.Concat(value.Split('\n', 2)));
         if (!match.Success || !TryDate(match.Groups["value"].Value, out var valueDate))
         {
             throw new FormatException($"':61:{value.Split('\n')[0]}' is no line of an MT940 statement");
         }
 
-        // RC takes a credit back, and RD a debit.
+        // RC takes a credit back, and RD a debit. EC and ED are only expected.
         var reference = match.Groups["bank"].Value is { Length: > 0 } bank ? bank : match.Groups["own"].Value;
         return new StatementLine
         {
             Date = BookedOn(match.Groups["entry"].Value, valueDate).ToString("yyyy-MM-dd", CultureInfo.InvariantCulture),
             ValueDate = valueDate.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture),
             Amount = match.Groups["amount"].Value,
-            IsDebit = match.Groups["mark"].Value is "D" or "RC",
+            IsDebit = match.Groups["mark"].Value is "D" or "RC" or "ED",
+            LeftOut = match.Groups["mark"].Value[0] == 'E' ? "the bank only expects it" : "",
             Id = reference == "NONREF" ? "" : reference,
         };
     }
@@ -124,7 +135,7 @@ internal static partial class SwiftStatement
     {
         var tag = "";
         var value = new StringBuilder();
-        while (file.ReadLine() is { } text)
+        foreach (var text in TextLines(file))
         {
             var field = Tag().Match(text);
             if (field.Success || text is ['-', ..])
@@ -134,7 +145,9 @@ internal static partial class SwiftStatement
                     yield return (tag, value.ToString());
                 }
 
-                tag = field.Groups[1].Value;
+                // A text that is broken within a time such as 16:25:37 names no account.
+                var isTime = tag == "86" && text is [':', '2', '5', ':', _, _] or [':', '2', '5', ':', _, _, ' ' or '?', ..];
+                tag = isTime ? "" : field.Groups[1].Value;
                 value.Clear().Append(field.Groups[2].Value);
             }
             else if (tag.Length > 0)
@@ -149,11 +162,29 @@ internal static partial class SwiftStatement
         }
     }
 
-    [GeneratedRegex("^:([0-9]{2}[A-Z]?):(.*)$")]
+    // Files of German home banking have @@ in place of line breaks.
+    private static IEnumerable<string> TextLines(TextReader file)
+    {
+        while (file.ReadLine() is { } text)
+        {
+            foreach (var part in text.Contains("@@:", StringComparison.Ordinal) ? text.Split("@@") : [text])
+            {
+                yield return part;
+            }
+        }
+    }
+
+    // An indented line that could be the rest of a time of day, such as " :15:30", goes on with the text.
+    [GeneratedRegex(@"^(?:[ \t]+(?=:(?:25|[68]\d)))?:([0-9]{2}[A-Z]?):(.*)$")]
     private static partial Regex Tag();
 
+    [GeneratedRegex(@"^ *(?<mark>.) ?(?<date>.{6}) ?(?<currency>[A-Za-z]{3})? *(?<amount>-?[\d,.]*)")]
+    private static partial Regex Balance();
+
+    // Banks leave the day of booking blank or give it a year, write a decimal point or no mark, and shorten or omit the type's code.
     [GeneratedRegex(
-        @"^(?<value>\d{6})(?<entry>\d{4})?(?<mark>RC|RD|C|D)[A-Z]?(?<amount>\d+,\d*)[A-Z][A-Z0-9]{3}"
+        @"^ *(?<value>\d{6})(?:(?:\d\d)?(?<entry>\d{4}))? *(?<mark>[RE]?[CD])(?:[A-Z]{3}|[A-Z])? *"
+        + @"(?<amount>\d+[,.]\d*|[,.]\d+|\d+(?=[A-Z]))(?![\d,.]|\n\d+[NFS]) *(?:[A-Z][A-Z0-9 ]{0,3})?"
         + @"(?<own>[^\n/]*(?:/(?!/)[^\n/]*)*)(?://(?<bank>[^\n]*))?")]
     private static partial Regex Line();
 

@@ -10,7 +10,7 @@ internal sealed class Importer(ImportMap map, IImportTarget target, ImportTally 
     private readonly List<OpenAccount> _toOpen = [];
     private readonly List<MappedRow> _batch = new(batchSize);
     private readonly List<MappedRow> _withdrawn = [];
-    private readonly BalanceCheck _balances = new();
+    private readonly BalanceCheck _balances = new(isStrict: !map.AllowsGaps);
     private long _lastLine;
 
     /// <summary>Imports a file to its end.</summary>

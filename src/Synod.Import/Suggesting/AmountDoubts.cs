@@ -38,6 +38,15 @@ internal sealed class AmountDoubts(StatementColumns columns, AmountSource source
         }
 
         var (received, left) = KnownOf(Direction);
+
+        // Cards mark only their credits, and some accounts only their debits.
+        if (Direction is not null && IsLoneMark(Direction) && Direction.Filled < columns.Table.Lines)
+        {
+            var isCredit = received.Any(Direction.Words!.Contains);
+            received = isCredit ? received : [.. received, ""];
+            left = isCredit ? [.. left, ""] : left;
+        }
+
         return written with { Column = Column.Name, Direction = Direction is null ? null : new(Direction.Name, received, left) };
     }
 
@@ -76,11 +85,13 @@ internal sealed class AmountDoubts(StatementColumns columns, AmountSource source
     }
 
     // A lone letter or dash may be anything, unless the name of the column spells it: D in "D/K".
-    private static bool SaysDirection(ColumnStudy column) => HasBothWays(column)
+    private static bool SaysDirection(ColumnStudy column) => HasBothWays(column) || (!column.Says.IsKnown && IsLoneMark(column))
         || (column.Says.Is(ColumnRole.Direction) && column.Words!.All(word => word.Length > 1))
         || (!column.Says.IsKnown && column.Words!.All(word => word.Length > 2))
         || (DirectionWords.Of(column.Says.Words).In.Count > 0 && column.Filled > 0)
         || (column.Says.Words is ["sign"] or ["direction"]);
+
+    private static bool IsLoneMark(ColumnStudy column) => column.Words!.ToArray() is ["CR" or "Cr" or "DR" or "Dr"];
 
     private static bool IsMostlyNegative(ColumnStudy column) => column.Negative * 2 > column.NonZero;
 

@@ -17,6 +17,7 @@ internal sealed class ColumnStudy
     private readonly bool _isNamedAsDate;
     private (long First, long Last, bool Follow) _count = (0, 0, true);
     private long _codes;
+    private long _pending;
 
     /// <summary>A study of no values yet.</summary>
     /// <param name="index">The column's place.</param>
@@ -28,7 +29,8 @@ internal sealed class ColumnStudy
     {
         (Index, Name, Says) = (index, name, new ColumnName(name));
         _isNamedAsDate = Says.Is(ColumnRole.Date) || Says.Is(ColumnRole.ValueDate);
-        Dates = new DateStudy(_isNamedAsDate ? dates : [.. dates.Where(format => !DateStudy.IsDigits(format))]);
+        var isText = Says.IsWholly(ColumnRole.Id) || Says.IsWholly(ColumnRole.Reference) || Says.IsWholly(ColumnRole.Text);
+        Dates = new DateStudy(_isNamedAsDate ? dates : isText ? [] : [.. dates.Where(format => !DateStudy.IsDigits(format))]);
         IsUnique = Says.IsWholly(ColumnRole.Id);
     }
 
@@ -80,11 +82,14 @@ internal sealed class ColumnStudy
     /// <summary>The values, dashes among them, if there are few; else null.</summary>
     public IReadOnlyCollection<string>? Words => _words.Count <= MaxWords ? _words : null;
 
-    /// <summary>True if nearly all its values are dates.</summary>
-    public bool IsDate => Dates.Count > 0 && IsMost(Dates.Count) && (_isNamedAsDate || Dates.Count * 2 >= Filled);
+    /// <summary>True if nearly all its values are dates, or say that a line is pending.</summary>
+    public bool IsDate => Dates.Count > 0 && IsMost(Dates.Count + _pending) && (_isNamedAsDate || Dates.Count * 2 >= Filled);
 
     /// <summary>True if nearly all its values are numbers, perhaps with remarks.</summary>
     public bool IsNumber => Numbers > 0 && IsMost(Numbers + Remarked) && !IsDate;
+
+    /// <summary>True for numbers that are not named as rates, quantities or serial numbers.</summary>
+    public bool IsMoney => IsNumber && !Says.Is(ColumnRole.Measure) && (HasDecimals || !Says.Is(ColumnRole.Number));
 
     /// <summary>True if its numbers are long, or begin with a zero, and have neither marks nor signs.</summary>
     public bool IsCode => _codes > 0 && _codes * 2 >= Numbers && !HasDecimals && Negative == 0;
@@ -102,6 +107,7 @@ internal sealed class ColumnStudy
         if (!isDate && value.Length > 0 && _notDates.Count < MaxWords && Dates.IsPossible && !value.AsSpan().ContainsAnyInRange('0', '9'))
         {
             _notDates.Add(value);
+            _pending += _isNamedAsDate && StatusWords.IsNotBooked(value) ? 1 : 0;
         }
 
         return isDate;

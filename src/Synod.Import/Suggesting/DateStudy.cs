@@ -4,8 +4,6 @@ namespace Synod.Import;
 /// <param name="formats">The formats that it begins with.</param>
 internal sealed class DateStudy(IReadOnlyList<DateText> formats)
 {
-    private const int MaxLength = 40;
-
     // A column whose first values are no dates has none.
     private const int MaxMisfitsBeforeFirst = 20;
 
@@ -14,13 +12,16 @@ internal sealed class DateStudy(IReadOnlyList<DateText> formats)
         "yyyy-MM-dd", "yyyy/M/d", "yyyy.M.d", "yyyyMMdd", "d/M/yyyy", "M/d/yyyy", "d-M-yyyy", "M-d-yyyy", "d.M.yyyy", "d.M.yyyy.",
         "d MMM yyyy", "d-MMM-yyyy", "d/MMM/yyyy", "d MMMM yyyy", "MMM d, yyyy", "MMMM d, yyyy", "MMM d yyyy", "d-MMM-yy", "d MMM yy",
         "d/M/yy", "M/d/yy", "d-M-yy", "M-d-yy", "d.M.yy", "ddMMyyyy", "yyMMdd", "yyyy-M-d", "yyyy.M.d.", "yyyy. M. d.", "yyyy年M月d日",
+        "d. M. yyyy", "ddMMMyyyy", "ddMMMyy", "d MMM, yyyy", "yyyy-MMM-d", "MMM-d-yyyy", "ddd, d MMM yyyy", "ddd MMM d yyyy",
     ];
 
     private static readonly string[] Times =
     [
-        "", " H:mm:ss", " H:mm", " H:mm:ssK", " H:mm:ss.FFFFFFFK", ", H:mm", ", H:mm:ss", " h:mm:ss tt", " h:mm tt",
+        "", " H:mm:ss", " H:mm", " H:mm:ssK", " H:mm:ss.FFFFFFFK", ", H:mm", ", H:mm:ss", " h:mm:ss tt", " h:mm tt", " H:mmK",
+        " h:mm:ss ttK", " h:mm ttK", " H.mm.ss", " H.mm",
     ];
 
+    private readonly IReadOnlyList<DateText> _all = formats;
     private IReadOnlyList<DateText> _formats = formats;
     private int _misfits;
     private string _first = "";
@@ -41,12 +42,15 @@ internal sealed class DateStudy(IReadOnlyList<DateText> formats)
     };
 
     /// <summary>True for a format of bare digits.</summary>
-    public static bool IsDigits(DateText format) => format.Format is "yyyyMMdd" or "ddMMyyyy" or "yyMMdd" or DateText.Serial;
+    public static bool IsDigits(DateText format) =>
+        format.Format is "yyyyMMdd" or "yyyyMMddHHmmss" or "ddMMyyyy" or "yyMMdd" or DateText.Serial;
 
     /// <summary>All formats. Two-digit years are in the hundred years that end with next year.</summary>
     public static IReadOnlyList<DateText> FormatsOn(DateTimeOffset today) =>
     [
         .. Days.SelectMany(day => Times.Select(time => new DateText(day + time, today.Year - 98))),
+        new DateText("yyyyMMddHHmmss", today.Year - 98),
+        new DateText("yyyyMMddHHmmss.FFFzzz", today.Year - 98),
         new DateText(DateText.Serial, today.Year - 98),
     ];
 
@@ -55,9 +59,8 @@ internal sealed class DateStudy(IReadOnlyList<DateText> formats)
     {
         if (Count == 0 || value != _last)
         {
-            var isPossible = IsPossible && value.Length is >= 5 and <= MaxLength && value.AsSpan().ContainsAnyInRange('0', '9');
-            var formats = isPossible ? _formats.Where(f => f.TryParse(value, out _)).ToArray() : [];
-            formats = formats.Length == 0 && isPossible ? [.. _formats.Where(f => f.TryParseEndOfFebruary(value, out _))] : formats;
+            var isPossible = IsPossible && value.Length is >= 5 and <= WrittenDate.MaxLength && value.AsSpan().ContainsAnyInRange('0', '9');
+            var formats = isPossible ? FormatsOf(value) : [];
             if (formats.Length == 0)
             {
                 _misfits++;
@@ -94,5 +97,20 @@ internal sealed class DateStudy(IReadOnlyList<DateText> formats)
             : order == "dmy" ? day
             : order == "mdy" ? month
             : null;
+    }
+
+    private DateText[] FormatsOf(string value)
+    {
+        if (_formats.Where(f => f.TryParseExact(value, out _)).ToArray() is { Length: > 0 } exact)
+        {
+            return exact;
+        }
+
+        // A time may follow dates that had none.
+        var written = WrittenDate.Of(value);
+        var timed = Count == 0 ? [] : _all.Where(f => _formats.Any(day => day.Format == f.Day));
+        return _formats.Where(f => f.TryParse(written, out _)).ToArray() is { Length: > 0 } loose ? loose
+            : timed.Where(f => f.TryParse(written, out _)).ToArray() is { Length: > 0 } longer ? longer
+            : [.. _formats.Where(f => f.TryParseEndOfFebruary(value, out _))];
     }
 }

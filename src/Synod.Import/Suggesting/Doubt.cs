@@ -61,4 +61,9 @@ internal static class MapChanges
     /// <summary>An item of <c>ignore</c> for lines with one of some values in a column.</summary>
     public static JsonElement Condition(string column, IEnumerable<string> words) => JsonSerializer.SerializeToElement(
         new Dictionary<string, string[]> { [column] = [.. words] }, MapJson.Default.DictionaryStringStringArray);
+
+    /// <summary>An item of <c>ignore</c> for lines whose columns match regular expressions.</summary>
+    public static JsonElement Patterns(Dictionary<string, string> byColumn) => JsonSerializer.SerializeToElement(
+        byColumn.ToDictionary(column => column.Key, column => new Dictionary<string, string> { ["pattern"] = column.Value }),
+        MapJson.Default.DictionaryStringDictionaryStringString);
 }

@@ -12,16 +12,21 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
     private const int MaxTrials = 128;
 
     /// <summary>The mapping of the draft that the file bears out, with the questions that remain.</summary>
-    public async Task<Suggestion> ConcludeAsync(IReadOnlyList<Draft> drafts)
+    /// <param name="drafts">The drafts that the columns' names and values suggest.</param>
+    /// <param name="others">Drafts for the other columns of money, which are tried if the balances contradict all of the first.</param>
+    public async Task<Suggestion> ConcludeAsync(IReadOnlyList<Draft> drafts, IEnumerable<Draft> others)
     {
-        var tried = new List<TriedDraft>();
-        foreach (var draft in drafts)
+        var tried = await TryAsync(drafts);
+        if (tried.All(t => t.Evidence == MapTrial.Refuted))
         {
-            tried.Add(await TryAsync(draft with { Doubts = [.. draft.Doubts.Select(Answered).OrderBy(doubt => doubt.Asking)] }));
+            tried.AddRange((await TryAsync(others)).Where(t => t.Evidence > 0));
         }
 
         var best = tried.MaxBy(t => t.Evidence)!;
-        if (best.Evidence > 0 || tried.Count == 1)
+        tried.RemoveAll(t => best.Evidence > 0 && t.Evidence < best.Evidence);
+
+        // Between columns that the balances bear out equally, only a name decides.
+        if (tried.Count == 1 || (best.Evidence > 0 && new ColumnName(best.Draft.Amount).IsWholly(ColumnRole.Amount)))
         {
             return await ConcludeAsync(best);
         }
@@ -52,8 +57,23 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
         ? doubt with { Choices = [given] }
         : doubt with { Choices = [.. doubt.Choices.Take(doubt.Tried)] };
 
+    // Rows that state a balance show only once the amounts can be read.
+    private async Task<List<TriedDraft>> TryAsync(IEnumerable<Draft> drafts)
+    {
+        var all = new List<TriedDraft>();
+        foreach (var draft in drafts)
+        {
+            var tried = await TryAsync(draft);
+            Doubt[] doubts = [.. draft.Doubts, .. await trial.BalanceRowsAsync(Apply(draft, tried.Fitting[0]))];
+            all.Add(doubts.Length == draft.Doubts.Count ? tried : await TryAsync(draft with { Doubts = doubts }));
+        }
+
+        return all;
+    }
+
     private async Task<TriedDraft> TryAsync(Draft draft)
     {
+        draft = draft with { Doubts = [.. draft.Doubts.Select(Answered).OrderBy(doubt => doubt.Asking)] };
         List<Choice[]> all = [[]];
         var untried = new HashSet<Doubt>();
         foreach (var doubt in draft.Doubts)
@@ -103,8 +123,9 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
 
         var document = Apply(draft, chosen.Select((choice, i) => open.Contains(i) ? choice with { Apply = draft.Doubts[i].Open } : choice));
         var suggestion = new Suggestion(document, new Dictionary<string, string>(), questions);
-        return tried.Evidence == MapTrial.Refuted && document.Transaction.Balance is not null
-            ? suggestion.WithoutBalance("it does not follow from the amounts.")
+        return document.Transaction.Balance is null ? suggestion
+            : tried.Evidence == MapTrial.Refuted ? suggestion.WithoutBalance()
+            : await trial.HasGapsAsync(Apply(draft, chosen)) ? suggestion.WithGaps()
             : suggestion;
     }
 

@@ -58,7 +58,8 @@ internal static class JournalGuess
         var sides = new AmountGuess(columns).Sides();
         var direction = AmountDoubts.DirectionAmong(columns, mustBeKnown: true);
         var sources = columns.All
-            .Where(c => c.IsNumber && c != columns.Balance && !c.IsCode && (c.Negative > 0 || (direction is not null && c.HasDecimals)))
+            .Where(c => c.IsNumber && c != columns.Balance && !c.IsCode && !c.Says.Is(ColumnRole.Measure))
+            .Where(c => c.Negative > 0 || (direction is not null && c.HasDecimals))
             .OrderBy(c => c.Says.Is(ColumnRole.Tax)).ThenBy(c => c.Says.RankAs(ColumnRole.Amount))
             .Take(MaxTried).Select(c => new AmountSource(c)).ToArray();
         IEnumerable<(MapDocument2, double)> By(IReadOnlyList<string> by, double least) => (sides is null ? sources : [sides])

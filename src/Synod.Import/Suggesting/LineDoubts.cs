@@ -11,6 +11,8 @@ internal sealed class LineDoubts(StatementColumns columns, string account)
     // The values that mean "yes" in a column with a name such as "Pending" or "Declined".
     private static readonly Phrases Yes = new("true, yes, y, x, 1, ja, oui, sí, si, да, 是");
 
+    private static readonly Phrases Wallet = new("guthaben, pay pal guthaben, 零钱");
+
     private StudiedTable Table => columns.Table;
 
     /// <summary>The doubts.</summary>
@@ -18,7 +20,7 @@ internal sealed class LineDoubts(StatementColumns columns, string account)
     public IEnumerable<Doubt> All(AmountSource source) =>
     [
         .. columns.Statuses.SelectMany(OfStatus), .. columns.All.Except(columns.Statuses).SelectMany(OfOtherColumn), .. OfAccounts(),
-        .. OfOpening(source), .. OfBalance(source), .. OfOrder(),
+        .. columns.Named(ColumnRole.Funding).Take(1).SelectMany(OfFunding), .. OfOpening(source), .. OfBalance(source), .. OfOrder(),
     ];
 
     // Other columns than the status may mark lines that did not happen. "Memo" among values such as "Credit" surely does. "Draft" among
@@ -42,15 +44,35 @@ internal sealed class LineDoubts(StatementColumns columns, string account)
             Ignore(Word(MapVersion2.Open))));
     }
 
+    // A wallet also lists payments from a card, which leave its balance alone. As a status, the column refuses next month's new card.
+    private static IEnumerable<Doubt> OfFunding(ColumnStudy column)
+    {
+        var words = column.Words?.Where(word => !WrittenNumber.IsEmpty(word)).ToArray() ?? [];
+        var own = words.Where(word => SummaryWords.MentionsBalance(word) || Wallet.Has(Phrases.WordsOf(word))).ToArray();
+
+        // A shop's "Payment method" is its customers' and has many cards, so the name alone counts only if it speaks of funding.
+        if (words.Length == 0 || (own.Length == 0 && !column.Says.Words.Contains("funding")))
+        {
+            return [];
+        }
+
+        return words.Except(own).Take(MaxAskedWords).Select(word => new Doubt(
+            Asking.UnlessProved,
+            $"Did the lines whose '{column.Name}' is '{word}' change this account?",
+            [new(AnswerOption.NotBooked, word, Status(column, [], [word])), new(AnswerOption.Booked, word, Status(column, [word], []))],
+            Status(column, [MapVersion2.Open], []))).Append(Doubt.Silent([Status(column, own, [])]));
+    }
+
     private static MapChange Status(ColumnStudy column, string[] booked, string[] notBooked) => document => document with
     {
         Status =
         [
-            .. document.Status!.Select(status => status.Column != column.Name ? status : status with
-            {
-                Booked = booked.Length == 0 ? status.Booked : [.. status.Booked ?? [], .. booked],
-                NotBooked = notBooked.Length == 0 ? status.NotBooked : [.. status.NotBooked ?? [], .. notBooked],
-            }),
+            .. (document.Status ?? []).Append(new(column.Name)).DistinctBy(status => status.Column)
+                .Select(status => status.Column != column.Name ? status : status with
+                {
+                    Booked = booked.Length == 0 ? status.Booked : [.. status.Booked ?? [], .. booked],
+                    NotBooked = notBooked.Length == 0 ? status.NotBooked : [.. status.NotBooked ?? [], .. notBooked],
+                }),
         ],
     };
 

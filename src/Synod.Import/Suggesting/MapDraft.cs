@@ -30,6 +30,16 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
     /// <exception cref="FormatException">No column can be the amount.</exception>
     public IReadOnlyList<Draft> Statements() => [.. new AmountGuess(columns).Find(answers.Of(AnswerOption.Amount)).Select(Statement)];
 
+    /// <summary>Drafts for all columns of money, if the file has balances and no person has named the amount.</summary>
+    public IEnumerable<Draft> OtherStatements()
+    {
+        var isProvable = (columns.Balance is not null || columns.Table.HasSum) && answers.Of(AnswerOption.Amount) is null;
+        foreach (var source in isProvable && !columns.IsOfStatementFormat ? new AmountGuess(columns).Any() : [])
+        {
+            yield return Statement(source);
+        }
+    }
+
     /// <summary>The mapping of a journal.</summary>
     /// <param name="source">The amount. Of two columns the second is the debit.</param>
     /// <param name="direction">The column that says debit or credit; null for none.</param>
@@ -128,7 +138,13 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
         string All(string name) => perCurrency.Length == 0 ? name : name + ":*";
         document = document with
         {
-            File = file with { Order = first > last ? FileDocument.NewestFirst : FileDocument.OldestFirst },
+            File = file with
+            {
+                Order = first > last ? FileDocument.NewestFirst : FileDocument.OldestFirst,
+
+                // Without decimals, the extra cell may come from a decimal comma that is not in quotes.
+                JoinExtraCells = columns.Table.HasExtraCells && source.Columns.Any(c => c.HasDecimals),
+            },
             Transaction = document.Transaction with { Account = _account + perCurrency, Balance = columns.Balance?.Name },
             Status = columns.Statuses.Count == 0 ? null : [.. columns.Statuses.Select(c => new StatusDocument(c.Name))],
             Accounts =
@@ -138,7 +154,8 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
             ],
             Rules = [new RuleDocument2(null, Income + perCurrency, Expenses + perCurrency)],
         };
-        return new Draft(source.Column.Name, document, [.. amounts.All(Fees + perCurrency), .. lines.All(source)]);
+        var extras = new ExtraDoubts(columns, source, answers).All(Income + perCurrency, Expenses + perCurrency);
+        return new Draft(source.Column.Name, document, [.. amounts.All(Fees + perCurrency), .. lines.All(source), .. extras]);
     }
 
     // The parts that statements and journals have in common.
@@ -156,8 +173,12 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
 
         // Totals and remarks stand in rows without a date.
         ignored.AddRange(date.NotDates.Count > 0 ? [Condition(date.Name, date.NotDates)] : []);
+
+        // A column of another name that has a few dates among its texts must not refuse the other lines.
+        var dates = columns.All.Where(
+            c => c.IsDate && (c == date || c.Dates.Count >= c.Filled || c.Says.Is(ColumnRole.Date) || c.Says.Is(ColumnRole.ValueDate)));
         return new MapDocument2(
-            2, file, assets, currency?.Name, columns.All.Where(c => c.IsDate).ToDictionary(c => c.Name, DateOf),
+            2, file, assets, currency?.Name, dates.ToDictionary(c => c.Name, DateOf),
             new TransactionDocument2(
                 $"{_account}:{{{id?.Name ?? LineId.Digest}}}", _account, amount,
                 Texts: [.. StatementColumns.TextsAmong(described).Select(c => c.Name).Distinct()],

@@ -1,17 +1,61 @@
-using System.Numerics;
-
 namespace Synod.Import;
 
 /// <summary>Tries a mapping on the first rows of its table.</summary>
 internal sealed class MapTrial(StatementColumns columns, CancellationToken cancellationToken)
 {
-    /// <summary>The result of <see cref="EvidenceAsync"/> if a balance does not fit.</summary>
+    /// <summary>The result of <see cref="EvidenceAsync"/> if most balances do not fit.</summary>
     public const int Refuted = -1;
+
+    private const int Patience = 20;
 
     private StudiedTable Table => columns.Table;
 
-    /// <summary>Maps the rows. A currency or an order of dates that is still open is assumed.</summary>
-    public async IAsyncEnumerable<MappedRow> ReadAsync(MapDocument2 document)
+    /// <summary>Maps the rows.</summary>
+    public IAsyncEnumerable<MappedRow> ReadAsync(MapDocument2 document) => ReadAsync(document, Table.Sample);
+
+    /// <summary>The doubts about lines that may state a balance. Lines of camt and MT940 never do.</summary>
+    public async Task<IEnumerable<Doubt>> BalanceRowsAsync(MapDocument2 document) => document.File!.Format is "camt.053" or "mt940"
+        ? []
+        : BalanceRows.Among(
+            await ReadAsync(document, [.. Table.Sample.Append(Table.Last).OfType<TableRow>().Distinct()]).ToArrayAsync(cancellationToken),
+            [.. Table.Columns.Where(column => document.Transaction.Texts!.Contains(column.Name))]);
+
+    /// <summary>
+    /// How well the file's balances bear out a mapping: 0 if there are none, or <see cref="Refuted"/>. A few gaps only lower it, since the
+    /// file may lack lines.
+    /// </summary>
+    public async Task<int> EvidenceAsync(MapDocument2 document)
+    {
+        var (fits, misfits) = await CheckAsync(document, withTitles: Table.IsSampleAll);
+        return misfits > fits ? Refuted : (int)((3 * fits) - (2 * misfits));
+    }
+
+    /// <summary>True if a balance among the rows does not follow from the amounts.</summary>
+    public async Task<bool> HasGapsAsync(MapDocument2 document) => (await CheckAsync(document, withTitles: false)).Misfits > 0;
+
+    private async Task<(long Fits, long Misfits)> CheckAsync(MapDocument2 document, bool withTitles)
+    {
+        if (document.Transaction.Balance is null && !Table.HasSum)
+        {
+            return (0, 0);
+        }
+
+        await using var file = Open(document, Table.Sample);
+        var check = await file.CheckAsync(withTitles ? Table.Titles : [], Patience);
+        return (check.Fits, check.Misfits);
+    }
+
+    private async IAsyncEnumerable<MappedRow> ReadAsync(MapDocument2 document, IReadOnlyList<TableRow> rows)
+    {
+        await using var file = Open(document, rows);
+        while (await file.ReadAsync() is { } row)
+        {
+            yield return row;
+        }
+    }
+
+    // A currency or an order of dates that is still open is assumed.
+    private MappedFile Open(MapDocument2 document, IReadOnlyList<TableRow> rows)
     {
         cancellationToken.ThrowIfCancellationRequested();
         var isOpen = document.Assets[0] == MapVersion2.Open;
@@ -21,44 +65,8 @@ internal sealed class MapTrial(StatementColumns columns, CancellationToken cance
             Currency = isOpen ? null : document.Currency,
             Dates = document.Dates!.ToDictionary(d => d.Key, d => d.Value.Format == MapVersion2.Open ? FormatOf(d.Key) : d.Value),
         };
-        await using var file = MappedFile.Of(MapVersion2.Read(known), Table.Header, Table.Sample);
-        while (await file.ReadAsync() is { } row)
-        {
-            yield return row;
-        }
+        return MappedFile.Of(MapVersion2.Read(known), Table.Header, rows);
     }
-
-    /// <summary>How many balances of the file follow from the amounts; <see cref="Refuted"/> if one does not.</summary>
-    public async Task<int> EvidenceAsync(MapDocument2 document)
-    {
-        var hasSum = Table.IsSampleAll && Table.Summaries.ContainsKey(Summary.Opening) && Table.Summaries.ContainsKey(Summary.Closing);
-        if (document.Transaction.Balance is null && !hasSum)
-        {
-            return 0;
-        }
-
-        var (check, sum, asset) = (new BalanceCheck(), BigInteger.Zero, default(Asset?));
-        try
-        {
-            await foreach (var row in ReadAsync(document))
-            {
-                check.Take(row);
-                (sum, asset) = row.Transaction is null ? (sum, asset) : (sum + row.Change, row.Asset);
-            }
-        }
-        catch (BalanceException)
-        {
-            return Refuted;
-        }
-
-        var numbers = new NumberText(document.Transaction.Amount.Decimal?[0], 0);
-        var isSumRight = hasSum && asset is { } of && Stated(Summary.Closing, numbers, of) - Stated(Summary.Opening, numbers, of) == sum;
-        return (int)check.Compared + (isSumRight ? 1 : 0);
-    }
-
-    private BigInteger? Stated(Summary kind, NumberText numbers, Asset asset) =>
-        Table.Summaries[kind].Fields.Where(cell => WrittenNumber.OfMoney(cell) is { DecimalMark: not null }).ToArray() is [var text]
-        && numbers.TryRead(text, asset, out var balance, out _) ? balance : null;
 
     // The stand-in currency must match a symbol such as $ beside the numbers, or they could not be parsed.
     private string StandIn() => Table.Columns.SelectMany(c => c.Currencies).Select(Currencies.AnyOf).FirstOrDefault()?.Value

@@ -18,7 +18,7 @@ internal sealed class StatementColumns
         Date = Named(ColumnRole.Date).Where(c => c.IsDate).OrderBy(IsValueDate).FirstOrDefault()
             ?? All.FirstOrDefault(c => c.IsDate)
             ?? throw Lacks("date", "");
-        Balance = Named(ColumnRole.Balance).FirstOrDefault(c => c.IsNumber);
+        Balance = Named(ColumnRole.Balance).FirstOrDefault(c => c.IsNumber && c.Says.IsBalanceAfter);
         Statuses = [.. All.Where(IsStatus)];
     }
 
@@ -91,9 +91,11 @@ internal sealed class StatementColumns
         }
 
         var words = column.Words?.Where(word => !WrittenNumber.IsEmpty(word)).ToArray();
+        var isCode = column.Says.Words is ["code"];
         return column.Says.Is(ColumnRole.Currency)
             ? words?.All(word => word.Length <= LongestCurrency) != false
-            : words is not null && !column.Says.Is(ColumnRole.Text) && words.Any(word => Currencies.AssetOf(word) is not null)
+            : words is not null && !column.Says.Is(ColumnRole.Text) && (!column.Says.IsWholly(ColumnRole.Number) || isCode)
+                && words.Any(word => Currencies.AssetOf(word) is not null)
                 && words.All(word =>
                     Currencies.AssetOf(word) is not null || (word.Length is >= 3 and <= 5 && word.All(char.IsAsciiLetterUpper)))
                 && words.Count(word => Currencies.AssetOf(word) is not null) * 2 >= words.Length;

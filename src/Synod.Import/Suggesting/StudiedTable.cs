@@ -7,6 +7,7 @@ internal sealed class StudiedTable
 
     private readonly ColumnStudy[] _columns;
     private readonly List<TableRow> _sample = [];
+    private readonly List<TableRow> _titles = [];
     private readonly Dictionary<Summary, TableRow> _summaries = [];
 
     private StudiedTable(TableGuess guess, IReadOnlyList<DateText> dates)
@@ -22,6 +23,19 @@ internal sealed class StudiedTable
 
     /// <summary>Its first rows.</summary>
     public IReadOnlyList<TableRow> Sample => _sample;
+
+    /// <summary>The rows above its header.</summary>
+    public IReadOnlyList<TableRow> Titles => _titles;
+
+    /// <summary>Its last line; null if it has none.</summary>
+    public TableRow? Last { get; private set; }
+
+    /// <summary>True if the sample's lines have to lead from an opening to a closing balance.</summary>
+    public bool HasSum => IsSampleAll && _summaries.ContainsKey(Summary.Opening) && _summaries.ContainsKey(Summary.Closing);
+
+    /// <summary>True if the last column is a text that goes on beyond the header in most rows. In a few rows, that is damage.</summary>
+    public bool HasExtraCells => _columns[^1] is { IsNumber: false, IsDate: false, HasDecimals: false }
+        && _sample.Count(row => row.Fields.Skip(Header.Count).Any(cell => cell.Length > 0)) * 2 > _sample.Count;
 
     /// <summary>True if the sample has all its rows.</summary>
     public bool IsSampleAll { get; private set; } = true;
@@ -53,7 +67,11 @@ internal sealed class StudiedTable
                 table._summaries[summary] = row;
             }
 
-            if (!isAbove)
+            if (isAbove)
+            {
+                table._titles.Add(row);
+            }
+            else
             {
                 table.Take(row, summary != Summary.None, ids);
             }
@@ -65,6 +83,10 @@ internal sealed class StudiedTable
     /// <summary>True if a column is filled in nearly all lines.</summary>
     public bool IsFull(ColumnStudy column) =>
         column.Filled > 0 && (column.Filled * 10 >= Lines * 9 || (Lines > 2 && Lines - column.Filled == 1));
+
+    /// <summary>The columns without those whose numbers repeat an earlier one's.</summary>
+    public IEnumerable<ColumnStudy> Different(ColumnStudy[] all) => all.Where((column, i) => !all.Take(i).Any(
+        earlier => earlier.NonZero == column.NonZero && Sample.All(row => earlier.NumberIn(row) == column.NumberIn(row))));
 
     private void Take(TableRow row, bool isSummary, LineIds ids)
     {
@@ -95,7 +117,7 @@ internal sealed class StudiedTable
         // A dated opening balance counts as a line, since it may have the only amount in its column.
         if (row.LeftOut.Length == 0 && (!isSummary || (isDated && SummaryWords.Of(fields) == Summary.Opening)))
         {
-            Lines++;
+            (Lines, Last) = (Lines + 1, row);
             for (var i = 0; i < width; i++)
             {
                 _columns[i].Take(fields[i], ids);

@@ -29,8 +29,13 @@ internal static class Suggester
         var draft = new MapDraft(answers, columns, new FileDocument(format, encoding, Columns: guess.HasHeader ? null : guess.Header));
         var trial = new MapTrial(columns, file.Cancel);
         var suggestion = await JournalGuess.FindAsync(draft, columns, trial)
-            ?? await new Inquiry(answers, trial).ConcludeAsync(draft.Statements());
+            ?? await new Inquiry(answers, trial).ConcludeAsync(draft.Statements(), draft.OtherStatements());
         suggestion = draft.Finish(suggestion);
+        foreach (var category in suggestion.Document.Journal is null ? answers.AllOf(AnswerOption.Category) : [])
+        {
+            suggestion = suggestion with { Document = Category.Parse(category).AddTo(suggestion.Document, columns) };
+        }
+
         suggestion = isSure ? suggestion : suggestion.With(
             "file", $"Old encodings look alike: see that the letters are right, or name another than {encoding} with --encoding.");
         return answers.Unused.ToArray() is { Length: > 0 } unused

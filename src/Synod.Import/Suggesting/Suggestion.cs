@@ -12,7 +12,9 @@ internal sealed record AnswerOption(string Name, string Value, string Descriptio
     public static readonly AnswerOption Account =
         new("account", "NAME", $"the account whose statement the file is. Default: {DefaultAccount}");
 
-    public static readonly AnswerOption Asset = new("asset", "CODE/SCALE", "what the amounts count, if the file does not say it");
+    public static readonly AnswerOption Asset =
+        new("asset", "CODE[/SCALE]", "what the amounts count, such as EUR or BTC/8, if the file does not say it");
+
     public static readonly AnswerOption Dates = new("dates", "dmy|mdy", "whether days or months stand first, if the file does not say it");
     public static readonly AnswerOption Encoding = new("encoding", "NAME", "the file's encoding, if the one that was found is wrong");
     public static readonly AnswerOption Amount = new("amount", "COLUMN", "the column of the amounts");
@@ -25,15 +27,24 @@ internal sealed record AnswerOption(string Name, string Value, string Descriptio
     public static readonly AnswerOption Accounts =
         new("accounts", "COLUMN", "the column that says which own account a line is of, or none");
 
+    public static readonly AnswerOption Deduct = new("deduct", "COLUMN", "a column of money that left beside the amount", Repeats: true);
+    public static readonly AnswerOption Add = new("add", "COLUMN", "a column of money that came in beside the amount", Repeats: true);
+    public static readonly AnswerOption Unrelated =
+        new("unrelated", "COLUMN", "a column that moves no money, or is in the amount already", Repeats: true);
+
+    public static readonly AnswerOption Category =
+        new("category", "TEXT=ACCOUNT", "a text and the account for lines that contain it, such as rent=costs:rent", Repeats: true);
+
     /// <summary>All options.</summary>
     public static readonly IReadOnlyList<AnswerOption> All =
-        [Account, Asset, Dates, Encoding, Amount, Positive, In, Out, Fee, Booked, NotBooked, Accounts];
+        [Account, Asset, Dates, Encoding, Amount, Positive, In, Out, Fee, Booked, NotBooked, Accounts, Deduct, Add, Unrelated, Category];
 
     /// <summary>Returns a value if the option accepts it.</summary>
     /// <exception cref="FormatException">The option does not accept the value.</exception>
     public string Check(string text) =>
         this == Account ? AccountId.Parse(text).Value
-        : this == Asset ? Ledger.Asset.Parse(text).Value
+        : this == Asset ? (Currencies.AssetOf(text.Trim()) ?? Ledger.Asset.Parse(text)).Value
+        : this == Category && Import.Category.Parse(text) is var category ? $"{category.Text}={category.Account}"
         : this == Encoding && TextEncodings.Of(text) is null ? throw new FormatException("An encoding is utf-8, windows-1252, big5, …")
         : Value.Split('|') is [var one, var other] && text != one && text != other
             ? throw new FormatException(this == Dates ? "Dates are dmy or mdy." : $"This is {one} or {other}.")
@@ -59,6 +70,10 @@ internal sealed class SuggestAnswers(IReadOnlyList<(AnswerOption Option, string 
     /// <summary>The value of an option; null if it is not given.</summary>
     public string? Of(AnswerOption option) =>
         given.FirstOrDefault(answer => answer.Option == option).Value is { } value && Has(option, value) ? value : null;
+
+    /// <summary>All values of an option, in their order.</summary>
+    public IReadOnlyList<string> AllOf(AnswerOption option) =>
+        [.. given.Where(answer => answer.Option == option && Has(option, answer.Value)).Select(answer => answer.Value)];
 
     /// <summary>True if an option is given with a value, in whatever letter case.</summary>
     public bool Has(AnswerOption option, string value)
@@ -91,8 +106,13 @@ internal sealed record Suggestion(
     public Suggestion With(string field, string remark) =>
         this with { Remarks = new Dictionary<string, string>(Remarks) { [field] = remark } };
 
-    /// <summary>A copy without the check of balances, which the file fails.</summary>
-    public Suggestion WithoutBalance(string why) =>
+    /// <summary>A copy in which a balance that does not fit is a warning.</summary>
+    public Suggestion WithGaps() =>
+        (this with { Document = Document with { Transaction = Document.Transaction with { AllowGaps = true } } })
+        .With("transaction.allowGaps", "The file's balances have gaps. Without this field, a gap ends the import.");
+
+    /// <summary>A copy without the column of balances, which most lines do not fit.</summary>
+    public Suggestion WithoutBalance() =>
         (this with { Document = Document with { Transaction = Document.Transaction with { Balance = null } } })
-        .With("transaction.account", $"The column '{Document.Transaction.Balance}' is not checked: {why}");
+        .With("transaction.account", $"The column '{Document.Transaction.Balance}' does not follow from the amounts.");
 }

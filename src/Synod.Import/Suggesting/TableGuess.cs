@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace Synod.Import;
 
 /// <summary>The location of the table in a file that has no mapping yet.</summary>
@@ -10,6 +12,8 @@ internal sealed record TableGuess(TableReading Reading, IReadOnlyList<string> He
     private const int MaxRows = 100;
     private const int MaxColumns = 1_000;
     private const int MaxName = 200;
+
+    private static readonly SearchValues<char> OfDates = SearchValues.Create("-/. 年[");
 
     /// <summary>Finds the table; null if there is none.</summary>
     /// <param name="readings">The ways to read the file.</param>
@@ -48,7 +52,7 @@ internal sealed record TableGuess(TableReading Reading, IReadOnlyList<string> He
             var names = Array.FindIndex(
                 rows, row => row.Fields.Count(IsName) > 1 && row.Fields.All(f => f.Length == 0 || IsName(f))
                     && rows.SkipWhile(r => r != row).Skip(1).FirstOrDefault(r => !r.IsBlank)?.Fields.Any(IsAmount) == true);
-            return names < 0 ? null : new TableGuess(reading, rows[names].Fields, names + 1, true);
+            return names < 0 ? OfBareDays(reading, rows) : new TableGuess(reading, rows[names].Fields, names + 1, true);
         }
 
         var width = rows[data].Fields.Length;
@@ -60,6 +64,18 @@ internal sealed record TableGuess(TableReading Reading, IReadOnlyList<string> He
         return header.Fields is { } found
             ? new TableGuess(reading, found, header.Index + 1, true)
             : new TableGuess(reading, [.. Enumerable.Range(1, width).Select(i => $"column {i}")], data, false);
+    }
+
+    // A table without a header, in which one column has a day such as 20260302 in every row. Its made-up name marks it as the date.
+    private static TableGuess? OfBareDays(TableReading reading, TableRow[] rows)
+    {
+        var (lines, format) = (rows.Where(row => !row.IsBlank).ToArray(), new DateText("yyyyMMdd", 2000));
+        var places = Enumerable.Range(0, lines.FirstOrDefault()?.Fields.Length ?? 0).ToArray();
+        var date = Array.FindIndex(places, i => lines.All(
+            row => format.TryParseExact(row.Fields.ElementAtOrDefault(i) ?? "", out var day) && day.Year is >= 1970 and < 2100));
+        return date < 0 || lines[0].Fields.Count(IsAmount) < 2
+            ? null
+            : new TableGuess(reading, [.. places.Select(i => i == date ? "date" : $"column {i + 1}")], 0, false);
     }
 
     private static bool IsKnownHeader(TableRow row)
@@ -74,7 +90,7 @@ internal sealed record TableGuess(TableReading Reading, IReadOnlyList<string> He
     private static bool IsDay(string value, IReadOnlyList<DateText> dates, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        return value.AsSpan().ContainsAny("-/. 年") && new DateStudy(dates).Take(value);
+        return value.AsSpan().ContainsAny(OfDates) && new DateStudy(dates).Take(value);
     }
 
     private static bool IsAmount(string value) => WrittenNumber.OfMoney(value) is not null;

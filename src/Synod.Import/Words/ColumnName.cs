@@ -31,6 +31,15 @@ internal enum ColumnRole
     /// <summary>Digits that are not money, such as the number of an order, a card or a row.</summary>
     Number,
 
+    /// <summary>A number that may have decimals and is not money, such as a rate or a quantity.</summary>
+    Measure,
+
+    /// <summary>Money that may or may not be in the amount, such as a refunded part or a tip.</summary>
+    Extra,
+
+    /// <summary>The means that paid a line of a wallet: its balance, or a card.</summary>
+    Funding,
+
     /// <summary>The other side, or the purpose.</summary>
     Text,
 
@@ -69,11 +78,11 @@ internal sealed class ColumnName
         [ColumnRole.Amount] = """
             gross, brutto, amount, betrag, umsatz, montant, importe, importo, bedrag, belopp, beløb, beløp, summa, määrä, kwota, částka
             castka, suma, összeg, valor, jumlah, nominal, transaction amount, сумма, tutar, value, paid, brut, bruto, lordo, monto
-            montante, objem, iznos, znesek, sumă, сума, ποσό, transactiebedrag, total, 金额, 金額, 发生额, 금액
+            buchungsbetrag, montante, objem, iznos, znesek, sumă, сума, ποσό, transactiebedrag, total, 金额, 金額, 发生额, 금액
             """,
         [ColumnRole.Charged] = """
             billing, billed, charged, settlement, settled, account currency, card currency, платежа, счета, счёта, карты, картки, рахунку
-            abrechnungsbetrag, abrechnungswährung, kontowährung, rachunku, účtu, 入账, 请求, 請求, 청구
+            abrechnungsbetrag, abrechnungswährung, kontowährung, rachunku, účtu, 入账, 记账, 请求, 請求, 청구
             """,
         [ColumnRole.Foreign] = """
             original*, orig, foreign, local amount, local currency, fx, fremdwährung*, ursprünglich*, origine, originale, oryginaln*
@@ -130,7 +139,23 @@ internal sealed class ColumnName
         [ColumnRole.Number] = """
             number, no, nr, num, id, code, order, invoice, cheque, check, card, account, iban, phone, zip, mcc, item, row, line, rate
             quantity, qty, points, nummer, konto, kurs, numéro, número, numero, numer, číslo, номер, код, курс, 单号, 編號, 编号, 序号, 番号
-            번호
+            번호, chq, chèque, scheck*, serial, sequence, volgnr, blz, sku
+            """,
+        [ColumnRole.Measure] = """
+            rate, rates, exchangerate, fxrate, kurs, wechselkurs, umrechnungskurs, devisenkurs, valutakurs, växelkurs, zinssatz, steuersatz
+            koers, wisselkoers, taux, cours, cambio, câmbio, cotação, tasso, kurz, kurssi, kursas, árfolyam, курс, ставка, percent*, pct
+            prozent*, quantity, qty, count, units, shares, anzahl, menge, stück*, aantal, antal, quantité, quantità, quantidade, ilość
+            počet, количество, points, miles, punkte, баллы, бонусы, unit price, per unit, latitude, longitude, uhrzeit, 汇率, 匯率, 利率, 数量
+            數量, レート, 환율, 수량
+            """,
+        [ColumnRole.Extra] = """
+            refund*, chargeback*, disputed, discount*, rebate*, tip, tips, gratuity, surcharge*, markup, withheld, withholding, adjustment*
+            deduction*, erstatt*, rückerstatt*, rabatt*, skonto, trinkgeld, rembours*, pourboire, reembols*, descuento*, desconto*, propina
+            rimbors*, korting, zwrot*, возврат*, скидка, 退款, 返金, 환불
+            """,
+        [ColumnRole.Funding] = """
+            funding source, funded by, payment source, source of funds, paid with, paid from, payment method, zahlungsquelle, 支付方式
+            付款方式
             """,
         [ColumnRole.Text] = """
             description, text, details, payee, name, merchant, counterparty, counter party, narrative, narration, particulars, remarks, shop
@@ -165,6 +190,12 @@ internal sealed class ColumnName
             """,
     }.ToDictionary(role => role.Key, role => new Phrases(role.Value));
 
+    // "Amount after fees" is no fee.
+    private static readonly Phrases AroundFees = new("""
+        after fee*, before fee*, net of, incl, including, inclusive, excl, excluding, with fee*, without fee*, less fee*, plus fee*
+        after commission, before commission, nach gebühr*, vor gebühr*, nach abzug, inkl, exkl, abzgl, ohne, après frais, hors frais
+        """);
+
     private readonly string _words;
     private readonly Dictionary<ColumnRole, int?> _ranks;
 
@@ -172,6 +203,14 @@ internal sealed class ColumnName
     {
         _words = Phrases.WordsOf(name);
         _ranks = Names.ToDictionary(role => role.Key, role => role.Value.RankOf(_words));
+        if (Is(ColumnRole.Fee) && AroundFees.LongestIn(_words) > 0 && !Is(ColumnRole.Tax))
+        {
+            _ranks[ColumnRole.Fee] = null;
+        }
+
+        // "Amount at daily rate" and "VAT 19%" are money, and "Fee %" is not.
+        var isShare = name.Contains('%', StringComparison.Ordinal) && !name.Any(char.IsDigit);
+        _ranks[ColumnRole.Measure] = Words.Contains("amount") ? null : isShare ? 0 : _ranks[ColumnRole.Measure];
     }
 
     /// <summary>The words of the name.</summary>
@@ -179,6 +218,10 @@ internal sealed class ColumnName
 
     /// <summary>True if the name has a word of any role.</summary>
     public bool IsKnown => _ranks.Values.Any(rank => rank is not null);
+
+    /// <summary>True if the name may mean the balance after a line, and not that before it, or one of points.</summary>
+    public bool IsBalanceAfter => Is(ColumnRole.Balance) && !Is(ColumnRole.Measure) && !Is(ColumnRole.Id)
+        && !Words.Any(word => word is "before" or "start" or "starting") && SummaryWords.Of([_words]) != Summary.Opening;
 
     /// <summary>True if the name may indicate this role.</summary>
     public bool Is(ColumnRole role) => _ranks[role] is not null;

@@ -58,8 +58,8 @@ internal sealed class Phrases
     /// <summary>The length of the longest phrase among the words; 0 for none.</summary>
     public int LongestIn(string words) => Has(words) ? words.Length : PartsOf(words).Max(i => _parts[i!.Value].Trim().Length as int?) ?? 0;
 
-    // Chinese, Japanese and Korean names are written without spaces between their words.
-    private static bool HasNoSpaces(char c) => c >= '\u3040';
+    /// <summary>True for Chinese, Japanese and Korean, whose names are written without spaces between their words.</summary>
+    public static bool HasNoSpaces(char c) => c >= '\u3040';
 
     private IEnumerable<int?> PartsOf(string words)
     {

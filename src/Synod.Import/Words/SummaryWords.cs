@@ -13,6 +13,7 @@ internal enum Summary
 internal static class SummaryWords
 {
     private const int Beginning = 4;
+    private const int MaxWords = 5;
 
     private static readonly (Summary Kind, Phrases Phrases)[] Kinds =
     [
@@ -20,12 +21,14 @@ internal static class SummaryWords
             opening balance, beginning balance, previous balance, balance brought forward, balance forward, anfangssaldo, alter kontostand
             alter saldo, saldovortrag, solde initial, ancien solde, solde précédent, saldo inicial, saldo anterior, saldo iniziale
             beginsaldo, ingående saldo, saldo początkowe, počáteční zůstatek, likutis pradžiai, sākuma atlikums, algsaldo, saldo awal
-            входящий остаток, 期初余额, 期初餘額, 前月繰越, 기초잔액
+            входящий остаток, 期初余额, 期初餘額, 前月繰越, 기초잔액, brought forward, balance b f
+            eröffnungssaldo, startsaldo, inngående saldo, alkusaldo, nyitó egyenleg, saldo contabile iniziale
             """)),
         (Summary.Closing, new("""
             closing balance, ending balance, balance carried forward, endsaldo, schlusssaldo, neuer kontostand, neuer saldo, tagessaldo
             solde final, nouveau solde, saldo final, saldo do dia, saldo finale, eindsaldo, utgående saldo, saldo końcowe, konečný zůstatek
             likutis pabaigai, beigu atlikums, lõppsaldo, saldo akhir, исходящий остаток, 期末余额, 期末餘額, 次月繰越, 기말잔액
+            carried forward, balance c f, end of day balance, slutsaldo, loppusaldo, záró egyenleg, saldo contabile finale
             """)),
         (Summary.Turnover, new("turnover, apyvarta, apgrozījums, käive, обороты")),
     ];
@@ -40,6 +43,11 @@ internal static class SummaryWords
         合計, 总计, 總計, 합계
         """);
 
+    private static readonly Phrases Balances = new("""
+        balance, bal, saldo*, s a l d o, kontostand, kontosaldo, übertrag, solde, zůstatek, zostatok, egyenleg, bakiye*, stanje, likutis
+        atlikums, jääk, остаток, залишок, υπόλοιπο, 余额, 餘額, 結餘, 残高, 繰越, 잔액
+        """);
+
     // Words that may come between the phrase and its date.
     private static readonly HashSet<string> Fillers = ["as", "of", "at", "on", "am", "per", "vom", "au", "al", "на"];
 
@@ -48,7 +56,7 @@ internal static class SummaryWords
     {
         foreach (var cell in cells)
         {
-            if (cell.AsSpan().TrimStart("*-= ") is { Length: >= Beginning } text && char.IsLetter(text[0])
+            if (cell.AsSpan().TrimStart("*-=|#>_.:~+([\"' ") is { Length: >= Beginning } text && char.IsLetter(text[0])
                 && Beginnings.Contains(text[..Beginning]))
             {
                 var words = string.Join(' ', Phrases.WordsOf(cell).Split(' ').Where(w => !Fillers.Contains(w) && !w.All(char.IsDigit)));
@@ -62,6 +70,14 @@ internal static class SummaryWords
         return Summary.None;
     }
 
-    /// <summary>True if a row mentions a total. That counts only in a row without a date, since a shop may have such a name.</summary>
-    public static bool IsTotal(string[] cells) => cells.Any(cell => cell.Length > 0 && Totals.LongestIn(Phrases.WordsOf(cell)) > 0);
+    /// <summary>
+    /// True if a row mentions a total or a balance. That counts only in a row without a date, since a shop may have such a name.
+    /// </summary>
+    public static bool IsTotal(string[] cells) =>
+        cells.Any(cell => cell.Length > 0 && (Totals.LongestIn(Phrases.WordsOf(cell)) > 0 || MentionsBalance(cell)));
+
+    /// <summary>True for a text of a few words, of which one means a balance. Three Asian characters count as a word.</summary>
+    public static bool MentionsBalance(string text) => Phrases.WordsOf(text) is var words && Balances.LongestIn(words) > 0
+        && words.Split(' ').Count(word => !Fillers.Contains(word) && !word.All(char.IsDigit)) + (words.Count(Phrases.HasNoSpaces) / 3)
+            <= MaxWords;
 }

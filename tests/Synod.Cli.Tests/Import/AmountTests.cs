@@ -10,6 +10,11 @@ public class AmountTests
     private const string Fees = "Date,Text,Amount,Fee\n2026-03-02,Abroad,-50.00,1.50\n2026-03-03,Kiosk,-4.00,0.00\n";
     private const string Unknown = "Date,Text,Amount,Type\n2026-03-02,Wages,90.00,Mapato\n2026-03-03,Kiosk,4.00,Matumizi\n";
     private const string TwoAmounts = "Date,Text,Amount,Total\n2026-03-02,Dinner,-40.00,-44.00\n2026-03-03,Lunch,-10.00,-11.00\n";
+    private const string Tip = "Date,Text,Amount,Zz\n2026-03-02,Dinner,-40.00,4.00\n2026-03-03,Bus,-2.00,\n";
+    private const string Settled = "Date,Gross Debit,Gross Credit,Net Debit,Net Credit\n2026-03-02,,9.00,,8.00\n2026-03-03,,,5.00,\n";
+    private const string Wallet =
+        "Date,To,Amount,Funding Source\n2026-03-02,Ana,-40.00,Visa\n2026-03-03,Bo,-2.00,My balance\n2026-03-04,Me,9.00,\n";
+
     private const string Unnamed = "Date,Text,Charges,Repaid\n2026-03-02,Garage,70.00,\n2026-03-09,Thank you,,50.00\n";
 
     [Theory]
@@ -86,6 +91,35 @@ public class AmountTests
     [InlineData(",Date,Name,Amount\nChecking,,,\n,2026-03-02,Tea,-4.00\nTotal for Checking,,,-4.00\n", "", "bank -400 in 1")]
     public async Task The_amount_is_the_one_column_that_can_be_it(string file, string answers, string outcome) =>
         Assert.Equal(outcome, await Downloads.OutcomeAsync(file, $"{Euro} {answers}"));
+
+    [Theory]
+    [InlineData("Date,Zz,Exchange rate,Total quantity\n2026-03-02,-4.00,1.08,2.5\n", "", "bank -400 in 1")]
+    [InlineData("Date,Amount,Fee %\n2026-03-02,-4.00,1.50\n", "", "bank -400 in 1")]
+    [InlineData("Date,Fee,Amount (after fees),Rate\n2026-03-02,0.50,-4.00,1.0\n", "--fee extra", "bank -450, fees 50 in 1")]
+    [InlineData("2026-03-02,Cheque,122,-76.00,\n2026-03-03,Wages,,,90.00\n", "", "bank 1400 in 2")]
+    [InlineData("Date,Sales,Rebates,Fees,Other,Total\n2026-03-02,9.00,-1.00,-2.00,0,6.00\n2026-03-03,0,0,0,-5.00,-5.00\n", "",
+        "bank 100 in 2")]
+    [InlineData("Date,Text,Amount,\n2026-03-02,Garage,70.00,\n2026-03-09,Thank you,50.00,CR\n", "", "bank -2000 in 2")]
+    [InlineData("Date,SKU,Amount\n2026-03-02,CUP,-4.00\n", "", "bank -400 in 1")]
+    [InlineData(Settled, "", "? amount Net Credit | amount Gross Credit")]
+    [InlineData(Settled, "--amount Net_Credit", "bank 300 in 2")]
+    [InlineData(Tip, "", "? unrelated Zz | deduct Zz | add Zz")]
+    [InlineData(Tip, "--unrelated Zz", "bank -4200 in 2")]
+    [InlineData(Tip, "--deduct Zz", "bank -4600 in 2")]
+    [InlineData(Tip, "--add zz", "bank -3800 in 2")]
+    [InlineData("Date,Amount,Tip,Balance\n2026-03-02,-2.00,,98.00\n2026-03-03,-40.00,-4.00,54.00\n", "", "bank -4600 in 2")]
+    [InlineData(Wallet, "", "? not-booked Visa | booked Visa")]
+    [InlineData(Wallet, "--not-booked Visa", "bank 700 in 2")]
+    public async Task Counts_are_no_money_and_other_columns_are_proved_or_asked(string file, string answers, string outcome) =>
+        Assert.Equal(outcome, await Downloads.OutcomeAsync(file, $"{Euro} {answers}"));
+
+    [Theory]
+    [InlineData("Date;Amount;Text\n2026-03-02;-4,00;Tea;green\n2026-03-03;-2,00;Bus;to;town\n", "bank -600 in 2")]
+    [InlineData("Date,Amount,Text\n2026-03-02,-4.00,Tea\n2026-03-03,-1,200.00,Rent\n", "bank -400 in 1, refused 3")]
+    [InlineData("2026-03-02;Tea;-4,00\n2026-03-03;Bus, tram;-2,00\n", "bank -600 in 2")]
+    [InlineData("20260302\tTea\t-4,00\n20260303\tBus\t-2,00\n", "bank -600 in 2")]
+    public async Task The_amount_is_found_under_a_short_header_or_none(string file, string outcome) =>
+        Assert.Equal(outcome, await Downloads.OutcomeAsync(file, Euro));
 
     [Fact]
     public async Task Numbers_of_orders_are_never_the_amount()

@@ -1,3 +1,4 @@
+using System.Text;
 using Synod.Ledger;
 
 namespace Synod.Import.Tests;
@@ -44,5 +45,26 @@ public class DateTextTests
         Assert.True(reader.TryParse(text, out var date));
         Assert.True(reader.TryFindMoment(date, prague, out var found));
         Assert.Equal(expected, found);
+    }
+
+    [Theory]
+    [InlineData("Oct 2, 2026 1:05:33 PM PDT|Nov 2, 2026 1:05:33 p.m. PST", "2026-11-02T21:05:33Z")]
+    [InlineData("02.03.2026 10:00:00 UTC|02.03.2026 23:00:00 GMT+9", "2026-03-02T14:00:00Z")]
+    [InlineData("2026-03-02 10:00:00 +0530", "2026-03-02T04:30:00Z")]
+    [InlineData("Mon, 02 Mar 2026 10:00 CET", "2026-03-02T09:00:00Z")]
+    [InlineData("20260302120000[0:GMT]|20260302120000.000[-5:EST]", "2026-03-02T17:00:00Z")]
+    [InlineData("2026-03-02 10:00 IST", "2026-03-02T10:00:00Z")]
+    [InlineData("Feb 12 2026  9:00AM|Mar  2 2026  1:05\u202FPM", "2026-03-02T13:05:00Z")]
+    [InlineData("2026-03-01|2026-03-02 10:00|2026-03-03|2026-03-03 11:00", "2026-03-03T11:00:00Z")]
+    [InlineData("Pending|Pending|Pending|2  Sept  2026", "2026-09-02T00:00:00Z")]
+    public async Task Dates_with_times_zones_and_more_spaces_are_found(string dates, string last)
+    {
+        var file = "Date;Amount\n" + string.Concat(dates.Split('|').Select(date => $"{date};-4.00\n"));
+
+        var rows = await Maps.ReadAsync(await Downloads.MapOfAsync(file, "--asset EUR"), Encoding.UTF8.GetBytes(file));
+
+        Assert.True(Timestamp.TryParse(last, out var expected));
+        Assert.Equal(expected, rows[^1].Transaction!.EffectiveAt);
+        Assert.All(rows, row => Assert.True(row.IsIgnored || row.Transaction is not null, row.Problem));
     }
 }

@@ -11,7 +11,8 @@ internal static class Downloads
     public static SuggestAnswers Answers(string typed) => new(
     [
         .. typed.Split(' ', StringSplitOptions.RemoveEmptyEntries).Chunk(2)
-            .Select(pair => (AnswerOption.All.Single(option => "--" + option.Name == pair[0]), pair[1].Replace('_', ' '))),
+            .Select(pair => (Option: AnswerOption.All.Single(option => "--" + option.Name == pair[0]), Value: pair[1].Replace('_', ' ')))
+            .Select(answer => (answer.Option, answer.Option.Check(answer.Value))),
     ]);
 
     public static async Task<Suggestion> SuggestAsync(byte[] content, string answers)
@@ -44,13 +45,21 @@ internal static class Downloads
     /// <summary>The balances without those of income and expenses, the number of transactions, and the lines that are refused.</summary>
     public static async Task<string> OutcomeAsync(ImportMap map, byte[] content)
     {
-        using var scratch = new ScratchFiles(Path.GetTempPath(), "", CancellationToken.None);
-        var file = new StatementFile(new MemoryStream(content), CancellationToken.None);
-        var (tally, target, _) = await Rehearsal.RunAsync(map, file, scratch, Ledger.LedgerCalendar.OfUtc, new ImportTally(), new DryRun());
+        var (tally, target, _) = await RunAsync(map, content);
         var balances = target.Balances
             .Where(b => map.Journal is not null || b.Account.Split(':')[0] is not ("income" or "expenses"))
             .Select(b => $"{b.Account} {b.Balance}");
         var refused = tally.Refused == 0 ? "" : $", refused {string.Join(' ', tally.Shown.Select(line => line.Line))}";
         return $"{string.Join(", ", balances)} in {tally.New}{refused}";
+    }
+
+    public static async Task<string?> WarningAsync(ImportMap map, string text) =>
+        (await RunAsync(map, Encoding.UTF8.GetBytes(text))).Warning;
+
+    private static async Task<Rehearsal> RunAsync(ImportMap map, byte[] content)
+    {
+        using var scratch = new ScratchFiles(Path.GetTempPath(), "", CancellationToken.None);
+        var file = new StatementFile(new MemoryStream(content), CancellationToken.None);
+        return await Rehearsal.RunAsync(map, file, scratch, Ledger.LedgerCalendar.OfUtc, new ImportTally(), new DryRun());
     }
 }

@@ -65,11 +65,12 @@ public partial class Scenario
     [ContractFact]
     public Task The_preview_of_a_file_follows_its_options_and_writes_nothing() => RunAsync(Feature.Imports, async bank =>
     {
-        const string File = "file=Date,Text,Amount,Fee,Way,State\n01/02/2026,Rent,70.00,1.00,Up,Fine\n01/03/2026,Tea,3.00,0.00,Down,Fine\n"
-            + "01/04/2026,Cake,4.00,0.00,Down,Nope\n";
+        const string File = "file=Date,Text,Amount,Fee,Way,State,Tip,Rebate,Discount\n01/02/2026,Rent,70.00,1.00,Up,Fine,2.00,3.00,4.00\n"
+            + "01/03/2026,Tea,3.00,0.00,Down,Fine,,,\n01/04/2026,Cake,4.00,0.00,Down,Nope,,,\n";
         var suggested = await PreviewAsync(
-            File, "account=my:bank", "accounts=none", "asset=USD/2", "dates=dmy", "encoding=utf-8", "amount=Amount", "positive=in", "in=Up",
-            "out=Down", "fee=extra", "booked=Fine", "not-booked=Nope").Is(200, "questions=[]");
+            File, "account=my:bank", "accounts=none", "asset=USD", "dates=dmy", "encoding=utf-8", "amount=Amount", "positive=in", "in=Up",
+            "out=Down", "fee=extra", "booked=Fine", "not-booked=Nope", "deduct=Tip", "add=Rebate", "unrelated=Discount",
+            "category=rent=rents").Is(200, "questions=[]", "transactions.0.transfers.*.credit=rents my:bank my:bank income");
 
         await PreviewAsync(File, "mapping=" + suggested["mapping"]).Is(200, "transactions=" + suggested["transactions"]);
         Assert.StartsWith("2026-02-01", suggested["transactions.0.effectiveAt"], StringComparison.Ordinal);

@@ -1,0 +1,119 @@
+using System.Numerics;
+
+namespace Synod.Import;
+
+/// <summary>The balance of a line does not follow from the line before it.</summary>
+internal sealed class BalanceException(string message) : FormatException(message);
+
+/// <summary>
+/// Checks a table's amounts against its column of balances, and against its rows of opening and closing balances. That reveals missing or
+/// misread lines.
+/// </summary>
+/// <param name="isStrict">True if a gap in the column of balances is an error.</param>
+internal sealed class BalanceCheck(bool isStrict)
+{
+    private readonly Dictionary<AccountId, (BigInteger Balance, long Line, BigInteger Since)> _last = [];
+    private readonly Gaps _gaps = new();
+    private BigInteger _missing;
+    private long _opposite;
+    private MappedRow? _first;
+    private MappedRow? _opening;
+    private (MappedRow Row, BigInteger? Sum)? _closing;
+
+    // Null after a refused line, or a line of a second account.
+    private BigInteger? _sum = BigInteger.Zero;
+
+    /// <summary>How many balances follow from the amounts.</summary>
+    public long Fits { get; private set; }
+
+    /// <summary>How many balances do not.</summary>
+    public long Misfits => _gaps.Count;
+
+    /// <summary>The places where the lines do not add up.</summary>
+    public IEnumerable<string> Warnings =>
+        Misfits > 0 && Fits == 0 && _opposite == Misfits
+            ? ["the balance falls when money comes in: that is right for a debt, as on a card, and otherwise in and out are swapped"]
+        : Misfits > 1 && _missing.IsZero ? _gaps.Warnings.Append("these amounts cancel out: the lines may only be out of order")
+        : _gaps.Warnings;
+
+    /// <summary>Checks a line against the one before it of the same account.</summary>
+    /// <exception cref="BalanceException">It does not fit, and the check is strict.</exception>
+    public void Take(MappedRow row)
+    {
+        if (row.Transaction is not null)
+        {
+            _sum = (_first ??= row).Account == row.Account ? _sum + row.Change : null;
+            Compare(row);
+        }
+        else if (row.IsIgnored)
+        {
+            _opening ??= row.Stated?.Kind == Summary.Opening ? row : null;
+            _closing = row.Stated?.Kind == Summary.Closing ? (row, _sum) : _closing;
+        }
+        else
+        {
+            // The amount of a refused line is unknown: start again from the next line's balance.
+            _last.Clear();
+            _sum = null;
+        }
+    }
+
+    /// <summary>Checks the sum of all lines against the opening and closing balances, unless a gap was found already.</summary>
+    public void End()
+    {
+        if (Misfits > 0 || _first is null || _opening is null || _closing is not var (closing, sumBefore) || _sum is not { } sum)
+        {
+            return;
+        }
+
+        // The last closing balance may be that of a day before the last lines.
+        var change = closing.Stated!.Balance - _opening.Stated!.Balance;
+        if (change == sum || (change == sumBefore && !change.IsZero))
+        {
+            Fits++;
+            return;
+        }
+
+        _opposite += change == -sum ? 1 : 0;
+        _gaps.AddSum($"between the balances in lines {_opening.Line.Number:N0} and {closing.Line.Number:N0}", sum, change, _first.Asset);
+    }
+
+    private void Compare(MappedRow row)
+    {
+        var (account, change) = (row.Account, row.Change);
+        var isFirst = !_last.TryGetValue(account, out var last);
+        if (row.Balance is not { } balance)
+        {
+            if (!isFirst)
+            {
+                _last[account] = last with { Since = last.Since + change };
+            }
+
+            return;
+        }
+
+        // Lines without a balance may or may not count: some banks give the balance once a day, others omit it on pending lines.
+        _last[account] = (balance, row.Line.Number, BigInteger.Zero);
+        var expected = last.Balance + last.Since + change;
+        if (isFirst || expected == balance || last.Balance + change == balance)
+        {
+            Fits += isFirst ? 0 : 1;
+            return;
+        }
+
+        _missing += balance - expected;
+        _opposite += last.Balance - last.Since - change == balance ? 1 : 0;
+        _gaps.Add(
+            balance - expected, row.Asset,
+            $"{(last.Line < row.Line.Number ? "before" : "after")} line {row.Line.Number:N0}: its balance is "
+            + $"{Gaps.Text(balance, row.Asset)}, and the lines lead to {Gaps.Text(expected, row.Asset)}");
+        if (isStrict)
+        {
+            string Text(BigInteger amount) => row.Asset.ToMajor(amount);
+            throw new BalanceException(
+                $"line {row.Line.Number:N0}: the balance does not fit. After line {last.Line:N0} it is {Text(last.Balance)}, this line "
+                + $"changes it by {Text(change)}, and gives it as {Text(balance)}. A line is missing or misread, or 'balance' does not "
+                + $"belong into the mapping. The difference is {Text(balance - expected)}; with \"allowGaps\": true it is only a warning");
+        }
+    }
+}

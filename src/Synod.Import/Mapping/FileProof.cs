@@ -1,0 +1,48 @@
+namespace Synod.Import;
+
+/// <summary>Checks a file against its own balances before it is imported. Only a file that has balances to check is read twice.</summary>
+internal static class FileProof
+{
+    // A table that has opening and closing balances begins with one of them.
+    private const int FirstRows = 5;
+
+    /// <summary>The places where the file's lines do not add up.</summary>
+    /// <param name="map">The mapping.</param>
+    /// <param name="file">The file.</param>
+    /// <param name="table">Its table.</param>
+    /// <param name="header">The names of the columns.</param>
+    /// <param name="above">How many rows stand before the first line.</param>
+    /// <param name="open">Opens the table by a mapping.</param>
+    public static async Task<IEnumerable<string>> WarningsAsync(
+        ImportMap map, StatementFile file, TableReading table, IReadOnlyList<string> header, int above, Func<ImportMap, MappedFile> open)
+    {
+        try
+        {
+            if (map.File.Format is not ("csv" or "xlsx"))
+            {
+                return StatementSums.WarningsOf(file.Lines(map.File));
+            }
+
+            if (map.Balance is null && TableColumns.Names(header).Except(map.Transfers.Columns).FirstOrDefault(IsBalance) is { } column)
+            {
+                map = map with { Balance = column, AllowsGaps = true };
+            }
+
+            var first = await table.Read().Take(above + FirstRows).ToArrayAsync(file.Cancel);
+            if (map.Journal is not null || (!map.AllowsGaps && first.All(row => SummaryWords.Of(row.Fields) == Summary.None)))
+            {
+                return [];
+            }
+
+            await using var lines = open(map);
+            return (await lines.CheckAsync(first.Take(above))).Warnings;
+        }
+        catch (FormatException)
+        {
+            // The import reports the fault when it gets there, after the lines before it.
+            return [];
+        }
+    }
+
+    private static bool IsBalance(string name) => new ColumnName(name).IsBalanceAfter;
+}

@@ -1,0 +1,101 @@
+using System.Numerics;
+using System.Text.RegularExpressions;
+using static Synod.Import.MapChanges;
+
+namespace Synod.Import;
+
+/// <summary>
+/// Finds lines that may state a balance in words that are not known. Two signs count: the amount is the sum of the lines before it, and the
+/// text mentions a balance. A line with both is left out. A first or last line with one of them is a question.
+/// </summary>
+internal static partial class BalanceRows
+{
+    // The sum of fewer lines is often the next amount by chance.
+    private const int FewestSummed = 3;
+    private const int MaxDoubts = 6;
+    private const int LongestText = 100;
+
+    /// <summary>The doubts.</summary>
+    /// <param name="rows">The mapped rows, in order of time.</param>
+    /// <param name="texts">The columns that describe a line.</param>
+    public static IEnumerable<Doubt> Among(MappedRow[] rows, ColumnStudy[] texts)
+    {
+        var lines = rows.Where(row => row.Transaction is not null).ToArray();
+        var accounts = lines.GroupBy(line => line.Account, (_, own) => own.ToArray()).ToArray();
+        return accounts.Where(own => own.Length > 1 && texts.Length > 0)
+            .SelectMany(own => Suspects(accounts.Length == 1 ? rows : own, own))
+            .Where(suspect => suspect.Row.Texts.All(text => text.Length <= LongestText))
+            .OrderByDescending(suspect => suspect.IsSure)
+            .GroupBy(suspect => KeyOf(suspect.Row))
+            .Take(MaxDoubts)
+
+            // A condition that also meets ordinary lines is never added unasked.
+            .Select(same => DoubtOf(
+                same.First().Row, texts.ToDictionary(column => column.Name, column => PatternOf(column, same.First().Row)),
+                same.First().IsSure && lines.Where(line => KeyOf(line) == same.Key).All(line => same.Any(s => s.Row == line))));
+
+        string KeyOf(MappedRow row) => string.Join('\n', texts.Select(column => PatternOf(column, row)));
+    }
+
+    private static IEnumerable<(MappedRow Row, bool IsSure)> Suspects(MappedRow[] rows, MappedRow[] lines)
+    {
+        BigInteger? Stated(Summary kind) => rows.FirstOrDefault(row => row.Stated?.Kind == kind)?.Stated!.Balance;
+        var (opening, sum, isClosed) = (Stated(Summary.Opening), lines[0].Change, false);
+        for (var i = 1; i < lines.Length; i++)
+        {
+            var (line, isLast) = (lines[i], i == lines.Length - 1);
+            var isSum = line.Change == sum + (opening ?? 0) && (line.Balance ?? line.Change) == line.Change;
+            var isRepeated = line.Balance == line.Change && lines[i - 1].Balance == line.Change;
+            var isUnlikely = isLast && i >= FewestSummed && lines.Count(other => other.Texts.SequenceEqual(line.Texts)) == 1;
+            if (isRepeated || (isSum && (isUnlikely || (i > 1 && IsNamed(line)))))
+            {
+                isClosed = true;
+                yield return (line, IsNamed(line) || opening is not null);
+                continue;
+            }
+
+            sum += line.Change;
+            if (isLast && IsNamed(line))
+            {
+                yield return (line, false);
+            }
+        }
+
+        // If the lines alone lead to the closing balance, the account was empty before them, or the first one is the opening balance.
+        var (first, isIncluded) = (lines[0], isClosed || Stated(Summary.Closing) == sum);
+        if (opening is null && SummaryWords.Of(first.Line.Fields) == Summary.None && (first.Balance ?? first.Change) == first.Change
+            && (isIncluded || IsNamed(first)))
+        {
+            yield return (first, isIncluded && IsNamed(first));
+        }
+    }
+
+    private static bool IsNamed(MappedRow line) =>
+        (line.Balance ?? line.Change) == line.Change && line.Texts.Any(SummaryWords.MentionsBalance);
+
+    // Next month's row has another date in its text.
+    private static string PatternOf(ColumnStudy column, MappedRow row)
+    {
+        var text = column.In(row.Line);
+        var digit = text.AsSpan().IndexOfAnyInRange('0', '9');
+        return digit > 0 && SummaryWords.MentionsBalance(text[..digit])
+            ? $"^{Regex.Escape(text[..digit])}[0-9]"
+            : $"^{Digits().Replace(Regex.Escape(text), "[0-9]+")}$";
+    }
+
+    private static Doubt DoubtOf(MappedRow row, Dictionary<string, string> patterns, bool isSure)
+    {
+        var text = row.Texts.FirstOrDefault() ?? "no text";
+        return new Doubt(
+            isSure ? Asking.Never : Asking.Always,
+            $"Does line {row.Line.Number:N0}, '{text}', only state a balance or a total, or is it to be booked?",
+            [new(AnswerOption.NotBooked, text, Ignore(Patterns(patterns))), new(AnswerOption.Booked, text, same => same)],
+            Ignore(Word(MapVersion2.Open)))
+        {
+            Tried = isSure ? 1 : 2,
+        };
+    }
+
+    [GeneratedRegex("[0-9]+")]
+    private static partial Regex Digits();
+}

@@ -1,0 +1,66 @@
+using static Synod.Import.MapChanges;
+
+namespace Synod.Import;
+
+/// <summary>The doubts about further columns of money, such as a refunded part or a tip, which may move beside the amount.</summary>
+internal sealed class ExtraDoubts(StatementColumns columns, AmountSource source, SuggestAnswers answers)
+{
+    private const int MaxAsked = 8;
+
+    private IReadOnlyList<TableRow> Sample => columns.Table.Sample;
+
+    /// <summary>The doubts.</summary>
+    /// <param name="income">The source of money that comes in.</param>
+    /// <param name="expenses">The destination of money that leaves.</param>
+    public IEnumerable<Doubt> All(string income, string expenses)
+    {
+        var others = columns.All.Except(source.Columns).ToArray();
+        var named = others.Where(c => answers.Has(AnswerOption.Deduct, c.Name) || answers.Has(AnswerOption.Add, c.Name)).ToArray();
+
+        // Of equal columns, the one that is named like the amount has its currency.
+        var doubted = others.Except(named).Where(c => !source.IsComplete && !columns.IsOfStatementFormat && MayMove(c))
+            .OrderByDescending(c => c.Says.Words.Intersect(source.Column.Says.Words).Count()).Take(MaxAsked);
+        return named.Union(columns.Table.Different([.. named, .. doubted])).Select(column => Of(column, income, expenses));
+    }
+
+    private bool MayMove(ColumnStudy column)
+    {
+        if (!column.IsMoney || column.NonZero == 0 || column.Says.Is(ColumnRole.Balance) || column.Says.Is(ColumnRole.Foreign))
+        {
+            return false;
+        }
+
+        // Rates and references have more decimals than money.
+        if (column.Says.IsKnown || !column.HasDecimals || Sample.Any(row => column.NumberIn(row) % 0.001m != 0))
+        {
+            return column.Says.Is(ColumnRole.Extra) && !column.IsCode;
+        }
+
+        // A column with a value in every line is a balance or another form of the amount, unless it is always the smaller one.
+        var sizes = Sample.Where(row => column.NumberIn(row) != 0).Select(row => Math.Abs(column.NumberIn(row))
+            .CompareTo(Math.Abs(source.Column.NumberIn(row)) + Math.Abs(source.Out?.NumberIn(row) ?? 0))).ToArray();
+        return column.Filled < columns.Table.Lines
+            ? sizes.Length == 0 || sizes.Any(size => size != 0)
+            : source.Column.Says.IsKnown && sizes.All(size => size < 0);
+    }
+
+    private Doubt Of(ColumnStudy column, string income, string expenses)
+    {
+        var isNegative = column.Negative * 2 > column.NonZero;
+        var deducted = new FeeDocument(expenses, column.Name, Negative: isNegative);
+        var example = Sample.FirstOrDefault(row => column.NumberIn(row) != 0) is { } line
+            ? $" ({column.In(line)} in line {line.Number:N0})"
+            : "";
+        return new Doubt(
+            Asking.UnlessProved,
+            $"Does '{column.Name}'{example} move money beside the amount?",
+            [
+                new(AnswerOption.Unrelated, column.Name, same => same),
+                new(AnswerOption.Deduct, column.Name, With(deducted)),
+                new(AnswerOption.Add, column.Name, With(new FeeDocument(income, column.Name, Negative: !isNegative))),
+            ],
+            With(deducted with { Taken = MapVersion2.Open }));
+
+        static MapChange With(FeeDocument extra) => Transaction(t => t with { Extras = [.. t.Extras ?? [], extra] });
+    }
+}

@@ -1,0 +1,88 @@
+using System.Text;
+
+namespace Synod.Import.Tests;
+
+/// <summary>A table is held to its own balances, and a row that states one is no booking.</summary>
+public class BalanceTests
+{
+    private const string Euro = "--asset EUR";
+    private const string Header = "Date,Text,Amount,Balance\n";
+    private const string Whole = Header + "2026-03-02,Tea,-4.00,2096.00\n2026-03-03,Bus,-2.00,2094.00\n";
+    private const string Gap = Whole + "2026-03-05,Tea,-4.00,590.00\n";
+    private const string Missing = "1,500.00 is missing before line 4: its balance is 590.00, and the lines lead to 2,090.00";
+    private const string Plain = "Date,Text,Amount\n";
+    private const string Lines = "2026-03-02,Tea,-4.00\n2026-03-03,Bus,-2.00\n";
+
+    [Theory]
+    [InlineData(Whole, null)]
+    [InlineData(Gap, Missing)]
+    [InlineData("Date,Text,Amount,Zz\n2026-03-05,Tea,-4.00,80.00\n2026-03-03,Bus,-2.00,94.00\n2026-03-02,Tea,-4.00,96.00\n",
+        "10.00 is missing after line 2: its balance is 80.00, and the lines lead to 90.00")]
+    [InlineData("Opening balance,100.00\n" + Plain + Lines + ",Closing balance,94.00\n", null)]
+    [InlineData("Opening balance,100.00\n" + Plain + Lines + ",Closing balance,90.00\n",
+        "4.00 is missing between the balances in lines 1 and 5: the lines come to -6.00, the balances to -10.00")]
+    [InlineData("Date,Text,Debit,Credit\n2026-03-01,Opening balance,,1.00\n2026-03-02,Tea,4.00,\n2026-03-31,Closing balance,3.00,\n", null)]
+    public async Task A_warning_names_the_missing_amount_and_its_place(string file, string? warning) =>
+        Assert.Equal(warning, await Downloads.WarningAsync(await Downloads.MapOfAsync(file, Euro), file));
+
+    [Fact]
+    public async Task A_gap_ends_an_import_whose_mapping_names_the_balance_and_is_a_warning_by_any_other()
+    {
+        var map = await Downloads.MapOfAsync(Whole, Euro);
+
+        await Assert.ThrowsAsync<BalanceException>(() => Downloads.WarningAsync(map, Gap));
+        Assert.Equal(Missing, await Downloads.WarningAsync(map with { Balance = null }, Gap));
+    }
+
+    [Fact]
+    public async Task An_answer_that_the_balances_contradict_brings_a_warning() => Assert.Contains(
+        "in and out are swapped", await Downloads.WarningAsync(await Downloads.MapOfAsync(Whole, Euro + " --positive out"), Whole));
+
+    [Fact]
+    public async Task Many_gaps_make_a_short_warning()
+    {
+        var file = Header + string.Concat(Enumerable.Repeat("2026-03-02,Tea,-4.00,1.00\n", 100));
+
+        var warnings = (await Downloads.WarningAsync(await Downloads.MapOfAsync(file, Euro), file))!.Split('\n');
+
+        Assert.Equal(["the balances do not fit in 99 places altogether"], warnings[5..]);
+    }
+
+    [Theory]
+    [InlineData(Header + "2026-03-02,Tea,4.00,96.00\n2026-03-03,Bus,2.00,94.00\n2026-03-05,Tea,4.00,50.00\n", "bank -1000 in 3")]
+    [InlineData("Date,Amount,Zz,Balance\n2026-03-02,-5.00,-4.00,96.00\n2026-03-03,-2.50,-2.00,94.00\n", "bank -600 in 2")]
+    [InlineData("Date,Aa,Bb,Balance\n2026-03-02,-5.00,-4.00,96.00\n2026-03-03,-2.00,-2.00,94.00\n", "? amount Aa | amount Bb")]
+    public async Task Balances_choose_the_reading_despite_a_gap_or_a_name(string file, string outcome) =>
+        Assert.Equal(outcome, await Downloads.OutcomeAsync(file, Euro));
+
+    [Theory]
+    [InlineData("SALDO INIZIALE", "|SALDO FINALE", "", "bank -600 in 2")]
+    [InlineData("Kontostand am 1.3.", "Kontostand am 31.3.", "", "bank -600 in 2")]
+    [InlineData("Mwanzo", "Mwisho", "", "? not-booked Mwisho | booked Mwisho; not-booked Mwanzo | booked Mwanzo")]
+    [InlineData("Mwanzo", "Mwisho", "--not-booked Mwanzo --not-booked Mwisho", "bank -600 in 2")]
+    [InlineData("Mwanzo", "Closing balance", "", "? not-booked Mwanzo | booked Mwanzo")]
+    [InlineData("Wages", "Gift", "--booked Wages --booked Gift", "bank 18800 in 4")]
+    public async Task A_row_that_repeats_the_sum_is_left_out_or_asked(string first, string last, string answers, string outcome) =>
+        Assert.Equal(outcome, await Downloads.OutcomeAsync(Month(first, last), $"{Euro} {answers}"));
+
+    [Theory]
+    [InlineData(Whole + "2026-03-31,Mwisho,2094.00,2094.00\n", "? not-booked Mwisho | booked Mwisho")]
+    [InlineData(Whole + "2026-03-31,New Balance,-94.00,2000.00\n", "bank -10000 in 3")]
+    [InlineData(Plain + Lines + "2026-03-31,Saldo,500.00\n", "? not-booked Saldo | booked Saldo")]
+    [InlineData(Plain + Lines + "Saldo al 31/03,,500.00\n", "bank -600 in 2")]
+    [InlineData(Plain + Lines + "2026-03-31,Cake,-6.00\n", "bank -1200 in 3")]
+    [InlineData("Own account," + Header + "A,2026-03-02,Tea,-4.00,-4.00\nB,2026-03-02,Tea,-4.00,-4.00\n", "bank:A -400, bank:B -400 in 2")]
+    public async Task Neither_a_word_nor_a_sum_alone_drops_a_dated_line(string file, string outcome) =>
+        Assert.Equal(outcome, await Downloads.OutcomeAsync(file, Euro));
+
+    [Fact]
+    public async Task The_mapping_leaves_out_the_balances_of_the_next_month_too()
+    {
+        var map = await Downloads.MapOfAsync(Month("Saldo al 1 marzo", "Saldo al 31 marzo"), Euro);
+
+        Assert.Equal(
+            "bank -600 in 2", await Downloads.OutcomeAsync(map, Encoding.UTF8.GetBytes(Month("Saldo al 1 aprile", "Saldo al 30 aprile"))));
+    }
+
+    private static string Month(string first, string last) => $"{Plain}2026-03-01,{first},100.00\n{Lines}2026-03-31,{last},94.00\n";
+}
