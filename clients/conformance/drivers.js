@@ -33,5 +33,5 @@ export const startDrivers = () => (process.env.CLIENTS?.split(',') ?? Object.key
   }
 
   const connect = settings => call('connect', { attempts: 10, firstDelayMs: 100, attemptMs: 20_000, ...settings });
-  return { name, call, connect, stop: () => child.kill() };
+  return { name, pid: child.pid, call, connect, stop: () => child.kill() };
 });
