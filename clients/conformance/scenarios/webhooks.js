@@ -5,7 +5,7 @@ import { listen, lose } from '../proxy.js';
 import { payment } from '../session.js';
 
 export default [{
-  name: 'a delivery with several signatures, and forged ones',
+  name: 'a delivery with two signatures, and forged ones',
   async run({ gives, fails, send }) {
     let deliver;
     const delivered = new Promise(resolve => deliver = resolve);
@@ -13,8 +13,7 @@ export default [{
       deliver({ headers: request.headers, body: await text(request) });
       response.end();
     });
-    const { secret: old } = await send('PUT', '/webhooks/shop', { url: receiver.url });
-    const { secret } = await send('POST', '/webhooks/shop/secret');
+    const { secret } = await send('PUT', '/webhooks/shop', { url: receiver.url });
     await send('POST', '/transactions', { ...payment('a'), reference: 'é😀' });
     const { headers, body } = await delivered;
     await send('DELETE', '/webhooks/shop');
@@ -26,9 +25,11 @@ export default [{
       return { 'Webhook-Id': 'x', 'Webhook-Timestamp': String(time), 'WEBHOOK-SIGNATURE': `v2,é v1,${signature}` };
     }
 
-    // Two secrets, under each of the service's two signing keys.
-    assert.equal(headers['webhook-signature'].split(' ').length, 4);
-    for (const [sent, secrets] of [[headers, [old]], [headers, ['whsec_AAAA', secret]], [signedIn(-100), [secret]]]) {
+    // One for each of the service's signing keys. Only one fits the secret, so both orders are tried.
+    const signatures = headers['webhook-signature'].split(' ');
+    const reversed = { ...headers, 'webhook-signature': signatures.toReversed().join(' ') };
+    assert.equal(signatures.length, 2);
+    for (const [sent, secrets] of [[reversed, [secret]], [headers, ['whsec_AAAA', secret]], [signedIn(-100), [secret]]]) {
       await gives(['verifyWebhook', body, sent, secrets], { data: { transaction: { ...payment('a'), reference: 'é😀' } } });
     }
 
