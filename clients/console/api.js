@@ -1,14 +1,17 @@
 // @ts-check
-// The HTTP API. The caller's key is kept for this tab only, and is sent only in a header, only to the service that it was given for.
+// The HTTP API. The caller's key is kept in open tabs only, and is sent only in a header, only to the service that it was given for.
+
+import { root } from './address.js';
 
 /** The service that `synod console` passes requests on to; empty if the service itself serves this page. */
 const relayed = document.querySelector('meta[name=synod-server]')?.getAttribute('content') ?? '';
 
 /** The address of the service. */
-export const server = relayed || location.origin;
+export const server = relayed || location.origin + root;
 export const isRelayed = relayed !== '';
 
 const KEY = `synod-key ${server}`;
+const tabs = new BroadcastChannel(KEY);
 
 /** An error of the API (RFC 9457), or a service that cannot be reached, with status 0. */
 export class Problem extends Error {
@@ -16,18 +19,49 @@ export class Problem extends Error {
    * @param {number} status
    * @param {Partial<Api.Problem>} body
    */
-  constructor(status, { title, detail, errors }) {
+  constructor(status, { type, title, detail, errors }) {
     super(errors?.map(error => error.message).join(' ') || detail || `The service answered with status ${status}.`);
     this.status = status;
+    this.type = type;
     this.title = title;
     this.paths = errors?.map(error => error.path) ?? [];
+  }
+
+  /** @param {string} name Such as `batch-apart`. */
+  is(name) {
+    return this.type === `urn:synod:problem:${name}`;
   }
 }
 
 export const hasKey = () => sessionStorage.getItem(KEY) !== null;
 
-/** @param {string | null} key A key or a token; null to forget it. */
-export const useKey = key => key === null ? sessionStorage.removeItem(KEY) : sessionStorage.setItem(KEY, key);
+/** @param {string} key A key or a token. */
+export const useKey = key => sessionStorage.setItem(KEY, key);
+
+/** Forgets the key in all tabs. */
+export function signOut() {
+  sessionStorage.removeItem(KEY);
+  tabs.postMessage({ isSignedOut: true });
+}
+
+/**
+ * Asks the open tabs for their key if this one has none, and answers them from now on.
+ * @param {() => unknown} changed Called when another tab has given a key, or has signed out.
+ */
+export function shareKey(changed) {
+  tabs.onmessage = ({ data: { wantsKey, isSignedOut, key } }) => {
+    if (wantsKey && hasKey()) {
+      tabs.postMessage({ key: sessionStorage.getItem(KEY) });
+    } else if (isSignedOut) {
+      sessionStorage.removeItem(KEY);
+      changed();
+    } else if (key && !hasKey()) {
+      useKey(key);
+      changed();
+    }
+  };
+  tabs.postMessage({ wantsKey: !hasKey() });
+}
 
 /**
  * The address of something in a ledger: in the console, and after `/v1` in the API.
@@ -38,13 +72,13 @@ export const path = (ledger, ...names) =>
   `/ledgers/${[ledger, ...names].map(name => encodeURIComponent(name).replaceAll('%3A', ':')).join('/')}`;
 
 /**
- * An address with a query. Parameters without a value are left out.
+ * An address with a query. Parameters without a value are left out, and a list repeats its parameter.
  * @param {string} address
- * @param {Record<string, string | number | bigint | null | undefined>} parameters
+ * @param {Query} parameters
  */
 export function withQuery(address, parameters) {
-  const given = Object.entries(parameters).filter(([, value]) => value !== null && value !== undefined);
-  const query = String(new URLSearchParams(given.map(([name, value]) => [name, String(value)]))).replaceAll('%3A', ':');
+  const given = Object.entries(parameters).flatMap(([name, value]) => [value ?? []].flat().map(one => [name, String(one)]));
+  const query = String(new URLSearchParams(given)).replaceAll('%3A', ':');
   return query === '' ? address : `${address}?${query}`;
 }
 
@@ -64,10 +98,26 @@ export const ask = async (address, signal) => (await request(`/v1${address}`, { 
 export const askText = async (address, signal) => (await request(`/v1${address}`, { signal })).text();
 
 /**
+ * Has the ledger write a proof, and reads it.
+ * @param {string} address
+ */
+export const putText = async address => (await request(`/v1${address}`, { method: 'PUT' })).text();
+
+/**
+ * Reads a page of a list as CSV, and the cursor of the next.
+ * @param {string} address
+ */
+export async function askCsv(address) {
+  const answer = await request(`/v1${address}`, { headers: { Accept: 'text/csv' } });
+  const next = /<(\?[^>]*)>; rel="next"/.exec(answer.headers.get('Link') ?? '')?.[1];
+  return { text: await answer.text(), cursor: new URLSearchParams(next).get('cursor') };
+}
+
+/**
  * Sends JSON or a form, and reads JSON.
  * @param {string} method
  * @param {string} address
- * @param {object} body
+ * @param {object} [body]
  * @param {AbortSignal} [signal]
  * @returns {Promise<any>}
  */
@@ -101,16 +151,18 @@ export async function pause(milliseconds, signal) {
 async function request(address, options) {
   const key = sessionStorage.getItem(KEY);
   const headers = {
+    ...options.headers,
     ...key !== null && { Authorization: `Bearer ${key}` },
     ...typeof options.body === 'string' && { 'Content-Type': 'application/json' },
     ...isRelayed && { 'Synod-Server': server },
   };
-  const answer = await fetch(address, { ...options, headers, cache: 'no-store', redirect: 'error' }).catch(error => {
+  const answer = await fetch(root + address, { ...options, headers, cache: 'no-store', redirect: 'error' }).catch(error => {
     const unreached = new Problem(0, { title: 'The service cannot be reached', detail: `${server} does not answer.` });
     throw options.signal?.aborted ? error : unreached;
   });
   if (!answer.ok) {
-    throw new Problem(answer.status, await answer.json().catch(() => ({})));
+    // A proxy's error is no JSON. An answer that was cut off is no answer.
+    throw new Problem(answer.status, await answer.json().catch(error => error instanceof SyntaxError ? {} : Promise.reject(error)));
   }
 
   return answer;

@@ -1,51 +1,54 @@
 // @ts-check
 // The shell: it shows the page that the address names, under the header. An address is that of the API without /v1.
 
-import { ask, hasKey, isRelayed, path, Problem, server, useKey, withQuery } from './api.js';
+import { currentAddress, currentPath, replaceAddress, root } from './address.js';
+import { ask, hasKey, isRelayed, path, Problem, server, shareKey, signOut, withQuery } from './api.js';
+import { useCaller } from './deed.js';
+import { resume } from './dialog.js';
 import { failure, h, isAbort, put } from './dom.js';
 import { useZone } from './format.js';
-import { account } from './pages/account.js';
-import { accounts } from './pages/accounts.js';
 import { door } from './pages/door.js';
-import { importing } from './pages/import.js';
 import { ledgers, missing } from './pages/ledgers.js';
 import { overview } from './pages/overview.js';
-import { statement } from './pages/statement.js';
 import { status } from './pages/status.js';
-import { transaction } from './pages/transaction.js';
-import { transactions } from './pages/transactions.js';
-import { isProof, verify } from './pages/verify.js';
 import { rightsOf } from './rights.js';
 import { search } from './search.js';
 import { comeBack } from './sign-in.js';
 
+const PERMISSIONS = { readsAll: 'read', writes: 'write', administers: 'administer' };
+
 /**
  * The pages of a ledger by their addresses, in which `*` is an id. Those with a title are in the header.
- * @type {Record<string, {draw: (page: Page) => Child, title?: string, needs?: 'readsAll' | 'writes'}>}
+ * @type {Record<string, {load: () => Promise<(page: Page) => Child>, title?: string, needs?: keyof typeof PERMISSIONS}>}
  */
 const PAGES = {
-  '': { draw: overview, title: 'Overview', needs: 'readsAll' },
-  accounts: { draw: accounts, title: 'Accounts' },
-  'accounts/*': { draw: account },
-  'accounts/*/statement': { draw: statement, needs: 'readsAll' },
-  transactions: { draw: transactions, title: 'Transactions', needs: 'readsAll' },
-  'transactions/*': { draw: transaction, needs: 'readsAll' },
-  import: { draw: importing, title: 'Import', needs: 'writes' },
-  verify: { draw: verify, title: 'Verify a file' },
+  '': { load: async () => overview, title: 'Overview', needs: 'readsAll' },
+  accounts: { load: async () => (await import('./pages/accounts.js')).accounts, title: 'Accounts' },
+  'accounts/*': { load: async () => (await import('./pages/account.js')).account },
+  'accounts/*/statement': { load: async () => (await import('./pages/statement.js')).statement, needs: 'readsAll' },
+  transactions: { load: async () => (await import('./pages/transactions.js')).transactions, title: 'Transactions', needs: 'readsAll' },
+  'transactions/*': { load: async () => (await import('./pages/transaction.js')).transaction, needs: 'readsAll' },
+  import: { load: async () => (await import('./pages/import.js')).importing, title: 'Import', needs: 'writes' },
+  reconcile: { load: async () => (await import('./pages/reconcile.js')).reconcile, title: 'Reconcile', needs: 'writes' },
+  report: { load: async () => (await import('./pages/report.js')).report, title: 'Report', needs: 'readsAll' },
+  verify: { load: async () => (await import('./pages/verify.js')).verify, title: 'Verify a file' },
+  webhooks: { load: async () => (await import('./pages/webhooks.js')).webhooks, title: 'Webhooks', needs: 'administers' },
 };
 
+const frame = document.body.appendChild(h('div'));
 let leaving = new AbortController();
 
 /** @type {Page | null} */
 let current = null;
 let shown = '';
 
-/** @param {File} [file] A file that was dropped for this page. */
-async function show(file) {
+/** @param {Parameters<Page['open']>[1]} handed */
+async function show(handed = {}) {
   leaving.abort();
   leaving = new AbortController();
   const { signal } = leaving;
-  [current, shown] = [null, location.pathname + location.search];
+  [current, shown] = [null, currentAddress()];
+  frame.ariaBusy = 'true';
   useZone(Intl.DateTimeFormat().resolvedOptions().timeZone);
 
   /** @type {Api.Caller | null} */
@@ -55,15 +58,28 @@ async function show(file) {
     const listed = ask('/ledgers', signal).then(answer => answer.ledgers);
     listed.catch(() => {});
     caller = /** @type {Api.Caller} */ (await ask('/caller', signal));
-    if (location.pathname === '/status') {
+    useCaller(caller);
+    if (currentPath() === '/status') {
       draw(header(caller, [], null), status(listed.catch(() => []), signal));
+    } else if (currentPath() === '/keys') {
+      const { keys } = await import('./pages/keys.js');
+      signal.throwIfAborted();
+      draw(header(caller, [], null), rightsOf(caller).administers ? keys(caller, { open, signal }) : forbidden('administers'));
     } else {
-      await route(caller, await listed, signal, file);
+      await route(caller, await listed, signal, handed);
     }
   } catch (error) {
     if (!isAbort(error) && !signal.aborted) {
       const isLocked = error instanceof Problem && (error.status === 401 || (error.status === 403 && hasKey()));
       draw(header(caller, [], null), isLocked ? door(error, show) : [h('h1', 'Synod'), failure(/** @type {Error} */ (error))]);
+    }
+  }
+
+  if (!signal.aborted) {
+    frame.ariaBusy = null;
+    resume(caller && open);
+    if (handed.done) {
+      frame.querySelector('main')?.prepend(h('p.note.done', { role: 'status' }, h('b', 'Done: '), handed.done.label));
     }
   }
 }
@@ -72,11 +88,11 @@ async function show(file) {
  * @param {Api.Caller} caller
  * @param {Api.Ledger[]} all
  * @param {AbortSignal} signal
- * @param {File} [file]
+ * @param {Parameters<Page['open']>[1]} handed
  */
-async function route(caller, all, signal, file) {
-  if (location.pathname === '/' && all.length === 1 && missing(caller, all).length === 0) {
-    history.replaceState(null, '', path(all[0].name));
+async function route(caller, all, signal, handed) {
+  if (currentPath() === '/' && all.length === 1 && missing(caller, all).length === 0) {
+    replaceAddress(path(all[0].name));
   }
 
   const [, , name] = partsOfAddress();
@@ -87,7 +103,7 @@ async function route(caller, all, signal, file) {
 
   const rights = rightsOf(caller, name);
   if (partsOfAddress().length === 3 && !rights.readsAll) {
-    history.replaceState(null, '', rights.prefixes.length > 0
+    replaceAddress(rights.prefixes.length > 0
       ? withQuery(path(name, 'accounts'), { prefix: rights.prefixes[0] })
       : path(name, 'accounts', rights.accounts[0]));
   }
@@ -95,24 +111,26 @@ async function route(caller, all, signal, file) {
   const parts = partsOfAddress().slice(3);
   const address = parts.map((part, i) => i === 1 ? '*' : part).join('/');
   const page = Object.hasOwn(PAGES, address) ? PAGES[address] : undefined;
+  const content = await page?.load();
+  signal.throwIfAborted();
   useZone(ledger.timeZone);
   const [seesService, query] = [rightsOf(caller).readsAll, new URLSearchParams(location.search)];
-  current = { ledger, rights, seesService, id: parts[1] ?? '', query, signal, file, open };
+  current = { ledger, rights, seesService, id: parts[1] ?? '', query, signal, open, ...handed };
   return draw(header(caller, all, current),
     page === undefined ? [h('h1', 'No such page'), h('p', 'The search finds accounts and transactions.')]
     : page.needs && !rights[page.needs] ? forbidden(page.needs, name)
-    : page.draw(current));
+    : content?.(current));
 }
 
 /**
- * @param {'readsAll' | 'writes'} needs
- * @param {string} ledger
+ * @param {keyof typeof PERMISSIONS} needs
+ * @param {string} [ledger]
  */
 const forbidden = (needs, ledger) => [h('h1', 'Not with this key'), h('p',
-  'This page needs the permission ', h('code', `${ledger}/${needs === 'writes' ? 'write' : 'read'}`),
-  needs === 'writes' ? '.' : ': transactions, receipts and statements name the other side of a payment.')];
+  'This page needs the permission ', h('code', ledger && `${ledger}/`, PERMISSIONS[needs]),
+  needs !== 'readsAll' ? '.' : ': transactions, receipts and statements name the other side of a payment.')];
 
-const partsOfAddress = () => location.pathname.replace(/\/$/, '').split('/').map(decodeURIComponent);
+const partsOfAddress = () => currentPath().replace(/\/$/, '').split('/').map(decodeURIComponent);
 
 /**
  * @param {Child} top
@@ -120,18 +138,15 @@ const partsOfAddress = () => location.pathname.replace(/\/$/, '').split('/').map
  */
 function draw(top, content) {
   const main = h('main', { id: 'main', tabindex: -1 }, content);
-  put(document.body, h('a.skip', { href: '#main' }, 'Skip to the content'), top, main);
+  put(frame, h('a.skip', { href: '#main' }, 'Skip to the content'), top, main);
   document.title = [...new Set([main.querySelector('h1')?.textContent, current?.ledger.name, 'Synod'])].filter(Boolean).join(' · ');
-  shown = location.pathname + location.search;
+  shown = currentAddress();
 }
 
-/**
- * @param {string} address
- * @param {File} [file]
- */
-async function open(address, file) {
-  history.pushState(null, '', address);
-  await show(file);
+/** @type {Page['open']} */
+async function open(address, handed) {
+  history[address === currentAddress() ? 'replaceState' : 'pushState'](null, '', root + address);
+  await show(handed);
   scrollTo(0, 0);
   document.getElementById('main')?.focus({ preventScroll: true });
 }
@@ -145,11 +160,11 @@ function header(caller, all, page) {
   /** @type {(href: string, title: string, isCurrent: boolean) => Child} */
   const tab = (href, title, isCurrent) => h('a', { href, 'aria-current': isCurrent && 'page' }, title);
   const forgetKey = () => {
-    useKey(null);
+    signOut();
     show();
   };
   const tabs = page && Object.entries(PAGES).map(([name, { title, needs }]) => title && (!needs || page.rights[needs])
-    && tab(path(page.ledger.name, ...name ? [name] : []), title, name === (location.pathname.split('/')[3] ?? '')));
+    && tab(path(page.ledger.name, ...name ? [name] : []), title, name === (currentPath().split('/')[3] ?? '')));
   return h('header', h('div.bar',
     h('div.where', h('a.brand', { href: all.length === 1 ? '/ledgers' : '/' }, 'Synod'),
       page && [h('span.quiet', { 'aria-hidden': 'true' }, '/'), h('a', { href: path(page.ledger.name) }, page.ledger.name)],
@@ -158,15 +173,16 @@ function header(caller, all, page) {
     hasKey() && h('div.who', h('span.quiet', caller?.name), h('button.small', { type: 'button', onclick: forgetKey },
       caller?.kind === 'token' ? 'Sign out' : 'Forget the key'))),
   caller && h('nav.bar', { 'aria-label': 'Pages' },
-    tabs ?? tab('/ledgers', 'Ledgers', location.pathname !== '/status'),
-    rightsOf(caller).readsAll && tab('/status', 'Service', location.pathname === '/status')));
+    tabs ?? tab('/ledgers', 'Ledgers', !['/status', '/keys'].includes(currentPath())),
+    rightsOf(caller).administers && tab('/keys', 'Keys', currentPath() === '/keys'),
+    rightsOf(caller).readsAll && tab('/status', 'Service', currentPath() === '/status')));
 }
 
 document.addEventListener('click', event => {
   const href = /** @type {Element} */ (event.target).closest('a')?.getAttribute('href');
   if (href?.startsWith('/') && event.button === 0 && !event.ctrlKey && !event.metaKey && !event.shiftKey && !event.altKey) {
     event.preventDefault();
-    open(href);
+    open(href.slice(root.length));
   }
 });
 
@@ -185,11 +201,15 @@ document.addEventListener('drop', async event => {
   if (file !== undefined) {
     event.preventDefault();
     if (ledger !== undefined) {
-      open(path(ledger, partsOfAddress()[3] === 'verify' || await isProof(file) ? 'verify' : 'import'), file);
+      const [{ isProof }, here] = [await import('./pages/verify.js'), partsOfAddress()[3]];
+      open(path(ledger, here === 'verify' || await isProof(file) ? 'verify' : here === 'reconcile' ? here : 'import'), { file });
     }
   }
 });
 
 // The link that skips to the content changes only the fragment.
-addEventListener('popstate', () => shown !== location.pathname + location.search && show());
-comeBack().then(() => show(), error => draw(header(null, [], null), door(error, show)));
+addEventListener('popstate', () => shown !== currentAddress() && show());
+
+// The icon's relative address would lead elsewhere on the next page.
+document.querySelector('link[rel=icon]')?.setAttribute('href', `${root}/console/icon.svg`);
+comeBack().finally(() => shareKey(show)).then(() => show(), error => draw(header(null, [], null), door(error, show)));

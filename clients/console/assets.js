@@ -3,6 +3,12 @@
 
 import { ask, path } from './api.js';
 
+/** The account that the first undo of an import opens. Its asset is no money. */
+export const UNDO_MARKER = { id: 'undone-imports', asset: 'NONE/0' };
+
+/** @param {Api.Balance} sum */
+export const isMoney = sum => sum.asset !== UNDO_MARKER.asset;
+
 /** @type {Map<string, Promise<string[]>>} */
 const known = new Map();
 
@@ -13,7 +19,8 @@ const known = new Map();
 export function assetsOf(ledger) {
   let assets = known.get(ledger);
   if (assets === undefined) {
-    assets = ask(path(ledger, 'balances')).then((/** @type {Api.Balances} */ { balances }) => balances.map(sum => sum.asset));
+    assets = ask(path(ledger, 'balances'))
+      .then((/** @type {Api.Balances} */ { balances }) => balances.filter(isMoney).map(sum => sum.asset));
     known.set(ledger, assets);
     assets.then(found => setTimeout(() => known.delete(ledger), found.length > 0 ? 60_000 : 0), () => known.delete(ledger));
   }

@@ -2,7 +2,8 @@
 // Compares the service's answers with the entries that it has signed.
 
 import { Kind, provesMetadata } from '../verify/verify.js';
-import { money, timeOf, unit } from './format.js';
+import { dayOf, money, timeOf, unit } from './format.js';
+import { movesOf } from './payment.js';
 
 /** @import { Entry, Part, Transfer } from '../verify/types.js' */
 /** @typedef {{what: string, said: string, signed: string}} Difference */
@@ -54,6 +55,31 @@ export async function compareTransaction(id, shown, versions, latest, assets) {
 }
 
 /**
+ * The differences between a request that the user confirmed and the transaction that came of it.
+ * @param {Expected} expected
+ * @param {Api.Transaction} signed It agrees with its receipt.
+ */
+export function compareRequest({ moves, isVoided, day, reference, metadata = {}, reverses, partOf }, signed) {
+  if (isVoided) {
+    return differences([['Status', 'voided', signed.status]]);
+  }
+
+  /** @type {Pair[]} */
+  const optional = [
+    ['Reference', reference, signed.reference], ['Reverses', reverses, signed.reverses], ['Part of', partOf, signed.partOf],
+    ['Date', day === null ? dayOf((signed.resolution ?? signed).timestamp) : day, signed.effectiveAt && dayOf(signed.effectiveAt)],
+
+    // A later mark may have changed any pair.
+    ...Object.entries(signed.revision === 0 ? metadata : {}).map(pair => /** @type {Pair} */ ([...pair, signed.metadata?.[pair[0]]])),
+  ];
+  return differences([
+    ['Status', 'posted', signed.status],
+    ...transfersOf('Transfer', moves, movesOf(signed), moves.map(one => one.asset), signed.assets ?? []),
+    ...optional.filter(([, confirmed]) => confirmed !== undefined),
+  ]);
+}
+
+/**
  * The differences between an account as the service shows it and a balance that it has signed. Totals only grow, so those of a proof lie
  * between those of an earlier and a later answer.
  * @param {string} id The account that was asked for.
@@ -94,7 +120,7 @@ const boundsOf = bounds => bounds?.map(({ account, atLeast, atMost }) => `${acco
 /**
  * @param {string} name
  * @param {Api.Transfer[]} [said]
- * @param {Transfer[]} [signed]
+ * @param {(Api.Transfer | Transfer)[]} [signed]
  * @param {string[] | null} [saidAssets]
  * @param {(string | undefined)[]} [assets]
  * @returns {Pair[]}

@@ -1,6 +1,8 @@
 // @ts-check
 // Elements. Text is only ever inserted as text: nothing here parses HTML, and the page's policy refuses it.
 
+import { root } from './address.js';
+
 /** @typedef {Record<string, string | number | boolean | null | undefined | ((event: any) => unknown)>} Attributes */
 
 /**
@@ -57,6 +59,20 @@ export const isAbort = error => error instanceof DOMException && error.name === 
 export const fact = (term, ...value) => h('div', h('dt', term), h('dd', value));
 
 /**
+ * A page's heading, with its buttons beside it.
+ * @param {Child} title
+ * @param {Child[]} buttons
+ */
+export const titled = (title, ...buttons) => h('div.titled', h('h1', title), h('div.actions', buttons));
+
+/**
+ * A button that submits no form.
+ * @param {Child} label
+ * @param {() => unknown} onclick
+ */
+export const button = (label, onclick, name = 'button') => h(name, { type: 'button', onclick }, label);
+
+/**
  * A labelled input.
  * @param {string} label
  * @param {Attributes} attributes
@@ -74,7 +90,7 @@ export const choice = (label, name, options, chosen) => h('label', label,
   h('select', { name }, options.map(([value, text]) => h('option', { value, selected: value === chosen }, text))));
 
 /**
- * A form that is never sent: the action gets its filled fields, and its error is shown below them.
+ * A form that is never sent: the action gets its filled fields, and its error is shown below them. It runs once at a time.
  * @param {string} name The tag with classes.
  * @param {(values: URLSearchParams) => unknown} action
  * @param {Child[]} fields
@@ -84,13 +100,22 @@ export function form(name, action, ...fields) {
   /** @param {SubmitEvent} event */
   const onsubmit = async event => {
     event.preventDefault();
-    const values = [...new FormData(/** @type {HTMLFormElement} */ (event.target))].map(([key, value]) => [key, String(value).trim()]);
+    const target = /** @type {HTMLFormElement} */ (event.target);
+    if (target.ariaBusy) {
+      return;
+    }
+
+    const values = [...new FormData(target)].map(([key, value]) => [key, String(value).trim()]);
+    target.ariaBusy = 'true';
     put(problem);
     try {
       await action(new URLSearchParams(values.filter(([, value]) => value !== '')));
     } catch (error) {
       put(problem, failure(/** @type {Error} */ (error)));
+      problem.scrollIntoView({ block: 'nearest' });
     }
+
+    target.ariaBusy = null;
   };
   return h(name, { onsubmit }, fields, problem);
 }
@@ -101,14 +126,17 @@ export function form(name, action, ...fields) {
  * @param {string} name
  * @param {string} text
  */
-export const saving = (label, name, text) => h('button', {
-  type: 'button',
-  onclick() {
-    const href = URL.createObjectURL(new Blob([text], { type: 'application/octet-stream' }));
-    h('a', { href, download: name.replaceAll(/[^\w.-]/g, '_') }).click();
-    setTimeout(() => URL.revokeObjectURL(href), 60_000);
-  },
-}, label);
+export const saving = (label, name, text) => button(label, () => save(name, [text]));
+
+/**
+ * @param {string} name
+ * @param {BlobPart[]} parts
+ */
+export function save(name, parts) {
+  const href = URL.createObjectURL(new Blob(parts, { type: 'application/octet-stream' }));
+  h('a', { href, download: name.replaceAll(/[^\w.-]/g, '_') }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 60_000);
+}
 
 /**
  * A place to drop a file on, or to choose one. The shell handles the dropping, for the whole page.
@@ -133,6 +161,8 @@ function fill(element, name, content) {
   for (const [key, value] of Object.entries(hasAttributes ? /** @type {Attributes} */ (content[0]) : {})) {
     if (typeof value === 'function') {
       element.addEventListener(key.slice('on'.length), value);
+    } else if (key === 'href' && String(value).startsWith('/')) {
+      element.setAttribute(key, root + value);
     } else if (value !== null && value !== undefined && value !== false) {
       element.setAttribute(key, value === true ? '' : String(value));
     }

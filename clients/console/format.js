@@ -7,7 +7,7 @@ import { h } from './dom.js';
 const MOST_UNBROKEN = 18;
 
 const whole = new Intl.NumberFormat();
-const point = whole.formatToParts(0.5).find(part => part.type === 'decimal')?.value ?? '.';
+const point = whole.format(0.5).includes(',') ? ',' : '.';
 
 /** @type {Map<number, Intl.NumberFormat>} */
 const byScale = new Map();
@@ -67,15 +67,39 @@ export const amount = (minor, asset = 'minor units') => [figure(minor, asset), '
  * @returns {bigint | null} Minor units; null if it is no amount of this asset.
  */
 export function parseMoney(text, asset) {
-  const typed = text.replace(/[\s'’]/g, '');
-  const [, before, separator, after] = /^(\d[\d.,]*)([.,])(\d+)$/.exec(typed) ?? [];
+  const bare = text.replace(/[\s'’]/g, '');
+  const [, before, separator, after] = /^(\d[\d.,]*)([.,])(\d+)$/.exec(bare) ?? [];
   const isFraction = separator !== undefined && !before.includes(separator)
     && (after.length !== 3 || separator === point || /\D/.test(before));
-  const [integer, fraction] = isFraction ? [before, after] : [typed, ''];
+  const [integer, fraction] = isFraction ? [before, after] : [bare, ''];
   return /^(\d+|\d{1,3}([.,]\d{2,3})*[.,]\d{3})$/.test(integer) && fraction.length <= scaleOf(asset)
     ? BigInt(integer.replace(/\D/g, '') + fraction.padEnd(scaleOf(asset), '0'))
     : null;
 }
+
+/**
+ * The same, with an error for the user if it is no amount.
+ * @param {string} text
+ * @param {string} asset
+ */
+export function readMoney(text, asset) {
+  const minor = parseMoney(text, asset);
+  if (minor === null) {
+    throw new Error(`‘${text}’ is no amount of ${asset}. Write it like ${money(123456n, asset)}.`);
+  }
+
+  return minor;
+}
+
+/**
+ * Minor units for a field or a file: ASCII digits without groups.
+ * @param {string | bigint} minor
+ * @param {string} asset
+ */
+export const typed = (minor, asset, separator = point) => String(minor).replace(/\d+/, digits => {
+  const scale = scaleOf(asset);
+  return scale === 0 ? digits : (digits.slice(0, -scale) || '0') + separator + digits.slice(-scale).padStart(scale, '0');
+});
 
 /**
  * Shows all times in a ledger's time zone from now on.
@@ -110,6 +134,36 @@ export const period = name => new Date(name).toLocaleDateString(
   undefined, { timeZone: 'UTC', year: 'numeric', month: 'short', day: name.length > 'yyyy-mm'.length ? 'numeric' : undefined });
 
 /**
+ * The ledger's day of a moment, as the API names it.
+ * @param {string | number} text
+ */
+export const dayOf = text => wallClock(new Date(text)).slice(0, 'yyyy-mm-dd'.length);
+
+export const today = () => dayOf(Date.now());
+
+/** @param {string} name A day or a month. */
+export function monthAfter(name, months = 1) {
+  const [year, month] = name.split('-').map(Number);
+  return new Date(Date.UTC(year, month - 1 + months)).toISOString().slice(0, 'yyyy-mm'.length);
+}
+
+/**
+ * The moment at which the ledger's clocks show a time. The second step corrects for a change to or from summer time.
+ * @param {string} local Such as 2026-11-30T14:05.
+ */
+export function momentAt(local) {
+  const wanted = new Date(`${local}Z`);
+  const closer = (/** @type {Date} */ guess) => new Date(guess.getTime() + wanted.getTime() - Date.parse(`${wallClock(guess)}Z`));
+  return closer(closer(wanted)).toISOString();
+}
+
+/** @param {Date} at */
+function wallClock(at) {
+  const { year, month, day, hour, minute, second } = Object.fromEntries(clocks.wall.formatToParts(at).map(part => [part.type, part.value]));
+  return `${year}-${month}-${day}T${hour}:${minute}:${second}`;
+}
+
+/**
  * The time of an entry as the API writes it.
  * @param {bigint} microseconds
  */
@@ -124,6 +178,9 @@ function clocksOf(timeZone) {
   return {
     full: new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'long', timeZone }),
     day: new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeZone }),
+    wall: new Intl.DateTimeFormat('en', {
+      year: 'numeric', month: '2-digit', day: '2-digit', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23', timeZone,
+    }),
     hour: new Intl.DateTimeFormat(undefined, { timeStyle: 'medium', timeZone }),
   };
 }

@@ -16,7 +16,9 @@ import { table } from './table.js';
 export function paper({ begin, postings, end }, file, timeZone) {
   const { id, asset = '', normalSide, timestamp } = end.entry;
   let balance = begin ? balanceOf(begin.entry) : 0n;
-  const lines = postings.map(({ entry, debits, credits }) =>
+  /** @param {import('../verify/types.js').Entry} entry */
+  const dateOf = entry => entry.effectiveAt ?? entry.timestamp;
+  const lines = postings.toSorted((a, b) => Number(dateOf(a.entry) - dateOf(b.entry))).map(({ entry, debits, credits }) =>
     ({ entry, debits, credits, balance: balance += balanceOf({ ...entry, debits, credits, normalSide }) }));
   const side = (/** @type {bigint} */ minor) => minor !== 0n && figure(minor, asset);
   /** @param {import('../verify/types.js').Entry} entry */
@@ -31,7 +33,7 @@ export function paper({ begin, postings, end }, file, timeZone) {
       fact('Balance', h('strong', amount(balanceOf(end.entry), asset)))),
     h('p.actions', h('button', { type: 'button', onclick: () => print() }, 'Print'), saving('Keep the file', `${id}.statement.txt`, file)),
     lines.length > 0 && table('table.postings', [
-      ['Date', 'date', ({ entry }) => date(timeOf(entry.effectiveAt ?? entry.timestamp))],
+      ['Date', 'date', ({ entry }) => date(timeOf(dateOf(entry)))],
       ['Transaction', 'name', ({ entry }) => entry.id],
       ['Reference', '', ({ entry }) => entry.reference],
       ['Other side', '', ({ entry }) => otherSide(entry)],
@@ -41,7 +43,7 @@ export function paper({ begin, postings, end }, file, timeZone) {
     ], lines),
     h('footer.quiet.small',
       h('p', begin
-        ? 'The postings are in the order of their recording. None is left out: the ledger has signed the sums of all debits and credits.'
+        ? 'The postings are in the order of their dates. None is left out: the ledger has signed the sums of all debits and credits.'
         : 'This file proves the balance alone, and says nothing of the postings that led to it.', ` Days are those of ${timeZone}.`),
       h('p', `Entry ${count(end.index)} of `, h('code', end.origin), `, block ${count(end.height)}, key `, h('code', keyName(end.keyId)),
         ', root ', h('code', hex(end.root)), '. The file of this statement verifies without the service.')));

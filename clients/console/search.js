@@ -1,10 +1,12 @@
 // @ts-check
 // One search for everything: accounts by a part of their id or metadata; transactions by id, reference, amount or a part of their texts.
 
+import { root } from './address.js';
 import { ask, path, withQuery } from './api.js';
 import { assetsOf } from './assets.js';
 import { h, isAbort, put } from './dom.js';
 import { amount, parseMoney } from './format.js';
+import { total } from './payment.js';
 
 const TYPING_MILLISECONDS = 150;
 const EACH = 5;
@@ -44,7 +46,7 @@ export function search(page) {
     put(status, said);
     [options.hidden, popup.hidden] = [found.length === 0, found.length === 0 && said === ''];
     input.ariaExpanded = String(found.length > 0);
-    choose(Math.max(0, found.findIndex(one => one.href === kept)));
+    choose(Math.max(0, found.findIndex(one => root + one.href === kept)));
   }
 
   function close() {
@@ -128,15 +130,16 @@ function questionsOf({ ledger: { name: ledger }, rights }, text, signal) {
   const transactions = async (filter, rest) => {
     /** @type {Api.TransactionList} */
     const page = await ask(withQuery(path(ledger, 'transactions'), { ...filter, limit: EACH }), signal);
-    const found = page.transactions.map(({ id, transfers, assets }) =>
-      ({ href: path(ledger, 'transactions', id), name: id, about: amount(transfers[0].amount, assets?.[0]) }));
+    const found = page.transactions.map(one => ({ href: path(ledger, 'transactions', one.id), name: one.id, about: total(one) }));
     const all = { href: withQuery(path(ledger, 'transactions'), filter), name: ['All transactions with ', rest, ' …'] };
     return page.next !== null && rest ? [...found, all] : found;
   };
   const byAmount = async () => {
     const amounts = (await assetsOf(ledger)).map(asset => ({ asset, minor: parseMoney(text, asset) ?? 0n })).filter(one => one.minor > 0n);
-    return (await Promise.all(amounts.slice(0, MOST_ASSETS).map(({ asset, minor }) =>
-      transactions({ asset, minAmount: minor, maxAmount: minor }, amount(minor, asset))))).flat();
+    return (await Promise.all(amounts.slice(0, MOST_ASSETS).flatMap(({ asset, minor }) => [
+      transactions({ asset, sum: minor }, ['a total of ', amount(minor, asset)]),
+      transactions({ asset, minAmount: minor, maxAmount: minor }, ['a transfer of ', amount(minor, asset)]),
+    ]))).flat();
   };
   const isId = ID.test(text);
   const own = rights.accounts.filter(id => id.toLowerCase().includes(text.toLowerCase()));
@@ -148,6 +151,8 @@ function questionsOf({ ledger: { name: ledger }, rights }, text, signal) {
     ...isId ? rights.prefixes.map(prefix => accounts({ prefix, search: text })) : [],
     ...rights.prefixes.map(prefix => accounts({ prefix, text })),
     ...rights.readsAll && /^\d[\d\s.,'’]{0,24}$/.test(text) ? [byAmount()] : [],
-    ...rights.readsAll ? [transactions({ reference: text }), transactions({ search: text }, `‘${text}’`)] : [],
+    ...rights.readsAll
+      ? [transactions({ reference: text }), transactions({ originalReference: text }), transactions({ search: text }, `‘${text}’`)]
+      : [],
   ];
 }

@@ -1,10 +1,11 @@
 // @ts-check
 // Signs in at the service's OpenID Connect provider: an authorization code with PKCE (RFC 7636). The token is then used like a key.
 
+import { currentAddress, replaceAddress, root } from './address.js';
 import { server, useKey } from './api.js';
 
 const BEGUN = `synod-sign-in ${server}`;
-const redirect = `${location.origin}/`;
+const redirect = `${location.origin}${root}/`;
 
 /**
  * Leaves for the provider, which sends the browser back.
@@ -13,7 +14,7 @@ const redirect = `${location.origin}/`;
 export async function signIn({ authorization_servers: [issuer], console_client_id: client, scopes_supported: scopes, audience }) {
   const provider = await read(`${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`);
   const [verifier, state] = [random(), random()];
-  const to = location.pathname + location.search;
+  const to = currentAddress();
   sessionStorage.setItem(BEGUN, JSON.stringify({ tokens: provider.token_endpoint, client, verifier, state, to }));
   const challenge = base64url(new Uint8Array(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(verifier))));
   const address = new URL(provider.authorization_endpoint);
@@ -35,7 +36,7 @@ export async function comeBack() {
 
   const begun = JSON.parse(sessionStorage.getItem(BEGUN) ?? 'null');
   sessionStorage.removeItem(BEGUN);
-  history.replaceState(null, '', begun?.to ?? '/');
+  replaceAddress(begun?.to ?? '/');
   const code = sent.get('code');
   if (begun === null || sent.get('state') !== begun.state) {
     throw new Error('This tab did not begin that sign-in.');

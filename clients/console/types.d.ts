@@ -5,16 +5,20 @@ declare namespace Api {
   type Account = Schemas['Account'];
   type AccountList = Schemas['AccountList'];
   type Author = Schemas['Author'];
+  type Balance = Schemas['Balance'];
   type Balances = Schemas['Balances'];
   type Caller = Schemas['Caller'];
+  type Chart = Schemas['Chart'];
   type Events = Schemas['Events'];
   type History = Schemas['History'];
   type ImportPreview = Schemas['ImportPreview'];
+  type Key = Schemas['Key'];
   type Ledger = Schemas['Ledger'];
   type LedgerWithHeads = Schemas['LedgerWithHeads'];
   type MovedTransaction = Schemas['MovedTransaction'];
-  type Problem = Schemas['Problem'];
+  type Problem = Schemas['ItemProblem'] & { status: number };
   type ProtectedResource = Schemas['ProtectedResource'];
+  type Reconciliation = Schemas['Reconciliation'];
   type Results = Schemas['Results'];
   type StatedBalances = Schemas['StatedBalances'];
   type Statement = Schemas['Statement'];
@@ -22,10 +26,17 @@ declare namespace Api {
   type Transaction = Schemas['Transaction'];
   type TransactionList = Schemas['TransactionList'];
   type Transfer = Schemas['Transfer'];
+  type Webhook = Schemas['Webhook'];
 }
 
 /** The content of an element. */
 type Child = Node | string | number | false | null | undefined | Child[];
+
+/** The parameters of an address. */
+type Query = Record<string, string | string[] | number | bigint | null | undefined>;
+
+/** A transfer with its asset. */
+type Move = Api.Transfer & { asset: string };
 
 /** The caller's permissions in a ledger. */
 interface Rights {
@@ -51,5 +62,61 @@ interface Page {
   signal: AbortSignal;
   /** A file that was dropped for this page. */
   file?: File;
-  open(address: string): Promise<void>;
+  /** The answers to its questions so far. */
+  answers?: URLSearchParams;
+  /** The deed that has led to this page. */
+  done?: Deed;
+  open(address: string, handed?: Pick<Page, 'file' | 'answers' | 'done'>): Promise<void>;
+}
+
+/** The content of the dialog. An action without fields begins with its review. */
+interface Action {
+  title: string;
+  fields?: Child;
+  /** Writes nothing. Its error is shown in the form. */
+  review(values: URLSearchParams): Review | Promise<Review>;
+}
+
+type Review = Omit<Deed, 'title' | 'to'> & { shown: Child; to?: string };
+
+/** An action as the user confirms it. It is stored as JSON. */
+interface Deed {
+  title: string;
+  /** The text of the button, such as "Refund 15.19 EUR". */
+  label: string;
+  writes: Write[];
+  /** The page that opens afterwards. */
+  to: string;
+  /** The transactions that this page compares with their receipts. */
+  expected?: Expected[];
+  /** The message if a later request is refused. */
+  inPart?: string;
+  /** True if a refusal does not stop the later requests. */
+  goesOn?: boolean;
+  /** True if the answer to the last request has a secret. */
+  hasSecret?: boolean;
+  /** True for a red button. */
+  isGrave?: boolean;
+}
+
+/** A request that can be repeated without harm. */
+interface Write {
+  method: string;
+  address: string;
+  body?: object;
+  /** The status of an error that means that it is done already. */
+  doneIf?: number;
+}
+
+/** A transaction as the user confirmed it. Absent fields are not compared. */
+interface Expected {
+  id: string;
+  moves: Move[];
+  isVoided?: boolean;
+  /** Null for the time of its recording. */
+  day?: string | null;
+  reference?: string;
+  metadata?: Record<string, string>;
+  reverses?: string;
+  partOf?: string;
 }

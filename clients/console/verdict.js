@@ -38,9 +38,20 @@ export const alarm = ({ title, message, ledger }, details) => h('div.note.alarm'
  */
 export const contradiction = (thing, differences) => alarm(
   new Alarm('The service contradicts its own proof', `It shows this ${thing} differently from what it has signed.`),
-  table('table.stacked', [
-    ['Field', 'name', one => one.what], ['The service says', '', one => one.said], ['It has signed', '', one => one.signed],
-  ], differences));
+  besideSigned('The service says', differences));
+
+/**
+ * The user's request beside what the service has signed.
+ * @param {import('./claims.js').Difference[]} differences
+ */
+export const deviation = differences => alarm(
+  new Alarm('The service has done something else', 'It has signed another transaction than you confirmed.'),
+  besideSigned('You confirmed', differences));
+
+/** @type {(title: string, differences: import('./claims.js').Difference[]) => Child} */
+const besideSigned = (title, differences) => table('table.stacked', [
+  ['Field', 'name', one => one.what], [title, '', one => one.said], ['It has signed', '', one => one.signed],
+], differences);
 
 /**
  * Where the trusted keys came from.

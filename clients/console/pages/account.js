@@ -2,12 +2,20 @@
 // One account: its balance, how it got there, and the proof.
 
 import { verifyStatement } from '../../verify/verify.js';
+import { toggleFrozen } from '../actions/account.js';
+import { newTransaction } from '../actions/book.js';
 import { ask, askText, path, withQuery } from '../api.js';
 import { chart } from '../chart.js';
 import { balanceOf, compareBalance } from '../claims.js';
-import { fact, field, form, h, later, put, saving } from '../dom.js';
+import { closingProof, isClosed, monthOf } from '../closed.js';
+import { downloading } from '../csv.js';
+import { decline, overdraftOf, reservedOf } from '../decline.js';
+import { action } from '../dialog.js';
+import { button, fact, field, form, h, later, put, saving } from '../dom.js';
 import { amount, count, date, figure, time, timeOf, unit } from '../format.js';
-import { toAccount, toAccounts, toTransaction } from '../links.js';
+import { datesOf, named, toAccount, toAccounts, toTransaction } from '../links.js';
+import { namesOf, transactionsOf } from '../lookup.js';
+import { textOf } from '../payment.js';
 import { list } from '../table.js';
 import { prove } from '../trust.js';
 import { contradiction, provenance, verified, verifying } from '../verdict.js';
@@ -16,17 +24,26 @@ import { contradiction, provenance, verified, verifying } from '../verdict.js';
 export function account(page) {
   const { ledger, rights, id, query, signal, open } = page;
   const here = path(ledger.name, 'accounts', id);
-  const dates = Object.fromEntries(['period', 'effectiveFrom', 'effectiveBefore'].map(name => [name, query.get(name)]));
+  const [dates, month] = [datesOf(query), monthOf(query)];
   const title = id.split(/(?<=:)/).map((part, i, parts) => {
     const prefix = parts.slice(0, i + 1).join('');
     return i < parts.length - 1 && rights.prefixes.some(own => prefix.startsWith(own)) ? toAccounts(ledger.name, prefix, part) : part;
   });
-  return [h('h1', title), later(ask(here, signal).then(shown => [
+  const heading = h('h1', title);
+  const read = ask(here, signal).then((/** @type {Api.Account} */ shown) => {
+    put(heading, named(title, shown.metadata?.name));
+    return shown;
+  });
+  return [heading, later(read.then(shown => [
     head(page, shown),
+    decline(page, shown),
     later(history(here, dates, signal), 'Drawing the balance …'),
-    h('div.heading', h('h2', 'Postings'), form('form.inline', values => open(withQuery(here, Object.fromEntries(values))),
-      field('From', { name: 'effectiveFrom', type: 'date', value: dates.effectiveFrom }),
-      field('Before', { name: 'effectiveBefore', type: 'date', value: dates.effectiveBefore }), h('button', 'Show'))),
+    h('div.heading', h('h2', 'Postings', dates.period && ` of ${dates.period}`), h('div.actions',
+      form('form.inline', values => open(withQuery(here, Object.fromEntries(values))),
+        field('From', { name: 'effectiveFrom', type: 'date', value: dates.effectiveFrom }),
+        field('Before', { name: 'effectiveBefore', type: 'date', value: dates.effectiveBefore }), h('button', 'Show')),
+      downloading(`${id}-postings`, `${here}/entries`, { ...dates, order: 'effective', limit: 1000 }))),
+    month && rights.readsAll && later(ask(path(ledger.name), signal).then(books => isClosed(books, month) && closed(page, month)), ''),
     postings(page, shown, dates),
   ]))];
 }
@@ -36,21 +53,34 @@ export function account(page) {
  * @param {Api.Account} shown
  */
 function head(page, shown) {
-  const { asset, normalSide, overdraft, metadata } = shown;
-  const reserved = BigInt(normalSide === 'credit' ? shown.debitsPending : shown.creditsPending);
+  const [{ ledger: { name: ledger }, id, rights }, { asset, normalSide, status, metadata }] = [page, shown];
+  const [reserved, pending] = [reservedOf(shown), withQuery(path(ledger, 'transactions'), { account: id, status: 'pending' })];
   const result = h('div', { 'aria-live': 'polite' });
   const onclick = () => put(result, verifying(() => proveBalance(page, shown)));
   return [
-    h('p.big', amount(shown.balance, asset), shown.status !== 'open' && h('span.tag', shown.status)),
+    h('p.big', amount(shown.balance, asset), status !== 'open' && h('span.tag', status)),
     h('dl.facts',
       fact('Available', amount(shown.available, asset)),
-      reserved > 0n && fact('Reserved', amount(reserved, asset)), fact('Normal side', normalSide),
-      fact('Overdraft', overdraft === 'unlimited' ? overdraft : amount(overdraft, asset)), fact('Opened', time(shown.openedAt)),
-      metadata === null ? fact('Metadata', 'erased') : Object.entries(metadata).map(([key, value]) => fact(key, value))),
+      reserved > 0n && fact('Reserved', h(rights.readsAll ? 'a' : 'span', { href: rights.readsAll && pending }, amount(reserved, asset))),
+      fact('Normal side', normalSide), fact('Overdraft', overdraftOf(shown)), fact('Opened', time(shown.openedAt)),
+      metadata === null ? fact('Metadata', 'erased') : Object.entries(metadata).map(([key, value]) => key !== 'name' && fact(key, value))),
     h('p.actions', h('button.primary', { type: 'button', onclick }, 'Prove the balance'),
-      page.rights.readsAll && h('a.button', { href: path(page.ledger.name, 'accounts', page.id, 'statement') }, 'Proven statement')),
+      rights.readsAll && h('a.button', { href: path(ledger, 'accounts', id, 'statement') }, 'Proven statement'),
+      rights.writes && status !== 'closed' && [
+        action(page, 'New transaction', made => newTransaction(ledger, id, made)),
+        action(page, status === 'frozen' ? 'Unfreeze' : 'Freeze', () => toggleFrozen(ledger, shown)),
+      ]),
     result,
   ];
+}
+
+/**
+ * @param {Page} page
+ * @param {string} month
+ */
+function closed(page, month) {
+  const proof = h('div');
+  return [h('p.actions', button('Prove the closing balance', () => put(proof, closingProof(page, page.id, month)))), proof];
 }
 
 /**
@@ -91,7 +121,8 @@ async function history(here, dates, signal) {
  * @param {Api.Account} shown
  * @param {Record<string, string | null>} dates
  */
-function postings({ ledger: { name: ledger }, rights, id, signal }, { asset }, dates) {
+function postings(page, { asset }, dates) {
+  const { ledger: { name: ledger }, rights, id, signal } = page;
   const totals = h('div');
   /** @param {string | null} cursor */
   const read = async cursor => {
@@ -100,16 +131,23 @@ function postings({ ledger: { name: ledger }, rights, id, signal }, { asset }, d
       await ask(withQuery(path(ledger, 'accounts', id, 'entries'), { ...dates, order: 'effective', limit: 25, cursor }), signal);
     put(totals, opening && h('dl.facts', Object.entries({ Opening: opening, Debits: debits, Credits: credits, Closing: closing })
       .map(([name, minor]) => fact(name, amount(minor ?? 0n, asset)))));
-    return { items: entries, next };
+    const readable = rights.readsAll ? entries : [];
+    const [made, nameOf] = await Promise.all(
+      [transactionsOf(ledger, readable.map(line => line.transaction)), namesOf(page.ledger, readable.flatMap(line => line.otherSide))]);
+    const items = entries.map(line => ({
+      ...line, text: textOf(made.get(line.transaction) ?? line),
+      others: line.otherSide.map((other, i) => [i > 0 && ', ', named(toAccount(ledger, other), nameOf(other))]),
+    }));
+    return { items, next };
   };
   const side = (/** @type {string} */ minor) => minor !== '0' && figure(minor, asset);
 
-  /** @type {import('../table.js').Column<Api.Statement['entries'][number]>[]} */
+  /** @type {import('../table.js').Column<Awaited<ReturnType<typeof read>>['items'][number]>[]} */
   const columns = [
     ['Date', 'date', line => date(line.effectiveAt ?? line.timestamp)],
     ['Transaction', 'name', line => rights.readsAll ? toTransaction(ledger, line.transaction) : line.transaction],
-    ['Reference', 'wide', line => line.reference],
-    ['Other side', 'wide', line => line.otherSide.map((other, i) => [i > 0 && ', ', toAccount(ledger, other)])],
+    ['Text', 'text', line => line.text || null],
+    ['Other side', '', line => line.others],
     [`Debit, ${unit(asset)}`, 'number', line => side(line.debitPosted)],
     [`Credit, ${unit(asset)}`, 'number', line => side(line.creditPosted)],
     [`Balance, ${unit(asset)}`, 'number', line => figure(line.balance, asset)],

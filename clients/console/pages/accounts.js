@@ -1,12 +1,17 @@
 // @ts-check
 // Accounts, by the beginning of their ids, or by a part of their ids or metadata. A key for some accounts starts here.
 
+import { newAccount } from '../actions/account.js';
 import { ask, path, withQuery } from '../api.js';
-import { fact, field, form, h, later } from '../dom.js';
+import { downloading } from '../csv.js';
+import { action } from '../dialog.js';
+import { fact, field, form, h, later, titled } from '../dom.js';
 import { amount, counted, figure } from '../format.js';
-import { toAccount, toAccounts } from '../links.js';
+import { datesOf, datesText, named, toAccount, toAccounts } from '../links.js';
 import { live } from '../live.js';
+import { namesOf } from '../lookup.js';
 import { list } from '../table.js';
+import { sumsOf, trialWithDownload } from '../trial.js';
 import { chain } from '../verdict.js';
 
 /** @param {Page} page */
@@ -14,7 +19,9 @@ export function accounts(page) {
   const { ledger: { name: ledger }, rights, query } = page;
   const prefix = query.get('prefix') ?? rights.prefixes[0];
   if (rights.readsAll) {
-    return [h('h1', 'Accounts'), listed(page, prefix)];
+    return [
+      titled('Accounts', rights.writes && action(page, 'New account', () => newAccount(ledger), 'button.primary')), listed(page, prefix),
+    ];
   }
 
   const own = [...rights.prefixes.map(one => toAccounts(ledger, one, `${one}*`)), ...rights.accounts.map(id => toAccount(ledger, id))];
@@ -30,22 +37,32 @@ export function accounts(page) {
  * @param {Page} page
  * @param {string} prefix
  */
-function listed({ ledger: { name: ledger }, rights, query, signal, open }, prefix) {
-  const [here, text] = [path(ledger, 'accounts'), query.get('text') ?? query.get('search')];
+function listed(page, prefix) {
+  const { ledger: { name: ledger }, rights, query, signal, open } = page;
+  const [here, text, dates] = [path(ledger, 'accounts'), query.get('text') ?? query.get('search'), datesOf(query)];
+  const filter = form('form.filter', values => open(withQuery(here, { ...Object.fromEntries(values), ...dates })),
+    field('Begins with', { name: 'prefix', value: prefix }), field('Contains', { name: 'text', value: text }), h('button', 'Show'));
+  if (datesText(dates) !== '' && text === null) {
+    return [
+      filter, h('div.heading', h('h2', `Trial balance, ${datesText(dates)}`), toAccounts(ledger, prefix, 'Today’s balances')),
+      later(sumsOf(page, { prefix, ...dates }, ['account']).then(all => trialWithDownload(page, all)), 'Adding up …'),
+    ];
+  }
+
   /** @param {string | null} cursor */
   const read = async cursor => {
     /** @type {Api.AccountList} */
     const answer = await ask(withQuery(here, { prefix, text, cursor, limit: 50 }), signal);
-    return { items: answer.accounts, next: answer.next };
+    const nameOf = await namesOf(page.ledger, answer.accounts.map(one => one.id));
+    return { items: answer.accounts.map(one => ({ ...one, name: nameOf(one.id) })), next: answer.next };
   };
   const empty = prefix !== '' || text !== null ? 'No account fits.'
     : ['There are no accounts yet. ', rights.writes && h('a', { href: path(ledger, 'import') }, 'An import opens them.')];
   return [
-    form('form.filter', values => open(withQuery(here, Object.fromEntries(values))),
-      field('Begins with', { name: 'prefix', value: prefix }), field('Contains', { name: 'text', value: text }), h('button', 'Show')),
+    h('div.tools', filter, downloading(`${ledger}-accounts`, here, { prefix, text, limit: 1000 })),
     prefix !== '' && text === null && later(ask(withQuery(path(ledger, 'balances'), { prefix }), signal).then(sums), 'Adding up …'),
     list('table', [
-      ['Account', 'name', one => [toAccount(ledger, one.id), one.status !== 'open' && h('span.tag', one.status)]],
+      ['Account', 'name', one => [named(toAccount(ledger, one.id, dates), one.name), one.status !== 'open' && h('span.tag', one.status)]],
       ['Debits', 'number quiet wide', one => figure(one.debitsPosted, one.asset)],
       ['Credits', 'number quiet wide', one => figure(one.creditsPosted, one.asset)],
       ['Available', 'number quiet wide', one => figure(one.available, one.asset)],

@@ -28,5 +28,6 @@ export function door(why, retry) {
       ? form('form', () => signIn(provider), h('button.primary', `Sign in at ${new URL(provider.authorization_servers[0]).host}`))
       : h('p', 'Signing in at the provider needs HTTPS, or ', h('code', `synod console --server ${server}`), '.'))), ''),
     form('form', paste, field('Key or token', { name: 'key', type: 'password', required: true }), h('button', 'Go on')),
-    h('p.quiet', `It is kept until you close this tab, and sent only to ${server}. `, h('code', 'synod key create'), ' makes one.'));
+    h('p.quiet', `It is kept until you close the console’s last tab, and sent only to ${server}. `,
+      h('code', 'synod key create'), ' makes one.'));
 }

@@ -1,21 +1,17 @@
 // @ts-check
 // A bank's file: first what an import would do, then the import, by the requests that any program sends.
 
-import { ask, isRelayed, path, send } from '../api.js';
-import { dropZone, fact, field, form, h, later, put, saving } from '../dom.js';
-import { amount, count, counted, date } from '../format.js';
+import { ask, path, send } from '../api.js';
+import { bankFileZone, previewOf, questions, refusals, settings, warning } from '../bank-file.js';
+import { button, fact, form, h, later, put } from '../dom.js';
+import { dateField } from '../fields.js';
+import { amount, count, counted, date, today } from '../format.js';
 import { toAccount } from '../links.js';
+import { textOf } from '../payment.js';
 import { list, slices } from '../table.js';
-
-const MOST_BYTES = 16 << 20;
 
 // A transaction with all its metadata has some 5 KiB, and a request at most 16 MiB.
 const AT_ONCE = 1_000;
-
-// The mapping adds a digest of each line to its metadata.
-const DIGEST = /^[0-9a-f]{32}$/;
-
-/** @typedef {{line: number, detail: string}} Refused */
 
 /** @param {Page} page */
 export function importing(page) {
@@ -24,100 +20,49 @@ export function importing(page) {
   /**
    * @param {File} file
    * @param {URLSearchParams} answers The answers so far, or a mapping.
+   * @param {string[][]} allowed The options that let refused lines in.
    */
-  function preview(file, answers = new URLSearchParams()) {
+  function preview(file, answers = new URLSearchParams(), allowed = []) {
     const retry = (/** @type {URLSearchParams} */ next) => preview(file, next);
-    const asked = previewOf(page, file, answers);
+    const reconcile = () => page.open(path(page.ledger.name, 'reconcile'), { file, answers });
+    /** @type {Promise<Api.ImportPreview>} */
+    const asked = previewOf(page, 'imports', file, [...answers, ...allowed, ['compare', 'true']]);
+    /** @type {(name: string, value: string) => void} */
+    const allow = (name, value) => preview(file, answers, [...allowed.filter(one => one[0] !== name), [name, value]]);
     put(result,
       h('h2', h('bdi', file.name)),
-      later(asked.then(plan => plan.questions.length > 0 ? questions(plan, answers, retry) : planned(page, plan)), 'Reading the file …'),
-      later(asked.catch(() => null).then(plan => settings(plan, answers, retry)), ''));
+      later(asked.then(plan => plan.questions.length > 0 ? questions(plan, answers, retry)
+        : [obstacles(plan, reconcile, allow), planned(page, plan)]), 'Reading the file …'),
+      later(asked.catch(() => null).then(plan => settings(page.ledger.name, plan, answers, retry)), ''));
   }
 
   if (page.file !== undefined) {
     preview(page.file);
   }
 
-  return [
-    h('h1', 'Import'),
-    dropZone(`Drop a bank’s file here: CSV, Excel, camt.053, MT940 or OFX. ${isRelayed
-      ? 'It is read on this machine' : 'The service reads it'}, and nothing is written until you say so.`, preview),
-    result,
-  ];
+  return [h('h1', 'Import'), bankFileZone(preview), result];
 }
 
 /**
- * @param {Page} page
- * @param {File} file
- * @param {URLSearchParams} answers
- * @returns {Promise<Api.ImportPreview>}
- */
-async function previewOf({ ledger, signal }, file, answers) {
-  if (file.size > MOST_BYTES) {
-    throw new Error('The console takes a file of at most 16 MiB. ‘synod import’ takes one of any length.');
-  }
-
-  const body = new FormData();
-  answers.forEach((value, name) => body.append(name, value));
-  body.append('file', file);
-  return send('POST', path(ledger.name, 'imports', 'preview'), body, signal);
-}
-
-/**
+ * The file's warnings, the lines that the books may have already, and those of closed months.
  * @param {Api.ImportPreview} plan
- * @param {URLSearchParams} answers
- * @param {(answers: URLSearchParams) => void} retry
+ * @param {() => unknown} reconcile
+ * @param {(option: string, value: string) => void} allow
  */
-function questions(plan, answers, retry) {
-  /** @param {URLSearchParams} values */
-  const answer = values => {
-    const all = new URLSearchParams(answers);
-    plan.questions.forEach(({ readings }, i) => {
-      const typed = readings.findIndex((_, j) => values.has(`${i}.${j}`));
-      const { option, value } = readings[typed >= 0 ? typed : Number(values.get(`${i}`))] ?? {};
-      const given = value ?? values.get(`${i}.${typed}`);
-      if (given === null || (typed < 0 && !values.has(`${i}`))) {
-        throw new Error(`This has no answer yet: ${withoutOptions(plan.questions[i].text)}`);
-      }
-
-      if (!all.has(option, given)) {
-        all.append(option, given);
-      }
-    });
-    retry(all);
-  };
-  return form('form.stack', answer,
-    h('p', 'The file leaves this open:'),
-    plan.questions.map(({ text, readings }, i) => h('fieldset', h('legend', withoutOptions(text)),
-      readings.map(({ option, value, outcome }, j) => value === null || value === undefined
-        ? field(option === 'asset' ? 'Currency and decimals, such as EUR/2' : option, { name: `${i}.${j}` })
-        : h('label.option', h('input', { type: 'radio', name: `${i}`, value: j }),
-          h('span', `${option}: ${value}`, outcome && h('span.quiet', ` — ${outcome}`)))))),
-    h('button.primary', 'Go on'));
-}
-
-/**
- * A question without its last sentences, which name the options of `synod import`. Here the fields stand for these.
- * @param {string} text
- */
-const withoutOptions = text => /^((?:(?!--).)*\?) .*--/.exec(text)?.[1] ?? text;
-
-/**
- * The account's name, and the mapping to keep or to change.
- * @param {Api.ImportPreview | null} plan Null if the file was refused.
- * @param {URLSearchParams} answers
- * @param {(answers: URLSearchParams) => void} retry
- */
-function settings(plan, answers, retry) {
-  const mapping = plan?.mapping ?? answers.get('mapping') ?? '';
-  const kept = [...answers].filter(([name]) => plan !== null && name !== 'account' && name !== 'mapping');
-  return h('details', { open: plan === null }, h('summary', 'Account and mapping'),
-    form('form.filter', values => retry(new URLSearchParams([...kept, ...values])),
-      field('The account whose statement this is', { name: 'account', value: answers.get('account') ?? 'bank' }),
-      h('button', 'Read again')),
-    form('form.stack', retry,
-      h('label', 'Mapping', h('textarea', { name: 'mapping', rows: 16, spellcheck: 'false' }, mapping)),
-      h('p.actions', h('button', 'Read with this mapping'), plan && saving('Keep the mapping', 'import.map.json', mapping))));
+function obstacles({ refusedLines, proposed, warning: text }, reconcile, allow) {
+  const [similar, closed] = ['similar-transaction', 'period-closed'].map(name => refusedLines.filter(one => one.problem === name).length);
+  const doubtful = similar + (proposed ?? 0);
+  return [
+    // The note below replaces the warning that names the terminal's command.
+    warning(text?.split('\n').filter(line => !(proposed && line.includes('synod reconcile'))).join('\n')),
+    doubtful > 0 && h('div.note', h('strong', `${counted(doubtful, 'line')} may be in the books already`),
+      h('p', 'Reconciling pairs the file’s lines with the postings, and books only those that you choose.'),
+      h('p.actions', button('Reconcile this file', reconcile, 'button.primary'),
+        similar > 0 && button('They are other payments', () => allow('allow-similar', 'true')))),
+    closed > 0 && h('div.note', h('strong', `Closed months have ${counted(closed, 'line')}`),
+      form('form.filter', values => allow('effective', values.get('date') ?? today()),
+        dateField('Date for these, if not today'), h('button', 'Use this date'))),
+  ];
 }
 
 /**
@@ -126,29 +71,27 @@ function settings(plan, answers, retry) {
  */
 function planned(page, plan) {
   const { signal } = page;
-  const [progress, button] = [h('div', { role: 'status' }), h('button.primary', `Import ${counted(plan.new, 'transaction')}`)];
-  const run = async () => {
-    button.toggleAttribute('disabled', true);
-    await write(page, plan, progress).finally(() => button.removeAttribute('disabled'));
-  };
+  const progress = h('div', { role: 'status' });
   /** @type {(transfers: Api.Transfer[], cell: (transfer: Api.Transfer) => Child) => Child} */
   const each = (transfers, cell) => transfers.map(transfer => h('div', cell(transfer)));
   return [
-    plan.warning && h('div.note.warning', h('strong', 'Warning'), h('p', plan.warning)),
     h('dl.facts.large', fact('Transactions', count(plan.new)), fact('Refused lines', count(plan.refused)),
+      fact('Already there', count(plan.alreadyThere ?? 0)),
       plan.ignoredLines.map(({ reason, lines }) => fact(`Left out: ${reason}`, count(lines)))),
-    plan.new > 0 && form('form', run, button),
+    plan.new > 0 && form('form.stack', () => write(page, plan, progress),
+      plan.proposed ? h('label.option', h('input', { type: 'checkbox', required: true }),
+        `Also import the ${counted(plan.proposed, 'line')} that the books may have already`) : null,
+      h('button.primary', `Import ${counted(plan.new, 'transaction')}`)),
     progress,
-    h('p.quiet.small', 'The same file twice is imported once. For files that overlap, and for lines that were undone, use ',
-      h('code', 'synod import'), ', which compares them with the ledger.'),
+    Object.values(plan.remarks).map(remark => h('p.quiet.small', remark)),
     plan.refused > 0 && [h('h2', 'Refused lines'), refusals(plan.refusedLines, signal)],
-    h('h2', 'Balances of the file alone'),
+    h('h2', 'Balances of the new lines alone'),
     list('table', [['Account', 'name', one => one.account], ['Balance', 'number', one => amount(one.balance, one.asset)]],
-      slices(plan.balances), { signal, empty: 'The file moves no money.' }),
+      slices(plan.balances), { signal, empty: 'No money moves.' }),
     h('details', { open: plan.new <= 100 }, h('summary', counted(plan.new, 'transaction')), list('table', [
       ['Line', 'name', one => count(one.line)],
       ['Date', 'date', one => one.effectiveAt && date(one.effectiveAt)],
-      ['Text', '', one => [one.reference, ...Object.values(one.metadata ?? {})].filter(text => text && !DIGEST.test(text)).join(' · ')],
+      ['Text', '', textOf],
       ['Debit', 'wide', one => each(one.transfers, transfer => transfer.debit)],
       ['Credit', 'wide', one => each(one.transfers, transfer => transfer.credit)],
       ['Amount', 'number', one => each(one.transfers, transfer => amount(transfer.amount, one.asset))],
@@ -189,7 +132,7 @@ async function write({ ledger: { name: ledger }, signal }, { accounts, transacti
     if (there.asset !== asset || there.normalSide !== normalSide) {
       put(progress);
       throw new Error(`The account ‘${id}’ is a ${there.normalSide} account of ${there.asset}, and the file needs a ${normalSide} account `
-        + `of ${asset}. No transaction was sent: name another account under ‘Account and mapping’.`);
+        + `of ${asset}. No transaction was sent: name another account under ‘Account, categories and mapping’.`);
     }
   }
 
@@ -202,10 +145,3 @@ async function write({ ledger: { name: ledger }, signal }, { accounts, transacti
         balances.slice(0, 5).map(({ account }, i) => [i > 0 ? ', ' : 'See ', toAccount(ledger, account)]), '.')),
     refused.length > 0 && refusals(refused, signal));
 }
-
-/**
- * @param {Refused[]} lines
- * @param {AbortSignal} signal
- */
-const refusals = (lines, signal) =>
-  list('table', [['Line', 'name', one => count(one.line)], ['Reason', '', one => one.detail]], slices(lines), { signal });

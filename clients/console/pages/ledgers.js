@@ -2,6 +2,7 @@
 // The ledgers of the service, and the first step where there is none.
 
 import { path } from '../api.js';
+import { downloading } from '../csv.js';
 import { DEMO, fillDemo } from '../demo.js';
 import { form, h } from '../dom.js';
 import { count, date } from '../format.js';
@@ -40,6 +41,7 @@ export function ledgers(caller, all, asked, open) {
       ['Time zone', '', one => one.timeZone],
       ['Shards', 'number', one => count(one.shards)],
     ], all),
+    all.length > 0 && h('div.actions', downloading('ledgers', '/ledgers')),
     mayCreate && h('div.columns.even', !all.some(one => one.name === DEMO) && demo(open), h('section',
       h('h2', isFirst ? 'Or make your own' : 'Make another ledger'),
       h('pre', h('code', 'synod ledger create shop')),
@@ -49,13 +51,11 @@ export function ledgers(caller, all, asked, open) {
 
 /** @param {Page['open']} open */
 function demo(open) {
-  const button = h('button.primary', 'Fill a demo ledger');
   const fill = async () => {
-    button.toggleAttribute('disabled', true);
-    await fillDemo().finally(() => button.removeAttribute('disabled'));
+    await fillDemo();
     await open(path(DEMO));
   };
-  return h('section', h('h2', 'See it in a minute'), form('form', fill, button),
+  return h('section', h('h2', 'See it in a minute'), form('form', fill, h('button.primary', 'Fill a demo ledger')),
     h('p.quiet', 'Three months of an invented marketplace, in a ledger named ', h('code', DEMO),
       '. Like every ledger, it stays for good.'));
 }

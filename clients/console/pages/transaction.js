@@ -3,14 +3,21 @@
 
 import { hex } from '../../verify/proof.js';
 import { Kind, verifyReceipt } from '../../verify/verify.js';
+import { correct } from '../actions/book.js';
+import { mark } from '../actions/mark.js';
+import { capture, refund, release } from '../actions/settle.js';
+import { undoImport } from '../actions/undo.js';
 import { ask, askText, path, withQuery } from '../api.js';
-import { compareTransaction } from '../claims.js';
+import { compareRequest, compareTransaction } from '../claims.js';
+import { action } from '../dialog.js';
 import { fact, h, later, put, saving } from '../dom.js';
 import { amount, count, counted, date, keyName, time } from '../format.js';
-import { toAccount, toTransaction } from '../links.js';
+import { named, tagsOf, toAccount, toTransaction } from '../links.js';
+import { allTransactions, namesOf, transactionsOf } from '../lookup.js';
+import { movesOf, sidesOf, total, totalText } from '../payment.js';
 import { table } from '../table.js';
 import { Alarm, prove } from '../trust.js';
-import { contradiction, provenance, verified, verifying } from '../verdict.js';
+import { contradiction, deviation, provenance, verified, verifying } from '../verdict.js';
 import { way } from '../way.js';
 
 /** @import { Entry, Part, Receipt } from '../../verify/types.js' */
@@ -19,41 +26,61 @@ const MOST_READS = 3;
 
 /** @param {Page} page */
 export function transaction(page) {
-  const { ledger: { name: ledger }, id, signal } = page;
+  const { ledger: { name: ledger }, id, done } = page;
   const [said, proof] = [h('div'), h('div')];
-  const read = () => /** @type {Promise<Api.Transaction>} */ (ask(path(ledger, 'transactions', id), signal));
 
-  /**
-   * @param {Api.Transaction} shown
-   * @returns {Promise<Child>}
-   */
-  async function verify(shown, reads = 1) {
-    const { versions, latest, file, keys } = await receiptsOf(page);
-    const differences = await compareTransaction(id, shown, versions, latest.subject, await assetsOf(page, versions[0].entry));
-    if (differences.length === 0) {
-      put(proof, receipt(ledger, shown, latest, file));
-      return verified('Verified in this browser', 'The ledger has signed this transaction as it stands below. ', provenance(ledger, keys));
+  /** @param {Api.Transaction} first */
+  async function verify(first) {
+    const own = await compared(page, first);
+    if (own.shown !== first) {
+      put(said, await details(page, own.shown));
     }
 
-    // A reservation may have ended, or the metadata changed, between the two answers.
-    const again = await read();
-    if (again.status === shown.status && again.revision === shown.revision) {
+    // A correction has made two transactions.
+    const made = await Promise.all((done?.expected ?? []).map(async expected =>
+      ({ expected, ...expected.id === id ? own : await compared({ ...page, id: expected.id }) })));
+    const lie = [own, ...made].find(one => one.differences.length > 0);
+    const unasked = made.flatMap(one => compareRequest(one.expected, one.shown));
+    if (lie || unasked.length > 0) {
       said.classList.add('disputed');
-      return contradiction('transaction', differences);
+      return lie ? contradiction('transaction', lie.differences) : deviation(unasked);
     }
 
-    if (reads === MOST_READS) {
-      throw new Error('The transaction changes faster than it can be verified.');
-    }
-
-    put(said, details(page, again));
-    return verify(again, reads + 1);
+    put(proof, receipt(ledger, own.shown, own.latest, own.file));
+    return verified('Verified in this browser', 'The ledger has signed this transaction as it stands below',
+      made.length > 0 && ', and as you confirmed it', '. ', provenance(ledger, own.keys));
   }
 
-  return [h('h1', id), later(read().then(shown => {
-    put(said, details(page, shown));
+  return [h('h1', id), later(readTransaction(page).then(async shown => {
+    put(said, await details(page, shown));
     return [verifying(() => verify(shown)), said, proof];
   }))];
+}
+
+/** @type {(page: Page) => Promise<Api.Transaction>} */
+const readTransaction = ({ ledger, id, signal }) => ask(path(ledger.name, 'transactions', id), signal);
+
+/**
+ * A transaction, its receipt, and the differences between them.
+ * @param {Page} page
+ * @param {Api.Transaction} [first] The transaction, if it was read already.
+ */
+async function compared(page, first) {
+  let shown = first ?? await readTransaction(page);
+  for (let reads = 0; reads < MOST_READS; reads++) {
+    const { versions, latest, file, keys } = await receiptsOf(page);
+    const differences = await compareTransaction(page.id, shown, versions, latest.subject, await assetsOf(page, versions[0].entry));
+
+    // A reservation may have ended, or the metadata changed, between the two answers.
+    const again = differences.length === 0 ? shown : await readTransaction(page);
+    if (again.status === shown.status && again.revision === shown.revision) {
+      return { shown, differences, latest, file, keys };
+    }
+
+    shown = again;
+  }
+
+  throw new Error('The transaction changes faster than it can be verified.');
 }
 
 /**
@@ -98,8 +125,10 @@ async function assetsOf({ ledger: { name: ledger }, signal }, { agreement, trans
  * @param {Page} page
  * @param {Api.Transaction} shown
  */
-function details({ ledger: { name: ledger }, id, signal }, shown) {
-  const { transfers, assets, resolution, metadata } = shown;
+async function details(page, shown) {
+  const [{ ledger: { name: ledger }, id, signal }, { transfers, assets, resolution, metadata }] = [page, shown];
+  const nameOf = await namesOf(page.ledger, sidesOf(transfers));
+  const account = (/** @type {string} */ side) => named(toAccount(ledger, side), nameOf(side));
   const posted = resolution?.transfers.some(one => one.amount !== '0') ? resolution.transfers : [];
   const to = (/** @type {string} */ other) => toTransaction(ledger, other);
   const author = h('div', { hidden: true });
@@ -108,12 +137,13 @@ function details({ ledger: { name: ledger }, id, signal }, shown) {
 
   /** @type {import('../table.js').Column<number>[]} */
   const columns = [
-    ['Debit', 'name', i => toAccount(ledger, transfers[i].debit)],
-    ['Credit', '', i => toAccount(ledger, transfers[i].credit)],
+    ['Debit', 'name', i => account(transfers[i].debit)],
+    ['Credit', '', i => account(transfers[i].credit)],
     [resolution || shown.status === 'pending' ? 'Reserved' : 'Amount', 'number', i => amount(transfers[i].amount, assets?.[i])],
     ['Posted', 'number', i => amount(posted[i].amount, assets?.[i])],
   ];
   return [
+    h('div.titled', h('p.big', total(shown), tagsOf(shown)), page.rights.writes && actions(page, shown)),
     table('table.transfers', columns.slice(0, posted.length === transfers.length ? 4 : 3), [...transfers.keys()]),
     h('dl.facts',
       fact('Status', shown.status, shown.pastOverdraft && ', past the overdraft'),
@@ -124,11 +154,46 @@ function details({ ledger: { name: ledger }, id, signal }, shown) {
       shown.reference && fact('Reference', shown.reference),
       shown.partOf && fact('Part of', to(shown.partOf)),
       shown.reverses && fact('Reverses', to(shown.reverses)),
-      shown.reversals.length > 0
-        && fact(shown.reversedBy ? 'Reversed by' : 'Reversed in part by', shown.reversals.map((one, i) => [i > 0 && ', ', to(one)])),
       author),
     metadata === null ? h('p.quiet', 'Its metadata was erased.') : Object.keys(metadata).length > 0
       && [h('h2', 'Metadata'), h('dl.facts', Object.entries(metadata).map(([key, value]) => fact(key, value)))],
+    shown.reversals.length > 0 && later(refunds(ledger, shown)),
+  ];
+}
+
+/**
+ * @param {Page} page
+ * @param {Api.Transaction} shown
+ */
+function actions(page, shown) {
+  const { name: ledger } = page.ledger;
+  const isReversible = shown.status === 'posted' && shown.reversedBy === null && movesOf(shown).some(one => one.amount !== '0');
+  return h('div.actions',
+    shown.status === 'pending'
+      && [action(page, 'Capture', id => capture(ledger, shown, id)), action(page, 'Void', () => release(ledger, shown))],
+    isReversible && action(page, 'Refund', id => refund(ledger, shown, id)),
+    isReversible && shown.reversals.length === 0 && action(page, 'Correct', id => correct(ledger, shown, id)),
+    action(page, 'Mark', () => mark(ledger, shown)),
+    isReversible && shown.metadata?.import && action(page, 'Undo this import', () => undoImport(ledger, shown)));
+}
+
+/**
+ * @param {string} ledger
+ * @param {Api.Transaction} shown
+ */
+async function refunds(ledger, shown) {
+  const [found, [correction]] = await Promise.all(
+    [transactionsOf(ledger, shown.reversals), shown.reversedBy ? allTransactions(ledger, { 'metadata.corrects': shown.id }) : []]);
+  const all = shown.reversals.flatMap(id => found.get(id) ?? []);
+  return [
+    h('h2', correction ? ['Corrected by ', toTransaction(ledger, correction.id)]
+      : `Refunded ${totalText(all.flatMap(movesOf))} of ${totalText(movesOf(shown))}`),
+    table('table.payments', [
+      ['Date', 'date', one => date(one.effectiveAt ?? one.timestamp)],
+      ['Transaction', 'name', one => [toTransaction(ledger, one.id), tagsOf(one)]],
+      ['Reason', 'text', one => one.metadata?.reason],
+      ['Amount', 'number', total],
+    ], all),
   ];
 }
 
@@ -142,7 +207,7 @@ function receipt(ledger, shown, { subject, legs }, file) {
   const unsigned = [
     shown.status === 'pending' && 'that the reservation is still open',
     shown.metadata === null && 'the erasure of the metadata',
-    'who submitted it', 'whether it was reversed or marked later',
+    'the accounts’ names', 'who submitted it', 'whether it was reversed or marked later',
   ].filter(one => one !== false);
   return h('div.columns',
     h('section',
@@ -168,9 +233,9 @@ function receipt(ledger, shown, { subject, legs }, file) {
  * @param {string | null | undefined} postAt
  * @param {string[] | null | undefined} assets
  */
-export const terms = ({ transfers = [], total, bounds }, postAt, assets) => [
+export const terms = ({ transfers = [], total: given, bounds }, postAt, assets) => [
   postAt && fact('Posts at', time(postAt)),
-  total ? fact('Total', amount(total, assets?.[0])) : null,
+  given ? fact('Total', amount(given, assets?.[0])) : null,
   (bounds ?? []).flatMap(({ account, atLeast = null, atMost = null }) => {
     const asset = assets?.[transfers.findIndex(({ debit, credit }) => [debit, credit].includes(account))];
     return [

@@ -3,51 +3,51 @@
 
 import { ask, path, withQuery } from '../api.js';
 import { assetsOf } from '../assets.js';
-import { choice, field, form, h, put } from '../dom.js';
-import { amount, date, money, parseMoney } from '../format.js';
-import { toAccount, toTransaction } from '../links.js';
+import { downloading } from '../csv.js';
+import { choice, field, form, h, put, titled } from '../dom.js';
+import { date, money, readMoney } from '../format.js';
+import { named, tagsOf, toAccount, toTransaction } from '../links.js';
+import { namesOf } from '../lookup.js';
+import { sidesOf, textOf, total } from '../payment.js';
 import { list } from '../table.js';
 
 const MOST_TRANSFERS = 3;
 const STATES = [['', 'any'], ...['posted', 'pending', 'voided', 'expired'].map(word => [word, word])];
-const IN_FORM = ['search', 'account', 'reference', 'effectiveFrom', 'effectiveBefore', 'status', 'asset'];
+const IN_FORM = ['search', 'account', 'reference', 'effectiveFrom', 'effectiveBefore', 'status', 'asset', 'sum'];
 
 /** @param {Page} page */
 export function transactions(page) {
   const { ledger: { name: ledger }, query, signal } = page;
+  const [here, filters] = [path(ledger, 'transactions'), Object.fromEntries([...query.keys()].map(name => [name, query.getAll(name)]))];
   /** @param {string | null} cursor */
   const read = async cursor => {
-    const paged = new URLSearchParams(query);
-    paged.set('limit', '50');
-    if (cursor !== null) {
-      paged.set('cursor', cursor);
-    }
-
     /** @type {Api.TransactionList} */
-    const answer = await ask(`${path(ledger, 'transactions')}?${paged}`, signal);
-    return { items: answer.transactions, next: answer.next };
+    const answer = await ask(withQuery(here, { ...filters, limit: 50, cursor }), signal);
+    const nameOf = await namesOf(page.ledger, answer.transactions.flatMap(one => sidesOf(one.transfers.slice(0, MOST_TRANSFERS))));
+    /** @type {(one: Api.Transaction, side: 'debit' | 'credit') => Child} */
+    const each = ({ transfers }, side) =>
+      transfers.slice(0, MOST_TRANSFERS).map(({ [side]: id }) => h('div', named(toAccount(ledger, id), nameOf(id))));
+    const items = answer.transactions.map(one => ({ ...one, debits: each(one, 'debit'), credits: each(one, 'credit') }));
+    return { items, next: answer.next };
   };
-
-  /** @type {(one: Api.Transaction, cell: (transfer: Api.Transfer, i: number) => Child) => Child} */
-  const each = ({ transfers }, cell) => transfers.slice(0, MOST_TRANSFERS).map((transfer, i) => h('div', cell(transfer, i)));
   return [
-    h('h1', 'Transactions'),
+    titled('Transactions', downloading(`${ledger}-transactions`, here, { ...filters, limit: 1000 })),
     filter(page),
-    list('table', [
+    list('table.payments', [
       ['Date', 'date', one => date(one.effectiveAt ?? one.timestamp)],
-      ['Transaction', 'name', one => [toTransaction(ledger, one.id), one.status !== 'posted' && h('span.tag', one.status)]],
-      ['Reference', 'wide', one => one.reference],
-      ['Debit', 'wide', one => each(one, transfer => toAccount(ledger, transfer.debit))],
-      ['Credit', 'wide', one => each(one, transfer => toAccount(ledger, transfer.credit))],
-      ['Amount', 'number', one => [each(one, (transfer, i) => amount(transfer.amount, one.assets?.[i])),
-        one.transfers.length > MOST_TRANSFERS && h('div.quiet', `and ${one.transfers.length - MOST_TRANSFERS} more`)]],
+      ['Transaction', 'name', one => [toTransaction(ledger, one.id), tagsOf(one)]],
+      ['Text', 'text', textOf],
+      ['Debit', 'debit', one => one.debits],
+      ['Credit', 'credit', ({ credits, transfers: { length } }) =>
+        [credits, length > MOST_TRANSFERS && h('div.quiet', `and ${length - MOST_TRANSFERS} more`)]],
+      ['Total', 'number', total],
     ], read, { signal, empty: query.size > 0 ? 'No transaction fits.' : 'There are no transactions yet.' }),
   ];
 }
 
 /** @param {Page} page */
 function filter({ ledger: { name: ledger }, query, open }) {
-  const [asset, least] = [query.get('asset'), query.get('minAmount') ?? ''];
+  const [asset, least, sum] = [query.get('asset'), query.get('minAmount') ?? '', query.get('sum') ?? ''];
   const isExact = asset !== null && /^\d+$/.test(least) && least === query.get('maxAmount');
   const others = [...query].filter(([name]) => !IN_FORM.includes(name) && !(isExact && /^(min|max)Amount$/.test(name)));
 
@@ -58,17 +58,18 @@ function filter({ ledger: { name: ledger }, query, open }) {
 
   /** @param {URLSearchParams} values */
   async function show(values) {
-    const { amount: typed, ...rest } = Object.fromEntries(values);
-    const exact = typed === undefined ? {} : exactly(typed, rest.asset ? [rest.asset] : await assetsOf(ledger));
+    const { amount, sum: typedSum, ...rest } = Object.fromEntries(values);
+    const exact = amount || typedSum ? exactly(amount, typedSum, rest.asset ? [rest.asset] : await assetsOf(ledger)) : {};
     return open(withQuery(path(ledger, 'transactions'), { ...rest, ...exact }));
   }
 
   /** @type {(label: string, name: string, more?: object) => Child} */
   const input = (label, name, more) => field(label, { name, value: query.get(name), size: 13, ...more });
   return [
-    form('form.filter', show,
+    form('form.filter.full', show,
       input('Any text', 'search'), input('Account', 'account'), input('Reference', 'reference'),
-      input('Amount', 'amount', { value: isExact ? money(least, asset) : null, inputmode: 'decimal', size: 9 }), assets,
+      input('Total', 'sum', { value: asset && /^\d+$/.test(sum) && money(sum, asset), inputmode: 'decimal' }),
+      input('Transfer amount', 'amount', { value: isExact ? money(least, asset) : null, inputmode: 'decimal' }), assets,
       input('From', 'effectiveFrom', { type: 'date' }), input('Before', 'effectiveBefore', { type: 'date' }),
       choice('Status', 'status', STATES, query.get('status')), h('button', 'Show')),
     others.length > 0 && h('p.quiet', 'The address also has ', h('code', others.map(pair => pair.join('=')).join(', ')), '.'),
@@ -76,19 +77,16 @@ function filter({ ledger: { name: ledger }, query, open }) {
 }
 
 /**
- * The filter for a typed amount.
- * @param {string} typed
- * @param {string[]} assets The assets that it may be of.
+ * The filter for typed amounts.
+ * @param {string | undefined} transfer
+ * @param {string | undefined} sum
+ * @param {string[]} assets The assets that they may be of.
  */
-function exactly(typed, assets) {
+function exactly(transfer, sum, assets) {
   if (assets.length !== 1) {
     throw new Error('Choose the asset of the amount.');
   }
 
-  const minor = parseMoney(typed, assets[0]);
-  if (minor === null) {
-    throw new Error(`‘${typed}’ is no amount of ${assets[0]}. Write it like ${money(123456n, assets[0])}.`);
-  }
-
-  return { asset: assets[0], minAmount: minor, maxAmount: minor };
+  const minor = transfer && readMoney(transfer, assets[0]);
+  return { asset: assets[0], minAmount: minor, maxAmount: minor, sum: sum && readMoney(sum, assets[0]) };
 }

@@ -6,7 +6,7 @@ import { keys, locked, provider, read, settled } from './world.js';
 
 const tabs = page => page.getByRole('navigation').getByRole('link').allInnerTexts();
 
-promise('a key is asked for, stays in its tab, and is in no address', async ({ visit }) => {
+promise('a key is asked for, is shared by the open tabs, and is in no address', async ({ visit }) => {
   const [page, addresses] = [await visit(locked), []];
   page.on('request', request => addresses.push(request.url()));
   has(await read(page, '/ledgers/demo/transactions/order-today'), 'Sign in');
@@ -19,20 +19,34 @@ promise('a key is asked for, stays in its tab, and is in no address', async ({ v
   has(await settled(page), 'Verified in this browser', 'Submitted by admin');
   assert.ok(!JSON.stringify([addresses, await page.context().storageState()]).includes(keys.reader));
 
-  has(await read(await page.context().newPage(), '/'), 'Sign in');
-  await page.getByRole('button', { name: 'Forget the key' }).click();
-  await page.getByRole('heading', { name: 'Sign in' }).waitFor();
-  assert.equal(await page.evaluate(() => sessionStorage.length), 0);
+  const other = await page.context().newPage();
+  await other.goto('/');
+  await other.getByRole('button', { name: 'Forget the key' }).click();
+  for (const tab of [page, other]) {
+    await tab.getByRole('heading', { name: 'Sign in' }).waitFor();
+    assert.equal(await tab.evaluate(() => sessionStorage.length), 0);
+  }
 });
 
-promise('a reader has every screen but the import, and a writer of one ledger not the service', async ({ visit }) => {
+promise('a reader is offered no action, and a writer of one ledger no administration', async ({ visit }) => {
   const [reader, writer] = [await visit(locked, { key: keys.reader }), await visit(locked, { key: keys.writer })];
-  assert.deepEqual(await tabs(reader), ['Overview', 'Accounts', 'Transactions', 'Verify a file', 'Service']);
-  assert.deepEqual(await tabs(writer), ['Overview', 'Accounts', 'Transactions', 'Import', 'Verify a file']);
+  assert.deepEqual(await tabs(reader), ['Overview', 'Accounts', 'Transactions', 'Report', 'Verify a file', 'Service']);
+  assert.deepEqual(await tabs(writer), ['Overview', 'Accounts', 'Transactions', 'Import', 'Reconcile', 'Report', 'Verify a file']);
   await settled(writer);
   assert.equal(await writer.getByRole('alert').count(), 0);
   has(await read(reader, '/ledgers/demo/import'), 'needs the permission demo/write');
   assert.doesNotMatch(await read(reader, '/ledgers'), /Make another/);
+  has(await read(writer, '/ledgers/demo/webhooks'), 'needs the permission demo/administer');
+  has(await read(writer, '/keys'), 'needs the permission administer');
+  for (const [address, offered] of Object.entries({
+    accounts: ['New account'], 'accounts/bank': ['New transaction', 'Freeze'], 'transactions/order-today': ['Refund', 'Correct', 'Mark'],
+    'transactions/rental-deposit': ['Capture', 'Void', 'Mark'], report: [],
+  })) {
+    for (const page of [reader, writer]) {
+      await read(page, `/ledgers/demo/${address}`);
+      assert.deepEqual(await page.locator('[aria-haspopup=dialog]').allInnerTexts(), page === writer ? offered : []);
+    }
+  }
 });
 
 promise('a key for some accounts starts there, proves their balances, and learns nothing of the other side', async ({ visit }) => {

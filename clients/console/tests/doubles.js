@@ -7,18 +7,26 @@ import { buffer, text } from 'node:stream/consumers';
 
 /**
  * One address for whichever server `target(path)` names. `lie(path, body)` may change an answer of the API, or hold it back.
- * `asked` has the requests so far.
+ * `loses(request)` may cut an answer off. `asked` has the requests so far, and `root` is a path that the front removes.
  */
 export async function startFront(server) {
-  const front = { target: () => server.url, lie: (_, body) => body, headers: {}, asked: [] };
+  const front = { target: () => server.url, lie: (_, body) => body, loses: () => false, root: '', headers: {}, asked: [] };
   return Object.assign(front, await listen((asked, answer) => {
-    const { method, url, headers } = asked;
-    front.asked.push(`${method} ${url}`);
+    const [{ method, headers }, url, chunks] = [asked, asked.url.replace(front.root, ''), []];
+    front.asked.push(`${method} ${asked.url}`);
+    asked.on('data', chunk => chunks.push(chunk));
     const passed = request(front.target(url) + url, { method, headers, agent: false }, async got => {
       const body = await buffer(got).catch(() => '');
       const sent = url.startsWith('/v1/') ? Buffer.from(await front.lie(url, body.toString())) : body;
       delete got.headers['transfer-encoding'];
-      answer.writeHead(got.statusCode, { ...got.headers, ...front.headers, 'content-length': sent.length }).end(sent);
+      answer.writeHead(got.statusCode, { ...got.headers, ...front.headers, 'content-length': sent.length });
+
+      // Without any byte of an answer, the browser would repeat the request by itself.
+      if (front.loses(`${method} ${url} ${Buffer.concat(chunks)}`)) {
+        answer.write(sent.subarray(0, 1), () => answer.destroy());
+      } else {
+        answer.end(sent);
+      }
     });
     passed.on('error', () => answer.destroy());
     answer.on('close', () => passed.destroy());

@@ -8,7 +8,8 @@ const [folder = '../artifacts/console'] = process.argv.slice(2);
 for (const [width, height] of [[1280, 720], [390, 844]]) {
   for (const colorScheme of ['light', 'dark']) {
     for await (const [name, page] of screens({ viewport: { width, height }, colorScheme })) {
-      await page.screenshot({ path: join(folder, `${name}-${width}-${colorScheme}.png`), fullPage: true });
+      const fullPage = await page.getByRole('dialog').count() === 0;
+      await page.screenshot({ path: join(folder, `${name}-${width}-${colorScheme}.png`), fullPage });
       for (const flaw of [...await flawsOf(page), ...page.faults.splice(0)]) {
         console.error(`${name}, ${width}, ${colorScheme}: ${flaw}`);
         process.exitCode = 1;

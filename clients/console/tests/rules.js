@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { has, promise } from './harness.js';
 import { flawsOf, screens } from './screens.js';
+import { plain } from './users.js';
 import { locked, newLedger, open, read } from './world.js';
 
 // pictures.js checks the other two combinations as well.
@@ -31,15 +32,28 @@ promise('users’ text stays text, and makes no link', async ({ visit, frontOf }
   const TEXT = '<b>=1+1</b><img src=x> https://elsewhere.example';
   const [pay, front] = [await newLedger('texts'), await frontOf(open)];
   await pay('javascript:alert', '1', { reference: TEXT, metadata: { [TEXT]: TEXT } });
-  await open.send('PATCH', '/ledgers/texts/accounts/ada', { metadata: { [TEXT]: TEXT } });
+  await open.send('PATCH', '/ledgers/texts/accounts/ada', { metadata: { name: TEXT, [TEXT]: TEXT } });
   const page = await visit(front);
   const check = async address => {
     has(await read(page, `/ledgers/texts${address}`), TEXT);
     assert.equal(await page.locator('main :is(b, img, a:not([href^="/ledgers/texts"]))').count(), 0, address);
   };
-  for (const address of ['/transactions/javascript:alert', '/transactions', '/accounts/ada', '/accounts/ada/statement']) {
+  for (const address of ['/transactions/javascript:alert', '/transactions', '/accounts', '/accounts/ada', '/accounts/ada/statement']) {
     await check(address);
   }
+
+  const user = plain(page);
+  const staysText = async shown => {
+    has(shown, TEXT);
+    assert.equal(await page.locator('b, img').count(), 0);
+  };
+  await read(page, '/ledgers/texts/transactions/javascript:alert');
+  await user.press('Correct');
+  await staysText(await user.press('Review'));
+  await open.send('POST', '/ledgers/texts/accounts', { id: 'bank', asset: 'EUR/2', normalSide: 'debit' });
+  await read(page, '/ledgers/texts/reconcile');
+  await staysText(await user.choose('<b>.csv', `Date,Text,Amount,Currency\n2025-04-13,=${TEXT},-1.00,EUR\n`));
+  has(await user.download('Download CSV'), `"'=${TEXT}"`);
 
   // No id has such characters. An address may, and so may the answer of a service that lies.
   await check(`/accounts/${encodeURIComponent(TEXT)}`);

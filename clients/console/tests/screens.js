@@ -2,9 +2,12 @@
 
 import axe from 'axe-core';
 import { startFront } from './doubles.js';
+import { CHART, failingWebhook, newShop, NOVEMBER } from './shop.js';
+import { plain } from './users.js';
 import { drop, keys, locked, newPage, open, read, settled } from './world.js';
 
 const DEMO = '/ledgers/demo';
+let shops = 0;
 
 export const BANK_FILE = `Date,Description,Amount
 03/04/2025,Salary,2400.00
@@ -14,7 +17,7 @@ export const BANK_FILE = `Date,Description,Amount
 
 /** Answers the questions that {@link BANK_FILE} leaves open. */
 export async function answerQuestions(page) {
-  await page.getByLabel('Currency and decimals').fill('EUR/2');
+  await page.getByLabel('Currency, such as').fill('EUR');
   await page.getByLabel('dates: dmy').check();
   await page.getByRole('button', { name: 'Go on' }).click();
   await page.getByRole('button', { name: 'Import 3 transactions' }).waitFor();
@@ -22,20 +25,27 @@ export async function answerQuestions(page) {
 
 /** Shows one screen after the other, and yields its name and its page. */
 export async function* screens(options) {
-  const front = await startFront(open);
+  const [front, office] = [await startFront(open), await startFront(locked)];
   const pages = [await newPage(front.url, options), await newPage(locked.url, options)];
   try {
     yield* withoutKeys(pages[0], front);
-    await read(pages[1], '/');
+    await read(pages[1], DEMO);
     yield ['sign-in', pages[1]];
     await pages[1].getByLabel('Key or token').fill(keys.sellers);
     await pages[1].keyboard.press('Enter');
     await pages[1].getByText('This key reads').waitFor();
     await settled(pages[1]);
     yield ['some-accounts', pages[1]];
+    pages.push(await newPage(office.url, { ...options, key: keys.admin }));
+    const { at } = await newShop(`shop-${++shops}`, {}, locked);
+    for (const part of [support, finance, administration]) {
+      for await (const name of part(pages[2], plain(pages[2]), at, office)) {
+        yield [name, pages[2]];
+      }
+    }
   } finally {
     await Promise.all(pages.map(page => page.context().close()));
-    front.stop();
+    [front, office].forEach(one => one.stop());
   }
 }
 
@@ -44,7 +54,8 @@ export async function flawsOf(page) {
   await page.evaluate(axe.source);
   const { violations } = await page.evaluate(() =>
     window.axe.run({ resultTypes: ['violations'], preload: false, rules: { 'target-size': { enabled: true } } }));
-  const excess = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
+  const excess = await page.evaluate(() =>
+    Math.max(...[...document.querySelectorAll('html, dialog')].map(one => one.scrollWidth - one.clientWidth)));
   return [...violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`), ...excess > 0 ? [`scrolls ${excess} pixels sideways`] : []];
 }
 
@@ -81,4 +92,79 @@ async function* withoutKeys(page, front) {
   yield ['import', page];
   front.lie = (path, body) => path.endsWith('/order-today') ? body.replace('"4250"', '"9250"') : body;
   yield await at('lie', `${DEMO}/transactions/order-today`);
+}
+
+async function* support(page, user, at, front) {
+  await read(page, `${at}/accounts/customers:17`);
+  await user.unfold('Explain a decline');
+  await user.fill('Declined amount', '30');
+  await user.press('Explain');
+  yield 'decline';
+  for (const [address, ...labels] of [
+    ['accounts', 'New account'], ['accounts/bank', 'Freeze'], ['transactions/preorder', 'Capture'],
+    ['transactions/order', 'Correct', 'Mark'],
+  ]) {
+    await read(page, `${at}/${address}`);
+    for (const label of labels) {
+      await user.press(label);
+      yield label.toLowerCase().replace(' ', '-');
+      await user.press('Cancel');
+    }
+  }
+
+  await user.press('Refund');
+  await user.fill('From sales:books', '2');
+  await user.fill('Reason', 'Torn cover');
+  yield 'refund';
+  await user.press('Review');
+  yield 'review';
+  front.loses = () => true;
+  await user.confirm('Refund 4.90 EUR');
+  yield 'lost-answer';
+  front.loses = () => false;
+  await user.press('Check again');
+  await user.follow('order');
+  yield 'refunded';
+}
+
+async function* finance(page, user, at) {
+  await read(page, `${at}/import`);
+  await user.choose('november.csv', NOVEMBER);
+  await user.unfold('categories');
+  await user.press('Add a category');
+  yield 'import-similar';
+  await user.press('Reconcile this file');
+  await user.tick('Card payout');
+  yield 'reconcile';
+  await user.press(/^Open/);
+  await user.tick('Cash deposit');
+  await user.tick('till-a');
+  yield 'reconcile-open';
+  await user.press('Save');
+  yield 'reconcile-save';
+  await read(page, `${at}/report?period=2025-11&${CHART}`);
+  await user.press('Close the month');
+  yield 'close';
+  await user.fill('Type 2025-11', '2025-11');
+  await user.press('Review');
+  await user.confirm('Close Nov 2025 for good');
+  await user.fill('Account', 'bank');
+  await user.press('Prove the closing balance');
+  yield 'report';
+}
+
+async function* administration(page, user, at, front) {
+  await user.follow('Webhooks');
+  await user.press('New webhook');
+  await user.fill('Name', 'orders');
+  await user.fill('Address', `${front.url}/events`);
+  yield 'new-webhook';
+  await user.press('Review');
+  await user.confirm('Create the webhook orders');
+  yield 'secret';
+  front.lie = failingWebhook;
+  await read(page, `${at}/webhooks`);
+  yield 'webhooks';
+  await user.follow('Keys');
+  yield 'keys';
 }

@@ -21,7 +21,8 @@ const { secret: admin } = await synod('key', 'create', 'admin', '--may', 'admini
 export const [browser, open, locked] = await Promise.all([
   chromium.launch({ executablePath, args }),
   serve('open'),
-  serve('locked', '--issuer', provider.url, '--audience', 'ledger', '--console-client-id', 'console', '--console-scope', 'openid read'),
+  serve('locked', '--private-webhooks',
+    '--issuer', provider.url, '--audience', 'ledger', '--console-client-id', 'console', '--console-scope', 'openid read'),
 ]);
 
 export const keys = { admin };

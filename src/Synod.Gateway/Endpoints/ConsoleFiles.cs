@@ -39,9 +39,9 @@ public static class ConsoleFiles
         var files = typeof(ConsoleFiles).Assembly.GetManifestResourceNames().ToDictionary(
             resource => resource, resource => new Lazy<ConsoleFile>(() => Load(resource, server)));
         var group = routes.MapGroup("").WithMetadata(Open).ExcludeFromDescription();
-        foreach (var address in (string[])["/", "/status", "/ledgers/{**page}"])
+        foreach (var address in (string[])["/", "/status", "/keys", "/ledgers/{**page}"])
         {
-            group.MapGet(address, http => SendAsync(http, files[Page].Value, policy));
+            group.MapGet(address, http => SendAsync(http, PageAt(http.Request.Path, files[Page].Value), policy));
         }
 
         foreach (var folder in (string[])["console", "verify"])
@@ -50,6 +50,14 @@ public static class ConsoleFiles
                 ? SendAsync(http, file.Value, policy)
                 : TypedResults.NotFound().ExecuteAsync(http));
         }
+    }
+
+    // The page names its files relative to the requested address, so that it works below any path that a proxy adds.
+    private static ConsoleFile PageAt(PathString path, ConsoleFile page)
+    {
+        var up = string.Concat(Enumerable.Repeat("../", Math.Max(path.Value.AsSpan().Count('/') - 1, 0)));
+        var text = Encoding.UTF8.GetString(page.Bytes).Replace("=\"./", $"=\"./{up}", StringComparison.Ordinal);
+        return page with { Bytes = Encoding.UTF8.GetBytes(text), Brotli = null };
     }
 
     private static ConsoleFile Load(string resource, string? server)

@@ -1,0 +1,94 @@
+// @ts-check
+// Actions on accounts: open, freeze and unfreeze.
+
+import { ask, path } from '../api.js';
+import { assetsOf } from '../assets.js';
+import { overdraftOf } from '../decline.js';
+import { beforeAndAfter } from '../dialog.js';
+import { choice, fact, field, h, put } from '../dom.js';
+import { readMoney } from '../format.js';
+import { accountsOf } from '../lookup.js';
+import { batch, preview } from './preview.js';
+
+const SIDES = [['credit', 'credit: customers’ money, income, debts'], ['debit', 'debit: bank, cash, costs']];
+
+/**
+ * The first rule that fits an id. A star is one part, and as the last part one or more.
+ * @param {Api.Chart} chart
+ * @param {string} id
+ */
+export const ruleOf = ({ rules }, id) => rules.find(({ accounts }) => {
+  const [pattern, parts] = [accounts.split(':'), id.split(':')];
+  return (pattern.at(-1) === '*' ? parts.length >= pattern.length : parts.length === pattern.length)
+    && pattern.every((part, i) => part === '*' || part === parts[i]);
+});
+
+/**
+ * @param {string} ledger
+ * @param {Api.Account} account
+ * @returns {Action}
+ */
+export function toggleFrozen(ledger, { id, status: before, revision }) {
+  const [label, status] = before === 'frozen' ? [`Unfreeze ${id}`, 'open'] : [`Freeze ${id}`, 'frozen'];
+  return {
+    title: label,
+    review: () => ({
+      label, writes: [{ method: 'PATCH', address: path(ledger, 'accounts', id), body: { status, revision } }],
+      shown: [
+        h('p', 'A frozen account pays nothing. Money can still come in, and its reservations can still be captured or voided.'),
+        beforeAndAfter([['Status', before, status]]),
+      ],
+    }),
+  };
+}
+
+/**
+ * @param {string} ledger
+ * @returns {Promise<Action>}
+ */
+export async function newAccount(ledger) {
+  const [chart, assets] = await Promise.all([ask(path(ledger, 'chart')), assetsOf(ledger)]);
+  const own = [
+    field('Currency and decimals, such as EUR/2', { name: 'asset', value: assets[0], required: true, pattern: '.+/\\d{1,2}' }),
+    choice('Normal side', 'normalSide', SIDES, null), field('Overdraft: an amount, or ‘unlimited’', { name: 'overdraft', value: '0' }),
+  ];
+  const terms = h('div.stack', own);
+  /** @param {string} id */
+  const fromChart = id => {
+    const { asset, normalSide, overdraft } = ruleOf(chart, id) ?? {};
+    return asset ? { asset, normalSide: normalSide ?? 'credit', overdraft: overdraft ?? '0' } : null;
+  };
+  /** @param {{target: HTMLInputElement}} event */
+  const oninput = ({ target }) => {
+    const given = fromChart(target.value.trim());
+    put(terms, given ? [h('p.quiet', 'The chart of accounts gives it these terms.'), h('dl.facts', factsOf(given))] : own);
+  };
+  return {
+    title: 'New account',
+    fields: [
+      field('Id, such as customers:42', { name: 'id', required: true, pattern: '.*\\S.*', autocapitalize: 'none', oninput }),
+      field('Name', { name: 'name' }), terms,
+    ],
+    async review(values) {
+      const { id, name, asset, normalSide, overdraft = '0' } = Object.fromEntries(values);
+      if ((await accountsOf(ledger, [id])).has(id)) {
+        throw new Error(`There is an account ‘${id}’ already.`);
+      }
+
+      const given = fromChart(id)
+        ?? { asset, normalSide, overdraft: overdraft === 'unlimited' ? overdraft : String(readMoney(overdraft, asset)) };
+      const write = batch(ledger, [{ open: { id, ...given, metadata: { name } } }]);
+      await preview(write);
+      return {
+        label: `Open ${id}`, writes: [write], to: path(ledger, 'accounts', id),
+        shown: [
+          h('p', 'Its id, currency and normal side stay for good.'),
+          h('dl.facts', fact('Id', id), name && fact('Name', name), factsOf(given)),
+        ],
+      };
+    },
+  };
+}
+
+/** @param {{asset: string, normalSide: string, overdraft: string}} terms */
+const factsOf = terms => [fact('Currency', terms.asset), fact('Normal side', terms.normalSide), fact('Overdraft', overdraftOf(terms))];

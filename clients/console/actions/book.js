@@ -1,0 +1,109 @@
+// @ts-check
+// Actions whose transfers the user types: a new transaction, and the correction of one.
+
+import { ask, path } from '../api.js';
+import { field, h } from '../dom.js';
+import { accountField, dateField, rows } from '../fields.js';
+import { date, readMoney, typed } from '../format.js';
+import { accountsOf } from '../lookup.js';
+import { movesOf, ownPairs, reversed, sidesOf, totalText } from '../payment.js';
+import { ruleOf } from './account.js';
+import { balances, batch, preview, reviewOf, summary, unlessApart } from './preview.js';
+
+/**
+ * @param {string} ledger
+ * @param {string} account
+ * @param {string} id
+ * @returns {Action}
+ */
+export const newTransaction = (ledger, account, id) => ({
+  title: 'New transaction',
+  fields: [
+    transferFields(ledger, [[account]]), field('Reference: it stays for good, so no personal data', { name: 'reference' }),
+    field('Memo', { name: 'memo' }), dateField(),
+  ],
+  async review(values) {
+    const [moves, memo] = [await typedMoves(ledger, values), values.get('memo')];
+    const expected = { id, moves, day: values.get('date'), reference: values.get('reference') ?? '', ...memo && { metadata: { memo } } };
+    return reviewOf(ledger, `Post ${totalText(moves)}`, submission(expected), expected);
+  },
+});
+
+/**
+ * @param {string} ledger
+ * @param {Api.Transaction} original
+ * @param {string} id
+ * @returns {Action}
+ */
+export const correct = (ledger, original, id) => ({
+  title: `Correct ${original.id}`,
+  fields: [
+    h('p', 'The original of ', date(original.effectiveAt ?? original.timestamp),
+      ' stays in the books. It is reversed, and these transfers are posted in its place, both on the date below.'),
+    transferFields(ledger, movesOf(original).filter(one => one.amount !== '0')
+      .map(one => [one.debit, one.credit, typed(one.amount, one.asset)])),
+    dateField(),
+  ],
+  async review(values) {
+    const [moves, old, day, { reference }] = [await typedMoves(ledger, values), movesOf(original), values.get('date'), original];
+    const made = { id, moves, day, reference, metadata: { ...Object.fromEntries(ownPairs(original.metadata)), corrects: original.id } };
+    const undone = { id: `${id}/reversal`, moves: reversed(old), day, reference, reverses: original.id };
+
+    // With the amounts, the ledger refuses the reversal if a refund came first.
+    const reverse = { transaction: original.id, id: undone.id, amounts: old.map(one => one.amount), reference, effectiveAt: day };
+    const items = [{ reverse }, submission(made)];
+    const [{ status }] = await preview(batch(ledger, [{ reverse }]));
+    const toMove = status === 200 ? moves : [...undone.moves, ...moves];
+    const atomic = await preview(batch(ledger, items)).catch(unlessApart);
+
+    // Across shards only one item has a preview. A transaction with the transfers of both has the same effect.
+    const results = atomic ?? await preview(batch(ledger, [submission({ ...made, moves: toMove })]));
+    return {
+      label: `Correct to ${totalText(moves)}`, to: path(ledger, 'transactions', id), expected: [made, undone],
+      writes: atomic ? [batch(ledger, items)] : items.map(item => batch(ledger, [item])),
+      inPart: `${original.id} is reversed, but its replacement was refused and still has to be posted.`,
+      shown: [
+        h('p', `The original of ${totalText(old)} is reversed, and this is posted`,
+          atomic ? ' in the same step.' : ' in a second step, since the accounts are on several shards.'),
+        summary(made), await balances(ledger, toMove, results),
+      ],
+    };
+  },
+});
+
+/** @param {Expected} transaction */
+const submission = ({ id, moves, day, reference, metadata }) =>
+  ({ submit: { id, transfers: moves.map(one => ({ ...one, asset: undefined })), effectiveAt: day, reference, metadata } });
+
+/**
+ * @param {string} ledger
+ * @param {string[][]} transfers
+ */
+const transferFields = (ledger, transfers) => rows('transfer', transfers, (row, [debit, credit, amount]) => [
+  accountField(ledger, 'Debit', { name: `debit${row}`, value: debit }),
+  accountField(ledger, 'Credit', { name: `credit${row}`, value: credit }),
+  field('Amount', { name: `amount${row}`, value: amount, autofocus: Boolean(amount), inputmode: 'decimal', required: true }),
+]);
+
+/**
+ * @param {string} ledger
+ * @param {URLSearchParams} values
+ * @returns {Promise<Move[]>}
+ */
+async function typedMoves(ledger, values) {
+  const transfers = values.getAll('row').map(row => ['debit', 'credit', 'amount'].map(name => values.get(name + row) ?? ''))
+    .map(([debit, credit, amount]) => ({ debit, credit, amount }));
+  if (transfers.length === 0 || sidesOf(transfers).includes('')) {
+    throw new Error('A transaction needs a transfer, and each transfer two accounts.');
+  }
+
+  const accounts = await accountsOf(ledger, sidesOf(transfers));
+  return Promise.all(transfers.map(async one => {
+    const asset = accounts.get(one.debit)?.asset ?? ruleOf(await ask(path(ledger, 'chart')), one.debit)?.asset;
+    if (!asset) {
+      throw new Error(`There is no account ‘${one.debit}’.`);
+    }
+
+    return { ...one, asset, amount: String(readMoney(one.amount, asset)) };
+  }));
+}

@@ -1,0 +1,52 @@
+// @ts-check
+// Edits the metadata of a transaction.
+
+import { path } from '../api.js';
+import { beforeAndAfter } from '../dialog.js';
+import { field, h } from '../dom.js';
+import { rows } from '../fields.js';
+import { counted } from '../format.js';
+
+/**
+ * @param {string} ledger
+ * @param {Api.Transaction} transaction
+ * @returns {Action}
+ */
+export function mark(ledger, { id, metadata, revision }) {
+  const pairs = Object.entries(metadata ?? {});
+  return {
+    title: `Mark ${id}`,
+    fields: [
+      h('p', 'A mark changes only the metadata. Its earlier versions are kept.'),
+      rows('pair', [...pairs, []], (row, [key, value]) =>
+        [field('Key', { name: `key${row}`, value: key, autofocus: !key }), field('Value', { name: `value${row}`, value })]),
+    ],
+    review(values) {
+      const edited = values.getAll('row')
+        .map(row => ['key', 'value'].map((name, i) => unlessEdited(pairs[Number(row)]?.[i], values.get(name + row) ?? '')))
+        .filter(pair => pair.some(Boolean));
+      const [before, after] = [new Map(pairs), new Map(edited.map(([key, value]) => [key, value]))];
+      if (after.size < edited.length || after.has('')) {
+        throw new Error('Each value needs a key of its own.');
+      }
+
+      const keys = [...new Set([...before.keys(), ...after.keys()])].filter(key => before.get(key) !== after.get(key));
+      if (keys.length === 0) {
+        throw new Error('Nothing is changed yet.');
+      }
+
+      const body = { metadata: Object.fromEntries(keys.map(key => [key, after.get(key) ?? null])), revision };
+      return {
+        label: `Save ${counted(keys.length, 'change')}`, writes: [{ method: 'PATCH', address: path(ledger, 'transactions', id), body }],
+        shown: beforeAndAfter(keys.map(key => [key, before.get(key), after.get(key)])),
+      };
+    },
+  };
+}
+
+/**
+ * A field drops line breaks and outer blanks. That alone is no change.
+ * @param {string | undefined} old
+ * @param {string} typed
+ */
+const unlessEdited = (old, typed) => old?.replace(/[\r\n]/g, '').trim() === typed ? old : typed;

@@ -1,0 +1,88 @@
+// @ts-check
+// The review of an action that moves money: the ledger executes it as a preview, and the dialog shows the balances that would result.
+
+import { path, Problem, send } from '../api.js';
+import { fact, h } from '../dom.js';
+import { amount, figure, period } from '../format.js';
+import { named } from '../links.js';
+import { accountsOf } from '../lookup.js';
+import { netDebits, sidesOf } from '../payment.js';
+import { table } from '../table.js';
+
+/**
+ * A request for items that take effect together. A single item is not atomic, so that it may cross shards.
+ * @param {string} ledger
+ * @param {object[]} items
+ */
+export const batch = (ledger, items, atomic = items.length > 1) =>
+  ({ method: 'POST', address: path(ledger, 'batches'), body: { items, atomic } });
+
+/**
+ * @param {ReturnType<typeof batch>} write
+ * @returns {Promise<Api.Results['results']>}
+ */
+export const resultsOf = async ({ method, address, body }) => (await send(method, address, { ...body, preview: true })).results;
+
+/**
+ * The same, but an item's refusal is an error.
+ * @param {ReturnType<typeof batch>} write
+ */
+export async function preview(write) {
+  const results = await resultsOf(write);
+  const { status = 0, problem } = results.find(one => one.problem) ?? {};
+  return problem ? Promise.reject(new Problem(status, problem)) : results;
+}
+
+/** @param {unknown} error Null if it says that the items are on several shards; any other is thrown. */
+export const unlessApart = error => error instanceof Problem && error.is('batch-apart') ? null : Promise.reject(error);
+
+/**
+ * The review of one item.
+ * @param {string} ledger
+ * @param {string} label
+ * @param {object} item
+ * @param {Expected} expected
+ * @returns {Promise<Review>}
+ */
+export async function reviewOf(ledger, label, item, expected) {
+  const write = batch(ledger, [item]);
+  const posted = expected.isVoided ? expected.moves.map(one => ({ ...one, amount: '0' })) : expected.moves;
+  return {
+    label, writes: [write], to: path(ledger, 'transactions', expected.id), expected: [expected],
+    shown: [summary(expected), await balances(ledger, posted, await preview(write))],
+  };
+}
+
+/** @param {Move[]} moves */
+export const transfers = (moves, title = 'Amount') => table('table', [
+  ['Debit', 'name', one => one.debit], ['Credit', '', one => one.credit], [title, 'number', one => amount(one.amount, one.asset)],
+], moves);
+
+/** @param {Expected} expected */
+export const summary = ({ moves, isVoided, day, reference, metadata = {} }) => [
+  transfers(moves, isVoided ? 'Released' : 'Amount'),
+  h('dl.facts', fact('Date', day ? period(day) : 'now'), reference && fact('Reference', reference),
+    Object.entries(metadata).map(([key, value]) => fact(key, value))),
+];
+
+/**
+ * A preview has only the balances of one shard. The others are computed from the transfers.
+ * @param {string} ledger
+ * @param {Move[]} moves
+ * @param {Api.Results['results']} results
+ */
+export async function balances(ledger, moves, results) {
+  const now = await accountsOf(ledger, sidesOf(moves));
+  const previewed = new Map(results.flatMap(one => one.balances ?? []).map(one => [one.account, one]));
+  const lines = netDebits(moves).map(({ account, asset, net }) => {
+    const [before, after] = [now.get(account), previewed.get(account)];
+    const computed = before && String(BigInt(before.balance) + (before.normalSide === 'debit' ? net : -net));
+    return { account, asset, before, balance: after?.balance ?? computed, available: after?.available };
+  });
+  return table('table.stacked', [
+    ['Account', 'name', one => named(one.account, one.before?.metadata?.name)],
+    ['Balance now', 'number quiet', one => one.before ? figure(one.before.balance, one.asset) : 'new account'],
+    ['Balance after', 'number', one => one.balance ? h('strong', amount(one.balance, one.asset)) : '—'],
+    ['Available after', 'number quiet', one => one.available ? figure(one.available, one.asset) : '—'],
+  ], lines);
+}

@@ -1,0 +1,137 @@
+// @ts-check
+// Actions on what is left of a transaction: refund a payment, and capture or void a reservation.
+
+import { ask, path } from '../api.js';
+import { field, h } from '../dom.js';
+import { checkbox, dateField } from '../fields.js';
+import { money, readMoney, typed, unit } from '../format.js';
+import { transactionsOf } from '../lookup.js';
+import { movesOf, reversed, totalText } from '../payment.js';
+import { batch, preview, reviewOf } from './preview.js';
+
+/**
+ * @param {string} ledger
+ * @param {Api.Transaction} original
+ * @param {string} id
+ * @returns {Promise<Action>}
+ */
+export async function refund(ledger, original, id) {
+  const left = await unrefunded(ledger, original);
+  return {
+    title: `Refund ${original.id}`,
+    fields: [
+      amountFields(left, one => `From ${one.credit} back to ${one.debit}`),
+      field('Reason', { name: 'reason', required: true, pattern: '.*\\S.*' }), dateField(),
+    ],
+    review(values) {
+      const [parts, day, metadata] = [partsOf(left, values), values.get('date'), { reason: values.get('reason') ?? '' }];
+      const reverse = { transaction: original.id, id, amounts: parts.map(one => one.amount), metadata, effectiveAt: day };
+      const moves = reversed(parts);
+      return reviewOf(ledger, `Refund ${totalText(moves)}`, { reverse }, { id, moves, day, metadata, reverses: original.id });
+    },
+  };
+}
+
+/**
+ * @param {string} ledger
+ * @param {Api.Transaction} reservation
+ * @param {string} id
+ * @returns {Promise<Action>}
+ */
+export async function capture(ledger, reservation, id) {
+  const left = await stillReserved(ledger, reservation);
+  return {
+    title: `Capture ${reservation.id}`,
+    fields: [
+      amountFields(left, one => `From ${one.debit} to ${one.credit}`),
+      reservation.reverses === null && checkbox('Keep the rest reserved', 'keep'), dateField(),
+    ],
+    async review(values) {
+      const [moves, day, keeps] = [partsOf(left, values), values.get('date'), values.has('keep')];
+      const post = { transaction: reservation.id, id: keeps ? id : null, amounts: moves.map(one => one.amount), effectiveAt: day };
+      const review = await reviewOf(ledger, `Capture ${totalText(moves)}`, { post },
+        { moves, day, ...keeps ? { id, partOf: reservation.id } : { id: reservation.id } });
+      const hasRest = moves.some((one, i) => one.amount !== left[i].amount);
+      return { ...review, shown: [hasRest && h('p', keeps ? 'The rest stays reserved.' : 'The rest is released.'), review.shown] };
+    },
+  };
+}
+
+/**
+ * @param {string} ledger
+ * @param {Api.Transaction} reservation
+ * @returns {Action}
+ */
+export const release = (ledger, reservation) => ({
+  title: `Void ${reservation.id}`,
+  async review() {
+    const [{ id }, moves] = [reservation, await stillReserved(ledger, reservation)];
+    return reviewOf(ledger, `Release ${totalText(moves)}`, { void: { transaction: id } }, { id, moves, isVoided: true });
+  },
+});
+
+/**
+ * Each transfer with the amount that no refund has taken.
+ * @param {string} ledger
+ * @param {Api.Transaction} original
+ */
+export async function unrefunded(ledger, original) {
+  const left = movesOf(original);
+  for (const earlier of (await transactionsOf(ledger, original.reversals)).values()) {
+    const places = await placesOf(ledger, earlier, left);
+    movesOf(earlier).forEach((one, i) => left[places[i]].amount = String(BigInt(left[places[i]].amount) - BigInt(one.amount)));
+  }
+
+  return left;
+}
+
+/**
+ * The original's transfer for each of a refund's. If several have the same accounts, only the refund's entry tells them apart.
+ * @param {string} ledger
+ * @param {Api.Transaction} refunded
+ * @param {Move[]} original
+ */
+async function placesOf(ledger, { transfers, shard, height, index }, original) {
+  const all = [...original.keys()];
+  const fitting = transfers.flatMap(one => all.filter(i => original[i].debit === one.credit && original[i].credit === one.debit));
+  if (fitting.length === transfers.length) {
+    return fitting;
+  }
+
+  /** @type {Api.Schemas['Block']} */
+  const { entries } = await ask(path(ledger, 'shards', shard, 'blocks', height));
+  const amounts = entries.find(entry => entry.index === index)?.refund?.now;
+  return all.filter(i => amounts?.[i] !== '0');
+}
+
+/**
+ * A reservation is read with its first amounts. A preview of posting it has those that earlier captures have left.
+ * @param {string} ledger
+ * @param {Api.Transaction} reservation
+ */
+async function stillReserved(ledger, reservation) {
+  const [{ transfers }] = await preview(batch(ledger, [{ post: { transaction: reservation.id } }]));
+  return transfers ? movesOf({ ...reservation, transfers }) : Promise.reject(new Error('The reservation has been posted meanwhile.'));
+}
+
+/**
+ * @param {Move[]} left
+ * @param {(move: Move) => string} describe
+ */
+const amountFields = (left, describe) => left.map((one, i) => one.amount !== '0' && field(
+  `${describe(one)}, up to ${money(one.amount, one.asset)}\u00a0${unit(one.asset)}`,
+  { name: `amount${i}`, value: typed(one.amount, one.asset), inputmode: 'decimal' }));
+
+/**
+ * @param {Move[]} left
+ * @param {URLSearchParams} values
+ */
+function partsOf(left, values) {
+  const parts = left.map((one, i) => ({ ...one, amount: String(readMoney(values.get(`amount${i}`) ?? '0', one.asset)) }));
+  const exceeded = left.find((one, i) => BigInt(parts[i].amount) > BigInt(one.amount));
+  if (exceeded || parts.every(one => one.amount === '0')) {
+    throw new Error(exceeded ? `Only ${totalText([exceeded])} is left of that transfer.` : 'Enter an amount above zero.');
+  }
+
+  return parts;
+}

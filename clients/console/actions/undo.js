@@ -1,0 +1,75 @@
+// @ts-check
+// Reverses the transactions of an imported file, with the ids and dates of `synod import undo` (docs/import.md, "Undo").
+
+import { hex } from '../../verify/proof.js';
+import { ask, path } from '../api.js';
+import { UNDO_MARKER } from '../assets.js';
+import { refused } from '../dialog.js';
+import { h } from '../dom.js';
+import { dateField } from '../fields.js';
+import { count, counted } from '../format.js';
+import { allTransactions, chunks } from '../lookup.js';
+import { reversed } from '../payment.js';
+import { balances, batch, resultsOf, unlessApart } from './preview.js';
+import { unrefunded } from './settle.js';
+
+const MOST = 10_000;
+const AT_ONCE = 500;
+const [ID_LENGTH, DIGEST_LENGTH] = [128, 32];
+
+/**
+ * @param {string} ledger
+ * @param {Api.Transaction} shown One of the file's transactions.
+ * @returns {Promise<Action>}
+ */
+export async function undoImport(ledger, shown) {
+  const all = await allTransactions(ledger, { 'metadata.import': shown.metadata?.import }, MOST);
+  const left = all.filter(one => one.reversedBy === null);
+  if (all.length > MOST || left.length === 0) {
+    throw new Error(all.length > MOST
+      ? `The console undoes up to ${count(MOST)} transactions. ‘synod import undo’ takes any number.`
+      : 'All transactions of this file are reversed already.');
+  }
+
+  /** @type {Api.LedgerWithHeads} */
+  const { closedBefore } = await ask(path(ledger));
+  const isClosed = (/** @type {Api.Transaction} */ one) => (one.effectiveAt ?? '') < (closedBefore ?? '');
+  return {
+    title: 'Undo this import',
+    fields: left.some(isClosed) ? dateField('Date for the transactions of closed months, if not now') : undefined,
+    async review(values) {
+      const undos = await Promise.all(left.map(async one => ({
+        id: await undoOf(one.id), reverses: one.id, moves: reversed(await unrefunded(ledger, one)),
+        effectiveAt: isClosed(one) ? values.get('date') : one.effectiveAt === one.timestamp ? null : one.effectiveAt,
+      })));
+      const items = undos.map(({ id, reverses, effectiveAt }) => ({ reverse: { transaction: reverses, id, effectiveAt } }));
+      const writes = chunks(items, AT_ONCE).map(some => batch(ledger, some, false));
+      const results = await resultsOf(writes[0]).catch(unlessApart) ?? [];
+      const own = undos.find(one => one.reverses === shown.id) ?? undos[0];
+      return {
+        label: `Reverse ${counted(left.length, 'transaction')}`, isGrave: true, to: path(ledger, 'transactions', own.id), expected: [own],
+        writes: [batch(ledger, [{ open: UNDO_MARKER }]), ...writes], goesOn: true, inPart: 'These were refused. Any others are reversed.',
+        shown: [
+          h('p', 'Each transaction of the file is reversed, in open months on its own date. The file can then be imported again.'),
+          refused(results.flatMap(one => one.problem ?? [])),
+          await balances(ledger, undos.flatMap((one, i) => results[i]?.problem ? [] : one.moves), writes.length === 1 ? results : []),
+        ],
+      };
+    },
+  };
+}
+
+/** @param {string} id */
+async function undoOf(id) {
+  const whole = `${id}/undo`;
+  if (whole.length <= ID_LENGTH) {
+    return whole;
+  }
+
+  if (!isSecureContext) {
+    throw new Error('Ids of this length need a digest, which browsers compute only over HTTPS. Use ‘synod import undo’.');
+  }
+
+  const digest = hex(new Uint8Array(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(whole))));
+  return `${whole.slice(0, ID_LENGTH - DIGEST_LENGTH - 1)}-${digest.slice(0, DIGEST_LENGTH)}`;
+}

@@ -1,0 +1,110 @@
+// @ts-check
+// The reading of a bank's file, which importing and reconciling share: its preview, its questions and its mapping.
+
+import { isRelayed, path, send } from './api.js';
+import { dropZone, field, form, h, saving } from './dom.js';
+import { accountField, rows } from './fields.js';
+import { count } from './format.js';
+import { list, slices } from './table.js';
+
+const MOST_BYTES = 16 << 20;
+
+/** @typedef {Pick<Api.ImportPreview, 'mapping' | 'questions'>} Reading */
+
+/** @param {(file: File) => unknown} take */
+export const bankFileZone = take => dropZone(`Drop a bank’s file here: CSV, Excel, camt, MT940 or OFX. ${isRelayed
+  ? 'It is read on this machine' : 'The service reads it'}, and nothing is written until you say so.`, take);
+
+/** @param {string | null | undefined} text */
+export const warning = text => text && h('div.note.warning', h('strong', 'Warning'), h('p', text));
+
+/**
+ * @param {Page} page
+ * @param {'imports' | 'reconciliations'} kind
+ * @param {File} file
+ * @param {string[][]} parts Names and values.
+ */
+export async function previewOf({ ledger, signal }, kind, file, parts) {
+  if (file.size > MOST_BYTES) {
+    throw new Error('The console takes a file of at most 16 MiB. The terminal takes longer ones.');
+  }
+
+  const body = new FormData();
+  parts.forEach(([name, value]) => body.append(name, value));
+  body.append('file', file);
+  return send('POST', path(ledger.name, kind, 'preview'), body, signal);
+}
+
+/**
+ * @param {Reading} plan
+ * @param {URLSearchParams} answers
+ * @param {(answers: URLSearchParams) => void} retry
+ */
+export function questions(plan, answers, retry) {
+  /** @param {URLSearchParams} values */
+  const answer = values => {
+    // Beside a mapping, `account` chooses one of the file's accounts. Without one, it would rename them.
+    const choosesAccount = plan.questions.some(({ readings }) => readings[0]?.option === 'account');
+    const all = new URLSearchParams(choosesAccount ? { mapping: plan.mapping } : answers);
+    plan.questions.forEach(({ readings }, i) => {
+      const typed = readings.findIndex((_, j) => values.has(`${i}.${j}`));
+      const { option, value } = readings[typed >= 0 ? typed : Number(values.get(`${i}`))] ?? {};
+      const given = value ?? values.get(`${i}.${typed}`);
+      if (given === null || (typed < 0 && !values.has(`${i}`))) {
+        throw new Error(`This has no answer yet: ${withoutOptions(plan.questions[i].text)}`);
+      }
+
+      if (!all.has(option, given)) {
+        all.append(option, given);
+      }
+    });
+    retry(all);
+  };
+  return form('form.stack', answer,
+    h('p', 'The file leaves this open:'),
+    plan.questions.map(({ text, readings }, i) => h('fieldset', h('legend', withoutOptions(text)),
+      readings.map(({ option, value, outcome }, j) => value === null || value === undefined
+        ? field(option === 'asset' ? 'Currency, such as EUR or BTC/8' : option, { name: `${i}.${j}` })
+        : h('label.option', h('input', { type: 'radio', name: `${i}`, value: j }),
+          h('span', `${option}: ${value}`, outcome && h('span.quiet', ` — ${outcome}`)))))),
+    h('button.primary', 'Go on'));
+}
+
+/**
+ * A question without its last sentences, which name the options of `synod import`. Here the fields stand for these.
+ * @param {string} text
+ */
+const withoutOptions = text => /^((?:(?!--).)*\?) .*--/.exec(text)?.[1] ?? text;
+
+/**
+ * The account's name, the categories, and the mapping to keep or to change.
+ * @param {string} ledger
+ * @param {Reading | null} plan Null if the file was refused.
+ * @param {URLSearchParams} answers
+ * @param {(answers: URLSearchParams) => void} retry
+ */
+export function settings(ledger, plan, answers, retry) {
+  const mapping = plan?.mapping ?? answers.get('mapping') ?? '';
+  const kept = [...answers].filter(([name]) => plan !== null && !['account', 'category', 'mapping'].includes(name));
+  /** @param {URLSearchParams} values */
+  const readAgain = values => retry(new URLSearchParams([...kept, ['account', values.get('account') ?? 'bank'],
+    ...values.getAll('row').map(row => ['category', `${values.get(`text${row}`) ?? ''}=${values.get(`to${row}`) ?? ''}`])]));
+  return h('details.settings', { open: plan === null }, h('summary', 'Account, categories and mapping'),
+    form('form.stack', readAgain,
+      accountField(ledger, 'The account whose statement this is', { name: 'account', value: answers.get('account') ?? 'bank' }),
+      rows('category', answers.getAll('category').map(one => one.split(/=(?=[^=]*$)/)), (row, [text, account]) => [
+        field('Lines that contain', { name: `text${row}`, value: text, required: true, placeholder: 'like rent' }),
+        accountField(ledger, 'Go to the account', { name: `to${row}`, value: account, placeholder: 'like costs:rent' }),
+      ]),
+      h('button', 'Read again')),
+    form('form.stack', retry,
+      h('label', 'Mapping', h('textarea', { name: 'mapping', rows: 16, spellcheck: 'false' }, mapping)),
+      h('p.actions', h('button', 'Read with this mapping'), plan && saving('Keep the mapping', 'import.map.json', mapping))));
+}
+
+/**
+ * @param {{line: number, detail: string}[]} lines
+ * @param {AbortSignal} signal
+ */
+export const refusals = (lines, signal) =>
+  list('table', [['Line', 'name', one => count(one.line)], ['Reason', '', one => one.detail]], slices(lines), { signal });

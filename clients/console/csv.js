@@ -1,0 +1,35 @@
+// @ts-check
+// Lists as files for a spreadsheet.
+
+import { askCsv, withQuery } from './api.js';
+import { button, form, h, save } from './dom.js';
+
+/**
+ * A button that saves all pages of a list of the API.
+ * @param {string} name The file's name, without its ending.
+ * @param {string} address
+ * @param {Query} query
+ */
+export const downloading = (name, address, query = {}, label = 'Download CSV') => form('form.inline', async () => {
+  let page = await askCsv(withQuery(address, query));
+  const parts = [new Blob([page.text])];
+  while (page.cursor !== null) {
+    page = await askCsv(withQuery(address, { ...query, cursor: page.cursor }));
+    parts.push(new Blob([page.text.slice(page.text.indexOf('\n') + 1)]));
+  }
+
+  save(`${name}.csv`, parts);
+}, h('button', label));
+
+/**
+ * The same for a list that the API has only as JSON.
+ * @template {string} K
+ * @param {string} name
+ * @param {K[]} columns
+ * @param {Partial<Record<NoInfer<K>, unknown>>[]} items
+ */
+export const downloadingItems = (name, columns, items) => button('Download CSV', () => save(`${name}.csv`,
+  [columns, ...items.map(item => columns.map(column => item[column]))].map(row => `${row.map(cell).join()}\r\n`)));
+
+/** @param {unknown} value Text that begins like a formula gets an apostrophe, as in the API's tables. */
+const cell = value => `"${String(value ?? '').replace(/^(?!-[\d.]+$)(?=[=+\-@\t\r\n])/, '\'').replaceAll('"', '""')}"`;

@@ -1,0 +1,193 @@
+// @ts-check
+// The one dialog of all actions: a form, its review, and a button that names the deed.
+
+import { currentAddress } from './address.js';
+import { carryOut, keep, unanswered } from './deed.js';
+import { button, failure, form, h, put } from './dom.js';
+import { count } from './format.js';
+import { table } from './table.js';
+
+const MOST_REFUSALS = 5;
+
+const dialog = /** @type {HTMLDialogElement} */ (h('dialog', {
+  'aria-labelledby': 'dialog-title', oncancel: (/** @type {Event} */ event) => isSending && event.preventDefault(),
+}));
+let isSending = false;
+
+// The second click of a double click would press the button of the next step, which appears in the same place.
+dialog.addEventListener('click', event => {
+  if (event.detail > 1 && /** @type {Element} */ (event.target).closest('.buttons')) {
+    event.preventDefault();
+    event.stopPropagation();
+  }
+}, { capture: true });
+document.body.append(dialog);
+
+/**
+ * The button of an action.
+ * @param {Pick<Page, 'open'>} page
+ * @param {string} label
+ * @param {(id: string) => Action | Promise<Action>} prepare It gets a new id for the transaction that it may make.
+ */
+export const action = ({ open }, label, prepare, name = 'button') => h(name, {
+  type: 'button', 'aria-haspopup': 'dialog', onclick: () => unanswered() ? resume(open) : begin(label, prepare, open),
+}, label);
+
+/**
+ * Closes the dialog of the page before, and shows the deed that has no definite answer, if there is one.
+ * @param {Page['open'] | null} open Null if nobody is signed in.
+ */
+export function resume(open) {
+  if (!isSending) {
+    const deed = unanswered();
+    dialog.close();
+    put(dialog);
+    if (deed && open) {
+      offerRepeat(deed, open);
+    }
+  }
+}
+
+/** @param {[name: string, before: Child, after: Child][]} changes */
+export const beforeAndAfter = changes => table('table', [
+  ['Field', 'name', one => one[0]], ['Before', 'quiet', one => one[1] ?? '—'], ['After', '', one => one[2] ?? '—'],
+], changes);
+
+/** @param {Partial<Pick<Api.Problem, 'title' | 'detail'>>[]} refusals */
+export const refused = refusals => [
+  refusals.slice(0, MOST_REFUSALS).map(({ title, detail }) => failure(new Error(detail), title)),
+  refusals.length > MOST_REFUSALS && h('p', `And ${count(refusals.length - MOST_REFUSALS)} more.`),
+];
+
+/**
+ * @param {string} label
+ * @param {(id: string) => Action | Promise<Action>} prepare
+ * @param {Page['open']} open
+ */
+async function begin(label, prepare, open) {
+  const loading = h('p.quiet', { 'aria-busy': 'true' }, 'Loading …');
+  step(label, loading, buttons(cancel()));
+  try {
+    const { title, fields, review } = await prepare(`console:${crypto.getRandomValues(new BigUint64Array(1))[0].toString(36)}`);
+    const edit = fields === undefined ? undefined : () => step(title, first);
+
+    /** @type {(values: URLSearchParams, from: Element) => Promise<void>} */
+    const showReview = async (values, from) => {
+      const { shown, ...rest } = await review(values);
+      const deed = { title, to: currentAddress(), ...rest };
+      if (isShown(from)) {
+        step(title, shown, confirming(deed, open, edit));
+      }
+    };
+    /** @type {HTMLElement} */
+    const first = form('form.stack', values => showReview(values, first), fields, buttons(h('button.primary', 'Review'), cancel()));
+    if (isShown(loading)) {
+      await (edit ? edit() : showReview(new URLSearchParams(), loading));
+    }
+  } catch (error) {
+    if (isShown(loading)) {
+      step(label, failure(/** @type {Error} */ (error)), buttons(cancel('Close')));
+    }
+  }
+}
+
+/**
+ * @param {Deed} deed
+ * @param {Page['open']} open
+ * @param {() => void} [edit] Goes back to the form.
+ */
+const confirming = (deed, open, edit) => form('form.stack', () => {
+  keep(deed);
+  return run(deed, open, false, edit);
+}, buttons(h(deed.isGrave ? 'button.primary.grave' : 'button.primary', deed.label), edit && button('Back', edit), cancel()));
+
+/**
+ * @param {Deed} deed
+ * @param {Page['open']} open
+ * @param {boolean} isRepeat
+ * @param {() => void} [edit]
+ */
+async function run(deed, open, isRepeat, edit) {
+  const { title, writes, to } = deed;
+  const status = h('p', { role: 'status', 'aria-busy': 'true' });
+  step(title, status);
+  isSending = true;
+  const outcome = await carryOut(deed, isRepeat, sent => put(status, 'Sending', sent > 1 && ` ${sent} of ${writes.length}`, ' …'))
+    .catch(error => offerRepeat(deed, open, error));
+  isSending = false;
+  if (outcome === undefined) {
+    return;
+  }
+
+  const { sent, refusals, secret } = outcome;
+  if (deed.hasSecret && !secret && refusals.every(one => isRepeat && one.status === 409)) {
+    const creation = writes[writes.length - 1];
+    const anew = [{ method: 'DELETE', address: creation.address, doneIf: 404 }, creation];
+    await open(to);
+    step(title, failure(new Error('It exists, but only the lost answer had its secret.'), 'The secret is lost'),
+      confirming({ ...deed, label: 'Delete and create anew', writes: anew }, open));
+  } else if (refusals.length > 0) {
+    // The page behind the dialog is out of date if another user's change caused the refusal.
+    await open(currentAddress());
+    const isStale = refusals[0].status === 409;
+    const said = sent > 1 ? deed.inPart ?? 'It was done only in part.'
+      : isRepeat && isStale ? 'Another change came before or after yours. The page shows the present state.' : 'Nothing was changed.';
+    step(title, h('p', said), refused(refusals), buttons(edit && !isStale && button('Back', edit), cancel('Close')));
+  } else if (secret) {
+    // The secret comes first: loading the page may fail.
+    dialog.addEventListener('close', () => open(to, { done: deed }), { once: true });
+    showSecret(title, secret);
+  } else {
+    await open(to, { done: deed });
+  }
+}
+
+/**
+ * @param {Deed} deed
+ * @param {Page['open']} open
+ * @param {Error} [why]
+ */
+function offerRepeat(deed, open, why) {
+  step(deed.title,
+    h('div.note.warning', { role: 'alert' }, h('strong', 'The outcome is not known'),
+      h('p', 'You confirmed ', h('b', deed.label), '. ', why?.message)),
+    h('p', 'Checking sends the same request again. If it has happened, it does not happen twice. If not, it happens now.'),
+    buttons(button('Check again', () => run(deed, open, true), 'button.primary')));
+}
+
+/**
+ * @param {string} title
+ * @param {string} secret
+ */
+function showSecret(title, secret) {
+  /** @type {HTMLElement} */
+  const copy = button('Copy', () => navigator.clipboard.writeText(secret)
+    .then(() => put(copy, 'Copied'), () => put(copy, 'Copy it by hand')), 'button.primary');
+  step(title, h('p', 'Done. Keep this secret now: it is shown only once.'), h('pre.secret', h('code', secret)),
+    buttons(isSecureContext && copy, cancel('Close')));
+}
+
+/**
+ * The focus goes to a field, or else to the title. It never goes to a button, which a held Enter key would press.
+ * @param {string} title
+ * @param {Child[]} content
+ */
+function step(title, ...content) {
+  const heading = h('h2', { id: 'dialog-title', tabindex: -1 }, title);
+  put(dialog, heading, content);
+  if (!dialog.open) {
+    dialog.showModal();
+  }
+
+  const input = /** @type {HTMLInputElement | null} */ (dialog.querySelector('[autofocus]')) ?? dialog.querySelector('input');
+  (input ?? heading).focus();
+  input?.select();
+}
+
+/** @param {Element} element */
+const isShown = element => dialog.open && element.isConnected;
+
+/** @param {Child[]} all */
+const buttons = (...all) => h('div.buttons', all);
+
+const cancel = (label = 'Cancel') => button(label, () => dialog.close());

@@ -1,0 +1,63 @@
+// @ts-check
+// Fields that several forms share.
+
+import { ask, path, withQuery } from './api.js';
+import { button, field, h, put } from './dom.js';
+import { today } from './format.js';
+
+let lists = 0;
+
+export const dateField = (label = 'Date, if not now') => field(label, { name: 'date', type: 'date', max: today() });
+
+/**
+ * @param {Child} label
+ * @param {string} name
+ */
+export const checkbox = (label, name, value = 'true') => h('label.option', h('input', { type: 'checkbox', name, value }), label);
+
+/**
+ * A field for an account's id, which suggests accounts by a part of their id or name.
+ * @param {string} ledger
+ * @param {string} label
+ * @param {import('./dom.js').Attributes} attributes
+ */
+export function accountField(ledger, label, attributes) {
+  const options = h('datalist', { id: `accounts-${lists++}` });
+  let asking = new AbortController();
+  /** @param {{target: HTMLInputElement}} event */
+  const oninput = ({ target }) => {
+    asking.abort();
+    asking = new AbortController();
+    ask(withQuery(path(ledger, 'accounts'), { prefix: '', text: target.value.trim() || null, limit: 8 }), asking.signal).then(
+      (/** @type {Api.AccountList} */ { accounts }) =>
+        put(options, accounts.map(one => h('option', { value: one.id }, one.metadata?.name))),
+      () => {});
+  };
+  return [field(label, { list: options.id, required: true, autocapitalize: 'none', oninput, ...attributes }), options];
+}
+
+/**
+ * Rows of fields that the user adds and removes. The form's values named `row` are the numbers of the rows that are left.
+ * @param {string} noun
+ * @param {string[][]} items The values of the first rows.
+ * @param {(row: number, values: string[]) => Child} fieldsOf
+ */
+export function rows(noun, items, fieldsOf) {
+  let made = 0;
+  /** @param {string[]} item */
+  const rowOf = item => {
+    const number = made++;
+    const row = h('div.row', { role: 'group', 'aria-label': `${noun} ${number + 1}` },
+      fieldsOf(number, item), h('input', { type: 'hidden', name: 'row', value: number }), button('Remove', () => {
+        row.remove();
+        add.focus();
+      }));
+    return row;
+  };
+  const add = button(`Add a ${noun}`, () => {
+    const row = rowOf([]);
+    add.before(row);
+    row.querySelector('input')?.focus();
+  }, 'button.small');
+  return h('div.rows', items.map(rowOf), add);
+}

@@ -1,0 +1,142 @@
+// @ts-check
+// The tabs of a reconciliation: the bank's lines on the left, the postings on the right, and the choices for those that are ticked.
+
+import { fact, form, h, put } from './dom.js';
+import { accountField } from './fields.js';
+import { amount, counted, figure, period } from './format.js';
+import { toTransaction } from './links.js';
+import { sum } from './payment.js';
+import { list, slices } from './table.js';
+
+/** @typedef {Api.Reconciliation['openLines'][number]} Line */
+/** @typedef {Api.Reconciliation['openPostings'][number]} Posting */
+/** @typedef {{lines: Line[], postings: Posting[], rule?: string, state?: string}} Group A match, or one open item. */
+/** @typedef {{option: string, value: string}} Choice An option of `synod reconcile`. */
+/** @typedef {'Proposed' | 'Open' | 'Matched'} Tab */
+
+/** @type {Record<string, string>} */
+const RULES = {
+  reference: 'Reference and amount', batch: 'One line for several postings', parts: 'Several lines for one posting',
+  equal: 'Reference, but another item has this amount', late: 'Reference, but days apart', fee: 'Reference, with a fee',
+  amount: 'Only the amount', day: 'The sum of a day', hand: 'By hand', booked: 'Booked from the line', cleared: 'Needs no line',
+  marked: 'Saved', imported: 'Imported',
+};
+
+const HINTS = {
+  Proposed: 'Tick the proposals that are right. None is saved unless you accept it.',
+  Open: 'Tick lines and postings to match them, lines to book them, or postings that need no line.',
+  Matched: 'Tick a match to take it apart.',
+};
+
+/**
+ * @param {Api.Reconciliation} result
+ * @returns {Record<Tab, Group[]>}
+ */
+export const groupsOf = ({ matches, openLines, openPostings }) => ({
+  Proposed: matches.filter(one => one.state === 'proposed'),
+  Open: [...openLines.map(line => ({ lines: [line], postings: [] })), ...openPostings.map(posting => ({ lines: [], postings: [posting] }))],
+  Matched: matches.filter(one => one.state !== 'proposed'),
+});
+
+/**
+ * @param {Page} page
+ * @param {{tab: Tab, groups: Group[], asset: string, feeAccount: string | null}} shown
+ * @param {(choices: Choice[], feeAccount: string | null) => Promise<void>} choose
+ */
+export function matching({ ledger: { name: ledger }, signal }, { tab, groups, asset, feeAccount }, choose) {
+  /** @type {Set<Group>} */
+  const ticked = new Set();
+  const [sums, buttons] = [h('div', { role: 'status' }), h('div.inline')];
+  const fee = accountField(ledger, 'Book differences to', { name: 'fee', value: feeAccount, placeholder: 'like costs:fees' });
+  /** @type {Choice[]} */
+  let pressed = [];
+
+  function update() {
+    const [all, { lines, postings }] = [[...ticked], merged([...ticked])];
+    const hasFee = tab === 'Proposed' ? all.some(one => differenceOf(one) !== 0n)
+      : tab === 'Open' && lines.length > 0 && postings.length > 0 && differenceOf({ lines, postings }) !== 0n;
+    put(sums, all.length === 0 ? h('p.quiet', HINTS[tab]) : h('dl.facts',
+      fact(counted(lines.length, 'line'), amount(totalOf(lines), asset)),
+      fact(counted(postings.length, 'posting'), amount(totalOf(postings), asset)),
+      fact('Difference', h('strong', amount(differenceOf({ lines, postings }), asset)))));
+    put(buttons, hasFee && fee, all.length > 0 && Object.entries(offers(tab, all))
+      .map(([label, choices], i) => h(i === 0 ? 'button.primary' : 'button',
+        { formnovalidate: i > 0, onclick: () => pressed = choices }, label)));
+  }
+
+  /** @type {(some: Group[], isTicked: boolean) => void} */
+  const tick = (some, isTicked) => {
+    some.forEach(one => isTicked ? ticked.add(one) : ticked.delete(one));
+    update();
+  };
+  /** @param {{target: HTMLInputElement}} event */
+  const tickAll = ({ target: { checked } }) => {
+    tables.querySelectorAll('input').forEach(input => input.checked = checked);
+    tick(groups, checked);
+  };
+
+  /** @type {import('./table.js').Column<Group>[]} */
+  const [box, bank, books, rule] = [
+    ['Tick', 'tick', group => h('input', {
+      type: 'checkbox', checked: ticked.has(group), onchange: ({ target }) => tick([group], target.checked),
+      'aria-label': [...group.lines.map(one => `Line ${one.line}: ${one.text}`), ...group.postings.map(one => one.id)].join(', '),
+    })],
+    ['At the bank', 'bank', group => group.lines.map(line => item(line, asset, h('bdi', line.text), `line ${line.line}`))],
+    ['In the books', 'books', group =>
+      group.postings.map(one => posting(one, asset, isPlanned(group, one) ? 'New:' : toTransaction(ledger, one.id)))],
+    ['Why', 'rule quiet', group => [RULES[group.rule ?? ''], group.state === 'new' && [' ', h('span.tag', 'not saved')],
+      group.state === 'proposed' && differenceOf(group) !== 0n && h('div', amount(differenceOf(group), asset))]],
+  ];
+  const tables = tab === 'Open'
+    ? h('div.columns.halves', { onclick: tickRow },
+      list('table.ticks', [box, bank], slices(groups.filter(one => one.lines.length > 0)), { signal, empty: 'No line is open.' }),
+      list('table.ticks', [box, books], slices(groups.filter(one => one.lines.length === 0)), { signal, empty: 'No posting is open.' }))
+    : h('div', { onclick: tickRow },
+      groups.length > 1 && h('label.option', h('input', { type: 'checkbox', onchange: tickAll }), 'Tick all'),
+      list('table.ticks.pairs', [box, bank, books, rule], slices(groups), { signal, empty: `Nothing is ${tab.toLowerCase()}.` }));
+  update();
+  return form('form', values => ticked.size > 0 && choose(pressed, values.get('fee') ?? feeAccount),
+    tables, groups.length > 0 && h('div.chosen', sums, buttons));
+}
+
+/** @param {Group[]} groups */
+export const merged = groups => ({ lines: groups.flatMap(one => one.lines), postings: groups.flatMap(one => one.postings) });
+
+/**
+ * The buttons for ticked items, each with its choices.
+ * @param {Tab} tab
+ * @param {Group[]} ticked
+ * @returns {Record<string, Choice[]>}
+ */
+function offers(tab, ticked) {
+  /** @param {string} option `unmatch` takes lines too, so an equals sign tells a posting's id from a line's number. */
+  const each = option => ticked.map(({ lines: [line], postings: [first] }) =>
+    ({ option, value: line ? String(line.line) : option === 'unmatch' ? `=${first.id}` : first.id }));
+  const { lines, postings } = merged(ticked);
+  return tab === 'Proposed' ? { Accept: each('accept'), Unmatch: each('unmatch') }
+    : tab === 'Matched' ? { Unmatch: each('unmatch') }
+    : postings.length === 0 ? { Book: each('book') }
+    : lines.length === 0 ? { Clear: each('clear') }
+    : { Match: [{ option: 'match', value: `${lines.map(one => one.line).join()}=${postings.map(one => one.id).join()}` }] };
+}
+
+/** @param {{amount: string}[]} items */
+const totalOf = items => sum(items.map(one => one.amount));
+
+/** @param {Group} group */
+const differenceOf = ({ lines, postings }) => totalOf(lines) - totalOf(postings);
+
+/** @param {{target: Element}} event */
+const tickRow = ({ target }) => target.closest('a, input') ?? target.closest('tr')?.querySelector('input')?.click();
+
+/** @type {(one: Line | Posting, asset: string, title: Child, about: Child) => Child} */
+const item = (one, asset, title, about) => h('div.item',
+  h('span', title), h('span.number', figure(one.amount, asset)), h('span.quiet.small', period(one.date), ' · ', about));
+
+/** @type {(group: Group, one: Posting) => boolean} True for a booking or a fee that saving will make. Its id begins with its line's. */
+const isPlanned = ({ state, lines }, { id }) => state === 'new' && lines.some(line => id.startsWith(line.id));
+
+/** @type {(one: Posting, asset: string, name: Child) => Child} */
+const posting = (one, asset, name) => item(one, asset,
+  [name, ' ', h('bdi', [one.reference, one.text].filter(Boolean).join(' · '))],
+  [one.otherSide.join(', '), one.bookedTwiceWith && h('div.bad', `Perhaps booked twice: line ${one.bookedTwiceWith} was imported.`)]);

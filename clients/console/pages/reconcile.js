@@ -1,0 +1,258 @@
+// @ts-check
+// A bank's file beside the books. Each choice asks for a new preview, which shows the state as if it were saved.
+
+import { batch, preview, transfers, unlessApart } from '../actions/preview.js';
+import { path } from '../api.js';
+import { bankFileZone, previewOf, questions, refusals, settings, warning } from '../bank-file.js';
+import { downloadingItems } from '../csv.js';
+import { action } from '../dialog.js';
+import { button, fact, field, form, h, later, put } from '../dom.js';
+import { amount, count, counted, figure, period, readMoney, typed } from '../format.js';
+import { groupsOf, matching, merged } from '../matching.js';
+import { table } from '../table.js';
+
+const MOST_PREVIEWED = 1_000;
+
+/** @import { Choice, Tab } from '../matching.js' */
+/** @typedef {{file: File, answers: URLSearchParams, options: Record<string, string>, choices: Choice[], tab?: Tab}} Work */
+/** @typedef {NonNullable<Api.Reconciliation['statement']>} Statement */
+/** @typedef {(changed: Partial<Work>) => Promise<void>} Change */
+
+/**
+ * The work in each ledger. It stays while the user looks at other pages.
+ * @type {Map<string, Work>}
+ */
+const works = new Map();
+
+addEventListener('beforeunload', event => [...works.values()].some(work => work.choices.length > 0) && event.preventDefault());
+
+/** @param {Page} page */
+export function reconcile(page) {
+  const { name: ledger } = page.ledger;
+  const result = h('div');
+
+  /** @param {Work} work */
+  function start(work) {
+    works.set(ledger, work);
+    const asked = read(page, work);
+
+    /** @param {URLSearchParams} answers The choices stay, unless they were refused or are of another account. */
+    const retry = async answers => {
+      const account = await asked.then(first => first.statement?.account, () => null);
+      start({ ...work, answers, choices: account === answers.get('account') ? work.choices : [] });
+    };
+    put(result, h('h2', h('bdi', work.file.name)),
+      later(asked.then(first => first.statement ? desk(page, work, first) : questions(first, work.answers, retry)), 'Reading the file …'),
+      later(asked.catch(() => null).then(first => settings(ledger, first, work.answers, retry)), ''));
+  }
+
+  const take = (/** @type {File} */ file, answers = new URLSearchParams()) => start({ file, answers, options: {}, choices: [] });
+  const earlier = works.get(ledger);
+  if (page.file) {
+    take(page.file, page.answers);
+  } else if (earlier) {
+    start(page.done ? { ...earlier, choices: [] } : earlier);
+  }
+
+  return [h('h1', 'Reconcile'), bankFileZone(take), result];
+}
+
+/**
+ * @param {Page} page
+ * @param {Work} work
+ * @returns {Promise<Api.Reconciliation>}
+ */
+function read(page, { file, answers, options, choices }) {
+  const parts = [...Map.groupBy(choices, one => one.option)].flatMap(([option, all]) =>
+    option === 'match' ? all.map(one => [option, one.value]) : [[option, all.map(one => one.value).join()]]);
+  return previewOf(page, 'reconciliations', file, [...answers, ...Object.entries(options), ...parts]);
+}
+
+/**
+ * The statement and the tabs. A change that the service refuses leaves both as they are.
+ * @param {Page} page
+ * @param {Work} work
+ * @param {Api.Reconciliation} result
+ */
+function desk(page, work, result) {
+  const place = h('div');
+
+  /** @type {Change} */
+  async function change(changed) {
+    const focused = /** @type {HTMLElement | null} */ (document.activeElement);
+    [place.inert, place.ariaBusy] = [true, 'true'];
+    try {
+      result = await read(page, { ...work, ...changed });
+    } finally {
+      [place.inert, place.ariaBusy] = [false, null];
+      focused?.focus();
+    }
+
+    Object.assign(work, changed);
+    draw(work.tab).focus();
+  }
+
+  /** @type {(wanted?: Tab) => HTMLElement} Returns the button of the shown tab. */
+  function draw(wanted) {
+    const [statement, groups] = [/** @type {Statement} */ (result.statement), groupsOf(result)];
+    const names = /** @type {Tab[]} */ (Object.keys(groups));
+    const tab = work.tab = wanted ?? names.find(name => groups[name].length > 0) ?? 'Open';
+    const tabs = names.map(name => h('button',
+      { type: 'button', 'aria-pressed': String(name === tab), onclick: () => draw(name).focus() },
+      name, h('span.tag', count(groups[name].length))));
+    put(place, warning(result.warning),
+      result.refusedLines.length > 0 && [h('h2', 'Lines that cannot be read'), refusals(result.refusedLines, page.signal)],
+      h('div.columns.halves', bridge(statement), h('div', outcome(result, statement), tools(page, work, result, change))),
+      optionsOf(work, statement, change),
+      h('div.tabs', tabs),
+      matching(page, { tab, groups: groups[tab], asset: statement.asset, feeAccount: work.options['fee-account'] ?? null },
+        (choices, fee) => change({
+          choices: withChoices(work.choices, choices), options: { ...work.options, ...fee && { 'fee-account': fee } },
+        })),
+      printed);
+    return tabs[names.indexOf(tab)];
+  }
+
+  // Paper has all open items, and the tabs only those that were scrolled to.
+  const printed = h('div.printed');
+  addEventListener('beforeprint', () => put(printed, openItems(result)), { signal: page.signal });
+  draw(work.tab);
+  return place;
+}
+
+/**
+ * Unmatching what an unsaved choice has matched takes that choice back.
+ * @param {Choice[]} earlier
+ * @param {Choice[]} added
+ */
+function withChoices(earlier, added) {
+  const makers = new Map(earlier.filter(one => one.option !== 'unmatch')
+    .flatMap(one => (one.option === 'clear' ? [`=${one.value}`] : one.value.split('=')[0].split(',')).map(item => [item, one])));
+  const cancelled = new Set(added.flatMap(one => one.option === 'unmatch' && makers.has(one.value) ? [one, makers.get(one.value)] : []));
+  return [...earlier, ...added].filter(one => !cancelled.has(one));
+}
+
+/** @param {Statement} statement The way from the balance of the books to that of the bank. */
+function bridge({ account, asset, date, books, notAtBank, notInBooks, unexplained, bank }) {
+  /** @type {(title: string, minor: string | null | undefined, name?: string) => Child} */
+  const row = (title, minor, name = 'tr') =>
+    h(name, h('th', { scope: 'row' }, title), h('td.number', minor ? amount(minor, asset) : 'unknown'));
+  return h('table.bridge', h('tbody',
+    row(`Books on ${period(date)}, account ${account}`, books),
+    row('Not yet at the bank', notAtBank), row('Not yet in the books', notInBooks),
+    row('Unexplained', unexplained, unexplained === '0' ? 'tr' : 'tr.bad'), row(`Bank on ${period(date)}`, bank, 'tr.sum')));
+}
+
+/**
+ * @param {Api.Reconciliation} result
+ * @param {Statement} statement
+ */
+function outcome(result, { unexplained, causes, asset }) {
+  const { lines, postings } = unmatched(result);
+  return h(unexplained === '0' ? 'div.note' : 'div.note.warning',
+    h('strong', !unexplained ? 'Enter the bank’s closing balance: the file has none'
+      : unexplained !== '0' ? [amount(unexplained, asset), ' is unexplained']
+      : lines.length > 0 ? 'Open items explain the difference' : 'Every line is in the books'),
+    causes.map(cause => h('p', cause)),
+    h('p', `${counted(lines.length, 'line')} and ${counted(postings.length, 'posting')} are open. `,
+      result.writes.length > 0 && 'The changes are not saved yet.'));
+}
+
+/**
+ * @param {Page} page
+ * @param {Work} work
+ * @param {Api.Reconciliation} result
+ * @param {Change} change
+ */
+function tools(page, work, result, change) {
+  const { account, asset, date } = /** @type {Statement} */ (result.statement);
+  const items = Object.values(groupsOf(result)).flat().flatMap(({ lines, postings, state = 'open', rule }, i) =>
+    [...lines, ...postings].map(one =>
+      ({ ...one, group: i + 1, state, rule, side: 'line' in one ? 'bank' : 'books', amount: typed(one.amount, asset, '.') })));
+  return h('div.actions',
+    result.writes.length > 0 && action(page, 'Save', () => saving(page.ledger.name, result), 'button.primary'),
+    work.choices.length > 0 && form('form.inline', () => change({ choices: [] }), h('button', 'Discard my choices')),
+    button('Print', () => print()),
+    downloadingItems(`${account}-${date}`, ['group', 'state', 'rule', 'side', 'line', 'id', 'date', 'amount', 'reference', 'text'], items));
+}
+
+/**
+ * @param {Work} work
+ * @param {Statement} statement
+ * @param {Change} change
+ */
+function optionsOf({ options }, { asset, bank, since }, change) {
+  /** @param {URLSearchParams} values */
+  const apply = values => {
+    const [, minus, balance] = /^([-−])?(.+)$/.exec(values.get('closing-balance') ?? '') ?? [];
+    const closing = balance && { 'closing-balance': typed((minus ? -1n : 1n) * readMoney(balance, asset), asset, '.') };
+    return change({ options: { ...Object.fromEntries(values), ...closing } });
+  };
+  /** @type {(label: string, name: string, more: object) => Child} */
+  const input = (label, name, more) => field(label, { name, value: options[name], ...more });
+  return h('details.settings', { open: !bank }, h('summary', 'Closing balance and dates'),
+    form('form.filter', apply,
+      input('Closing balance', 'closing-balance', { value: options['closing-balance'] && bank && typed(bank, asset), size: 12 }),
+      input('Closing date', 'closing-date', { type: 'date' }), input('Open postings since', 'since', { type: 'date' }),
+      input('Days apart', 'days', { inputmode: 'numeric', placeholder: 5, size: 5 }),
+      input('Date for closed months', 'effective', { type: 'date' }), input('Account for fees', 'fee-account', { size: 12 }),
+      h('button', 'Apply')),
+    h('p.quiet', `Empty fields follow the file. Open postings now count from ${period(since)}.`));
+}
+
+/** @param {Api.Reconciliation} result The statement counts proposals as open. */
+function unmatched(result) {
+  const { Proposed, Open } = groupsOf(result);
+  return merged([...Proposed, ...Open]);
+}
+
+/** @param {Api.Reconciliation} result */
+const openItems = result => Object.entries(unmatched(result)).map(([kind, items]) => items.length > 0 && [
+  h('h2', `Open ${kind}`),
+  table('table', [
+    ['Date', 'date', one => period(one.date)], ['Item', 'name', one => 'line' in one ? `Line ${one.line}` : `${one.id} ${one.reference}`],
+    ['Text', '', one => one.text], ['Amount', 'number', one => figure(one.amount, result.statement?.asset ?? '')],
+  ], [...items].sort((a, b) => a.date.localeCompare(b.date))),
+]);
+
+/**
+ * @param {string} ledger
+ * @param {Api.Reconciliation} result
+ * @returns {Action}
+ */
+function saving(ledger, result) {
+  const statement = /** @type {Statement} */ (result.statement);
+  const writes = result.writes.map(one => ({ method: one.method, address: one.path.slice('/v1'.length), body: Object(one.body) }));
+  if (writes.some(({ address }) => !new URL(address, location.origin).pathname.startsWith(`${path(ledger)}/`))) {
+    throw new Error('The service asks for a change outside this ledger.');
+  }
+
+  const [opened, booked, reversed] = ['/accounts', '/transactions', '/reverse']
+    .map(ending => writes.filter(one => one.method === 'POST' && one.address.endsWith(ending)));
+  const counts = {
+    'Postings to mark': writes.filter(one => one.method === 'PATCH'), 'Lines and fees to book': booked, 'Bookings to reverse': reversed,
+    'Accounts to open': opened,
+  };
+  const items = [
+    ...opened.map(one => ({ open: one.body })),
+    ...reversed.map(one => ({ reverse: { ...one.body, transaction: decodeURIComponent(one.address.split('/').at(-2) ?? '') } })),
+    ...booked.map(one => ({ submit: one.body })),
+  ];
+  return {
+    title: `Save the reconciliation of ${statement.account}`,
+    async review() {
+      if (items.length > 0) {
+        await preview(batch(ledger, items.slice(0, MOST_PREVIEWED))).catch(unlessApart);
+      }
+
+      return {
+        label: `Save ${counted(writes.length, 'change')}`, writes, inPart: 'A part is saved. Saving again completes it.',
+        shown: [
+          bridge(statement),
+          h('dl.facts.large', Object.entries(counts).map(([name, { length }]) => length > 0 && fact(name, count(length)))),
+          booked.length > 0 && transfers(booked.flatMap(one => one.body.transfers).map(one => ({ ...one, asset: statement.asset }))),
+        ],
+      };
+    },
+  };
+}

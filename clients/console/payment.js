@@ -1,0 +1,59 @@
+// @ts-check
+// The sums and texts of a payment.
+
+import { h } from './dom.js';
+import { amount, money, unit } from './format.js';
+
+/** @param {(string | bigint)[]} amounts */
+export const sum = amounts => amounts.map(BigInt).reduce((total, one) => total + one, 0n);
+
+/**
+ * The transfers that a transaction has posted, or else those that it reserved.
+ * @param {Api.Transaction} transaction
+ * @returns {Move[]}
+ */
+export const movesOf = ({ transfers, resolution, assets }) =>
+  (resolution?.transfers.length ? resolution.transfers : transfers).map((one, i) => ({ ...one, asset: assets?.[i] ?? 'minor units' }));
+
+/** @param {Move[]} moves */
+export const reversed = moves => moves.filter(one => one.amount !== '0').map(one => ({ ...one, debit: one.credit, credit: one.debit }));
+
+/** @param {Api.Transfer[]} transfers */
+export const sidesOf = transfers => transfers.flatMap(({ debit, credit }) => [debit, credit]);
+
+/**
+ * Each account's debits less its credits.
+ * @param {Move[]} moves
+ */
+export function netDebits(moves) {
+  const sides = moves.flatMap(({ debit, credit, amount: minor, asset }) =>
+    [{ account: debit, asset, net: BigInt(minor) }, { account: credit, asset, net: -BigInt(minor) }]);
+  return [...Map.groupBy(sides, side => side.account).values()].map(all => ({ ...all[0], net: sum(all.map(side => side.net)) }));
+}
+
+/**
+ * The total of each asset: the sum of the net debits above zero. Money that passes through an account counts once.
+ * @param {Move[]} moves
+ */
+const totalsOf = moves => [...Map.groupBy(netDebits(moves), one => one.asset)]
+  .map(([asset, all]) => ({ asset, minor: sum(all.map(one => one.net).filter(net => net > 0n)) }));
+
+/** @param {Move[]} moves */
+export const totalText = moves => totalsOf(moves).map(({ minor, asset }) => `${money(minor, asset)} ${unit(asset)}`).join(' and ');
+
+/** @param {Api.Transaction} transaction A reservation that was posted only in parts shows the reserved total. */
+export function total(transaction) {
+  const moves = movesOf(transaction);
+  return totalsOf(moves.some(one => one.amount !== '0') ? moves : movesOf({ ...transaction, resolution: null }))
+    .map(({ minor, asset }) => h('span.total', amount(minor, asset)));
+}
+
+/**
+ * The pairs of metadata without those that importing and reconciling add.
+ * @param {Record<string, string> | null | undefined} metadata
+ */
+export const ownPairs = metadata => Object.entries(metadata ?? {}).filter(([key]) => !/^(import$|reconciled(:|$))/.test(key));
+
+/** @param {{reference?: string | null, originalReference?: string | null, metadata?: Record<string, string> | null}} transaction */
+export const textOf = ({ reference, originalReference, metadata }) =>
+  [reference || originalReference, ...ownPairs(metadata).map(([, value]) => value)].filter(Boolean).join(' · ');

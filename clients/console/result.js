@@ -1,0 +1,75 @@
+// @ts-check
+// The figures of `synod report` (docs/month.md): a period's result, and the balance sheet at its end. A test compares the two.
+
+import { allTransactions } from './lookup.js';
+import { movesOf, netDebits, sum } from './payment.js';
+import { sumsOf } from './trial.js';
+
+export const KINDS = ['income', 'expenses', 'assets', 'liabilities', 'equity'];
+
+// More groups of unnamed accounts than this are one line.
+const MOST_UNNAMED = 100;
+
+/** @typedef {{group: string, amount: bigint}} Line */
+
+/**
+ * A report for each asset. The page's address has the prefixes of each kind.
+ * @param {Page} page
+ * @param {Query} dates
+ */
+export async function readReports(page, dates) {
+  const under = KINDS.flatMap(kind => page.query.getAll(kind));
+  const twice = under.find((prefix, i) => under.indexOf(prefix) < i);
+  if (twice !== undefined) {
+    throw new Error(`The prefix ‘${twice}’ is named twice: an account has one place in a report.`);
+  }
+
+  // A year-end entry that is posted between the two lists may or may not be in the sums.
+  const readYearEnd = () => allTransactions(page.ledger.name, { ...dates, 'metadata.year-end': 'true', order: 'effective' });
+  let before, sums, entries = await readYearEnd();
+  do {
+    [before, sums, entries] = [entries, await sumsOf(page, { ...dates, under }, [1]), await readYearEnd()];
+  } while (before.map(one => one.id).join() !== entries.map(one => one.id).join());
+
+  const [{ balances, query }, longestFirst] = [sums, under.toSorted((a, b) => b.length - a.length)];
+  const yearEnd = Map.groupBy(netDebits(entries.flatMap(movesOf)), ({ account, asset }) =>
+    `${asset} ${longestFirst.find(prefix => account.startsWith(prefix)) ?? (query.group ? account.split(':')[0] : '')}`);
+  return {
+    unused: under.filter(prefix => !balances.some(one => one.group === prefix)),
+    reports: [...Map.groupBy(balances, one => one.asset)].map(([asset, groups]) => ({
+      asset,
+      yearEnd: entries.filter(one => one.assets?.includes(asset)).map(one => one.id).reverse(),
+      ...sectionsOf(page.query, under, groups.map(({ group, opening, balance }) => ({
+        group, opening: BigInt(opening ?? 0), change: sum([balance, ...yearEnd.get(`${asset} ${group}`)?.map(one => one.net) ?? []]),
+      }))),
+    })),
+  };
+}
+
+/** @param {Line[]} lines */
+export const totalOf = lines => sum(lines.map(line => line.amount));
+
+/**
+ * Amounts are positive on their section's usual side.
+ * @param {URLSearchParams} chart
+ * @param {string[]} prefixes
+ * @param {{group: string, opening: bigint, change: bigint}[]} sums Credits less debits.
+ */
+function sectionsOf(chart, prefixes, sums) {
+  /** @type {(kind: string, amountOf: (one: typeof sums[number]) => bigint) => Line[]} */
+  const section = (kind, amountOf) =>
+    chart.getAll(kind).flatMap(group => sums.filter(one => one.group === group).map(one => ({ group, amount: amountOf(one) })));
+  const closing = (/** @type {typeof sums[number]} */ one) => one.opening + one.change;
+  const others = sums.filter(one => !prefixes.includes(one.group) && closing(one) !== 0n).map(one => ({ ...one, amount: closing(one) }));
+  const unnamed = others.length <= MOST_UNNAMED ? others : [{ group: '', amount: totalOf(others) }];
+  return {
+    income: section('income', one => one.change),
+    expenses: section('expenses', one => -one.change),
+    assets: section('assets', one => -closing(one)),
+    liabilities: section('liabilities', closing),
+    equity: section('equity', closing),
+    earlier: totalOf(['income', 'expenses'].flatMap(kind => section(kind, one => one.opening))),
+    unnamedDebits: unnamed.filter(line => line.amount < 0n).map(line => ({ ...line, amount: -line.amount })),
+    unnamedCredits: unnamed.filter(line => line.amount > 0n),
+  };
+}
