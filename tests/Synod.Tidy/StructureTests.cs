@@ -55,7 +55,7 @@ public class StructureTests
     [InlineData("Synod.Proofs")]
     [InlineData("Synod.Ledger")]
     [InlineData("Synod.Runtime")]
-    public void Pure_projects_are_deterministic_and_carry_no_packages_but_logging(string name)
+    public void Pure_projects_are_deterministic_and_carry_no_packages_but_logging_and_Ed25519(string name)
     {
         var project = XDocument.Parse(Repository.Read($"src/{name}/{name}.csproj"));
 
@@ -66,7 +66,9 @@ public class StructureTests
             project.Descendants("PackageReference").Where(p => !(
                 p.Attribute("Include")!.Value.StartsWith("System.", StringComparison.Ordinal)
                 && p.Parent!.Attribute("Condition")?.Value == "'$(TargetFramework)' == 'net8.0'")),
-            p => Assert.Equal("Microsoft.Extensions.Logging.Abstractions", p.Attribute("Include")!.Value));
+            p => Assert.Equal(
+                name == "Synod.Proofs" ? "BouncyCastle.Cryptography" : "Microsoft.Extensions.Logging.Abstractions",
+                p.Attribute("Include")!.Value));
     }
 
     [Fact]

@@ -36,6 +36,15 @@ public sealed record LedgerReceipt(
     /// </exception>
     public static LedgerReceipt Verify(string text, IReadOnlyList<VerifierKey> trusted) =>
         ReceiptTie.Of(ReceiptVerifier.VerifyBundle(text, trusted));
+
+    /// <summary>Verifies a receipt offline, and that each part satisfies the policy of witnesses, if there is one.</summary>
+    /// <exception cref="ProofException">The receipt proves nothing, or is not witnessed: the message says why.</exception>
+    public static LedgerReceipt Verify(ReadOnlySpan<byte> file, IReadOnlyList<VerifierKey> trusted, WitnessPolicy? policy) =>
+        ReceiptTie.Of(ReceiptVerifier.VerifyBundle(file, trusted, policy));
+
+    /// <inheritdoc cref="Verify(ReadOnlySpan{byte}, IReadOnlyList{VerifierKey}, WitnessPolicy)"/>
+    public static LedgerReceipt Verify(string text, IReadOnlyList<VerifierKey> trusted, WitnessPolicy? policy) =>
+        ReceiptTie.Of(ReceiptVerifier.VerifyBundle(text, trusted, policy));
 }
 
 /// <summary>An entry, and the proof that it is in a shard's chain.</summary>

@@ -26,6 +26,15 @@ public sealed record LedgerStatement(
     public static LedgerStatement Verify(string text, IReadOnlyList<VerifierKey> trusted) =>
         Of(ReceiptVerifier.VerifyBundle(text, trusted));
 
+    /// <summary>Verifies a statement offline, and that each part satisfies the policy of witnesses, if there is one.</summary>
+    /// <exception cref="ProofException">The statement proves nothing, or is not witnessed: the message says why.</exception>
+    public static LedgerStatement Verify(ReadOnlySpan<byte> file, IReadOnlyList<VerifierKey> trusted, WitnessPolicy? policy) =>
+        Of(ReceiptVerifier.VerifyBundle(file, trusted, policy));
+
+    /// <inheritdoc cref="Verify(ReadOnlySpan{byte}, IReadOnlyList{VerifierKey}, WitnessPolicy)"/>
+    public static LedgerStatement Verify(string text, IReadOnlyList<VerifierKey> trusted, WitnessPolicy? policy) =>
+        Of(ReceiptVerifier.VerifyBundle(text, trusted, policy));
+
     private static LedgerStatement Of(IReadOnlyList<VerifiedReceipt> parts)
     {
         var last = parts.Count - 1;

@@ -23,33 +23,35 @@ public sealed record Checkpoint(string Origin, ulong TreeSize, Hash256 Root, ulo
         ? Origin
         : throw new ArgumentException($"An origin is {NoteSyntax.KeyNameRule}.", nameof(Origin));
 
-    /// <summary>The height of the newest block, from 1.</summary>
-    public ulong Height { get; } = Height > 0
+    /// <summary>The height of the newest block, from 1; 0 in a checkpoint <see cref="WithoutBlock"/>.</summary>
+    public ulong Height { get; private init; } = Height > 0
         ? Height
         : throw new ArgumentOutOfRangeException(nameof(Height), "The first block has height 1.");
 
-    /// <summary>Reads a checkpoint's text; false if <paramref name="text"/> is not one in canonical form.</summary>
+    /// <summary>Reads a checkpoint of four lines; false if <paramref name="text"/> is not one in canonical form.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, [NotNullWhen(true)] out Checkpoint? checkpoint)
     {
         checkpoint = null;
-        return text is not null && Read(text, out checkpoint) is null;
+        return text is not null && Read(text, needsBlock: true, out checkpoint) is null;
     }
 
-    /// <summary>Reads a checkpoint's text.</summary>
+    /// <summary>Reads a checkpoint of four lines.</summary>
     /// <exception cref="FormatException">The text is not a checkpoint: the message says which line is wrong.</exception>
-    public static Checkpoint Parse(string text)
-    {
-        ArgumentNullException.ThrowIfNull(text);
-        return Read(text, out var checkpoint) is { } fault ? throw fault.ToFormatException() : checkpoint!;
-    }
+    public static Checkpoint Parse(string text) => Parse(text, needsBlock: true);
 
-    /// <summary>The text to sign: four lines, each with its newline.</summary>
-    public string ToText() => string.Create(
-        CultureInfo.InvariantCulture,
-        $"{Origin}\n{TreeSize}\n{Root.ToBase64()}\n{BlockPrefix}{Height} {BlockHash.ToBase64()}\n");
+    /// <summary>Reads a checkpoint of four lines, or one <see cref="WithoutBlock"/>.</summary>
+    /// <exception cref="FormatException">The text is not a checkpoint: the message says which line is wrong.</exception>
+    public static Checkpoint ParseAny(string text) => Parse(text, needsBlock: false);
+
+    /// <summary>The checkpoint of three lines that witnesses get, since some refuse a fourth. Its height is 0.</summary>
+    public Checkpoint WithoutBlock() => this with { Height = 0, BlockHash = default };
+
+    /// <summary>The text to sign: three or four lines, each with its newline.</summary>
+    public string ToText() => string.Create(CultureInfo.InvariantCulture, $"{Origin}\n{TreeSize}\n{Root.ToBase64()}\n")
+        + (Height == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $"{BlockPrefix}{Height} {BlockHash.ToBase64()}\n"));
 
     /// <summary>Reads a checkpoint's text. Returns its first fault, or null.</summary>
-    internal static TextFault? Read(string text, out Checkpoint? checkpoint)
+    internal static TextFault? Read(string text, bool needsBlock, out Checkpoint? checkpoint)
     {
         checkpoint = null;
         var lines = text.Split('\n');
@@ -68,6 +70,12 @@ public sealed record Checkpoint(string Origin, ulong TreeSize, Hash256 Root, ulo
             return new TextFault(3, "the root is not base64 of 32 bytes.");
         }
 
+        if (!needsBlock && lines is [_, _, _, ""])
+        {
+            checkpoint = new Checkpoint(lines[0], size, root, 1, default).WithoutBlock();
+            return null;
+        }
+
         if (!TryReadBlock(lines.ElementAtOrDefault(3), out var height, out var blockHash))
         {
             return new TextFault(4, "the block is 'block', a height from 1, and base64 of 32 bytes.");
@@ -81,6 +89,12 @@ public sealed record Checkpoint(string Origin, ulong TreeSize, Hash256 Root, ulo
 
         checkpoint = new Checkpoint(lines[0], size, root, height, blockHash);
         return null;
+    }
+
+    private static Checkpoint Parse(string text, bool needsBlock)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        return Read(text, needsBlock, out var checkpoint) is { } fault ? throw fault.ToFormatException() : checkpoint!;
     }
 
     private static bool TryReadBlock(string? line, out ulong height, out Hash256 hash)

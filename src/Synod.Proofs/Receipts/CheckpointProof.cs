@@ -28,7 +28,7 @@ public sealed record CheckpointProof(ulong OldSize, IReadOnlyList<Hash256> Path,
     public Checkpoint Verify(IReadOnlyList<VerifierKey> trusted, Checkpoint? earlier = null)
     {
         ArgumentNullException.ThrowIfNull(trusted);
-        var (checkpoint, _) = ReceiptVerifier.OpenCheckpoint(Note, LinesBeforeNote, trusted);
+        var (checkpoint, _, _) = ReceiptVerifier.OpenCheckpoint(Note, LinesBeforeNote, trusted, null);
         if (earlier is null)
         {
             return checkpoint;

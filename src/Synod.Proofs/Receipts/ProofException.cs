@@ -68,4 +68,7 @@ public enum ProofFault
 
     /// <summary>A tile lacks a hash that the proof is built from.</summary>
     MissingHash,
+
+    /// <summary>The <see cref="WitnessPolicy"/> does not list the origin, or too few of its witnesses have cosigned.</summary>
+    NotWitnessed,
 }

@@ -7,7 +7,7 @@ namespace Synod.Proofs;
 /// <remarks>
 /// A receipt that Synod made has one signature, and no byte of it can change unnoticed: every line has one form only, and every
 /// line is signed, leads to the signed root, or names the signer. Signatures by other keys, such as those of witnesses, are
-/// ignored unless these keys are trusted too, as C2SP demands. A change in their lines goes unnoticed.
+/// ignored unless a <see cref="WitnessPolicy"/> lists them, as C2SP demands. A change in their lines goes unnoticed.
 /// </remarks>
 public static class ReceiptVerifier
 {
@@ -31,7 +31,7 @@ public static class ReceiptVerifier
             throw fault.ToProofException();
         }
 
-        return Verify(receipt!, trusted);
+        return Verify(receipt!, trusted, null);
     }
 
     /// <summary>
@@ -51,7 +51,17 @@ public static class ReceiptVerifier
     /// <param name="trusted">The keys that the verifier trusts, each under the origin for which it trusts it.</param>
     /// <returns>The verified parts, in the order of the file; at least one.</returns>
     /// <exception cref="ProofException">A part proves nothing: the message says which, why, and which line is at fault.</exception>
-    public static IReadOnlyList<VerifiedReceipt> VerifyBundle(string receiptText, IReadOnlyList<VerifierKey> trusted)
+    public static IReadOnlyList<VerifiedReceipt> VerifyBundle(string receiptText, IReadOnlyList<VerifierKey> trusted) =>
+        VerifyBundle(receiptText, trusted, null);
+
+    /// <inheritdoc cref="VerifyBundle(string, IReadOnlyList{VerifierKey}, WitnessPolicy)"/>
+    public static IReadOnlyList<VerifiedReceipt> VerifyBundle(
+        ReadOnlySpan<byte> receiptFile, IReadOnlyList<VerifierKey> trusted, WitnessPolicy? policy) =>
+        VerifyBundle(Decode(receiptFile), trusted, policy);
+
+    /// <summary>Verifies each part of a receipt by itself, and that it satisfies the policy, if there is one.</summary>
+    /// <exception cref="ProofException">A part proves nothing: the message says which, why, and which line is at fault.</exception>
+    public static IReadOnlyList<VerifiedReceipt> VerifyBundle(string receiptText, IReadOnlyList<VerifierKey> trusted, WitnessPolicy? policy)
     {
         ArgumentNullException.ThrowIfNull(receiptText);
         ArgumentNullException.ThrowIfNull(trusted);
@@ -67,7 +77,7 @@ public static class ReceiptVerifier
         {
             try
             {
-                verified[i] = Verify(parts[i], trusted);
+                verified[i] = Verify(parts[i], trusted, policy);
             }
             catch (ProofException e) when (parts.Count > 1)
             {
@@ -94,20 +104,32 @@ public static class ReceiptVerifier
         return new string(text, 0, written);
     }
 
-    private static VerifiedReceipt Verify(Receipt receipt, IReadOnlyList<VerifierKey> trusted)
+    private static VerifiedReceipt Verify(Receipt receipt, IReadOnlyList<VerifierKey> trusted, WitnessPolicy? policy)
     {
-        var (checkpoint, key) = OpenCheckpoint(receipt.Note, receipt.LinesBeforeNote, trusted);
+        var (checkpoint, key, witnesses) = OpenCheckpoint(receipt.Note, receipt.LinesBeforeNote, trusted, policy);
         var leafHash = MerkleHash.Leaf(receipt.Entry.Span);
         CheckInclusion(receipt, leafHash, checkpoint);
-        return new VerifiedReceipt(receipt.Entry, receipt.Index, leafHash, checkpoint, key) { Signers = SignersOf(receipt.Note, key) };
+        return new VerifiedReceipt(receipt.Entry, receipt.Index, leafHash, checkpoint, key)
+        {
+            Signers = SignersOf(receipt.Note, key),
+            Witnesses = witnesses,
+        };
     }
 
     /// <summary>Reads a signed checkpoint that follows the first lines of a file, and finds the trusted key that has signed it.</summary>
-    /// <exception cref="ProofException">The text is not a checkpoint, or its origin has not signed it.</exception>
-    internal static (Checkpoint Checkpoint, VerifierKey Key) OpenCheckpoint(
-        SignedNote note, int linesBefore, IReadOnlyList<VerifierKey> trusted) => Checkpoint.Read(note.Text, out var checkpoint) is { } fault
-        ? throw fault.After(linesBefore).ToProofException()
-        : (checkpoint!, FindSigner(note, linesBefore, checkpoint!, trusted));
+    /// <exception cref="ProofException">The text is not a checkpoint, its origin has not signed it, or it fails the policy.</exception>
+    internal static (Checkpoint Checkpoint, VerifierKey Key, IReadOnlyList<Cosignature> Witnesses) OpenCheckpoint(
+        SignedNote note, int linesBefore, IReadOnlyList<VerifierKey> trusted, WitnessPolicy? policy)
+    {
+        var checkpoint = Checkpoint.Read(note.Text, needsBlock: false, out var read) is { } fault
+            ? throw fault.After(linesBefore).ToProofException()
+            : read!;
+        var witnesses = policy?.Open(note, linesBefore, checkpoint.Origin) ?? [];
+
+        // With a policy no timeline inherits keys: a setback needs the verifier's consent.
+        var keys = policy is null ? TrustedKeys.WithInherited(trusted, checkpoint.Origin) : trusted.Where(key => !key.IsInherited);
+        return (checkpoint, FindSigner(note, linesBefore, checkpoint, keys, witnesses.Count > 0), witnesses);
+    }
 
     // The note is verified, so each of its signatures by this key holds.
     private static string[] SignersOf(SignedNote note, VerifierKey key)
@@ -118,9 +140,10 @@ public static class ReceiptVerifier
             : [];
     }
 
-    private static VerifierKey FindSigner(SignedNote note, int linesBefore, Checkpoint checkpoint, IReadOnlyList<VerifierKey> trusted)
+    private static VerifierKey FindSigner(
+        SignedNote note, int linesBefore, Checkpoint checkpoint, IEnumerable<VerifierKey> trusted, bool isWitnessed)
     {
-        var signers = note.OpenInFile(TrustedKeys.WithInherited(trusted, checkpoint.Origin), linesBefore);
+        var signers = note.OpenInFile(trusted, linesBefore);
 
         // Neither a signature nor a key id of this type covers the key's name: a key that several shards share verifies under each of their
         // names. So the key's name must be compared with the origin.
@@ -136,7 +159,8 @@ public static class ReceiptVerifier
                 ProofFault.UnknownSigner,
                 note.SignatureLine(0) + linesBefore,
                 $"the key {signer.KeyId:x8} signs trees of at most {change.TreeSize} entries, and this one has {checkpoint.TreeSize}: "
-                + (change.Next.IsSameKey(signer) ? "later ones were lost in a setback." : $"it was replaced by {change.Next.KeyId:x8}."));
+                + (change.Next.IsSameKey(signer) ? "later ones were lost in a setback." : $"it was replaced by {change.Next.KeyId:x8}.")
+                + (isWitnessed ? " Witnessed entries were given up." : ""));
         }
 
         for (var i = 0; i < note.Signatures.Count; i++)
@@ -187,6 +211,9 @@ public sealed record VerifiedReceipt(
 {
     /// <summary>The names of the members that have signed, in a consortium ledger; otherwise empty.</summary>
     public IReadOnlyList<string> Signers { get; init; } = [];
+
+    /// <summary>The policy's witnesses that have cosigned, in its order; empty if it was verified without a policy.</summary>
+    public IReadOnlyList<Cosignature> Witnesses { get; init; } = [];
 
     /// <inheritdoc/>
     public bool Equals(VerifiedReceipt? other) => other is not null && Index == other.Index && LeafHash == other.LeafHash
