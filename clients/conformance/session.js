@@ -31,7 +31,7 @@ export async function inSession(driver, upstreams, { ledger, send, apiKey }, sce
     const [actual, wanted] = [JSON.stringify(outcome), JSON.stringify(expected)];
     assert.deepEqual(partOf(outcome, expected), expected, `${call} gave ${actual.slice(0, 2000)}\ninstead of ${wanted}`);
     assert.equal(proxy.faults.length, 0, `${call} sent too few requests.`);
-    return outcome.result;
+    return outcome.error ? outcome.message : outcome.result;
   }
 
   try {

@@ -2,11 +2,11 @@
 // Closed months, and the proof of an account's balance at the end of one.
 
 import { Kind, verifyReceipt } from '../verify/verify.js';
-import { askText, path, Problem, putText } from './api.js';
+import { askText, Problem, putText } from './api.js';
 import { balanceOf } from './claims.js';
 import { h, saving } from './dom.js';
 import { amount, dayOf, monthAfter, period, timeOf } from './format.js';
-import { Alarm, prove } from './trust.js';
+import { Alarm, proofPath, prove } from './trust.js';
 import { provenance, verified, verifying } from './verdict.js';
 
 /**
@@ -27,7 +27,7 @@ export const isClosed = ({ closedBefore }, month) => closedBefore !== null && da
  * @param {string} month
  */
 export const closingProof = ({ ledger: { name: ledger }, rights }, id, month) => verifying(async () => {
-  const address = path(ledger, 'accounts', id, 'proof', month);
+  const address = proofPath(ledger, ['accounts', id, 'proof', month]);
   const file = await askText(address).catch(error => !(error instanceof Problem && error.is('not-found')) ? Promise.reject(error)
     : rights.writes ? putText(address)
     : Promise.reject(new Error('This balance is not signed yet. A key that may write has to ask for it first.')));

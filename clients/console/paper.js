@@ -7,6 +7,7 @@ import { balanceOf } from './claims.js';
 import { fact, h, saving } from './dom.js';
 import { amount, count, date, figure, keyName, time, timeOf, unit } from './format.js';
 import { table } from './table.js';
+import { witnessedBy } from './verdict.js';
 
 /**
  * @param {import('../verify/types.js').Statement} statement
@@ -30,7 +31,8 @@ export function paper({ begin, postings, end }, file, timeZone) {
       begin && fact(begin.entry.kind === Kind.accountOpened ? 'Opened' : 'From', time(timeOf(begin.entry.timestamp))),
       begin && fact('Opening balance', amount(balanceOf(begin.entry), asset)),
       fact('As of', time(timeOf(timestamp))),
-      fact('Balance', h('strong', amount(balanceOf(end.entry), asset)))),
+      fact('Balance', h('strong', amount(balanceOf(end.entry), asset))),
+      witnessedBy(end.witnesses)),
     h('p.actions', h('button', { type: 'button', onclick: () => print() }, 'Print'), saving('Keep the file', `${id}.statement.txt`, file)),
     lines.length > 0 && table('table.postings', [
       ['Date', 'date', ({ entry }) => date(timeOf(dateOf(entry)))],
@@ -45,6 +47,7 @@ export function paper({ begin, postings, end }, file, timeZone) {
       h('p', begin
         ? 'The postings are in the order of their dates. None is left out: the ledger has signed the sums of all debits and credits.'
         : 'This file proves the balance alone, and says nothing of the postings that led to it.', ` Days are those of ${timeZone}.`),
-      h('p', `Entry ${count(end.index)} of `, h('code', end.origin), `, block ${count(end.height)}, key `, h('code', keyName(end.keyId)),
-        ', root ', h('code', hex(end.root)), '. The file of this statement verifies without the service.')));
+      h('p', `Entry ${count(end.index)} of `, h('code', end.origin), end.height > 0n && `, block ${count(end.height)}`,
+        ', key ', h('code', keyName(end.keyId)), ', root ', h('code', hex(end.root)),
+        '. The file of this statement verifies without the service.')));
 }

@@ -2,17 +2,21 @@
 // This browser's memory of a service's ledgers: the keys that it saw first, and the newest checkpoint of each shard. With it the service
 // cannot show another history today than it showed yesterday. Proofs are verified here, and nothing is drawn here.
 
+import { Policy } from '../verify/policy.js';
 import { hex, readKeys } from '../verify/proof.js';
 import { splitKeys } from '../verify/text.js';
 import { continues, ProofError, verifyCheckpoint } from '../verify/verify.js';
 import { askText, path, Problem, server, withQuery } from './api.js';
 import { count, counted, moment } from './format.js';
 
-/** @import { Tree } from '../verify/types.js' */
+/** @import { Options, Tree } from '../verify/types.js' */
 /** @typedef {{text: string, since: string, isPasted: boolean}} Keys */
 /** @typedef {{treeSize: string, root: string, height: string, seen: string}} Seen */
 
 const MEMORY = `synod-trust ${server} `;
+
+// Forgetting a ledger does not forget its policy: only the user takes that back.
+const POLICIES = `synod-policy ${server} `;
 
 /** Browsers have WebCrypto only over HTTPS and on localhost. */
 export const canVerify = isSecureContext;
@@ -78,6 +82,38 @@ export async function trustKeys(ledger, pasted) {
 }
 
 /**
+ * The pasted policy of witnesses, which every receipt and statement of the ledger has to satisfy.
+ * @param {string} ledger
+ */
+export const policyOf = ledger => localStorage.getItem(POLICIES + ledger) ?? undefined;
+
+/**
+ * @param {string} ledger
+ * @param {string} text
+ */
+export async function requirePolicy(ledger, text) {
+  const { origins } = await Policy.read(text).catch(error => {
+    throw new Error(sentence(error));
+  });
+  if (![...origins].some(origin => origin.split('/').at(-2) === ledger)) {
+    throw new Error(`This policy has no log line of the ledger '${ledger}'.`);
+  }
+
+  localStorage.setItem(POLICIES + ledger, text);
+}
+
+/** @param {string} ledger */
+export const removePolicy = ledger => localStorage.removeItem(POLICIES + ledger);
+
+/**
+ * The address of a file for {@link prove}.
+ * @param {string} ledger
+ * @param {string[]} names
+ * @param {Parameters<typeof withQuery>[1]} [query]
+ */
+export const proofPath = (ledger, names, query) => withQuery(path(ledger, ...names), { ...query, witnessed: policyOf(ledger) && 'true' });
+
+/**
  * Verifies that the newest checkpoint of a shard continues the one that this browser saw last, and remembers it.
  * @param {string} ledger
  * @param {number} shard
@@ -116,13 +152,13 @@ export async function follow(ledger, shard, keys) {
  * @template F, T
  * @param {string} ledger
  * @param {F} file A file, or several.
- * @param {(file: F, keys: string[]) => Promise<T>} verify
+ * @param {(file: F, keys: string[], options: Options) => Promise<T>} verify
  * @param {(proven: T) => Tree[]} treesOf The signed trees that the result depends on.
  * @throws {Alarm}
  */
 export async function prove(ledger, file, verify, treesOf) {
   const keys = await keysOf(ledger);
-  const proven = await verify(file, [keys.text]).catch(async error => {
+  const proven = await verify(file, [keys.text], { policy: policyOf(ledger) }).catch(async error => {
     if (!(error instanceof ProofError)) {
       throw error;
     }

@@ -2,8 +2,8 @@
 // The three outcomes of a verification as the page shows them: verified, contradicted, and not verified.
 
 import { path, server } from './api.js';
-import { failure, h, later } from './dom.js';
-import { count, date, time } from './format.js';
+import { fact, failure, h, later } from './dom.js';
+import { count, date, time, timeOf } from './format.js';
 import { table } from './table.js';
 import { Alarm, canVerify, follow, forget, keysOf } from './trust.js';
 
@@ -61,6 +61,10 @@ const besideSigned = (title, differences) => table('table.stacked', [
 export const provenance = (ledger, { since, isPasted }) => [
   h('a', { href: path(ledger, 'verify') }, 'The key'), isPasted ? ' was pasted on ' : ' is the one that this browser saw first, on ',
   date(since), '.', !isPasted && Date.parse(since) > performance.timeOrigin && ' A first visit proves nothing about it.'];
+
+/** @param {import('../verify/types.js').Cosignature[]} witnesses */
+export const witnessedBy = witnesses => witnesses.length > 0
+  && fact('Witnessed by', witnesses.map(one => h('div', h('code', one.name), ' on ', time(timeOf(one.time)))));
 
 /**
  * Whether the chains of a ledger continue those that this browser saw last.

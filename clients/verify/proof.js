@@ -4,23 +4,29 @@
 import { ProofError, readChange, readCheckpointProof, readPart, splitKeys } from './text.js';
 
 /** @import { Bytes, Checkpoint, Key, Member, Part, Signed } from './types.js' */
+/** @import { Policy } from './policy.js' */
 
 const HALF_OF_ORDER = 0x7fffffff800000007fffffffffffffffde737d56d38bcf4279dce5617e3192a8n;
 
 /**
  * Verifies a part by itself.
- * @type {(text: string, keys: string[]) => Promise<Omit<Part, 'entry'> & {bytes: Bytes}>}
+ * @type {(text: string, keys: string[], policy?: Policy) => Promise<Omit<Part, 'entry'> & {bytes: Bytes}>}
  */
-export async function verifyPart(text, keys) {
+export async function verifyPart(text, keys, policy) {
   const { bytes, index, path, note } = readPart(text);
-  const { keyId, signers } = await checkSignature(note, keysFor(note.origin, await readKeys(keys)));
+  const witnesses = await policy?.open(note) ?? [];
+
+  // With a policy no timeline inherits keys: a setback needs the verifier's consent.
+  const trusted = keysFor(note.origin, await readKeys(keys)).filter(key => !(policy && key.isInherited));
+  const { keyId, signers } = await checkSignature(note, trusted, witnesses.length > 0);
   const steps = /** @type {Part['steps']} */ ([]);
   const leafHash = await sha256(Uint8Array.of(0), bytes);
   if (index >= note.size || !equal(await climb(leafHash, index, note.size, path, steps), note.root)) {
     throw new ProofError('the entry, its index and its path do not lead to the root that was signed: one of them was changed.');
   }
 
-  return { bytes, index, leafHash, steps, keyId, signers, origin: note.origin, treeSize: note.size, root: note.root, height: note.height };
+  const { origin, size: treeSize, root, height } = note;
+  return { bytes, index, leafHash, steps, keyId, signers, witnesses, origin, treeSize, root, height };
 }
 
 /**
@@ -163,8 +169,8 @@ function skipLoneLevels(fn, sn) {
 
 // Signatures by keys that nobody trusts, such as those of witnesses, are ignored. Returns the id of a key that signed, and in a consortium
 // the members.
-/** @type {(note: Signed, trusted: Key[]) => Promise<{keyId: number, signers: string[]}>} */
-async function checkSignature(note, trusted) {
+/** @type {(note: Signed, trusted: Key[], isWitnessed?: boolean) => Promise<{keyId: number, signers: string[]}>} */
+async function checkSignature(note, trusted, isWitnessed) {
   const signatures = note.signatures.filter(one => one.name === note.origin && trusted.some(key => key.id === one.id));
   if (signatures.length === 0) {
     throw new ProofError(`no key that you trust for ${note.origin} has signed.`);
@@ -182,7 +188,8 @@ async function checkSignature(note, trusted) {
     signers = found;
     const last = trusted.find(key => key.id === id)?.last;
     if (last !== undefined && note.size > last) {
-      throw new ProofError(`the key that signed was replaced: it signs trees of at most ${last} entries.`);
+      const loss = isWitnessed ? ' Witnessed entries were given up.' : '';
+      throw new ProofError(`the key that signed was replaced: it signs trees of at most ${last} entries.${loss}`);
     }
   }
 

@@ -132,12 +132,17 @@ export function readChange(source) {
 function readNote(source) {
   const { text, signatures } = readSigned(source);
   const lines = text.split('\n');
-  const block = (lines[3] ?? '').split(' ');
+  const tree = { text, signatures, origin: lines[0], size: readNumber(lines[1]), root: readHash(lines[2]) };
+
+  // A witnessed checkpoint names no block.
+  if (lines.length === 4) {
+    return { ...tree, height: 0n };
+  }
+
+  const block = lines[3].split(' ');
   require(lines.length === 5 && block.length === 3 && block[0] === 'block', 'it is no checkpoint.');
   readHash(block[2]);
-  return {
-    text, signatures, origin: lines[0], size: readNumber(lines[1]), root: readHash(lines[2]), height: readNumber(block[1]),
-  };
+  return { ...tree, height: readNumber(block[1]) };
 }
 
 /** @type {(source: string) => Pick<Signed, 'text' | 'signatures'>} */
@@ -176,7 +181,7 @@ function readNumber(text) {
 
 // Decoders accept several texts for the same bytes; only one of them counts.
 /** @type {(text: string | undefined) => Bytes} */
-function readBase64(text) {
+export function readBase64(text) {
   let binary = null;
   try {
     binary = atob(text ?? ' ');
@@ -198,7 +203,7 @@ function decodeUtf8(bytes) {
 }
 
 /** @type {(condition: boolean, otherwise: string) => asserts condition} */
-function require(condition, otherwise) {
+export function require(condition, otherwise) {
   if (!condition) {
     throw new ProofError(otherwise);
   }

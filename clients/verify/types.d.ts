@@ -31,7 +31,7 @@ export interface Entry {
   chart?: string;
 }
 
-/** A tree whose root a trusted key has signed. */
+/** A tree whose root a trusted key has signed. A witnessed checkpoint names no block: its `height` is 0. */
 export interface Tree { origin: string; treeSize: bigint; root: Uint8Array; height: bigint; keyId: number }
 
 /** A tree with the proof that it continues one of `oldSize` entries. */
@@ -46,6 +46,17 @@ export interface Part extends Tree {
 
   /** The members that have signed, in a consortium ledger; otherwise empty. */
   signers: string[];
+
+  /** The policy's witnesses that have cosigned, in its order; empty without a policy. */
+  witnesses: Cosignature[];
+}
+
+/** The name of a witness's key, and when it has cosigned, by its own clock. */
+export interface Cosignature { name: string; time: bigint }
+
+export interface Options {
+  /** The text of a policy: the witnesses that must have cosigned each part. */
+  policy?: string;
 }
 
 /** `versions` are the entries that gave a transaction its metadata, by revision. */

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import test from 'node:test';
+import { witnessCases } from '../conformance/witnesses.js';
 import { decodeEntry } from './entry.js';
 import { sha256, verifyPart } from './proof.js';
 import { continues, ProofError, provesMetadata, verifyCheckpoint, verifyReceipt, verifyStatement } from './verify.js';
@@ -167,4 +168,30 @@ test('a receipt of a consortium names its signers, and no character of it can ch
   const changed = (text, change) => text.replace(/\S+\n$/, old => `${change(Buffer.from(old, 'base64')).toString('base64')}\n`);
   await assert.rejects(verifyReceipt(changed(votes, bytes => bytes.subarray(0, -65)), [list]), ProofError);
   await assert.rejects(verifyReceipt(changed(finals, bytes => bytes.copyWithin(139, 74, 139)), [list]), ProofError);
+});
+
+test('a policy accepts exactly the receipts that its witnesses have cosigned', async () => {
+  for (const { name, receipt, keys: trusted, policy, witnesses, refused } of witnessCases) {
+    const verifying = verifyReceipt(receipt, [trusted], { policy });
+    if (refused) {
+      await assert.rejects(verifying, { name: 'ProofError', message: refused }, name);
+    } else {
+      assert.deepEqual((await verifying).subject.witnesses.map(one => `${one.name} ${one.time / 1_000_000n}`), witnesses, name);
+    }
+  }
+});
+
+test('a statement needs its witnesses too, and a policy is never ignored', async () => {
+  await assert.rejects(verifyStatement(statement, statementKeys, { policy: 'quorum none' }), /no log line/);
+  await assert.rejects(verifyStatement(statement, statementKeys, { policy: '#'.repeat(5 << 20) }), /at most/);
+  await assert.rejects(verifyStatement(statement, statementKeys, 'quorum none'), TypeError);
+});
+
+test('an entry with an unknown addition is refused, also one that has no bytes', () => {
+  const [, ...body] = Buffer.from(parts['payment on one shard'].text[1].slice('extra '.length), 'base64');
+  const withTotalAnd = bit => Uint8Array.of(2, ...body, 0x80, 0x10 | bit, 1, 7);
+  assert.equal(decodeEntry(withTotalAnd(0)).total, 7n);
+  for (const bit of [0x40, 0x80]) {
+    assert.throws(() => decodeEntry(withTotalAnd(bit)), /an addition that is not known here/);
+  }
 });

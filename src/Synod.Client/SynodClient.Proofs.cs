@@ -9,12 +9,14 @@ public sealed partial class SynodClient
 {
     private const string PlainText = "text/plain";
 
+    private string WitnessedQuery => _options.Witnessed ? "witnessed=true" : "";
+
     /// <summary>A transaction's receipt, its file's bytes, not verified. See <see cref="VerifiedReceiptAsync"/>.</summary>
     public async Task<byte[]> ReadReceiptAsync(
         LedgerName ledger, TransactionId id, ReceiptSubject of = ReceiptSubject.Latest,
         CancellationToken cancellationToken = default)
     {
-        var path = WithQuery(ApiPath.Transaction(ledger, id) + "/receipt", of switch
+        var path = WithQuery(ApiPath.Transaction(ledger, id) + "/receipt", WitnessedQuery, of switch
         {
             ReceiptSubject.Creation => "of=creation",
             ReceiptSubject.Metadata => "of=metadata",
@@ -25,7 +27,7 @@ public sealed partial class SynodClient
 
     /// <summary>
     /// A transaction's receipt, verified against <paramref name="trusted"/> or the keys that the client was made with, and checked to be of
-    /// this transaction and ledger.
+    /// this transaction and ledger. It also satisfies <see cref="SynodClientOptions.Witnesses"/>.
     /// </summary>
     /// <exception cref="ProofException">The receipt is invalid: the service or an intermediary is at fault.</exception>
     /// <exception cref="WrongReceiptException">The receipt is valid, but for something else.</exception>
@@ -36,15 +38,19 @@ public sealed partial class SynodClient
     {
         var keys = _options.KeysOr(trusted);
         var file = await ReadReceiptAsync(ledger, id, of, cancellationToken);
-        return await TransactionReceipt.VerifyAsync(file, keys, ledger, id, of, () => ReadKeyChangesAsync(ledger, cancellationToken));
+        return await TransactionReceipt.VerifyAsync(
+            file, keys, _options.Witnesses, ledger, id, of, () => ReadKeyChangesAsync(ledger, cancellationToken));
     }
 
     /// <summary>
     /// The proof of an account's current balance, as the bytes of its file. It is not verified:
     /// <see cref="LedgerStatement.Verify(ReadOnlySpan{byte}, IReadOnlyList{VerifierKey})"/> does that.
     /// </summary>
-    public async Task<byte[]> ReadBalanceProofAsync(LedgerName ledger, AccountId id, CancellationToken cancellationToken = default) =>
-        (await _sender.SendAsync(ApiRequest.Get(ApiPath.Account(ledger, id) + "/proof", PlainText), cancellationToken)).Body;
+    public async Task<byte[]> ReadBalanceProofAsync(LedgerName ledger, AccountId id, CancellationToken cancellationToken = default)
+    {
+        var path = WithQuery(ApiPath.Account(ledger, id) + "/proof", WitnessedQuery);
+        return (await _sender.SendAsync(ApiRequest.Get(path, PlainText), cancellationToken)).Body;
+    }
 
     /// <summary>
     /// The receipt of an account's balance at the end of a month whose books are closed (otherwise 422 <c>books-open</c>), not verified.
@@ -57,7 +63,8 @@ public sealed partial class SynodClient
     public async Task<byte[]> ProveClosedBalanceAsync(
         LedgerName ledger, AccountId id, DateOnly month, CancellationToken cancellationToken = default)
     {
-        var path = string.Create(CultureInfo.InvariantCulture, $"{ApiPath.Account(ledger, id)}/proof/{month:yyyy-MM}");
+        var path = WithQuery(
+            string.Create(CultureInfo.InvariantCulture, $"{ApiPath.Account(ledger, id)}/proof/{month:yyyy-MM}"), WitnessedQuery);
         return (await _sender.SendAsync(new ApiRequest(HttpMethod.Put, path, null, PlainText, IsWrite: true), cancellationToken)).Body;
     }
 
@@ -72,7 +79,8 @@ public sealed partial class SynodClient
     public async Task<byte[]> ReadStatementProofAsync(
         LedgerName ledger, AccountId id, ulong from = 0, CancellationToken cancellationToken = default)
     {
-        var path = WithQuery(ApiPath.Account(ledger, id) + "/statement", string.Create(CultureInfo.InvariantCulture, $"from={from}"));
+        var path = WithQuery(
+            ApiPath.Account(ledger, id) + "/statement", string.Create(CultureInfo.InvariantCulture, $"from={from}"), WitnessedQuery);
         return (await _sender.SendAsync(ApiRequest.Get(path, PlainText), cancellationToken)).Body;
     }
 

@@ -17,6 +17,15 @@ public sealed record SynodClientOptions
     /// <summary>The keys whose checkpoints are trusted. A key that the service itself hands out proves nothing about it.</summary>
     public IReadOnlyList<VerifierKey> TrustedKeys { get; init; } = [];
 
+    /// <summary>The witnesses that must have cosigned a verified receipt; null to rely on the keys alone.</summary>
+    public WitnessPolicy? Witnesses { get; init; }
+
+    /// <summary>
+    /// Whether receipts, proofs and statements wait until the service's witnesses have cosigned them. Always true with
+    /// <see cref="Witnesses"/>.
+    /// </summary>
+    public bool Witnessed { get => field || Witnesses is not null; init; }
+
     /// <summary>The access key (<c>synod key create</c>); null for a service without access control.</summary>
     public string? ApiKey { get; init; }
 

@@ -21,9 +21,16 @@ public sealed record TransactionReceipt(ReadOnlyMemory<byte> File, LedgerReceipt
     /// <exception cref="WrongReceiptException">The receipt is valid, but for something else.</exception>
     public static TransactionReceipt Verify(
         ReadOnlyMemory<byte> file, IReadOnlyList<VerifierKey> trusted, LedgerName ledger, TransactionId id,
+        ReceiptSubject of) => Verify(file, trusted, null, ledger, id, of);
+
+    /// <summary>Verifies a receipt's file and its witnesses, and checks that it is for the expected transaction.</summary>
+    /// <exception cref="ProofException">The receipt does not hold, or does not satisfy the policy.</exception>
+    /// <exception cref="WrongReceiptException">The receipt is valid, but for something else.</exception>
+    public static TransactionReceipt Verify(
+        ReadOnlyMemory<byte> file, IReadOnlyList<VerifierKey> trusted, WitnessPolicy? policy, LedgerName ledger, TransactionId id,
         ReceiptSubject of)
     {
-        var receipt = new TransactionReceipt(file, LedgerReceipt.Verify(file.Span, trusted));
+        var receipt = new TransactionReceipt(file, LedgerReceipt.Verify(file.Span, trusted, policy));
 
         // One key may sign for many ledgers.
         var origin = receipt.Proof.Checkpoint.Origin;
@@ -44,12 +51,12 @@ public sealed record TransactionReceipt(ReadOnlyMemory<byte> File, LedgerReceipt
 
     /// <summary>Verifies a receipt. If no trusted key has signed it, follows the signed changes of keys and tries again.</summary>
     internal static async Task<TransactionReceipt> VerifyAsync(
-        ReadOnlyMemory<byte> file, IReadOnlyList<VerifierKey> trusted, LedgerName ledger, TransactionId id, ReceiptSubject of,
-        Func<Task<string>> readKeyChanges)
+        ReadOnlyMemory<byte> file, IReadOnlyList<VerifierKey> trusted, WitnessPolicy? policy, LedgerName ledger, TransactionId id,
+        ReceiptSubject of, Func<Task<string>> readKeyChanges)
     {
         try
         {
-            return Verify(file, trusted, ledger, id, of);
+            return Verify(file, trusted, policy, ledger, id, of);
         }
         catch (ProofException exception) when (exception.Fault == ProofFault.UnknownSigner)
         {
@@ -59,7 +66,7 @@ public sealed record TransactionReceipt(ReadOnlyMemory<byte> File, LedgerReceipt
                 throw;
             }
 
-            return Verify(file, keys, ledger, id, of);
+            return Verify(file, keys, policy, ledger, id, of);
         }
     }
 

@@ -57,12 +57,15 @@ internal sealed class Calls(SynodClient client, LedgerName ledger)
 
     private static object VerifyReceipt(byte[] file, IReadOnlyList<VerifierKey> keys, JsonNode? expected)
     {
-        var receipt = expected is null
-            ? LedgerReceipt.Verify(file, keys)
+        var policy = expected?["policy"] is { } text ? WitnessPolicy.Parse(text.As<string>()) : null;
+        var receipt = expected?["ledger"] is null
+            ? LedgerReceipt.Verify(file, keys, policy)
             : TransactionReceipt.Verify(
-                file, keys, expected.Get<LedgerName>("ledger"), expected.Get<TransactionId>("transaction"), ReceiptSubject.Latest).Proven;
+                file, keys, policy, expected.Get<LedgerName>("ledger"), expected.Get<TransactionId>("transaction"),
+                ReceiptSubject.Latest).Proven;
         var (proof, transfers) = (receipt.Subject.Proof, (receipt.Subject.Entry as TransactionEntry)?.Transfers.ToArray());
-        return new { proof.Checkpoint.Origin, proof.Index, proof.Signers, legs = receipt.Legs.Count, entry = new { transfers } };
+        var witnesses = proof.Witnesses.Select(one => $"{one.Name} {one.Time.ToUnixTimeSeconds()}");
+        return new { proof.Checkpoint.Origin, proof.Index, proof.Signers, witnesses, legs = receipt.Legs.Count, entry = new { transfers } };
     }
 
     private static bool VerifyCheckpoint(string note, IReadOnlyList<VerifierKey> keys)

@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { inCheckout } from '../drivers.js';
 import { rewrite } from '../proxy.js';
 import { payment } from '../session.js';
+import { witnessCases } from '../witnesses.js';
 
 const ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
 
@@ -70,6 +71,14 @@ export default [{
       for (const [which, text] of Object.entries(checkpoints)) {
         await check(verifies.includes(which), 'verifyCheckpoint', text.slice(text.indexOf('\n\n') + 2), trusted);
       }
+    }
+  },
+}, {
+  name: 'golden policies and cosignatures',
+  async run({ gives, fails }) {
+    for (const { name, receipt, keys, policy, witnesses, refused } of witnessCases) {
+      const call = ['verifyReceipt', receipt, keys, { policy }];
+      await (refused ? assert.match(await fails(call, 'proof'), refused, name) : gives(call, { witnesses }));
     }
   },
 }, {

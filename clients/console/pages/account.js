@@ -17,7 +17,7 @@ import { datesOf, named, toAccount, toAccounts, toTransaction } from '../links.j
 import { namesOf, transactionsOf } from '../lookup.js';
 import { textOf } from '../payment.js';
 import { list } from '../table.js';
-import { prove } from '../trust.js';
+import { proofPath, prove } from '../trust.js';
 import { contradiction, provenance, verified, verifying } from '../verdict.js';
 
 /** @param {Page} page */
@@ -88,7 +88,7 @@ function closed(page, month) {
  * @param {Api.Account} shown
  */
 async function proveBalance({ ledger: { name: ledger }, id, signal }, shown) {
-  const file = await askText(path(ledger, 'accounts', id, 'proof'), signal);
+  const file = await askText(proofPath(ledger, ['accounts', id, 'proof']), signal);
   const { proven: { end }, keys } = await prove(ledger, file, verifyStatement, statement => [statement.end]);
   const differences = compareBalance(id, shown, end.entry, await ask(path(ledger, 'accounts', id), signal));
   const balance = balanceOf(end.entry);

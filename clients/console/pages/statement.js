@@ -7,7 +7,7 @@ import { choice, form, h, later } from '../dom.js';
 import { counted, moment, money, unit } from '../format.js';
 import { toAccount } from '../links.js';
 import { paper } from '../paper.js';
-import { Alarm, prove } from '../trust.js';
+import { Alarm, proofPath, prove } from '../trust.js';
 import { provenance, verified, verifying } from '../verdict.js';
 
 /** @param {Page} page */
@@ -24,7 +24,7 @@ export function statement({ ledger: { name: ledger, timeZone }, id, query, signa
     h('button', 'Show'));
 
   async function verify() {
-    const file = await askText(withQuery(here, { from }), signal);
+    const file = await askText(proofPath(ledger, ['accounts', id, 'statement'], { from }), signal);
     const { proven, keys } = await prove(ledger, file, verifyStatement, ({ begin, end }) => [begin ?? end, end]);
     const first = proven.begin ?? proven.end;
     if (proven.end.entry.id !== id || (Number(from) > 0 ? String(first.index) !== from : first.entry.kind !== Kind.accountOpened)) {

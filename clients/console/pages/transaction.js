@@ -16,8 +16,8 @@ import { named, tagsOf, toAccount, toTransaction } from '../links.js';
 import { allTransactions, namesOf, transactionsOf } from '../lookup.js';
 import { movesOf, sidesOf, total, totalText } from '../payment.js';
 import { table } from '../table.js';
-import { Alarm, prove } from '../trust.js';
-import { contradiction, deviation, provenance, verified, verifying } from '../verdict.js';
+import { Alarm, proofPath, prove } from '../trust.js';
+import { contradiction, deviation, provenance, verified, verifying, witnessedBy } from '../verdict.js';
 import { way } from '../way.js';
 
 /** @import { Entry, Part, Receipt } from '../../verify/types.js' */
@@ -90,7 +90,7 @@ async function compared(page, first) {
 async function receiptsOf({ ledger: { name: ledger }, id, signal }) {
   /** @param {string} of */
   const read = async of => {
-    const file = await askText(withQuery(path(ledger, 'transactions', id, 'receipt'), { of }), signal);
+    const file = await askText(proofPath(ledger, ['transactions', id, 'receipt'], { of }), signal);
     return { file, ...await prove(ledger, file, verifyReceipt, one => [one.subject, one.versions[0] ?? one.subject, ...one.legs]) };
   };
   const [{ proven: { versions } }, { proven: latest, file, keys }] = await Promise.all([read('metadata'), read('latest')]);
@@ -115,9 +115,9 @@ async function assetsOf({ ledger: { name: ledger }, signal }, { agreement, trans
   const sides = Map.groupBy(transfers.flatMap(({ debit, credit }) => [debit, credit]), id => id);
   const uses = (/** @type {string} */ id) => sides.get(id)?.length ?? 0;
   const chosen = transfers.map(({ debit, credit }) => uses(credit) > uses(debit) ? credit : debit);
-  const files = await Promise.all([...new Set(chosen)].map(id => askText(path(ledger, 'accounts', id, 'receipt'), signal)));
+  const files = await Promise.all([...new Set(chosen)].map(id => askText(proofPath(ledger, ['accounts', id, 'receipt']), signal)));
   const { proven } = await prove(ledger, files,
-    (all, keys) => Promise.all(all.map(async file => (await verifyReceipt(file, keys)).subject)), parts => parts);
+    (all, ...trust) => Promise.all(all.map(async file => (await verifyReceipt(file, ...trust)).subject)), parts => parts);
   return chosen.map(id => proven.find(({ entry }) => entry.kind === Kind.accountOpened && entry.id === id)?.entry.asset);
 }
 
@@ -246,6 +246,6 @@ export const terms = ({ transfers = [], total: given, bounds }, postAt, assets) 
 ];
 
 /** @param {Part} part */
-export const signature = ({ origin, height, keyId, root }) => h('dl.facts',
-  fact('Chain', h('code', origin)), fact('Block', count(height)), fact('Key', h('code', keyName(keyId))),
-  fact('Signed root', h('code', hex(root))));
+export const signature = ({ origin, height, keyId, root, witnesses }) => h('dl.facts',
+  fact('Chain', h('code', origin)), height > 0n && fact('Block', count(height)), fact('Key', h('code', keyName(keyId))),
+  fact('Signed root', h('code', hex(root))), witnessedBy(witnesses));

@@ -9,7 +9,7 @@ import { dropZone, fact, form, h, later, put } from '../dom.js';
 import { amount, date, keyName, time, timeOf } from '../format.js';
 import { paper } from '../paper.js';
 import { table } from '../table.js';
-import { canVerify, keysOf, sentence, trustKeys } from '../trust.js';
+import { canVerify, keysOf, policyOf, removePolicy, requirePolicy, sentence, trustKeys } from '../trust.js';
 import { provenance, verified, verifying } from '../verdict.js';
 import { way } from '../way.js';
 import { signature, terms } from './transaction.js';
@@ -51,7 +51,37 @@ export function verify({ ledger, file }) {
     dropZone('Drop a receipt or a statement here. It is verified in this browser, and is not sent.', take),
     result,
     keys,
+    witnesses(ledger.name, () => put(result)),
   ];
+}
+
+/**
+ * @param {string} ledger
+ * @param {() => void} onChange
+ */
+function witnesses(ledger, onChange) {
+  const section = h('section.keys');
+  const change = async (/** @type {URLSearchParams} */ values) => {
+    await (values.has('remove') ? removePolicy(ledger) : requirePolicy(ledger, values.get('policy') ?? ''));
+    onChange();
+    show();
+    section.querySelector('button')?.focus();
+  };
+  function show() {
+    const policy = policyOf(ledger);
+    put(section, h('h2', 'Witnesses that this browser requires'), policy
+      ? form('form.stack', change,
+        h('label', 'Every receipt and statement of this ledger has to satisfy this policy',
+          h('textarea', { name: 'remove', rows: 7, readonly: true }, policy)),
+        h('button', 'Remove the policy'))
+      : [h('p', 'None. With the key alone, the service could show other books to other people.'),
+        form('form.stack', change,
+          h('label', 'A policy of witnesses', h('textarea', { name: 'policy', rows: 3, required: true })),
+          h('button', 'Require these witnesses'))]);
+  }
+
+  show();
+  return section;
 }
 
 /** @param {string} ledger */
@@ -81,9 +111,10 @@ async function check({ name: ledger, timeZone }, file) {
     const text = (await file.text()).replaceAll('\r\n', '\n');
     const first = await verifyReceipt(splitParts(text)[0], [keys.text]).catch(() => null);
     const isStatement = first?.subject.entry.kind === Kind.balanceStated || first?.subject.entry.kind === Kind.accountOpened;
+    const options = { policy: policyOf(ledger) };
     const content = isStatement
-      ? paper(await verifyStatement(text, [keys.text]), text, timeZone)
-      : receipt(await verifyReceipt(text, [keys.text]));
+      ? paper(await verifyStatement(text, [keys.text], options), text, timeZone)
+      : receipt(await verifyReceipt(text, [keys.text], options));
     return [verified('Genuine', 'The ledger has signed what ', h('bdi', file.name), ' says. ', provenance(ledger, keys)), content];
   } catch (error) {
     if (!(error instanceof ProofError)) {

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
+import { fill } from '../../conformance/witnesses.js';
 import { alarms, has, promise } from './harness.js';
 import { relay, scratch, serve, synod } from './synod.js';
 import { drop, locked, keys, newLedger, open, read, settled } from './world.js';
@@ -197,6 +198,27 @@ promise('another key counts only by a signed change, or if it is pasted', async 
   await page.getByRole('button', { name: 'Trust these instead' }).click();
   await page.getByText('was pasted on').waitFor();
   has(await drop(page, 'r', await locked.send('GET', `${ORDER}/receipt`, undefined, keys.admin)), 'Genuine');
+});
+
+promise('with a pasted policy, a file counts only with its witnesses', async ({ visit }) => {
+  await newLedger('bank');
+  const page = await visit(open);
+  const paste = async (label, text, button) => {
+    await page.getByLabel(label).fill(fill(text));
+    return press(page, button);
+  };
+  await read(page, '/ledgers/bank/verify');
+  await paste('Keys from elsewhere', '{keys}', 'Trust these instead');
+  has(await paste('A policy', '{list}quorum <b>', 'Require'), 'line 5: \'<b>\' is not defined');
+  has(await paste('A policy', 'quorum none', 'Require'), 'no log line of the ledger');
+  await paste('A policy', '{twoOfThree}', 'Require');
+  await read(page, '/ledgers/bank/verify');
+  has(await drop(page, 'r', fill('{signed}{by1}{by3}')), 'Genuine', 'Witnessed by w1.example on 1 Jan 2026', 'w3.example on');
+  await drop(page, 'r', fill('{signed}{by1}'));
+  await alarms(page, 'Too few witnesses have cosigned');
+
+  await press(page, 'Remove the policy');
+  has(await drop(page, 'r', fill('{signed}{by1}')), 'Genuine');
 });
 
 promise('a new user verifies a payment in two clicks, and a change of the signing key raises no alarm', async ({ visit, frontOf }) => {

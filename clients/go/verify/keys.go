@@ -8,14 +8,17 @@ import (
 )
 
 // Keys are the verifier keys that you trust. Goroutines may share them.
-type Keys struct{ all []*key }
+type Keys struct {
+	all    []*key
+	policy *policy
+}
 
 // ParseKeys reads files of verifier keys, and follows their signed changes. Changes that no trusted key has signed are ignored.
 func ParseKeys(files ...[]byte) (*Keys, error) {
 	keys := &Keys{}
 	var changes []string
 	for _, file := range files {
-		lines := strings.Split(strings.ReplaceAll(strings.TrimPrefix(string(file), "\ufeff"), "\r\n", "\n"), "\n")
+		lines := linesOf(file)
 		for len(lines) > 0 {
 			used := 1
 			if strings.Contains(lines[0], "+") {
@@ -73,7 +76,7 @@ func (keys *Keys) follow(change string) error {
 		return nil
 	}
 	signer := known[at]
-	if _, err := n.check(0, []*key{signer}); err != nil {
+	if _, err := n.check(0, []*key{signer}, false); err != nil {
 		return err
 	}
 	if signer.next != nil && (signer.last != size || signer.next.material != next.material) {

@@ -94,7 +94,7 @@ func readNote(source string) (note, error) {
 }
 
 // check checks a note about a tree of this size, and returns the members that have signed, if any. Signatures of other keys are ignored.
-func (n note) check(size uint64, trusted []*key) (signers []string, err error) {
+func (n note) check(size uint64, trusted []*key, isWitnessed bool) (signers []string, err error) {
 	message, isSigned := strings.Join(n.lines, "\n")+"\n", false
 	for _, k := range trusted {
 		for _, signature := range n.signatures[k.keyName] {
@@ -107,7 +107,11 @@ func (n note) check(size uint64, trusted []*key) (signers []string, err error) {
 				return nil, fault("the signature does not match: the signed text or the signature was changed")
 			}
 			if k.next != nil && size > k.last {
-				return nil, fault("the key that signed was replaced: it signs trees of at most %d entries", k.last)
+				loss := ""
+				if isWitnessed {
+					loss = ". Witnessed entries were given up"
+				}
+				return nil, fault("the key that signed was replaced: it signs trees of at most %d entries%s", k.last, loss)
 			}
 		}
 	}

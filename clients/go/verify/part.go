@@ -14,8 +14,10 @@ type Checkpoint struct {
 	Origin   string
 	TreeSize uint64
 	Root     [32]byte
-	Height   uint64
+	Height   uint64   // 0 in a witnessed checkpoint, which names no block.
 	Signers  []string // The members that have signed, in a consortium ledger.
+
+	Witnesses []Cosignature // The policy's witnesses that have cosigned, in its order.
 }
 
 // Part is an entry of such a tree (RFC 9162).
@@ -26,17 +28,26 @@ type Part struct {
 	LeafHash [32]byte
 }
 
-// VerifyCheckpoint verifies the signature of a checkpoint.
+// VerifyCheckpoint verifies the signature of a checkpoint, and its witnesses if the keys have a policy.
 func (keys *Keys) VerifyCheckpoint(file []byte) (Checkpoint, error) {
 	n, err := readNote(string(file))
-	if err != nil || len(n.lines) != 4 {
+	if err != nil || len(n.lines) < 3 || len(n.lines) > 4 {
 		return Checkpoint{}, cmp.Or(err, fault("it is no checkpoint"))
 	}
 	var p parser
-	height, block, _ := strings.Cut(p.after(n.lines[3], "block"), " ")
-	p.hash(block)
-	tree := Checkpoint{Origin: n.lines[0], TreeSize: p.number(n.lines[1]), Root: p.hash(n.lines[2]), Height: p.number(height)}
-	tree.Signers, err = n.check(tree.TreeSize, keys.of(tree.Origin))
+	tree := Checkpoint{Origin: n.lines[0], TreeSize: p.number(n.lines[1]), Root: p.hash(n.lines[2])}
+	if len(n.lines) == 4 {
+		height, block, _ := strings.Cut(p.after(n.lines[3], "block"), " ")
+		p.hash(block)
+		tree.Height = p.number(height)
+	}
+	trusted := keys.of(tree.Origin)
+	if keys.policy != nil && p.err == nil {
+		// With a policy no timeline inherits keys: a setback needs the verifier's consent.
+		trusted = slices.DeleteFunc(trusted, func(k *key) bool { return k.isInherited })
+		tree.Witnesses, p.err = keys.policy.open(n)
+	}
+	tree.Signers, err = n.check(tree.TreeSize, trusted, len(tree.Witnesses) > 0)
 	if err := cmp.Or(p.err, err); err != nil {
 		return Checkpoint{}, err
 	}

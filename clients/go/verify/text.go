@@ -26,6 +26,11 @@ func faultAt(part int, format string, values ...any) error {
 	return &Error{part, fmt.Sprintf(format, values...)}
 }
 
+// linesOf splits a file that an editor may have saved with a byte order mark, or CRLF.
+func linesOf(file []byte) []string {
+	return strings.Split(strings.ReplaceAll(strings.TrimPrefix(string(file), "\ufeff"), "\r\n", "\n"), "\n")
+}
+
 // parser reads values, and keeps the first error. Each value has exactly one form, so that every changed character is refused.
 type parser struct{ err error }
 

@@ -97,7 +97,8 @@ class Driver:
         part = receipt.subject
         entry = {name: getattr(part.entry, name) for name in ("id", "kind", "transfers", "bounds", "reverses", "asset")}
         entry |= {"total": str(part.entry.total), "credits": str(part.entry.credits)}
-        return {"origin": part.origin, "index": part.index, "signers": part.signers, "entry": entry, "legs": len(receipt.legs)}
+        signed = {"signers": part.signers, "witnesses": [f"{name} {time.timestamp():.0f}" for name, time in part.witnesses]}
+        return {"origin": part.origin, "index": part.index, "entry": entry, "legs": len(receipt.legs), **signed}
 
     def proves_metadata(self, file: str, keys: str, metadata: dict[str, str], salt: str) -> list[bool]:
         return [part.entry.proves_metadata(metadata, salt) for part in verify.verify_receipt(file, keys).versions]

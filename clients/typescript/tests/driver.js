@@ -20,8 +20,9 @@ const special = {
   verifyWebhook: client.verifyWebhook,
   verifyCheckpoint: async (note, keys) => Boolean(await client.verifyCheckpoint(`old 0\n\n${note}`, [keys])),
   async verifyReceipt(...args) {
-    const { subject: { origin, index, signers, entry }, legs } = await client.verifyReceipt(...args);
-    return { origin, index: Number(index), signers, entry, legs: legs.length };
+    const { subject: { origin, index, signers, entry, witnesses: found }, legs } = await client.verifyReceipt(...args);
+    const witnesses = found.map(({ name, time }) => `${name} ${time / 1_000_000n}`);
+    return { origin, index: Number(index), signers, witnesses, entry, legs: legs.length };
   },
   async provesMetadata(file, keys, metadata, salt) {
     return Promise.all((await client.verifyReceipt(file, keys)).versions.map(part => client.provesMetadata(part, metadata, salt)));

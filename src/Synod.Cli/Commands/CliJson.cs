@@ -51,7 +51,8 @@ internal sealed record BalanceReceiptFile(string Account, string? File, string R
 internal sealed record ReceiptReport(
     bool Verified, string Ledger, string Shard, ulong Index, ulong TreeSize, string Timestamp, string? Transaction, string Says,
     IReadOnlyList<TransferReport> Transfers, string? Reference, string SignedBy, ulong CheckpointHeight, string Root,
-    ReceiptPartReport? Reservation, IReadOnlyList<ReceiptPartReport>? Legs, IReadOnlyList<VersionReport>? Versions)
+    ReceiptPartReport? Reservation, IReadOnlyList<ReceiptPartReport>? Legs, IReadOnlyList<VersionReport>? Versions,
+    IReadOnlyList<CosignatureReport>? Witnesses)
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Timeline { get; init; }
@@ -63,7 +64,7 @@ internal sealed record VersionReport(int Revision, ulong Index, string Timestamp
 /// <summary>One more part of a verified receipt.</summary>
 internal sealed record ReceiptPartReport(
     string Shard, ulong Index, ulong TreeSize, string Timestamp, string Says, IReadOnlyList<TransferReport> Transfers,
-    string SignedBy, ulong CheckpointHeight, string Root);
+    string SignedBy, ulong CheckpointHeight, string Root, IReadOnlyList<CosignatureReport>? Witnesses);
 
 /// <summary>A fetched statement: the file that it was written to, or its text.</summary>
 internal sealed record SavedStatement(string Account, string? File, string Statement);
@@ -71,7 +72,7 @@ internal sealed record SavedStatement(string Account, string? File, string State
 /// <summary>The contents of a verified statement. Amounts are in minor units.</summary>
 internal sealed record StatementReport(
     bool Verified, string Ledger, string Shard, string Account, string Asset, StatedBalance? Begin, IReadOnlyList<ProvenPosting> Postings,
-    StatedBalance End, string SignedBy);
+    StatedBalance End, string SignedBy, IReadOnlyList<CosignatureReport>? Witnesses);
 
 /// <summary>A balance, and the entry that proves it.</summary>
 internal sealed record StatedBalance(ulong Index, string Timestamp, string Balance);

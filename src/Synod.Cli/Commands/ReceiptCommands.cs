@@ -25,15 +25,23 @@ internal static class ReceiptCommands
             "It is",
             [("latest", ReceiptSubject.Latest), ("creation", ReceiptSubject.Creation), ("metadata", ReceiptSubject.Metadata)], "latest");
         var keys = KeyOption.Create(false, "Verify the receipt against these keys before it is written.");
-        var command = new Command("get", "Get a transaction's receipt.") { id, options.Ledger, output, of, keys };
+        var (witnessed, witnesses) = (WitnessOptions.Witnessed(), WitnessOptions.Policy());
+        var command = new Command("get", "Get a transaction's receipt.") { id, options.Ledger, output, of, keys, witnessed, witnesses };
         return options.Online(command).Does(options, async session =>
         {
-            var (file, receipt) = await ProofFiles.SaveAsync(session, output, session.Get(keys) ?? [], async () =>
+            var (reads, policy) = (session.Get(keys) ?? [], session.Get(witnesses));
+            if (policy is not null && reads.Length == 0)
+            {
+                throw CliException.Usage("--witnesses verifies the receipt, which needs --key too. To get it only, use --witnessed.");
+            }
+
+            var client = session.ClientForProofs(witnessed, WitnessOptions.Read(policy));
+            var (file, receipt) = await ProofFiles.SaveAsync(session, output, policy is null ? reads : [.. reads, policy], async () =>
             {
                 var (transaction, subject) = (session.Get(id), session.Get(of));
                 return KeyOption.Read(session.Get(keys)) is { Count: > 0 } trusted
-                    ? (await session.Client.VerifiedReceiptAsync(session.Ledger, transaction, subject, trusted, session.Cancel)).File
-                    : await session.Client.ReadReceiptAsync(session.Ledger, transaction, subject, session.Cancel);
+                    ? (await client.VerifiedReceiptAsync(session.Ledger, transaction, subject, trusted, session.Cancel)).File
+                    : await client.ReadReceiptAsync(session.Ledger, transaction, subject, session.Cancel);
             });
             session.Output.Result(new ReceiptFile(session.Get(id).Value, file, receipt), CliJson.Default.ReceiptFile, _ =>
                 session.Host.Out.Write(file is null ? receipt : $"The receipt of {session.Get(id)} is in {file}.\n"));
@@ -47,13 +55,16 @@ internal static class ReceiptCommands
             DateOnly.TryParseExact(text, "yyyy-MM", CultureInfo.InvariantCulture, DateTimeStyles.None, out var first)
                 ? first
                 : throw new FormatException("A month is written like 2026-01."));
-        var output = ProofFiles.OutputOption();
-        var command = new Command("balance", "Get the receipt of a balance at a closed month's end.") { id, options.Ledger, month, output };
+        var (output, witnessed) = (ProofFiles.OutputOption(), WitnessOptions.Witnessed());
+        var command = new Command("balance", "Get the receipt of a balance at a closed month's end.")
+        {
+            id, options.Ledger, month, output, witnessed,
+        };
         return options.Online(command).Does(options, async session =>
         {
-            var account = session.Get(id);
+            var (client, account) = (session.ClientForProofs(witnessed), session.Get(id));
             var (file, receipt) = await ProofFiles.SaveAsync(session, output, [], async () =>
-                await session.Client.ProveClosedBalanceAsync(session.Ledger, account, session.Get(month), session.Cancel));
+                await client.ProveClosedBalanceAsync(session.Ledger, account, session.Get(month), session.Cancel));
             session.Output.Result(new BalanceReceiptFile(account.Value, file, receipt), CliJson.Default.BalanceReceiptFile, _ =>
                 session.Host.Out.Write(file is null ? receipt : $"The receipt of the balance of {account} is in {file}.\n"));
         });
@@ -66,10 +77,12 @@ internal static class ReceiptCommands
         var metadata = Parsed.Option(
             "--metadata", "FILE", "Verify these versions of the metadata too: the output of 'transaction metadata --json'.",
             Parsed.FileName);
-        return new Command("verify", "Verify a receipt offline: no service is asked.") { path, keys, metadata }
+        var witnesses = WitnessOptions.Policy();
+        return new Command("verify", "Verify a receipt offline: no service is asked.") { path, keys, witnesses, metadata }
             .Does(options, session =>
             {
-                var receipt = ProofFiles.Verify(session, path, keys, (file, trusted) => LedgerReceipt.Verify(file, trusted));
+                var policy = WitnessOptions.Read(session.Get(witnesses));
+                var receipt = ProofFiles.Verify(session, path, keys, (file, trusted) => LedgerReceipt.Verify(file, trusted, policy));
                 var report = ReceiptText.Describe(receipt, session.Get(metadata) is { } versions ? ProvenBy(receipt, versions) : null);
                 session.Output.Result(
                     report, CliJson.Default.ReceiptReport, console => console.WriteFields(ReceiptText.Fields(report)));
@@ -128,7 +141,8 @@ internal static class ReceiptText
             part.Root,
             receipt is { Subject.Entry: ResolutionEntry, Decision: { } reservation } ? Part(reservation) : null,
             receipt.Legs.Count > 0 ? [.. receipt.Legs.Select(Part)] : null,
-            entry is MetadataChanged || proven is not null ? [.. VersionsOf(receipt, proven ?? [])] : null)
+            entry is MetadataChanged || proven is not null ? [.. VersionsOf(receipt, proven ?? [])] : null,
+            part.Witnesses)
         {
             Timeline = Timeline.Of(proof.Checkpoint.Origin).Id,
         };
@@ -145,7 +159,8 @@ internal static class ReceiptText
         .. Fields(report.Transfers),
         ("reference", report.Reference),
         ("signed by", report.SignedBy),
-        ("checkpoint", $"block {report.CheckpointHeight}, root {report.Root}"),
+        .. CosignatureReport.Fields(report.Witnesses),
+        ("checkpoint", CheckpointText(report.CheckpointHeight, report.Root)),
         .. (report.Versions ?? []).Select(version => ($"revision {version.Revision}", (string?)TextOf(version))),
         .. report.Reservation is { } reservation ? Fields("reserved", reservation) : [],
         .. (report.Legs ?? []).SelectMany(leg => Fields("leg", leg)),
@@ -164,8 +179,12 @@ internal static class ReceiptText
         (name, $"shard {part.Shard}, index {part.Index} of {part.TreeSize}, block time {part.Timestamp}"),
         .. Fields(part.Transfers),
         ("", $"signed by {part.SignedBy}"),
-        ("", $"block {part.CheckpointHeight}, root {part.Root}"),
+        .. CosignatureReport.Fields(part.Witnesses),
+        ("", CheckpointText(part.CheckpointHeight, part.Root)),
     ];
+
+    // A witnessed checkpoint names no block.
+    private static string CheckpointText(ulong height, string root) => height == 0 ? $"root {root}" : $"block {height}, root {root}";
 
     private static IEnumerable<(string, string?)> Fields(IReadOnlyList<TransferReport> transfers) =>
         transfers.Select(t => ("", (string?)$"debit {t.Debit}, credit {t.Credit}, {t.Amount}"));
@@ -186,7 +205,8 @@ internal static class ReceiptText
             [.. TransfersOf(entry).Select(t => new TransferReport(t.Debit.Value, t.Credit.Value, t.Amount.ToString()))],
             SignersOf(proof),
             proof.Checkpoint.Height,
-            proof.Checkpoint.Root.ToString());
+            proof.Checkpoint.Root.ToString(),
+            CosignatureReport.Of(proof));
     }
 
     /// <summary>The members that have signed, or else the key.</summary>

@@ -56,14 +56,14 @@ internal static class StatementCommands
             "--after", "FILE", "Go on where this statement ended. Default: begin with the account's opening.", Parsed.FileName);
         var index = Parsed.Option("--from", "INDEX", "Begin with this balance of 'statement list'.", Parsed.Whole<ulong>);
         var isBalanceOnly = new Option<bool>("--balance-only") { Description = "Only the balance, without what led to it." };
-        var output = ProofFiles.OutputOption();
+        var (output, witnessed) = (ProofFiles.OutputOption(), WitnessOptions.Witnessed());
         var command = new Command("get", "Get an account's balance now, with the proof that nothing is missing.")
         {
-            id, options.Ledger, after, index, isBalanceOnly, output,
+            id, options.Ledger, after, index, isBalanceOnly, output, witnessed,
         };
         return options.Online(command).Does(options, async session =>
         {
-            var (account, earlier) = (session.Get(id), session.Get(after));
+            var (client, account, earlier) = (session.ClientForProofs(witnessed), session.Get(id), session.Get(after));
             if (new[] { earlier is not null, session.Has(index), session.Get(isBalanceOnly) }.Count(isNamed => isNamed) > 1)
             {
                 throw CliException.Usage("Name only one of --after, --from and --balance-only.");
@@ -72,8 +72,8 @@ internal static class StatementCommands
             var from = earlier is null ? session.Get(index) : EndOf(earlier);
             var (file, statement) = await ProofFiles.SaveAsync(session, output, earlier is null ? [] : [earlier], async () =>
                 session.Get(isBalanceOnly)
-                    ? await session.Client.ReadBalanceProofAsync(session.Ledger, account, session.Cancel)
-                    : await session.Client.ReadStatementProofAsync(session.Ledger, account, from, session.Cancel));
+                    ? await client.ReadBalanceProofAsync(session.Ledger, account, session.Cancel)
+                    : await client.ReadStatementProofAsync(session.Ledger, account, from, session.Cancel));
             session.Output.Result(new SavedStatement(account.Value, file, statement), CliJson.Default.SavedStatement, _ =>
                 session.Host.Out.Write(file is null ? statement : $"The statement of {account} is in {file}.\n"));
         });
@@ -107,10 +107,12 @@ internal static class StatementCommands
     {
         var path = Parsed.Argument("FILE", "The statement.", Parsed.FileName);
         var keys = KeyOption.Create(true, "A key that you trust for the ledger, or a file of them.");
-        return new Command("verify", "Verify a statement offline: no service is asked.") { path, keys }
+        var witnesses = WitnessOptions.Policy();
+        return new Command("verify", "Verify a statement offline: no service is asked.") { path, keys, witnesses }
             .Does(options, session =>
             {
-                var statement = ProofFiles.Verify(session, path, keys, (file, trusted) => LedgerStatement.Verify(file, trusted));
+                var policy = WitnessOptions.Read(session.Get(witnesses));
+                var statement = ProofFiles.Verify(session, path, keys, (file, trusted) => LedgerStatement.Verify(file, trusted, policy));
                 session.Output.Result(Describe(statement), CliJson.Default.StatementReport, console => Write(console, statement));
                 return Task.FromResult(ExitCode.Ok);
             });
@@ -140,7 +142,7 @@ internal static class StatementCommands
                 posting.Proven.Proof.Index, posting.Proven.Entry.Timestamp.ToString(), posting.Proven.Entry.EffectiveAt.ToString(),
                 ReceiptText.TransactionOf(posting.Proven.Entry)!, posting.Debits.ToString(CultureInfo.InvariantCulture),
                 posting.Credits.ToString(CultureInfo.InvariantCulture)))],
-            Describe(end, proof), ReceiptText.SignersOf(proof));
+            Describe(end, proof), ReceiptText.SignersOf(proof), CosignatureReport.Of(proof));
     }
 
     private static StatedBalance Describe(Entry entry, VerifiedReceipt proof) =>
@@ -154,6 +156,7 @@ internal static class StatementCommands
     {
         var (report, asset) = (Describe(statement), statement.End.Entry.Asset);
         console.WriteFields(
+        [
             ("verified", "yes"),
             ("ledger", $"{report.Ledger}, shard {report.Shard}"),
             ("account", report.Account),
@@ -161,7 +164,9 @@ internal static class StatementCommands
                 ? $"{begin.Timestamp} with {Texts.Money(BalanceOf(begin), asset)}"
                 : null),
             ("ends", $"{report.End.Timestamp} with {Texts.Money(BalanceOf(statement.End.Entry), asset)}"),
-            ("signed by", report.SignedBy));
+            ("signed by", report.SignedBy),
+            .. CosignatureReport.Fields(report.Witnesses),
+        ]);
         if (statement.Postings.Count > 0)
         {
             console.WriteTable(

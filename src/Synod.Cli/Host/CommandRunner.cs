@@ -150,8 +150,12 @@ internal sealed class CommandSession(CommonOptions options, ParseResult parsed, 
 
     public T Get<T>(Argument<T> argument) => parsed.GetValue(argument)!;
 
+    /// <summary>Makes <see cref="Client"/> for a command that gets proofs.</summary>
+    public SynodClient ClientForProofs(Option<bool> witnessed, WitnessPolicy? policy = null) =>
+        _client = ClientOf(Get(options.Server), Get(witnessed), policy);
+
     /// <summary>A client of the service at its addresses; one service for each run of a command.</summary>
-    public SynodClient ClientOf(IReadOnlyList<Uri> addresses)
+    public SynodClient ClientOf(IReadOnlyList<Uri> addresses, bool isWitnessed = false, WitnessPolicy? policy = null)
     {
         // The client has its own time-outs. HttpClient's would silently cut a long answer off.
         _http = new HttpClient(Host.Transport()) { Timeout = System.Threading.Timeout.InfiniteTimeSpan };
@@ -161,6 +165,8 @@ internal sealed class CommandSession(CommonOptions options, ParseResult parsed, 
             ApiKey = Get(options.ApiKey) is { Length: > 0 } key ? key : null,
             Clock = Host.Clock,
             Retry = Host.Retry with { TotalTime = Get(options.Timeout) },
+            Witnessed = isWitnessed,
+            Witnesses = policy,
         });
     }
 

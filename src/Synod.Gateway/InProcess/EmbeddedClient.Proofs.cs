@@ -21,7 +21,8 @@ internal sealed partial class EmbeddedClient
     {
         var keys = options.KeysOr(trusted);
         var file = await ReadReceiptAsync(ledger, id, of, cancellationToken);
-        return await TransactionReceipt.VerifyAsync(file, keys, ledger, id, of, () => ReadKeyChangesAsync(ledger, cancellationToken));
+        return await TransactionReceipt.VerifyAsync(
+            file, keys, options.Witnesses, ledger, id, of, () => ReadKeyChangesAsync(ledger, cancellationToken));
     }
 
     public Task<byte[]> ReadBalanceProofAsync(LedgerName ledger, AccountId id, CancellationToken cancellationToken) =>

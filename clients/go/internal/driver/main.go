@@ -191,26 +191,41 @@ func verifyCheckpoint(_ context.Context, note, trusted string) (bool, error) {
 	return true, err
 }
 
-func prove(file, trusted string, expected verify.Expected) (verify.Receipt, error) {
+type expectation struct {
+	verify.Expected
+	Policy *string
+}
+
+func prove(file, trusted string, expected expectation) (verify.Receipt, error) {
 	keys, err := verify.ParseKeys([]byte(trusted))
+	if err == nil && expected.Policy != nil {
+		keys, err = keys.WithPolicy([]byte(*expected.Policy))
+	}
 	if err != nil {
 		return verify.Receipt{}, err
 	}
-	return keys.VerifyReceipt([]byte(file), expected)
+	return keys.VerifyReceipt([]byte(file), expected.Expected)
 }
 
-func verifyReceipt(_ context.Context, file, trusted string, expected verify.Expected) (object, error) {
+func verifyReceipt(_ context.Context, file, trusted string, expected expectation) (object, error) {
 	receipt, err := prove(file, trusted, expected)
 	part, e := receipt.Subject, receipt.Subject.Entry
 	entry := object{
 		"id": e.ID, "kind": e.Kind, "transfers": e.Transfers, "bounds": e.Bounds, "reverses": e.Reverses, "asset": e.Asset,
 		"total": e.Total, "credits": e.Credits,
 	}
-	return object{"origin": part.Origin, "index": part.Index, "signers": part.Signers, "entry": entry, "legs": len(receipt.Legs)}, err
+	witnesses := []string{}
+	for _, one := range part.Witnesses {
+		witnesses = append(witnesses, one.Name+" "+strconv.FormatInt(one.Time.Unix(), 10))
+	}
+	return object{
+		"origin": part.Origin, "index": part.Index, "signers": part.Signers, "witnesses": witnesses, "entry": entry,
+		"legs": len(receipt.Legs),
+	}, err
 }
 
 func provesMetadata(_ context.Context, file, trusted string, metadata map[string]string, salt string) (proofs []bool, err error) {
-	receipt, err := prove(file, trusted, verify.Expected{})
+	receipt, err := prove(file, trusted, expectation{})
 	for _, part := range receipt.Versions {
 		proofs = append(proofs, part.Entry.ProvesMetadata(metadata, salt))
 	}

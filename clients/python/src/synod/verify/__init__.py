@@ -2,7 +2,8 @@
 
 from ._entry import Entry, Kind
 from ._part import Checkpoint, Part, verify_checkpoint
+from ._policy import Cosignature
 from ._receipt import Receipt, verify_receipt
 from ._text import ProofError
 
-__all__ = ["Checkpoint", "Entry", "Kind", "Part", "ProofError", "Receipt", "verify_checkpoint", "verify_receipt"]
+__all__ = ["Checkpoint", "Cosignature", "Entry", "Kind", "Part", "ProofError", "Receipt", "verify_checkpoint", "verify_receipt"]

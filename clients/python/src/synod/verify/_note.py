@@ -11,7 +11,7 @@ from ._text import ProofError, read_base64, read_text, require
 
 try:
     from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
-    from cryptography.hazmat.primitives.asymmetric import ec, utils
+    from cryptography.hazmat.primitives.asymmetric import ec, ed25519, utils
     from cryptography.hazmat.primitives.hashes import SHA256
     from cryptography.hazmat.primitives.serialization import load_der_public_key
 except ImportError as error:
@@ -70,7 +70,7 @@ def read_note(source: str) -> Note:
     return Note(text.split("\n"), [_read_signature(line) for line in signatures[:-1].split("\n")])
 
 
-def check_note(note: Note, size: int, trusted: list[Key]) -> list[str]:
+def check_note(note: Note, size: int, trusted: list[Key], is_witnessed: bool = False) -> list[str]:
     """Checks a note about a tree of this size. Returns the members that have signed, if any. Signatures of other keys are ignored."""
     signed = [(key, signature) for key in trusted for signature in note.signatures_by(key)]
     require(signed, f"no key that you trust for {note.lines[0]} has signed.")
@@ -81,8 +81,18 @@ def check_note(note: Note, size: int, trusted: list[Key]) -> list[str]:
             signers = _check_ballots(key.members, signature, message)
         else:
             _check_ecdsa(key.material, signature, message)
-        require(key.last is None or size <= key.last, f"the key that signed was replaced: it signs trees of at most {key.last} entries.")
+        if key.last is not None and size > key.last:
+            loss = " Witnessed entries were given up." if is_witnessed else ""
+            raise ProofError(f"the key that signed was replaced: it signs trees of at most {key.last} entries.{loss}")
     return signers
+
+
+def holds_ed25519(public_key: bytes, signature: bytes, message: bytes) -> bool:
+    try:
+        ed25519.Ed25519PublicKey.from_public_bytes(public_key).verify(signature, message)
+    except InvalidSignature:
+        return False
+    return True
 
 
 def _read_signature(line: str) -> Signature:

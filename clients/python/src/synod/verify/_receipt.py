@@ -10,6 +10,7 @@ from ..models import Transfer
 from ._entry import Entry, Kind
 from ._keys import read_keys
 from ._part import MAGIC, Part, verify_part
+from ._policy import Policy
 from ._text import ProofError, read_text, require
 
 _CREATIONS = (Kind.POSTED, Kind.RESERVED, Kind.POSTED_ACROSS_SHARDS, Kind.RESERVED_ACROSS_SHARDS)
@@ -30,7 +31,14 @@ class Receipt:
     """The entries that gave a transaction its metadata, by revision."""
 
 
-def verify_receipt(file: bytes | str, keys: str | Sequence[str], *, ledger: str | None = None, transaction: str | None = None) -> Receipt:
+def verify_receipt(
+    file: bytes | str,
+    keys: str | Sequence[str],
+    *,
+    ledger: str | None = None,
+    transaction: str | None = None,
+    policy: bytes | str | None = None,
+) -> Receipt:
     """Verifies a receipt, offline. `subject.entry.kind` says what it proves: a voided reservation has a receipt too.
 
     Args:
@@ -38,16 +46,18 @@ def verify_receipt(file: bytes | str, keys: str | Sequence[str], *, ledger: str 
         keys: The verifier keys that you trust, or the texts of files of them with their signed changes.
         ledger: The ledger that it has to be of. One key may sign for many.
         transaction: The transaction that it has to be of.
+        policy: The text of a policy: the witnesses that must have cosigned each part.
 
     Raises:
-        ProofError: It proves nothing, or is of another ledger or transaction.
+        ProofError: It proves nothing, does not satisfy the policy, or is of another ledger or transaction.
     """
     trusted = read_keys(keys)
+    witnesses = None if policy is None else Policy(policy)
     texts = re.split(f"(?<=\n)(?={re.escape(MAGIC)}\n)", read_text(file))
     parts = []
     for number, text in enumerate(texts, 1):
         try:
-            parts.append(verify_part(text, trusted))
+            parts.append(verify_part(text, trusted, witnesses))
         except ProofError as error:
             raise ProofError(str(error), number if len(texts) > 1 else None) from None
     origin, entry = parts[0].origin, parts[0].entry
