@@ -6,7 +6,7 @@ namespace Synod.Proofs;
 /// <summary>Reads the text of one <see cref="WitnessPolicy"/>.</summary>
 internal sealed class PolicyReader
 {
-    private readonly HashSet<string> _origins = [];
+    private readonly HashSet<Ed25519Key> _logs = [];
     private readonly List<Witness> _witnesses = [];
     private readonly List<WitnessGroup> _groups = [];
     private readonly HashSet<(byte Type, string Key)> _keys = [];
@@ -30,7 +30,7 @@ internal sealed class PolicyReader
             ReadLine(line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries));
         }
 
-        return new WitnessPolicy(_origins, _witnesses, _groups, _quorum ?? throw new FormatException("The policy has no quorum line."));
+        return new WitnessPolicy(_logs, _witnesses, _groups, _quorum ?? throw new FormatException("The policy has no quorum line."));
     }
 
     private void ReadLine(string[] words)
@@ -40,7 +40,7 @@ internal sealed class PolicyReader
             case [] or [['#', ..], ..]:
                 break;
             case ["log", var key, ..] when words.Length <= 3:
-                _origins.Add(ReadKey(key, Ed25519Key.LogType).Name);
+                _logs.Add(ReadKey(key, Ed25519Key.LogType));
                 break;
             case ["witness", var name, var key, ..] when words.Length <= 4:
                 Require(_witnesses.Count < WitnessPolicy.MaxWitnesses, $"a policy has at most {WitnessPolicy.MaxWitnesses} witnesses.");

@@ -15,10 +15,13 @@ public sealed class WitnessPolicy
     private readonly IReadOnlyList<WitnessGroup> _groups;
     private readonly string _quorum;
 
-    internal WitnessPolicy(HashSet<string> origins, IReadOnlyList<Witness> witnesses, IReadOnlyList<WitnessGroup> groups, string quorum) =>
-        (Origins, Witnesses, _groups, _quorum) = (origins, witnesses, groups, quorum);
+    internal WitnessPolicy(HashSet<Ed25519Key> logs, IReadOnlyList<Witness> witnesses, IReadOnlyList<WitnessGroup> groups, string quorum) =>
+        (Logs, Origins, Witnesses, _groups, _quorum) = (logs, logs.Select(key => key.Name).ToHashSet(), witnesses, groups, quorum);
 
-    /// <summary>The origins that its <c>log</c> lines name.</summary>
+    /// <summary>The keys of its <c>log</c> lines.</summary>
+    public IReadOnlySet<Ed25519Key> Logs { get; }
+
+    /// <summary>Their names. An origin may have several keys.</summary>
     public IReadOnlySet<string> Origins { get; }
 
     /// <summary>The witnesses, in the order of the file.</summary>
