@@ -7,7 +7,7 @@ import { correct } from '../actions/book.js';
 import { mark } from '../actions/mark.js';
 import { capture, refund, release } from '../actions/settle.js';
 import { undoImport } from '../actions/undo.js';
-import { ask, askText, path, withQuery } from '../api.js';
+import { ask, askText, path } from '../api.js';
 import { compareRequest, compareTransaction } from '../claims.js';
 import { action } from '../dialog.js';
 import { fact, h, later, put, saving } from '../dom.js';
