@@ -159,6 +159,7 @@ resource silos 'Microsoft.App/containerApps@2024-03-01' = [
               { name: 'SYNOD_CONSOLE_CLIENT_ID', value: consoleClientId }
               { name: 'SYNOD_CONSOLE_SCOPE', value: consoleScope }
               { name: 'SYNOD_RATE_LIMIT', value: '10000' }
+              { name: 'SYNOD_WITNESSES', value: '' }
               { name: 'SYNOD_LOG', value: 'text' }
             ]
             probes: [

@@ -8,7 +8,7 @@ const SCALARS = {
 // These problems are raised as Unavailable or OutcomeUnknown.
 const NO_REFUSALS = [
   'request-timeout', 'overloaded', 'internal-error', 'no-quorum', 'fenced', 'standby', 'starting', 'draining', 'stopped', 'clock',
-  'follower', 'transaction-undecided', 'outcome-unknown',
+  'follower', 'transaction-undecided', 'not-witnessed', 'outcome-unknown',
 ];
 
 export function models(api) {

@@ -68,4 +68,5 @@ const (
 	ErrClock                   Code = "clock"
 	ErrFollower                Code = "follower"
 	ErrTransactionUndecided    Code = "transaction-undecided"
+	ErrNotWitnessed            Code = "not-witnessed"
 )

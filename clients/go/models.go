@@ -1348,6 +1348,9 @@ type ReceiptQuery struct {
 	// The entry that gave the transaction its current status, the one that created it, or all versions of its metadata. Values:
 	// latest, creation, metadata.
 	Of string `json:"of,omitzero"`
+
+	// true: every part has the cosignatures of a quorum of witnesses. It waits for them, 15 seconds at most.
+	Witnessed bool `json:"witnessed,omitzero"`
 }
 
 // TransactionFilter: The query parameters of the operation GetTransactions.

@@ -64,6 +64,7 @@ public static class SynodCli
             KeyCommands.Build(options),
             WhoAmICommand.Build(options),
             SigningKeyCommands.Build(options),
+            SigningKeyCommands.BuildWitness(options),
             AccountCommands.Build(options),
             ChartCommands.Build(options),
             BalancesCommand.Build(options),

@@ -244,6 +244,10 @@ public interface ISynodClient
     /// <inheritdoc cref="SynodClient.ReadKeyChangesAsync"/>
     Task<string> ReadKeyChangesAsync(LedgerName ledger, CancellationToken cancellationToken = default);
 
+    /// <inheritdoc cref="SynodClient.ReadLogKeysAsync"/>
+    Task<string> ReadLogKeysAsync(LedgerName ledger, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException("This client reads no keys for witnesses.");
+
     /// <inheritdoc cref="SynodClient.ReadKeyHistoryAsync"/>
     Task<string> ReadKeyHistoryAsync(LedgerName ledger, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException("This client has no history of keys.");

@@ -137,6 +137,10 @@ public sealed partial class SynodClient
     public Task<string> ReadKeyHistoryAsync(LedgerName ledger, CancellationToken cancellationToken = default) =>
         ReadTextAsync(ApiPath.Ledger(ledger) + "/key/history", cancellationToken);
 
+    /// <summary>The ledger's <c>log</c> lines for a <see cref="WitnessPolicy"/>: the keys by which witnesses know its shards.</summary>
+    public Task<string> ReadLogKeysAsync(LedgerName ledger, CancellationToken cancellationToken = default) =>
+        ReadTextAsync(ApiPath.Ledger(ledger) + "/key/logs", cancellationToken);
+
     /// <summary>A shard's newest signed checkpoint, as text.</summary>
     public Task<string> ReadCheckpointAsync(LedgerName ledger, int shard, CancellationToken cancellationToken = default) =>
         ReadTextAsync(ApiPath.Shard(ledger, shard) + "/checkpoint", cancellationToken);

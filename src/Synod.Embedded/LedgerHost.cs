@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Synod.Hosting;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Embedded;
@@ -10,6 +11,7 @@ internal sealed class LedgerHost : ILedgerHost, IAsyncDisposable, IDisposable
     private readonly SynodLedgerOptions _options;
     private readonly TimeProvider _time;
     private readonly ILoggerFactory _logs;
+    private readonly HttpWitnesses? _witnesses;
     private readonly StartingLedgers _ledgers = new();
     private readonly LeaderStandby _standby;
     private readonly TroubleGauge _troubles;
@@ -19,6 +21,7 @@ internal sealed class LedgerHost : ILedgerHost, IAsyncDisposable, IDisposable
     public LedgerHost(IOptions<SynodLedgerOptions> options, TimeProvider time, ILoggerFactory logs)
     {
         (_options, _time, _logs) = (options.Value, LedgerClock.Over(time), logs);
+        _witnesses = HttpWitnesses.Open(_options.Witnesses, Warn);
 
         // Uses the system clock, not the application's: other processes and file times use the system clock too.
         _standby = new LeaderStandby(_ => Task.FromResult(OpenStore()), _ledgers, TimeProvider.System, logs.CreateLogger<LeaderStandby>());
@@ -91,9 +94,11 @@ internal sealed class LedgerHost : ILedgerHost, IAsyncDisposable, IDisposable
         var store = DirectoryStore.Open(_options.Data, _options.Acceptors, _options.Origin);
         foreach (var warning in store.Warnings)
         {
-            _logs.CreateLogger<LedgerHost>().LogWarning("{Warning}", warning);
+            Warn(warning);
         }
 
-        return new OpenLedgers(store.CreateLedgers(_time, _logs), store.Processes!, store.DisposeAsync);
+        return new OpenLedgers(store.CreateLedgers(_time, _logs, witnesses: _witnesses), store.Processes!, store.DisposeAsync);
     }
+
+    private void Warn(string warning) => _logs.CreateLogger<LedgerHost>().LogWarning("{Warning}", warning);
 }

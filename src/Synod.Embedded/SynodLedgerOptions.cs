@@ -17,6 +17,9 @@ public sealed record SynodLedgerOptions
     /// </summary>
     public string? Origin { get; init; }
 
+    /// <summary>The file with the policy of witnesses (docs/witnesses.md), which is read again when it changes; null for none.</summary>
+    public string? Witnesses { get; init; }
+
     /// <summary>How the injected <see cref="ISynodClient"/> behaves.</summary>
     public SynodClientOptions Client { get; init; } = new();
 

@@ -281,6 +281,19 @@ public interface ILedgerGrain : IGrainWithStringKey
     [Takes(Right.Read)]
     Task<string?> FindReceiptAsync(TransactionId id, ReceiptOf of, CancellationToken cancellationToken);
 
+    /// <summary>The same with the cosignatures of a quorum of witnesses (docs/witnesses.md), for which it waits up to 15 seconds.</summary>
+    /// <exception cref="InvalidOperationException">The silos' policy does not list the ledger.</exception>
+    /// <exception cref="UnavailableException">Too few witnesses have cosigned in time.</exception>
+    [Alias("witnessed-receipt")]
+    [Takes(Right.Read)]
+    Task<string?> FindWitnessedReceiptAsync(TransactionId id, ReceiptOf of, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This ledger has no witnesses.");
+
+    /// <summary>The ledger's <c>log</c> lines for a policy of witnesses.</summary>
+    [Alias("log-keys")]
+    [Takes(Right.Read)]
+    Task<string> LogKeysAsync(CancellationToken cancellationToken) => throw new NotSupportedException("This ledger has no witnesses.");
+
     /// <summary>
     /// A proof of an account's balance, and of all postings that led to it; null if there is no such account. The balance is recorded in
     /// the chain for this purpose.

@@ -27,6 +27,9 @@ public sealed record ClusterPorts(
     /// <summary>Asks the followers; null for a store that has none.</summary>
     public IFollowerProbe? Followers { get; init; }
 
+    /// <summary>The witnesses; null for a service that has none.</summary>
+    public IWitnesses? Witnesses { get; init; }
+
     /// <summary>The keys of the cluster; null for one that has none.</summary>
     public AccessControl? Access { get; init; }
 

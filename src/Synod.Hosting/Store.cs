@@ -49,7 +49,8 @@ public abstract class Store : IAsyncDisposable
     public virtual IStoreProcesses? Processes => null;
 
     /// <summary>Creates the ledgers of a process that leads all shards, and stands by when it is deposed. They are not started.</summary>
-    public EmbeddedLedgers CreateLedgers(TimeProvider time, ILoggerFactory logs, IMemberships? memberships = null) => new(
+    public EmbeddedLedgers CreateLedgers(
+        TimeProvider time, ILoggerFactory logs, IMemberships? memberships = null, IWitnesses? witnesses = null) => new(
         new EmbeddedPorts(Acceptors, Index, Signer, new CryptographicEntropy(), time, Origin)
         {
             Checkpoints = Checkpoints,
@@ -58,6 +59,7 @@ public abstract class Store : IAsyncDisposable
             Memberships = memberships,
             Mending = Mending,
             PassingWarnings = () => [.. Warnings, .. PassingWarnings],
+            Witnesses = witnesses,
         },
         new ShardOptions { WhenDeposed = WhenDeposed.StandBy },
         logs);

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Storage;
 using Synod.Grains;
@@ -74,5 +75,8 @@ public static class SynodSiloBuilderExtensions
         Access = access,
         FailoverAfter = services.GetRequiredService<IOptions<SynodSiloOptions>>().Value.FailoverAfter,
         Warnings = () => [.. store.Warnings, .. store.PassingWarnings],
+        Witnesses = HttpWitnesses.Open(
+            services.GetRequiredService<IOptions<SynodSiloOptions>>().Value.Witnesses,
+            warning => services.GetRequiredService<ILogger<HttpWitnesses>>().LogWarning("{Warning}", warning)),
     };
 }

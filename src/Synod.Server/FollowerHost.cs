@@ -28,7 +28,11 @@ internal sealed class FollowerHost : IAsyncDisposable
     {
         _directory = directory;
         _sources = [.. options.Follows.Select(source => new HttpBlockSource(_http, source, own))];
-        Follower = new Follower(directory.PortsFor(_sources, TimeProvider.System), trusted, new ShardOptions(), log, Store.Mending());
+        var ports = directory.PortsFor(_sources, TimeProvider.System) with
+        {
+            Witness = options.Cosign is { } name ? (name, directory) : null,
+        };
+        Follower = new Follower(ports, trusted, new ShardOptions(), log, Store.Mending());
         _gauges = new CopyGauges(Follower);
     }
 
@@ -88,11 +92,17 @@ internal sealed class FollowerHost : IAsyncDisposable
             { Acceptors: not null } => "--acceptors",
             { Origin: not null } => "--origin",
             { MemberPort: not null } => "--member-port",
+            { Witnesses: not null } => "--witnesses",
             _ => null,
         };
         if (foreign is not null)
         {
             throw new ServerStartException($"{foreign} does not go with --follow: a follower copies into a directory, and signs nothing.");
+        }
+
+        if (options.Cosign is { } name && (!StoreOptions.IsOrigin(name) || name == "none"))
+        {
+            throw new ServerStartException("--cosign takes a name such as audit.example: visible ASCII characters without '+'.");
         }
 
         var path = options.Trust ?? throw new ServerStartException(

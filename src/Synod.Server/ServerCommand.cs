@@ -45,9 +45,12 @@ public static class ServerCommand
 
     private static readonly Option<string?> Trust = Make.Text("--trust", "With --follow: the file of the service's trusted keys.");
 
+    private static readonly Option<string?> Cosign = Make.Text(
+        "--cosign", "With --follow: be a witness of this name, such as audit.example, and cosign checkpoints that the copy has.");
+
     /// <summary>The options, in the order of the help text.</summary>
     public static IReadOnlyList<Option> Options { get; } =
-        [Data, Urls, Acceptors, Origin, Stores, Key, ServiceId, MemberPort, Follow, Trust, .. Service.All];
+        [Data, Urls, Acceptors, Origin, Stores, Key, ServiceId, MemberPort, Follow, Trust, Cosign, .. Service.All];
 
     /// <summary>Reads the options from a parsed command line.</summary>
     /// <param name="parsed">The command line.</param>
@@ -65,6 +68,7 @@ public static class ServerCommand
             MemberPort = parsed.GetValue(MemberPort),
             Follows = [.. parsed.GetValue(Follow)!.Select((url, i) => ReadFollowed(url, i, environment))],
             Trust = parsed.GetValue(Trust),
+            Cosign = parsed.GetValue(Cosign),
         };
         return ReadService(parsed, own);
     }

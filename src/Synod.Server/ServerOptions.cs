@@ -27,6 +27,9 @@ public sealed record ServerOptions(string? Data, string Urls, int? Acceptors = n
     /// <summary>The file of trusted keys, with <see cref="Follows"/>.</summary>
     public string? Trust { get; init; }
 
+    /// <summary>The name under which a follower cosigns checkpoints; null to be no witness.</summary>
+    public string? Cosign { get; init; }
+
     /// <inheritdoc/>
     public override bool IsFollower => Follows.Count > 0;
 }

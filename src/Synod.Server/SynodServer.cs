@@ -17,6 +17,7 @@ public sealed class SynodServer : IAsyncDisposable
     private readonly WebApplication _app;
     private readonly TextWriter _output;
     private readonly LeaderStandby _standby;
+    private readonly IWitnesses? _witnesses;
     private readonly ShardGauges _gauges;
     private readonly TroubleGauge _troubles;
 
@@ -36,7 +37,13 @@ public sealed class SynodServer : IAsyncDisposable
         _access = host.Access;
         _app = host.Build(
             Name, _starting, new LastBackup(() => _store?.BackupNote ?? _follower?.BackupNote), builder => Configure(builder, options.Log));
+        if (options.Cosign is not null)
+        {
+            WitnessEndpoints.Map(_app, () => _follower?.Follower.Witness);
+        }
+
         _output = output;
+        _witnesses = host.Witnesses;
         _standby = new LeaderStandby(
             stop => OpenStoreAsync(options, stop), _starting, TimeProvider.System,
             _app.Services.GetRequiredService<ILogger<LeaderStandby>>());
@@ -158,6 +165,7 @@ public sealed class SynodServer : IAsyncDisposable
             return options switch
             {
                 { Trust: not null } => throw new ServerStartException("--trust is for --follow."),
+                { Cosign: not null } => throw new ServerStartException("--cosign is for --follow."),
                 { Stores: [], ServiceId: not null } => throw new ServerStartException("--service-id is for a store on tables (--store)."),
                 { Stores: [], Key: not null } => throw new ServerStartException(
                     "--key is for a store on tables (--store); a directory has its own signing.key."),
@@ -216,6 +224,11 @@ public sealed class SynodServer : IAsyncDisposable
         }
 
         await _output.WriteLineAsync($"Data in {_follower.Store.Root}, a copy of {string.Join(" or ", options.Follows)}");
+        if (_follower.Follower.Witness is { Key: var key })
+        {
+            await _output.WriteLineAsync($"witness {key.Name} {key} {own.First().TrimEnd('/')}{WitnessEndpoints.Prefix}");
+        }
+
         _starting.Open(_follower.Follower);
         _follower.Start();
     }
@@ -248,7 +261,8 @@ public sealed class SynodServer : IAsyncDisposable
         }
 
         _memberships ??= _network is null ? null : new MemberFiles(_store.Place, _network);
-        var ledgers = _store.CreateLedgers(TimeProvider.System, _app.Services.GetRequiredService<ILoggerFactory>(), _memberships);
+        var ledgers = _store.CreateLedgers(
+            TimeProvider.System, _app.Services.GetRequiredService<ILoggerFactory>(), _memberships, _witnesses);
         return new OpenLedgers(ledgers, _store.Processes!, _store.DisposeAsync);
     }
 

@@ -31,6 +31,7 @@ internal sealed class GatewayHost
         Urls = urls.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         Certificate = CertificateFile.Open(
             options.Certificate, options.CertificateKey, urls, warning => output.WriteLine("Warning: " + warning), isCertificateForOthers);
+        Witnesses = HttpWitnesses.Open(options.Witnesses, warning => output.WriteLine("Warning: " + warning));
         _provider = ProviderOptions.Read(
             options.Issuer, options.Audience, options.PermissionsClaim, options.ConsoleClientId, options.ConsoleScope);
         _publicUrl = ReadPublicUrl(options.PublicUrl);
@@ -43,6 +44,9 @@ internal sealed class GatewayHost
     }
 
     public string[] Urls { get; }
+
+    /// <summary>The witnesses; null if there are none.</summary>
+    public HttpWitnesses? Witnesses { get; }
 
     /// <summary>The certificate; null if there is none.</summary>
     public CertificateFile? Certificate { get; }

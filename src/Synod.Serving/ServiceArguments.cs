@@ -39,13 +39,16 @@ internal sealed class ServiceArguments(OptionMaker make)
     private readonly Option<int?> _rateLimit = make.Number(
         "--rate-limit", "How many requests a caller may send to this process in a second; any number by default.");
 
+    private readonly Option<string?> _witnesses = make.Text(
+        "--witnesses", "The policy file that names witnesses, and the logs that they cosign. It is read again when it changes.");
+
     private readonly Option<LogFormat> _log = make.Format("--log", "How the log is written: as text, or in JSON.");
 
     /// <summary>The options, in the order of the help text.</summary>
     public IReadOnlyList<Option> All =>
     [
         _publicUrl, _certificate, _certificateKey, _privateWebhooks, _issuer, _audience, _permissionsClaim, _noConsole, _consoleClientId,
-        _consoleScope, _rateLimit, _log,
+        _consoleScope, _rateLimit, _witnesses, _log,
     ];
 
     /// <summary>Adds their values to other options.</summary>
@@ -63,6 +66,7 @@ internal sealed class ServiceArguments(OptionMaker make)
             ConsoleClientId = parsed.GetValue(_consoleClientId),
             ConsoleScope = parsed.GetValue(_consoleScope),
             RateLimit = parsed.GetValue(_rateLimit),
+            Witnesses = parsed.GetValue(_witnesses),
             Log = parsed.GetValue(_log),
         };
 }

@@ -38,6 +38,9 @@ public abstract record ServiceOptions
     /// <summary>How many requests a caller may send in a second; null for any number.</summary>
     public int? RateLimit { get; init; }
 
+    /// <summary>The file with the policy of witnesses (docs/witnesses.md), which is read again when it changes; null for none.</summary>
+    public string? Witnesses { get; init; }
+
     /// <summary>True if the process only follows another service.</summary>
     public virtual bool IsFollower => false;
 

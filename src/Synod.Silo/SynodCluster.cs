@@ -35,6 +35,7 @@ internal static class SynodCluster
         silo.Configure<global::Orleans.Configuration.SiloOptions>(named => named.SiloName = SiloName.New(options.HasSiloTls));
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, UnlikeSilos>();
         WatchdogLog.AddTo(silo.Services);
+        silo.Configure<SynodSiloOptions>(ledger => ledger.Witnesses = options.Witnesses);
 
         // After a step back of the wall clock, Orleans' collector of idle grains would refuse every new activation.
         silo.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.ActivationManagement, clock);

@@ -71,6 +71,7 @@ export type ProblemCode =
   | 'clock'
   | 'follower'
   | 'transaction-undecided'
+  | 'not-witnessed'
   | 'outcome-unknown';
 
 /** The amounts of an account that are held for transactions of other shards (docs/cross-shard.md). */
@@ -1107,6 +1108,8 @@ export interface JournalFilter {
 export interface ReceiptQuery {
   /** The entry that gave the transaction its current status, the one that created it, or all versions of its metadata. */
   of?: 'latest' | 'creation' | 'metadata';
+  /** true: every part has the cosignatures of a quorum of witnesses. It waits for them, 15 seconds at most. */
+  witnessed?: boolean;
 }
 
 /** The query parameters of the operation GetTransactions. */

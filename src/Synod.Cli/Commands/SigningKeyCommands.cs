@@ -114,6 +114,15 @@ internal sealed class SigningKeyCommands
         });
     }
 
+    /// <summary><c>synod witness</c>: the keys that witnesses know, which are derived from the signing keys.</summary>
+    public static Command BuildWitness(CommonOptions options) => new("witness", "Set up witnesses, which cosign a ledger's checkpoints.")
+    {
+        Saving(
+            new Command("logs", "Get a ledger's log lines, for a policy and for the witnesses."), options, "log lines",
+            session => session.Client.ReadLogKeysAsync(session.Ledger, session.Cancel),
+            (file, keys) => new KeyHistoryReport(file, keys), CliJson.Default.KeyHistoryReport),
+    };
+
     private static Command BuildHistory(CommonOptions options) => Saving(
         new Command("history", "Get the keys that verify every receipt of a ledger, old or new: a file of trusted keys."), options, "keys",
         session => session.Client.ReadKeyHistoryAsync(session.Ledger, session.Cancel),

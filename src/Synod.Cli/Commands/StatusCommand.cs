@@ -30,6 +30,7 @@ internal static class StatusCommand
             ("copies", status.Copies?.Verdict),
             ("backup", status.LastBackup?.ToString() ?? "none is noted"),
             .. (status.Followers ?? []).Select(follower => ("follower", (string?)TextOf(follower))),
+            .. (status.Witnessed ?? []).Select(line => ("witnessed", (string?)line)),
             .. (status.Mending ?? []).Select(line => ("mending", (string?)line)),
             .. ProblemsOf(status).Where(problem => !status.Warnings.Any(warning => warning.EndsWith(problem, StringComparison.Ordinal)))
                 .Select(problem => ("problem", (string?)problem)),

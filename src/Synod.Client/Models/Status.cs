@@ -21,6 +21,10 @@ public sealed record ServiceDetails(
     /// <summary>A line for each acceptor in which faulty votes were found, and if they are mended; older services omit it.</summary>
     public IReadOnlyList<string>? Mending { get; init; }
 
+    /// <summary>How far the witnesses are: a line a shard, for each process's ten that are furthest behind; omitted without any.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Witnessed { get; init; }
+
     /// <summary>The followers that keep a copy of the service, as it has last asked them; left out if it has noted none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<NotedFollower>? Followers { get; init; }

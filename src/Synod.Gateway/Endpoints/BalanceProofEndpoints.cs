@@ -18,6 +18,7 @@ internal static class BalanceProofEndpoints
             Tag = AccountEndpoints.Tag,
             Summary = "Proves an account's balance, for anyone to verify offline",
             Description = "The receipt of an entry that states the balance. The entry is made now, unless one of today has this balance.",
+            Query = [QueryDoc.Witnessed],
             Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.NotYours],
         });
         MapMonths(routes);
@@ -27,6 +28,7 @@ internal static class BalanceProofEndpoints
             ChecksCaller = true,
             Tag = AccountEndpoints.Tag,
             Summary = "Shows the receipt of an account's opening, which proves its asset",
+            Query = [QueryDoc.Witnessed],
             Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound],
         });
         routes.MapGet("/v1/ledgers/{ledger}/accounts/{id}/statement", ProveStatementAsync)
@@ -37,7 +39,7 @@ internal static class BalanceProofEndpoints
                 Tag = AccountEndpoints.Tag,
                 Summary = "Proves an account's balance and all that led to it, for anyone to verify offline",
                 Description = "Receipts, one after the other: of the beginning, of all that was posted, and of the balance.",
-                Query = [QueryDoc.From],
+                Query = [QueryDoc.From, QueryDoc.Witnessed],
                 Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.NotYours],
             });
         routes.MapGet("/v1/ledgers/{ledger}/accounts/{id}/stated-balances", ListAsync).Produces<StatedBalancePage>().Document(new()
@@ -62,6 +64,7 @@ internal static class BalanceProofEndpoints
             Tag = AccountEndpoints.Tag,
             Summary = "Proves an account's balance at the end of a closed month, for anyone to verify offline",
             Description = "The receipt of an entry that states the balance. It is made now, unless there is one under the present key.",
+            Query = [QueryDoc.Witnessed],
             Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.BooksOpen, ProblemType.OutcomeUnknown],
         });
         routes.MapGet(Route, ProveMonthAsync).Produces<string>(200, "text/plain").Document(new()
@@ -70,6 +73,7 @@ internal static class BalanceProofEndpoints
             ChecksCaller = true,
             Tag = AccountEndpoints.Tag,
             Summary = "Shows the proof of an account's balance at the end of a closed month, if one was made",
+            Query = [QueryDoc.Witnessed],
             Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.NotFound, ProblemType.BooksOpen],
         });
     }
@@ -78,21 +82,23 @@ internal static class BalanceProofEndpoints
     {
         var (name, account, request) = (call.Path.Ledger(ledger), call.Path.Account(id), call.Http.Request);
         call.Caller.RequireFor([account.Value], Right.Read, name);
+        var isWitnessed = call.Query.IsWitnessed();
         var proof = await call.SendAsync(new ProveMonth(name, account, call.Path.Month(month), HttpMethods.IsPut(request.Method)));
         if (proof.IsNew)
         {
             call.Http.Response.Headers.Location = $"{request.PathBase}{request.Path}";
         }
 
-        return Answers.Text(proof.Receipt, proof.IsNew ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+        var status = proof.IsNew ? StatusCodes.Status201Created : StatusCodes.Status200OK;
+        return WitnessedAnswer.If(isWitnessed, call, name, proof.Receipt, status);
     }
 
     private static async Task<IResult> ReceiptAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, account) = (call.Path.Ledger(ledger), call.Path.Account(id));
+        var (name, account, isWitnessed) = (call.Path.Ledger(ledger), call.Path.Account(id), call.Query.IsWitnessed());
         call.Caller.RequireFor([account.Value], Right.Read, name);
         return await call.AskAsync(name, new FindOpeningReceipt(account)) is { } receipt
-            ? Answers.Text(receipt)
+            ? WitnessedAnswer.If(isWitnessed, call, name, receipt)
             : new ProblemAnswer(Missing.Account(name, account));
     }
 
@@ -103,14 +109,14 @@ internal static class BalanceProofEndpoints
 
     private static async Task<IResult> ProveFromAsync(string ledger, string id, ulong? from, GatewayCall call)
     {
-        var (name, account) = (call.Path.Ledger(ledger), call.Path.Account(id));
+        var (name, account, isWitnessed) = (call.Path.Ledger(ledger), call.Path.Account(id), call.Query.IsWitnessed());
         call.Caller.RequireFor([account.Value], Right.Read, name);
         switch (await call.AskInTurnAsync(name, new ProveBalance(account, from)))
         {
             case null:
                 return new ProblemAnswer(Missing.Account(name, account));
             case { File: { } file }:
-                return Answers.Text(file);
+                return WitnessedAnswer.If(isWitnessed, call, name, file);
             case { Problem: var problem }:
                 return new ProblemAnswer(Problem.Malformed([new InputError("query.from", problem!)]));
         }

@@ -96,6 +96,15 @@ internal static class LedgerEndpoints
             Description = "The first verifier key of each shard, and the signed changes that lead to the newest one.",
             Problems = [ProblemType.LedgerNotFound],
         });
+        routes.MapGet("/v1/ledgers/{ledger}/key/logs", LogKeysAsync).Produces<string>(200, "text/plain").Document(new()
+        {
+            Id = "GetLogKeys",
+            ChecksCaller = true,
+            Tag = Tag,
+            Summary = "Shows the keys by which witnesses know the ledger's shards",
+            Description = "The log lines of a C2SP tlog-policy: an Ed25519 key for each shard and signing key.",
+            Problems = [ProblemType.LedgerNotFound, ProblemType.LedgerConflict],
+        });
     }
 
     private static async Task<IResult> CreateAsync(string ledger, GatewayCall call)
@@ -171,4 +180,7 @@ internal static class LedgerEndpoints
 
     private static async Task<IResult> KeyHistoryAsync(string ledger, GatewayCall call) =>
         Answers.Text(await call.AskAsync(call.Path.Ledger(ledger), new ReadKeyHistory()));
+
+    private static async Task<IResult> LogKeysAsync(string ledger, GatewayCall call) =>
+        Answers.Text(await call.AskAsync(call.Path.Ledger(ledger), new ListLogKeys()));
 }

@@ -83,7 +83,7 @@ internal static class TransactionEndpoints
                 Description = "A C2SP tlog-proof: the entry, its inclusion proof and a signed checkpoint. Of a transaction across "
                     + "shards several of them, one after the other: the decision, then the held leg of every other shard. "
                     + "With of=metadata the changes of its metadata come first, from the newest back.",
-                Query = [QueryDoc.Of],
+                Query = [QueryDoc.Of, QueryDoc.Witnessed],
                 Problems = [ProblemType.LedgerNotFound, ProblemType.TransactionNotFound],
             });
     }
@@ -186,9 +186,9 @@ internal static class TransactionEndpoints
 
     private static async Task<IResult> ReceiptAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, transaction) = (call.Path.Ledger(ledger), call.Path.Transaction(id));
+        var (name, transaction, isWitnessed) = (call.Path.Ledger(ledger), call.Path.Transaction(id), call.Query.IsWitnessed());
         return await call.AskAsync(name, new FindReceipt(transaction, call.Query.ReceiptOf())) is { } receipt
-            ? Answers.Text(receipt)
+            ? WitnessedAnswer.If(isWitnessed, call, name, receipt)
             : new ProblemAnswer(Missing.Transaction(name, transaction));
     }
 

@@ -10,10 +10,10 @@ namespace Synod.Embedded;
 internal sealed partial class EmbeddedClient
 {
     public Task<byte[]> ReadReceiptAsync(LedgerName ledger, TransactionId id, ReceiptSubject of, CancellationToken cancellationToken) =>
-        AskAsync(
-            async ledgers => Encoding.UTF8.GetBytes(
-                await ledgers.AskAsync(ledger, new FindReceipt(id, EntriesOf(of)), cancellationToken)
-                ?? throw Failures.Of(Missing.Transaction(ledger, id))),
+        ReadProofAsync(
+            ledger,
+            async ledgers => await ledgers.AskAsync(ledger, new FindReceipt(id, EntriesOf(of)), cancellationToken)
+                ?? throw Failures.Of(Missing.Transaction(ledger, id)),
             cancellationToken);
 
     public async Task<TransactionReceipt> VerifiedReceiptAsync(
@@ -29,9 +29,8 @@ internal sealed partial class EmbeddedClient
         ProveAsync(ledger, id, null, cancellationToken);
 
     public Task<byte[]> ProveClosedBalanceAsync(LedgerName ledger, AccountId id, DateOnly month, CancellationToken cancellationToken) =>
-        AskAsync(
-            async ledgers => Encoding.UTF8.GetBytes(
-                (await new ProveMonth(ledger, id, month, MayState: true).RunAsync(ledgers, cancellationToken)).Receipt),
+        ReadProofAsync(
+            ledger, async ledgers => (await new ProveMonth(ledger, id, month, MayState: true).RunAsync(ledgers, cancellationToken)).Receipt,
             cancellationToken);
 
     public Task<byte[]> ReadStatementProofAsync(LedgerName ledger, AccountId id, ulong from, CancellationToken cancellationToken) =>
@@ -64,6 +63,9 @@ internal sealed partial class EmbeddedClient
     public Task<string> ReadKeyHistoryAsync(LedgerName ledger, CancellationToken cancellationToken) =>
         AskAsync(async ledgers => await ledgers.AskAsync(ledger, new ReadKeyHistory(), cancellationToken), cancellationToken);
 
+    public Task<string> ReadLogKeysAsync(LedgerName ledger, CancellationToken cancellationToken) =>
+        AskAsync(async ledgers => await ledgers.AskAsync(ledger, new ListLogKeys(), cancellationToken), cancellationToken);
+
     public Task<string> ReadCheckpointAsync(LedgerName ledger, int shard, CancellationToken cancellationToken) => AskAsync(
         async ledgers => await ledgers.AskAsync(
             ledger, new FindCheckpoint(shard), cancellationToken) ?? throw Failures.Of(Missing.Shard(ledger, shard)),
@@ -81,15 +83,27 @@ internal sealed partial class EmbeddedClient
             ?? throw Failures.Of(Missing.Block(ledger, shard, height))).ToArray(),
         cancellationToken);
 
-    private Task<byte[]> ProveAsync(LedgerName ledger, AccountId id, ulong? from, CancellationToken cancellationToken) => AskAsync(
+    private Task<byte[]> ProveAsync(LedgerName ledger, AccountId id, ulong? from, CancellationToken cancellationToken) => ReadProofAsync(
+        ledger,
         async ledgers =>
         {
             var proof = await ledgers.AskAsync(
                 ledger, new ProveBalance(id, from), cancellationToken) ?? throw Failures.Of(Missing.Account(ledger, id));
             Failures.ThrowIfMalformed(proof.Problem);
-            return Encoding.UTF8.GetBytes(proof.File!);
+            return proof.File!;
         },
         cancellationToken);
+
+    private Task<byte[]> ReadProofAsync(LedgerName ledger, Func<ILedgerService, Task<string>> read, CancellationToken cancellationToken) =>
+        AskAsync(
+            async ledgers =>
+            {
+                var file = await read(ledgers);
+                var witnessed = options.Witnessed ? await ledgers.AskAsync(ledger, ProveWitnessed.Of(file), cancellationToken) : null;
+                Failures.ThrowIfMalformed(witnessed?.Problem);
+                return Encoding.UTF8.GetBytes(witnessed?.File ?? file);
+            },
+            cancellationToken);
 
     private static ReceiptOf EntriesOf(ReceiptSubject subject) => subject switch
     {

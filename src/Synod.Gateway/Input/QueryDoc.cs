@@ -145,6 +145,10 @@ internal sealed record QueryDoc(
     public static QueryDoc Wait { get; } = new(
         "wait", "How many seconds to wait for the first event. A stream has no end, and waits by itself.", "15", Max: 60, Min: 0);
 
+    public static QueryDoc Witnessed { get; } = new(
+        "witnessed", "true: every part has the cosignatures of a quorum of witnesses. It waits for them, 15 seconds at most.", "false",
+        ["true", "false"]);
+
     public static QueryDoc Of { get; } = new(
         "of", "The entry that gave the transaction its current status, the one that created it, or all versions of its metadata.",
         "latest", ["latest", "creation", "metadata"]);

@@ -59,6 +59,8 @@ internal sealed class QueryInput
         _ => Wrong<ReceiptOf>("of", "A receipt is of latest, creation or metadata"),
     };
 
+    public bool IsWitnessed() => Flag(QueryDoc.Witnessed.Name) ?? false;
+
     /// <summary>The entry with which a proven statement begins; 0 for the account's opening.</summary>
     public ulong From() => Read<ulong>("from", PathInput.TryParseWhole, "This is the index of an entry") ?? 0;
 

@@ -91,7 +91,8 @@ internal sealed record OperationDoc
         var isWrite = Problems.Contains(ProblemType.OutcomeUnknown) && Problems.Contains(ProblemType.LedgerNotFound);
         ProblemType[] ofWrites = isWrite ? [ProblemType.NotYours, ProblemType.LedgerConflict] : [];
         ProblemType[] ofCursors = Query.Any(query => query.Name is "cursor" or "after") ? [ProblemType.HistoryLost] : [];
-        return [.. common, .. ofBodies, .. ofCursors, .. Problems, .. ofWrites];
+        ProblemType[] ofWitnesses = Query.Contains(QueryDoc.Witnessed) ? [ProblemType.NotWitnessed] : [];
+        return [.. common, .. ofBodies, .. ofCursors, .. Problems, .. ofWrites, .. ofWitnesses];
     }
 }
 

@@ -13,7 +13,10 @@ internal sealed class ConcurrencyMiddleware(RequestDelegate next, RequestLimits 
 
     private async Task InvokeLimitedAsync(HttpContext httpContext)
     {
-        var limiter = httpContext.GetEndpoint()!.Metadata.GetMetadata<OperationDoc>()?.Waits == true ? limits.Waiting : limits.Working;
+        // Receipts that wait for absent witnesses must not take the places of payments.
+        var waits = httpContext.GetEndpoint()!.Metadata.GetMetadata<OperationDoc>()?.Waits == true
+            || (httpContext.Request.QueryString.HasValue && httpContext.Request.Query[QueryDoc.Witnessed.Name] == "true");
+        var limiter = waits ? limits.Waiting : limits.Working;
         using var lease = await limiter.AcquireAsync(cancellationToken: httpContext.RequestAborted);
         await (lease.IsAcquired ? next(httpContext) : new ProblemAnswer(TooMany).ExecuteAsync(httpContext));
     }

@@ -12,7 +12,7 @@ internal sealed class RequestLimits(GatewayOptions options)
     /// <summary>For requests that work.</summary>
     public ConcurrencyLimiter Working { get; } = LimiterOf(options.MaxConcurrentRequests, options.MaxQueuedRequests);
 
-    /// <summary>For requests that wait for events.</summary>
+    /// <summary>For requests that wait for events or for witnesses.</summary>
     public ConcurrencyLimiter Waiting { get; } = LimiterOf(options.MaxEventReaders, queued: 0);
 
     private static ConcurrencyLimiter LimiterOf(int requests, int queued) => new(new ConcurrencyLimiterOptions

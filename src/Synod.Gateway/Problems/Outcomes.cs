@@ -108,6 +108,7 @@ internal static class Outcomes
         UnavailableReason.Stopped => ProblemType.Stopped,
         UnavailableReason.Clock => ProblemType.Clock,
         UnavailableReason.Follower => ProblemType.Follower,
+        UnavailableReason.NotWitnessed => ProblemType.NotWitnessed,
         _ => throw new InvalidOperationException($"There is no problem for the reason {reason}."),
     };
 

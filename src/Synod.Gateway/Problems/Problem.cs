@@ -124,6 +124,7 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
     public static ProblemType Clock { get; } = new(503, "clock", "The machine's clock may be wrong.");
     public static ProblemType Undecided { get; } = new(
         503, "transaction-undecided", "The transaction is being decided.", WaitingHelps: true);
+    public static ProblemType NotWitnessed { get; } = new(503, "not-witnessed", "Too few witnesses have cosigned.", WaitingHelps: true);
     public static ProblemType OutcomeUnknown { get; } = new(504, "outcome-unknown", "It may have happened: repeat with the same id.");
 
     /// <summary>Every row, in the order of the table.</summary>
@@ -137,6 +138,7 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
         AlreadyExpired, AmountExceedsPending, NotPosted, AlreadyReversed, AmountExceedsOriginal, EffectiveInFuture, PeriodClosed,
         AccountChanged, AccountFrozen, AccountClosed, AccountNotEmpty, NothingToMove, FormulasApart, ShardFull, MetadataChanged,
         LimitReached, EffectiveBeforeOriginal, BooksOpen, OutOfBounds, BatchApart, AgainstChart, ChartChanged, Overloaded,
-        HeadersTooLarge, InternalError, NoQuorum, Fenced, Standby, Starting, Draining, Stopped, Clock, Follower, Undecided, OutcomeUnknown,
+        HeadersTooLarge, InternalError, NoQuorum, Fenced, Standby, Starting, Draining, Stopped, Clock, Follower, Undecided, NotWitnessed,
+        OutcomeUnknown,
     ];
 }

@@ -151,6 +151,7 @@ internal sealed class SiloReport(
             Copies = await _quorum.ReadAsync(cancellationToken),
             Warnings = Warnings,
             Mending = mending.Mending?.Summaries ?? [],
+            Witnessed = Shard.SummarizeWitnesses(shards.LedHere),
             Disk = ports.Index.Disk,
             Led = shards.LedStatus,
             Followed = [.. shards.FollowedHere.Select(follower => (follower.Key, follower.Height))],

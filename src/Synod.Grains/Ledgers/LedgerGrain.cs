@@ -120,6 +120,20 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
     public Task<string?> FindReceiptAsync(TransactionId id, ReceiptOf of, CancellationToken cancellationToken) =>
         _service.FindReceiptAsync(_name, id, of, cancellationToken).AsTask();
 
+    public async Task<string?> FindWitnessedReceiptAsync(TransactionId id, ReceiptOf of, CancellationToken cancellationToken)
+    {
+        if (await FindReceiptAsync(id, of, cancellationToken) is not { } receipt)
+        {
+            return null;
+        }
+
+        var proof = await _service.AskAsync(_name, ProveWitnessed.Of(receipt), cancellationToken);
+        return proof.File ?? throw new InvalidOperationException(proof.Problem);
+    }
+
+    public Task<string> LogKeysAsync(CancellationToken cancellationToken) =>
+        _service.AskAsync(_name, new ListLogKeys(), cancellationToken).AsTask();
+
     public Task<BalanceProof?> ProveBalanceAsync(AccountId id, ulong? from, CancellationToken cancellationToken) =>
         _service.ProveBalanceAsync(_name, id, from, cancellationToken).AsTask();
 

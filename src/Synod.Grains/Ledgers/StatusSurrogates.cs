@@ -5,7 +5,7 @@ namespace Synod.Grains.Surrogates;
 [GenerateSerializer, Immutable, Alias("synod.ProcessStatus")]
 internal record struct ProcessStatusSurrogate(
     string Name, Trouble? Trouble, string? Version, string?[] Acceptors, string? DiskPath, long FreeBytes, LedShard[] Led,
-    FollowedSurrogate[] Followed, string[]? Warnings, string[]? Mending, CopiesSurrogate? Copies);
+    FollowedSurrogate[] Followed, string[]? Warnings, string[]? Mending, CopiesSurrogate? Copies, string[]? Witnessed);
 
 [GenerateSerializer, Immutable, Alias("synod.Copies")]
 internal record struct CopiesSurrogate(int[] Numbers, bool SurviveALoss, string Verdict);
@@ -38,6 +38,7 @@ internal sealed class ProcessStatusConverter : IConverter<ProcessStatus, Process
             : null,
         Warnings = surrogate.Warnings ?? [],
         Mending = surrogate.Mending ?? [],
+        Witnessed = surrogate.Witnessed ?? [],
         Disk = surrogate.DiskPath is { } path ? new DiskSpace(path, surrogate.FreeBytes) : null,
         Led = surrogate.Led,
         Followed = [.. surrogate.Followed.Select(followed => (new ShardKey(followed.Ledger, followed.Shard), followed.Height))],
@@ -48,7 +49,8 @@ internal sealed class ProcessStatusConverter : IConverter<ProcessStatus, Process
         [.. value.Led],
         [.. value.Followed.Select(followed => new FollowedSurrogate(followed.Key.Ledger, followed.Key.Number, followed.Height))],
         [.. value.Warnings], [.. value.Mending],
-        value.Copies is var (acceptors, survive, verdict) ? new([.. acceptors.Select(one => one.Number)], survive, verdict) : null);
+        value.Copies is var (acceptors, survive, verdict) ? new([.. acceptors.Select(one => one.Number)], survive, verdict) : null,
+        [.. value.Witnessed]);
 }
 
 [RegisterConverter]

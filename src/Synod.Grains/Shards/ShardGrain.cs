@@ -66,6 +66,7 @@ internal sealed partial class ShardGrain(
             {
                 Format = ports.Format,
                 FirstSet = info.FirstSet,
+                Witnesses = ports.Witnesses,
             },
             options,
             logs.CreateLogger<Shard>(),

@@ -35,6 +35,9 @@ public enum UnavailableReason
 
     /// <summary>This process is a follower: it writes nothing, and cannot tell whether its copy is current.</summary>
     Follower,
+
+    /// <summary>Too few witnesses have cosigned an entry in time.</summary>
+    NotWitnessed,
 }
 
 /// <summary>The service cannot answer, and the request had no effect.</summary>

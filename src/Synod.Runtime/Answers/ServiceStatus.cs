@@ -18,6 +18,9 @@ public sealed record ServiceStatus(IReadOnlyList<ProcessStatus> Processes)
     /// <summary>The faulty votes that its processes have found, named like the warnings.</summary>
     public IReadOnlyList<string> Mending { get; } = LinesOf(Processes, process => process.Mending);
 
+    /// <summary>How far the witnesses are, named like the warnings.</summary>
+    public IReadOnlyList<string> Witnessed { get; } = LinesOf(Processes, process => process.Witnessed);
+
     /// <summary>The copies, as the ready process that misses most of them sees them; null if no process says.</summary>
     public Copies? Copies { get; } = Processes.Where(process => process.Copies is not null)
         .OrderBy(process => process.Unavailable is not null).ThenByDescending(process => process.Acceptors.Count(why => why is not null))
@@ -76,6 +79,9 @@ public sealed record ProcessStatus(string Name, UnavailableException? Unavailabl
 
     /// <summary>A line for each of its acceptors in which it has found faulty votes since its start (docs/mending.md).</summary>
     public IReadOnlyList<string> Mending { get; init; } = [];
+
+    /// <summary>How far the witnesses are in the shards that it leads (docs/witnesses.md).</summary>
+    public IReadOnlyList<string> Witnessed { get; init; } = [];
 
     /// <summary>The disk of its index; null if unknown.</summary>
     public DiskSpace? Disk { get; init; }

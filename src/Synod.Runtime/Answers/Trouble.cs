@@ -38,6 +38,9 @@ public enum BackgroundWork
 
     /// <summary>Asking the followers whether another store has taken this one's place.</summary>
     Fencing,
+
+    /// <summary>Collecting cosignatures, or giving them as a follower.</summary>
+    Witnesses,
 }
 
 /// <summary>Work in the background that fails now.</summary>
@@ -45,6 +48,9 @@ public enum BackgroundWork
 /// <param name="Text">What is wrong, in sentences for an operator.</param>
 public sealed record Trouble(BackgroundWork Work, string Text)
 {
+    /// <summary>Tells apart troubles of one work that must not hide each other; the same in all shards.</summary>
+    internal string? Cause { get; init; }
+
     /// <summary>A trouble for each text that is not null.</summary>
     public static IEnumerable<Trouble> Of(BackgroundWork work, params IEnumerable<string?> texts) =>
         texts.OfType<string>().Select(text => new Trouble(work, text));

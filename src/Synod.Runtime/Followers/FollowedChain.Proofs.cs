@@ -46,6 +46,14 @@ internal sealed partial class FollowedChain
             source, $"It has another history of {Key} than this copy, at block {height} or before. {guilt}", proof.Note.ToString(), height);
     }
 
+    /// <summary>A checkpoint with only the signatures of trusted keys; null if there is none, or one is wrong.</summary>
+    public SignedNote? KeepTrusted(SignedNote checkpoint, string origin)
+    {
+        var keys = VerifiersOf(origin, Shard.Read(state => state.Signers));
+        var lines = checkpoint.Signatures.Where(line => keys.Any(key => (key.Name, key.KeyId) == (line.Name, line.KeyId)));
+        return FindFault(checkpoint, keys) is null ? new SignedNote(checkpoint.Text, [.. lines.DistinctBy(line => line.KeyId)]) : null;
+    }
+
     /// <summary>The longest hash-linked prefix of the blocks that a trusted key's checkpoint covers; never empty.</summary>
     /// <param name="source">Their source.</param>
     /// <param name="first">The first block, executed. Its key signs all of them.</param>

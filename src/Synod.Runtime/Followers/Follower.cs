@@ -30,7 +30,13 @@ public sealed class Follower : LedgerService
         _make = info => new FollowedLedger(info, ports, sources, trust, options, log);
         _directory = _make(new LedgerInfo(LedgerName.Directory, 1, default));
         _check = check is null ? null : new Mending(check, () => Shards, log);
+        Witness = ports.Witness is var (name, notes)
+            ? new FollowerWitness(this, new Cosigner(name, ports.Signer.SecretFor("witness " + name)), notes, ports.Time, log)
+            : null;
     }
+
+    /// <summary>Cosigns checkpoints; null without a <see cref="FollowerPorts.Witness"/>.</summary>
+    public FollowerWitness? Witness { get; }
 
     /// <inheritdoc/>
     public override UnavailableException? Unavailable => List.Unavailable;
@@ -47,6 +53,7 @@ public sealed class Follower : LedgerService
     [
         .. Trouble.Of(BackgroundWork.Following, _ports.Notes.Evidence.Select(evidence => evidence.ToString())),
         .. Trouble.Of(BackgroundWork.Following, Ledgers.SelectMany(ledger => ledger.Problems).Distinct()),
+        .. Trouble.Of(BackgroundWork.Witnesses, Witness?.Forks ?? []),
         .. ProcessTroubles.Of(null, _check, Ledgers.SelectMany(ledger => ledger.Troubles)),
     ];
 
@@ -147,6 +154,10 @@ public sealed class Follower : LedgerService
 
     /// <summary>Finishes running work, and saves snapshots for the next start. Call it before the stores are closed.</summary>
     public Task EndAsync() => Task.WhenAll(Ledgers.Select(ledger => ledger.EndAsync()));
+
+    internal FollowedChain? FindChain(ShardKey shard) =>
+        (shard.Ledger == LedgerName.Directory ? _directory : _ledgers.GetValueOrDefault(shard.Ledger))?.Chains
+            .ElementAtOrDefault(shard.Number);
 
     /// <inheritdoc/>
     protected override LedgerShards? FindOpen(LedgerName name) => _ledgers.GetValueOrDefault(name)?.Router;

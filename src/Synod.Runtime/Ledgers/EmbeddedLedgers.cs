@@ -98,6 +98,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
             Copies = await _quorum.ReadAsync(cancellationToken),
             Warnings = Warnings,
             Mending = _mending?.Summaries ?? [],
+            Witnessed = Shard.SummarizeWitnesses(Shards),
             Disk = _ports.Index.Disk,
             Led = [.. Shards.Select(shard => shard.Status)],
         }]);
@@ -300,6 +301,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         {
             FirstSet = firstSet,
             Format = _ports.Format,
+            Witnesses = _ports.Witnesses,
             Member = members is { } list ? _ports.Memberships?.Open(key.Ledger, list) : null,
         },
         _options,

@@ -41,6 +41,9 @@ public sealed record EmbeddedPorts(
     /// <summary>Asks the followers; null for a store that has none.</summary>
     public IFollowerProbe? Followers { get; init; }
 
+    /// <summary>The witnesses; null for a service that has none.</summary>
+    public IWitnesses? Witnesses { get; init; }
+
     /// <summary>The consortia that the store is a member of; null for a host that cannot be a member.</summary>
     public IMemberships? Memberships { get; init; }
 

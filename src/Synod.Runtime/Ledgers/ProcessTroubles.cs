@@ -12,8 +12,8 @@ public static class ProcessTroubles
         .. mending?.Troubles ?? [],
         .. Trouble.Of(BackgroundWork.Change, (store as StoreAcceptors)?.Trouble),
         .. Trouble.Of(BackgroundWork.Retired, (store as StoreAcceptors)?.Unreached ?? []),
-        .. ofShards.GroupBy(trouble => trouble.Work).Select(same => same.Count() is > 1 and var count
-            ? new Trouble(same.Key, $"{same.First().Text} ({count - 1} more of this kind.)")
+        .. ofShards.Distinct().GroupBy(trouble => (trouble.Work, trouble.Cause)).Select(same => same.Count() is > 1 and var count
+            ? new Trouble(same.Key.Work, $"{same.First().Text} ({count - 1} more of this kind.)")
             : same.First()),
     ];
 }

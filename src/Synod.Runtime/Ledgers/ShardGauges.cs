@@ -30,6 +30,9 @@ public sealed class ShardGauges : IDisposable
         Add(
             "synod.shard.time.ahead", "s", "How far the shard's time is ahead of this machine's clock; less than 0 if it is behind.",
             shard => shard.AheadOfClock.TotalSeconds);
+        Add(
+            "synod.shard.unwitnessed", "s", "The age of the oldest entry without a quorum of witnesses; 0 without witnesses.",
+            shard => shard.Unwitnessed.TotalSeconds);
         _meter.CreateObservableGauge(
             "synod.shard.damage", () => led().SelectMany(MeasureDamage), "1",
             "1 for each block, and for the index, that a read has found damaged. 0, without a block, for each shard.");

@@ -1,3 +1,5 @@
+using Synod.Proofs;
+
 namespace Synod.Runtime;
 
 /// <summary>The ports of a follower (docs/followers.md): all that it asks of its host.</summary>
@@ -14,6 +16,9 @@ public sealed record FollowerPorts(
 {
     /// <summary>The store's declared format; null for a store that declares none.</summary>
     public IStoreFormat? Format { get; init; }
+
+    /// <summary>The name under which it cosigns, and its notes; null for a follower that is no witness.</summary>
+    public (string Name, ICosignedNotes Notes)? Witness { get; init; }
 
     /// <summary>Warnings about the store, for operators.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
@@ -62,6 +67,18 @@ public interface IFollowerNotes
     /// <summary>Replaces a shard's checkpoints, atomically and durably.</summary>
     /// <exception cref="StoreException">They may or may not have been replaced.</exception>
     ValueTask KeepCheckpointsAsync(ShardKey shard, IReadOnlyList<string> checkpoints);
+}
+
+/// <summary>The durable notes of a follower that is a witness.</summary>
+public interface ICosignedNotes
+{
+    /// <summary>The checkpoint of a shard that the follower has cosigned last; null for none.</summary>
+    /// <exception cref="StoreException">It cannot be read.</exception>
+    ValueTask<SignedNote?> ReadCosignedAsync(ShardKey shard);
+
+    /// <summary>Replaces that checkpoint, atomically and durably.</summary>
+    /// <exception cref="StoreException">It may or may not have been replaced.</exception>
+    ValueTask KeepCosignedAsync(ShardKey shard, SignedNote checkpoint);
 }
 
 /// <summary>Evidence that a source has lied, or has another history than a follower's copy.</summary>

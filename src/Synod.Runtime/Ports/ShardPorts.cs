@@ -54,6 +54,9 @@ public sealed record ShardPorts(
     /// <summary>The ports of a member of the shard's consortium; null if there is none, or this process only reads its ledger.</summary>
     public MemberPorts? Member { get; init; }
 
+    /// <summary>The witnesses; null for a service that has none.</summary>
+    public IWitnesses? Witnesses { get; init; }
+
     /// <summary>In a follower, finds the source's signature of a block's checkpoint by its height; otherwise null.</summary>
     internal Func<ulong, byte[]?>? CopiedSignature { get; init; }
 }

@@ -29,7 +29,6 @@ public sealed record ProveCheckpoint(int Shard, ulong OldSize, ulong? Height = n
             throw new NotYetException($"Shard {Shard} has {size} entries, and not {OldSize}.");
         }
 
-        var tiles = await shard.TilesAsync(ConsistencyProof.TilesFor(OldSize, size), cancellationToken);
-        return new CheckpointProof(OldSize, ConsistencyProof.Build(OldSize, size, tiles), note).ToString();
+        return new CheckpointProof(OldSize, await shard.ProveGrowthAsync(OldSize, size, cancellationToken), note).ToString();
     }
 }

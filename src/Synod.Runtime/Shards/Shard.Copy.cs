@@ -33,6 +33,19 @@ public sealed partial class Shard
     internal async ValueTask<Hash256> LeafOfCopyAsync(ulong position) =>
         MerkleHash.Leaf((await _blocks.OfEntryAsync(position, CancellationToken.None)).BytesOf(position).Span);
 
+    /// <summary>True if a copy begins with a tree, false if with another one; null if it is still shorter after a wait.</summary>
+    internal async ValueTask<bool?> HasCopiedAsync(Checkpoint tree, TimeSpan wait, CancellationToken cancellationToken)
+    {
+        if (!await AwaitCopyAsync(state => state.TreeSize >= tree.TreeSize, wait, cancellationToken))
+        {
+            return null;
+        }
+
+        var (size, root) = Read(state => (state.TreeSize, state.TreeRoot));
+        var path = await _reads.ProveGrowthAsync(tree.TreeSize, size, cancellationToken);
+        return ConsistencyProof.Verify(tree.TreeSize, size, tree.Root, root, path);
+    }
+
     /// <summary>Repeats an erasure that the source has recorded. Repeating it again is harmless.</summary>
     /// <exception cref="StoreException">Some of the metadata may be left.</exception>
     internal async ValueTask EraseCopyAsync(MetadataErased erased)
@@ -57,15 +70,10 @@ public sealed partial class Shard
     /// <exception cref="UnavailableException">They do not arrive in time.</exception>
     internal async ValueTask AwaitCopiedAsync(IReadOnlyList<Command> steps, CancellationToken cancellationToken)
     {
-        var start = _ports.Time.GetTimestamp();
-        while (_chain.Read(state => steps.Any(step => IsOpen(step, state)) ? state.TreeSize : default(ulong?)) is { } size)
+        if (!await AwaitCopyAsync(state => !steps.Any(step => IsOpen(step, state)), _options.SubmitTimeout, cancellationToken))
         {
-            var left = _options.SubmitTimeout - _ports.Time.GetElapsedTime(start);
-            if (left <= TimeSpan.Zero || !await _reads.GrowthAsync(size, left, cancellationToken))
-            {
-                throw new UnavailableException(
-                    UnavailableReason.Follower, "This follower has a part of a transaction across shards, and the rest does not arrive.");
-            }
+            throw new UnavailableException(
+                UnavailableReason.Follower, "This follower has a part of a transaction across shards, and the rest does not arrive.");
         }
 
         static bool IsOpen(Command step, ShardState state) => step switch
@@ -75,6 +83,21 @@ public sealed partial class Shard
             ReleaseHold release => state.TryGetHold(release.Id, out var hold) && hold.Position == release.Position,
             _ => false,
         };
+    }
+
+    private async ValueTask<bool> AwaitCopyAsync(Func<ShardState, bool> isThere, TimeSpan wait, CancellationToken cancellationToken)
+    {
+        var start = _ports.Time.GetTimestamp();
+        while (_chain.Read(state => isThere(state) ? default(ulong?) : state.TreeSize) is { } size)
+        {
+            var left = wait - _ports.Time.GetElapsedTime(start);
+            if (left <= TimeSpan.Zero || !await _reads.GrowthAsync(size, left, cancellationToken))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     // Only a block shows that a time is past, and a copy cannot make one.

@@ -14,14 +14,15 @@ public sealed partial class Shard
     /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await LiveAsync(cancellationToken);
+        var life = LiveAsync(cancellationToken);
+        await (_witnesses?.RunAsync(life) ?? life);
 
         // Waits for all writes, since the host closes the stores next.
         await _chain.EndAsync();
         _context?.Dispose();
     }
 
-    private async ValueTask LiveAsync(CancellationToken cancellationToken)
+    private async Task LiveAsync(CancellationToken cancellationToken)
     {
         var start = _ports.Time.GetTimestamp();
         ulong? snapshotHeight = null;

@@ -77,6 +77,10 @@ public sealed partial class Shard
 
     bool ILeadership.IsCopy => IsCopy;
 
+    SigningKeys ILeadership.Keys => _ports.Signer.Keys;
+
+    WitnessCollector? ILeadership.Witnesses => _witnesses;
+
     void ILeadership.ThrowIfUnavailable() => ThrowIfUnavailable();
 
     ValueTask ILeadership.ReachAsync(AsOf asOf, CancellationToken cancellationToken) => ReachAsync(asOf, cancellationToken);

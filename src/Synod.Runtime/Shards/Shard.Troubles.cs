@@ -14,12 +14,20 @@ public sealed partial class Shard
         .. _troubles.SelectMany(noted => Trouble.Of(noted.Key, noted.Value)),
         .. Trouble.Of(BackgroundWork.Snapshots, _chain.SnapshotTrouble),
         .. Trouble.Of(BackgroundWork.Members, AbsentMembers),
+        .. _witnesses?.Troubles ?? [],
     ];
+
+    /// <inheritdoc cref="WitnessCollector.Unwitnessed"/>
+    internal TimeSpan Unwitnessed => _witnesses?.Unwitnessed ?? TimeSpan.Zero;
 
     private IEnumerable<string> AbsentMembers => _context?.View is { } view
         ? view.Members.Where((member, number) => number != view.Self && !member.IsConnected)
             .Select(member => $"The member {member.Member.Name} of the ledger '{Key.Ledger}' is not connected.")
         : [];
+
+    /// <summary>A line of the status for each shard that has witnesses, or for the ten that are furthest behind.</summary>
+    public static IReadOnlyList<string> SummarizeWitnesses(IEnumerable<Shard> shards) =>
+        [.. shards.OrderByDescending(shard => shard.Unwitnessed).Select(shard => shard._witnesses?.Summary).OfType<string>().Take(10)];
 
     /// <summary>Notes how a round of some work has ended, and logs a failure when it begins.</summary>
     /// <param name="work">The work.</param>

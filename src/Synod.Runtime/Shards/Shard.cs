@@ -32,6 +32,7 @@ public sealed partial class Shard : IShard, ILeadership
     private readonly ChosenBlocks _blocks;
     private readonly EarlierTransactions _earlier;
     private readonly ShardReads _reads;
+    private readonly WitnessCollector? _witnesses;
     private readonly TaskCompletionSource<ShardRecovery> _recovered = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // Written by the loop, read by any thread.
@@ -90,6 +91,7 @@ public sealed partial class Shard : IShard, ILeadership
         _earlier = new EarlierTransactions(key, _chain.Index, _blocks);
         _pauses = new ShardPauses(ports.Time);
         _reads = new ShardReads(key, _chain, _blocks, _earlier, this, _pauses, ports.Time);
+        _witnesses = ports.Witnesses is { } witnesses && !IsOfConsortium ? new WitnessCollector(_reads, witnesses, log) : null;
     }
 
     /// <inheritdoc/>

@@ -29,10 +29,12 @@ internal sealed partial class ShardReads
         // All parts of a file must have one origin, so entries of earlier timelines are proved in the present one.
         var isEarlier = _chain.Read(s => s.Signers.TimelineOf(entry + 1) != s.Signers.Newest!.Timeline);
         var signed = Signed(await (isEarlier ? NewestRowAsync(cancellationToken) : SignedFromAsync(block.Row, cancellationToken)));
-        var size = EndOf(signed);
-        var path = InclusionProof.Build(entry, size, await TilesAsync(InclusionProof.TilesFor(entry, size), cancellationToken));
-        return new Receipt(block.BytesOf(entry), entry, path, SignedNote.Parse(signed.Checkpoint)).ToString();
+        return await ReceiptAsync(block, entry, EndOf(signed), SignedNote.Parse(signed.Checkpoint), cancellationToken);
     }
+
+    /// <summary>The proof that the tree of one size continues that of a smaller one.</summary>
+    public async ValueTask<IReadOnlyList<Hash256>> ProveGrowthAsync(ulong oldSize, ulong size, CancellationToken cancellationToken) =>
+        ConsistencyProof.Build(oldSize, size, await TilesAsync(ConsistencyProof.TilesFor(oldSize, size), cancellationToken));
 
     /// <summary>Loads the tiles that a proof is built from.</summary>
     public async ValueTask<Func<TileId, IReadOnlyList<Hash256>?>> TilesAsync(IEnumerable<TileId> ids, CancellationToken cancellationToken)
@@ -70,6 +72,13 @@ internal sealed partial class ShardReads
         var term = SearchTerm.OfClosedBalance(id, before);
         var found = await _chain.Index.FindEntriesAsync(Key, term, _chain.Read(s => s.TreeSize), 1, cancellationToken);
         return found.Entries is [var position, ..] ? position : null;
+    }
+
+    private async ValueTask<string> ReceiptAsync(
+        ReadBlock block, ulong entry, ulong size, SignedNote checkpoint, CancellationToken cancellationToken)
+    {
+        var path = InclusionProof.Build(entry, size, await TilesAsync(InclusionProof.TilesFor(entry, size), cancellationToken));
+        return new Receipt(block.BytesOf(entry), entry, path, checkpoint).ToString();
     }
 
     // Only in a consortium ledger can the newest block lack a checkpoint: block 1, or that of a restored copy.

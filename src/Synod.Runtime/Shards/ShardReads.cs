@@ -104,6 +104,12 @@ internal interface ILeadership
     /// <summary>True for a follower's copy, which may be behind.</summary>
     bool IsCopy { get; }
 
+    /// <summary>The store's signing keys.</summary>
+    SigningKeys Keys { get; }
+
+    /// <summary>Collects the shard's cosignatures; null without witnesses.</summary>
+    WitnessCollector? Witnesses { get; }
+
     /// <summary>Throws unless the shard answers.</summary>
     /// <exception cref="UnavailableException">The shard does not answer.</exception>
     void ThrowIfUnavailable();

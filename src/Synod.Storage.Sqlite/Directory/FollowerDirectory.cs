@@ -10,9 +10,10 @@ namespace Synod.Storage.Sqlite;
 /// The data directory of a follower (docs/formats.md, "Followers"): a store of one acceptor, and the folder <c>synod.follower</c>. As
 /// long as that folder is there, no server opens the store. One process at a time has the directory open.
 /// </summary>
-public sealed class FollowerDirectory : IFollowerNotes, IAsyncDisposable
+public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDisposable
 {
     private const string FolderName = "synod.follower";
+    private const string Cosigned = "cosigned";
     private const char Separator = '\f';
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
@@ -129,17 +130,10 @@ public sealed class FollowerDirectory : IFollowerNotes, IAsyncDisposable
     public ValueTask<IReadOnlyList<string>> ReadCheckpointsAsync(ShardKey shard)
     {
         var path = PathOf(shard);
-        try
-        {
-            var notes = File.Exists(path) ? InputFile.ReadAllText(path).Split(Separator, StringSplitOptions.RemoveEmptyEntries) : [];
-            return notes.All(text => SignedNote.TryParse(text, out var note) && Checkpoint.TryParse(note.Text, out _))
-                ? new(notes)
-                : throw new CorruptRecordException($"'{path}' is damaged. Delete it: the next block brings a new checkpoint.");
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new StoreException($"'{path}' cannot be read: {error.Message}", error);
-        }
+        var notes = ReadNote(path)?.Split(Separator, StringSplitOptions.RemoveEmptyEntries) ?? [];
+        return notes.All(text => SignedNote.TryParse(text, out var note) && Checkpoint.TryParse(note.Text, out _))
+            ? new(notes)
+            : throw new CorruptRecordException($"'{path}' is damaged. Delete it: the next block brings a new checkpoint.");
     }
 
     /// <inheritdoc/>
@@ -147,10 +141,42 @@ public sealed class FollowerDirectory : IFollowerNotes, IAsyncDisposable
         NoteFile.WriteAsync(PathOf(shard), string.Join(Separator, checkpoints), makesFolder: true);
 
     /// <inheritdoc/>
+    public ValueTask<SignedNote?> ReadCosignedAsync(ShardKey shard)
+    {
+        var path = PathOf(shard, Cosigned);
+        try
+        {
+            var note = ReadNote(path) is { } text ? SignedNote.Parse(text) : null;
+            _ = note is null ? null : Checkpoint.ParseAny(note.Text);
+            return new(note);
+        }
+        catch (FormatException)
+        {
+            throw new CorruptRecordException($"'{path}' is damaged. Delete it: the copy itself keeps the follower to one history.");
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask KeepCosignedAsync(ShardKey shard, SignedNote checkpoint) =>
+        NoteFile.WriteAsync(PathOf(shard, Cosigned), $"{checkpoint}", makesFolder: true);
+
+    /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
         await Store.DisposeAsync();
         await _held.DisposeAsync();
+    }
+
+    private static string? ReadNote(string path)
+    {
+        try
+        {
+            return File.Exists(path) ? InputFile.ReadAllText(path) : null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new StoreException($"'{path}' cannot be read: {error.Message}", error);
+        }
     }
 
     private static Discrepancy ReadEvidence(string path)
@@ -165,5 +191,5 @@ public sealed class FollowerDirectory : IFollowerNotes, IAsyncDisposable
         }
     }
 
-    private string PathOf(ShardKey shard) => Path.Combine(Folder, $"{shard.Ledger}-{shard.Number}.checkpoints");
+    private string PathOf(ShardKey shard, string kind = "checkpoints") => Path.Combine(Folder, $"{shard.Ledger}-{shard.Number}.{kind}");
 }

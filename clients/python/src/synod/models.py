@@ -1398,6 +1398,8 @@ class ReceiptQuery(TypedDict, total=False):
 
     of: Literal["latest", "creation", "metadata"] | None
     """The entry that gave the transaction its current status, the one that created it, or all versions of its metadata."""
+    witnessed: bool | None
+    """true: every part has the cosignatures of a quorum of witnesses. It waits for them, 15 seconds at most."""
 
 
 class TransactionFilter(TypedDict, total=False):

@@ -1,0 +1,151 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Text;
+using Microsoft.Extensions.Logging;
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <summary>
+/// A follower as a witness of C2SP tlog-witness (docs/witnesses.md). It cosigns only trees that are in its copy, so its cosignature also
+/// says that it has executed and stored every entry.
+/// </summary>
+public sealed class FollowerWitness
+{
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(5);
+    private static readonly WitnessAnswer UnknownLog = new(HttpStatusCode.NotFound, "This witness does not know that log.\n");
+
+    private readonly Follower _follower;
+    private readonly ICosignedNotes _notes;
+    private readonly TimeProvider _time;
+    private readonly Cosigner _cosigner;
+    private readonly ILogger _log;
+    private readonly ConcurrentDictionary<ShardKey, SemaphoreSlim> _turns = new();
+    private readonly ConcurrentDictionary<ShardKey, string> _forks = new();
+
+    internal FollowerWitness(Follower follower, Cosigner cosigner, ICosignedNotes notes, TimeProvider time, ILogger log) =>
+        (_follower, _cosigner, _notes, _time, _log) = (follower, cosigner, notes, time, log);
+
+    /// <summary>The key for a policy's <c>witness</c> line.</summary>
+    public Ed25519Key Key => _cosigner.Key;
+
+    /// <summary>For each shard, the first signed checkpoint since the start that contradicts the copy.</summary>
+    internal IEnumerable<string> Forks => _forks.Values;
+
+    /// <summary>Answers <c>add-checkpoint</c>.</summary>
+    public async Task<WitnessAnswer> AddCheckpointAsync(ReadOnlyMemory<byte> body, CancellationToken cancellationToken)
+    {
+        CheckpointProof request;
+        Checkpoint offered;
+        try
+        {
+            request = CheckpointProof.Parse(body.Span);
+            offered = Checkpoint.ParseAny(request.Note.Text);
+        }
+        catch (Exception e) when (e is ProofException or FormatException)
+        {
+            return new(HttpStatusCode.BadRequest, e.Message + "\n");
+        }
+
+        if (!ShardOrigin.TryParse(offered.Origin, out var origin) || _follower.FindChain(origin.Shard) is not { } chain
+            || OriginOf(chain) != offered.Origin)
+        {
+            return UnknownLog;
+        }
+
+        // All readers have checkpoints of four lines, with which they could keep this witness ahead of the service's requests.
+        return chain.KeepTrusted(request.Note, offered.Origin) is not { } note
+                ? new(HttpStatusCode.Forbidden, "No trusted key has signed this checkpoint.\n")
+            : offered.Height > 0 ? new(HttpStatusCode.BadRequest, "This witness takes only checkpoints of three lines.\n")
+            : request.OldSize > offered.TreeSize ? new(HttpStatusCode.BadRequest, "The old size is larger than the checkpoint's.\n")
+            : await GuardAsync(chain, CheckAsync(chain, request with { Note = note }, offered, cancellationToken));
+    }
+
+    /// <summary>Answers a monitor with the checkpoint that it has cosigned last.</summary>
+    /// <param name="originHash">SHA-256 of the log's origin, in hex.</param>
+    public async Task<WitnessAnswer> ShowCheckpointAsync(string originHash)
+    {
+        var chain = _follower.Chains.FirstOrDefault(
+            chain => OriginOf(chain) is { } origin && Hash256.Of(Encoding.UTF8.GetBytes(origin)).ToString() == originHash);
+        return chain is null ? UnknownLog : await GuardAsync(chain, ReadAsync());
+
+        async Task<WitnessAnswer> ReadAsync() => await LastAsync(chain) is { } note ? new(HttpStatusCode.OK, note.ToString()) : UnknownLog;
+    }
+
+    private async Task<WitnessAnswer> CheckAsync(
+        FollowedChain chain, CheckpointProof request, Checkpoint offered, CancellationToken cancellationToken)
+    {
+        var (shard, misfit) = (chain.Shard, await FindMisfitAsync(chain, request, offered));
+        var isCopied = await shard.HasCopiedAsync(offered, misfit is null ? LongestWait : TimeSpan.Zero, cancellationToken);
+        if (isCopied == false && _forks.TryAdd(
+            shard.Key, $"The service's key has signed another history of {shard.Key}. This witness has refused:\n{request.Note}".TrimEnd()))
+        {
+            _log.LogWarning("{Trouble}", _forks[shard.Key]);
+        }
+
+        return misfit ?? isCopied switch
+        {
+            true => await CosignAsync(chain, request, offered),
+            false => new(HttpStatusCode.UnprocessableEntity, "This follower has copied another tree.\n"),
+            null => new(HttpStatusCode.ServiceUnavailable, "This follower has not copied these entries yet.\n"),
+        };
+    }
+
+    private async Task<WitnessAnswer> CosignAsync(FollowedChain chain, CheckpointProof request, Checkpoint offered)
+    {
+        var turn = _turns.GetOrAdd(chain.Shard.Key, _ => new SemaphoreSlim(1));
+        await turn.WaitAsync();
+        try
+        {
+            // Checked again: another request, or a new timeline, may have come during the wait for the block.
+            if (await FindMisfitAsync(chain, request, offered) is { } misfit)
+            {
+                return misfit;
+            }
+
+            var line = _cosigner.Cosign(request.Note.Text, _time.GetUtcNow());
+            await _notes.KeepCosignedAsync(chain.Shard.Key, new SignedNote(request.Note.Text, [.. request.Note.Signatures, line]));
+            chain.Shard.NoteRound(BackgroundWork.Witnesses, null);
+            return new(HttpStatusCode.OK, line + "\n");
+        }
+        finally
+        {
+            turn.Release();
+        }
+    }
+
+    /// <summary>The protocol's refusal of a request that does not continue the last cosigned checkpoint; otherwise null.</summary>
+    private async Task<WitnessAnswer?> FindMisfitAsync(FollowedChain chain, CheckpointProof request, Checkpoint offered)
+    {
+        var last = await LastAsync(chain) is { } note ? Checkpoint.ParseAny(note.Text) : null;
+        var (size, root) = (last?.TreeSize ?? 0, last?.Root ?? MerkleHash.EmptyRoot);
+        return OriginOf(chain) != offered.Origin ? UnknownLog
+            : request.OldSize != size ? new(HttpStatusCode.Conflict, $"{size}\n")
+            : ConsistencyProof.Verify(size, offered.TreeSize, root, offered.Root, request.Path) ? null
+            : new(HttpStatusCode.UnprocessableEntity, "This tree does not continue the one that this witness has cosigned.\n");
+    }
+
+    // A new timeline is a new log, of which nothing is cosigned yet.
+    private async Task<SignedNote?> LastAsync(FollowedChain chain) =>
+        await _notes.ReadCosignedAsync(chain.Shard.Key) is { } note && Checkpoint.ParseAny(note.Text).Origin == OriginOf(chain)
+            ? note
+            : null;
+
+    // The caller has no key, so only the status names files.
+    private static async Task<WitnessAnswer> GuardAsync(FollowedChain chain, Task<WitnessAnswer> answer)
+    {
+        try
+        {
+            return await answer;
+        }
+        catch (Exception e) when (e is StoreException or UnavailableException)
+        {
+            chain.Shard.NoteRound(BackgroundWork.Witnesses, $"This follower cannot cosign {chain.Shard.Key}. {e.Message}");
+            return new(HttpStatusCode.ServiceUnavailable, "This follower cannot use its copy now. Its status says why.\n");
+        }
+    }
+
+    // Null before the first block, and in a consortium.
+    private static string? OriginOf(FollowedChain chain) =>
+        chain.Shard.Read(state => state.Signers.Members is null ? state.Signers.Newest?.Origin : null);
+}

@@ -1,0 +1,24 @@
+namespace Synod.Runtime;
+
+/// <summary>
+/// The ledger's <c>log</c> lines for a policy of witnesses: one for each shard and signing key. For a consortium ledger the answer is a
+/// <see cref="RefusedException"/>.
+/// </summary>
+public sealed record ListLogKeys : ShardQuestion<string>, ILedgerQuestion<string>
+{
+    internal const string NotInConsortium = "The ledger of a consortium has no witnesses: its members cosign each block.";
+
+    /// <inheritdoc/>
+    public string Kind => "list-log-keys";
+
+    async ValueTask<string> ILedgerQuestion<string>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
+        ledger.Info.Members is null
+            ? string.Concat(await ledger.AskEachAsync(this, cancellationToken))
+            : throw new RefusedException(new(RefusalCode.LedgerConflict, NotInConsortium));
+
+    internal override async ValueTask<string> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    {
+        await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
+        return string.Concat(shard.LogSigners().Select(signer => $"log {signer.Key}\n"));
+    }
+}

@@ -1,0 +1,37 @@
+using System.Text;
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <content>Checkpoints for witnesses, and receipts with their cosignatures.</content>
+internal sealed partial class ShardReads
+{
+    /// <summary>The shard's Ed25519 key for each signing key, the present one first. They leave room in a note for all witnesses.</summary>
+    /// <exception cref="UnavailableException">This is a follower, which lacks the signing keys.</exception>
+    public IEnumerable<LogSigner> LogSigners()
+    {
+        var origin = _leadership.IsCopy ? throw Shard.OnlyFollows : Read(state => state.Signers.Newest!.Origin);
+        return _leadership.Keys.SecretsFor("log " + origin).Take(SignedNote.MaxSignatures - WitnessPolicy.MaxWitnesses - 1)
+            .Select(seed => new LogSigner(origin, seed));
+    }
+
+    /// <summary>Signs the newest checkpoint in the form that witnesses take.</summary>
+    /// <exception cref="StoreException">The key cannot sign now.</exception>
+    public async ValueTask<SignedNote> SignForWitnessesAsync(CancellationToken cancellationToken)
+    {
+        var checkpoint = Checkpoint.Parse(SignedNote.Parse(await CheckpointAsync(cancellationToken)).Text);
+        var (text, key) = (checkpoint.WithoutBlock().ToText(), Read(state => state.Signers.Of(checkpoint.TreeSize)!.Key));
+        var signer = _leadership.Keys.Find(key)?.Signer ?? throw new StoreException("The key that signs it is forgotten.");
+        var signed = SignedNote.Compose(
+            text, VerifierKey.For(checkpoint.Origin, key), await signer.SignAsync(Encoding.UTF8.GetBytes(text), cancellationToken));
+        return new SignedNote(text, [.. signed.Signatures, .. LogSigners().Select(log => log.Sign(text))]);
+    }
+
+    /// <summary>The receipt of a chosen entry, with a quorum of cosignatures; null if the shard has no witnesses.</summary>
+    /// <exception cref="UnavailableException">No quorum comes in time, or this is a follower.</exception>
+    public async ValueTask<string?> WitnessedReceiptAsync(ulong entry, CancellationToken cancellationToken) =>
+        _leadership.IsCopy ? throw Shard.OnlyFollows
+        : _leadership.Witnesses is { } witnesses && await witnesses.CoverAsync(entry, cancellationToken) is { } round
+            ? await ReceiptAsync(await _blocks.OfEntryAsync(entry, cancellationToken), entry, round.Size, round.Note, cancellationToken)
+            : null;
+}

@@ -1,0 +1,231 @@
+using Microsoft.Extensions.Logging;
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <summary>
+/// Collects cosignatures for a shard that this process leads (docs/witnesses.md, "Collecting"). It only reads the shard, so no write waits
+/// for it. Its loop changes the state; any thread reads the volatile fields.
+/// </summary>
+internal sealed class WitnessCollector(ShardReads shard, IWitnesses port, ILogger log)
+{
+    private const long Never = long.MinValue;
+
+    // The time between rounds, and the longest pause after a witness's failure: in general, and while a receipt waits.
+    private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan UrgentPause = TimeSpan.FromSeconds(4);
+
+    private static readonly TimeSpan IdleWait = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(15);
+
+    private readonly List<(WitnessLink Link, WitnessRound Round, Task<NoteSignature?> Answer)> _calls = [];
+    private (WitnessPolicy Policy, ShardSigner Signer)? _adopted;
+    private WitnessRound? _round;
+    private Trouble? _misfit;
+
+    // Null while the policy does not list the shard.
+    private volatile WitnessLink[]? _links;
+    private volatile WitnessRound? _witnessed;
+    private volatile Trouble[] _troubles = [];
+    private long _behindSince = Never;
+
+    // Waiting receipts wake the loop, and the loop tells them of a new quorum, a new policy or its end.
+    private int _waiting;
+    private Signal _wake = new();
+    private Signal _news = new();
+
+    public IEnumerable<Trouble> Troubles => [.. Trouble.Of(BackgroundWork.Witnesses, port.Trouble), .. _troubles];
+
+    /// <summary>For how long this leader has had entries without a quorum.</summary>
+    public TimeSpan Unwitnessed => Volatile.Read(ref _behindSince) is not Never and var since ? port.Time.GetElapsedTime(since) : default;
+
+    /// <summary>How far the witnesses are, for the status; null if the policy does not list the shard.</summary>
+    public string? Summary => _links is not { } links ? null
+        : _witnessed is not { } round ? $"{shard.Key}: its leader has no checkpoint with a quorum yet."
+        : $"{shard.Key}: {round.Size} of {TreeSize} entries are cosigned by "
+            + $"{string.Join(", ", round.Cosigners.Select(witness => witness.Name).DefaultIfEmpty("no witness"))}."
+            + string.Concat(links.Select(link => link.Slowness));
+
+    private ulong TreeSize => shard.Read(state => state.TreeSize);
+
+    /// <summary>Waits for a checkpoint with a quorum that covers an entry; null if the policy does not list the shard.</summary>
+    /// <exception cref="UnavailableException">None comes in time, or the shard does not answer.</exception>
+    public async ValueTask<WitnessRound?> CoverAsync(ulong position, CancellationToken cancellationToken)
+    {
+        for (var start = port.Time.GetTimestamp(); ;)
+        {
+            var (news, policy) = (Volatile.Read(ref _news), port.Policy);
+            await shard.ReadyAsync(position < TreeSize ? ReadConsistency.Local : ReadConsistency.Strong, cancellationToken);
+            if (!policy.Origins.Contains(shard.Read(state => state.Signers.Newest!.Origin)))
+            {
+                return null;
+            }
+
+            if (_witnessed is { } round && round.Policy == policy && position < round.Size)
+            {
+                return round;
+            }
+
+            Interlocked.Increment(ref _waiting);
+            try
+            {
+                Wake();
+                var left = LongestWait - port.Time.GetElapsedTime(start);
+                await news.Task.WaitAsync(left.Ticks > 0 ? left : TimeSpan.Zero, port.Time, cancellationToken);
+            }
+            catch (TimeoutException)
+            {
+                throw new UnavailableException(
+                    UnavailableReason.NotWitnessed,
+                    $"Entry {position} of {shard.Key} is recorded, but too few witnesses have cosigned it. The service's status says why.");
+            }
+            finally
+            {
+                Interlocked.Decrement(ref _waiting);
+            }
+        }
+    }
+
+    /// <summary>Collects until the shard's loop has ended. It never throws.</summary>
+    public async Task RunAsync(Task shardLoop)
+    {
+        using var stop = new CancellationTokenSource();
+        while (!shardLoop.IsCompleted)
+        {
+            Interlocked.Exchange(ref _wake, new Signal());
+            using var timer = port.Time.CreateTimer(_ => Wake(), null, await TryStepAsync(stop.Token), Timeout.InfiniteTimeSpan);
+            await Task.WhenAny([shardLoop, _wake.Task, .. _calls.Select(call => call.Answer)]);
+        }
+
+        stop.Cancel();
+        Announce();
+
+        // The calls read the index, which the host closes next. Their results do not matter any more.
+        await Task.WhenAny(Task.WhenAll(_calls.Select(call => call.Answer)));
+    }
+
+    /// <returns>The time until the next step.</returns>
+    private async Task<TimeSpan> TryStepAsync(CancellationToken stop)
+    {
+        var (wait, failure) = (Pace, default(Trouble));
+        try
+        {
+            await TakeAnswersAsync();
+            await shard.ReadyAsync(ReadConsistency.Local, stop);
+            var policy = Adopt();
+            wait = _links is { } links ? await OfferAsync(policy, links, stop) : IdleWait;
+        }
+        catch (Exception e) when (e is UnavailableException or NoQuorumException)
+        {
+            // The shard's own status reports the reason.
+        }
+        catch (Exception e)
+        {
+            failure = new(BackgroundWork.Witnesses, $"The witnesses get no checkpoint of {shard.Key}. {e.Message}") { Cause = "shard" };
+        }
+
+        var isBehind = _links is not null && _witnessed?.Size != TreeSize;
+        Volatile.Write(ref _behindSince, !isBehind ? Never : _behindSince == Never ? port.Time.GetTimestamp() : _behindSince);
+        Trouble[] troubles = [.. new[] { failure, _misfit }.OfType<Trouble>(), .. (_links ?? []).SelectMany(link => link.Troubles)];
+        foreach (var trouble in troubles.ExceptBy(_troubles.Select(known => known.Cause), trouble => trouble.Cause))
+        {
+            log.LogWarning("{Trouble}", trouble.Text);
+        }
+
+        _troubles = troubles;
+        return wait;
+    }
+
+    private async Task TakeAnswersAsync()
+    {
+        foreach (var call in _calls.FindAll(call => call.Answer.IsCompleted))
+        {
+            _calls.Remove(call);
+            if (await call.Answer is { } line)
+            {
+                call.Round.Add(call.Link.Witness, line);
+                KeepIfWitnessed(call.Round);
+            }
+        }
+    }
+
+    // A new signing key begins a new round. A new policy does not: most changes only list another ledger.
+    private WitnessPolicy Adopt()
+    {
+        var (policy, signer) = (port.Policy, shard.Read(state => state.Signers.Newest!));
+        if (_adopted != (policy, signer))
+        {
+            _witnessed = _witnessed?.Under(policy) is { HasQuorum: true } kept ? kept : null;
+            _round = _adopted?.Signer == signer ? _round?.Under(policy) : null;
+            (_misfit, _adopted) = (FindMisfit(policy, signer.Origin), (policy, signer));
+            _links = !policy.Origins.Contains(signer.Origin) ? null : [.. policy.Witnesses.Where(witness => witness.Address is not null)
+                .Select(witness => _links?.FirstOrDefault(link => link.Witness == witness) ?? new WitnessLink(witness, shard, port))];
+            Announce();
+        }
+
+        return policy;
+    }
+
+    private Trouble? FindMisfit(WitnessPolicy policy, string origin)
+    {
+        var (end, lines) = ($"/{shard.Key}", $"the lines of 'synod witness logs --ledger {shard.Key.Ledger}'");
+        if (policy.Origins.Contains(origin))
+        {
+            return policy.Logs.Contains(shard.LogSigners().First().Key) ? null : Of(
+                "key", $"The policy lacks the present key of {origin}. Give it and the witnesses {lines} before you forget the old key.");
+        }
+
+        return policy.Origins.Any(listed => listed.EndsWith(end, StringComparison.Ordinal) && Timeline.AreOfOneShard(listed, origin))
+            ? Of("timeline", $"{origin} is a new timeline, and is not witnessed. Give the policy, the witnesses and the verifiers {lines}.")
+            : null;
+
+        static Trouble Of(string cause, string text) => new(BackgroundWork.Witnesses, text) { Cause = cause };
+    }
+
+    private async Task<TimeSpan> OfferAsync(WitnessPolicy policy, WitnessLink[] links, CancellationToken stop)
+    {
+        // A quorum must cosign the same checkpoint. So a round that may still get one is not replaced early, however slow it is.
+        var isUrgent = Volatile.Read(ref _waiting) > 0;
+        var pace = isUrgent && (_round?.HasQuorum == true || _calls.Count == 0) ? Pace : Period;
+        var age = _round is null ? default : port.Time.GetElapsedTime(_round.Began);
+        if (_round is null || (_round.Size < TreeSize && age >= pace))
+        {
+            _round = new WitnessRound(policy, await shard.SignForWitnessesAsync(stop), port.Time.GetTimestamp());
+        }
+
+        KeepIfWitnessed(_round);
+        var lacking = links.ExceptBy(_round.Cosigners, link => link.Witness).Except(_calls.Select(call => call.Link)).ToList();
+        foreach (var link in lacking.Where(link => link.IsDue(isUrgent ? UrgentPause : Period)))
+        {
+            _calls.Add((link, _round, link.AskAsync(_round, stop)));
+        }
+
+        // Timers count whole milliseconds: a shorter wait would end at once, again and again.
+        return isUrgent && age < Pace ? Pace - age + TimeSpan.FromMilliseconds(1) : isUrgent || lacking.Count > 0 ? Pace : IdleWait;
+    }
+
+    private void KeepIfWitnessed(WitnessRound round)
+    {
+        if (round != _witnessed && round.Policy == _adopted?.Policy && round.Size >= (_witnessed?.Size ?? 0) && round.HasQuorum)
+        {
+            _witnessed = round;
+            Volatile.Write(ref _behindSince, round.Began);
+            Announce();
+        }
+    }
+
+    private void Wake() => Volatile.Read(ref _wake).Set();
+
+    private void Announce() => Interlocked.Exchange(ref _news, new Signal()).Set();
+
+    /// <summary>Fires once. All waiters share its task, so a wait that is given up leaves nothing behind.</summary>
+    private sealed class Signal
+    {
+        private readonly TaskCompletionSource _source = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Task Task => field ??= _source.StayOnScheduler();
+
+        public void Set() => _source.TrySetResult();
+    }
+}

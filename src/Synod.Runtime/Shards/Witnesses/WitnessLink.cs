@@ -1,0 +1,113 @@
+using System.Globalization;
+using System.Net;
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <summary>The client of C2SP tlog-witness for one shard and one witness. It makes one request at a time.</summary>
+internal sealed class WitnessLink(Witness witness, ShardReads shard, IWitnesses port)
+{
+    private const int LongestQuote = 200;
+
+    private static readonly TimeSpan Slow = TimeSpan.FromSeconds(2);
+
+    // A witness that has lost its state cosigns again at once. The warning stays this long, so that an operator sees it.
+    private static readonly TimeSpan LossShown = TimeSpan.FromHours(1);
+
+    // The size that the witness has reported last, and the size that it has cosigned last.
+    private ulong _size;
+    private ulong _cosigned;
+    private int _failures;
+    private long _askedAt;
+    private long _lossAt;
+    private volatile Trouble? _failure;
+    private volatile Trouble? _loss;
+
+    public Witness Witness => witness;
+
+    public IEnumerable<Trouble> Troubles =>
+        new[] { _failure, port.Time.GetElapsedTime(_lossAt) < LossShown ? _loss : null }.OfType<Trouble>();
+
+    /// <summary>A sentence if its last cosignature came late; otherwise empty.</summary>
+    public string Slowness { get; private set; } = "";
+
+    /// <summary>False during the pause after a failure, which doubles from a second up to a limit.</summary>
+    public bool IsDue(TimeSpan longestPause) => _failures == 0
+        || port.Time.GetElapsedTime(_askedAt).TotalSeconds >= Math.Min(Math.Pow(2, _failures - 1), longestPause.TotalSeconds);
+
+    /// <summary>Asks for a cosignature, and verifies it; null if there is none. Only failures of the shard are thrown.</summary>
+    public async Task<NoteSignature?> AskAsync(WitnessRound round, CancellationToken stop)
+    {
+        (_askedAt, _failures, Slowness) = (port.Time.GetTimestamp(), _failures + 1, "");
+        var answer = await PostAsync(round, stop);
+        if (SizeIn(answer) is { } size && size <= round.Size)
+        {
+            NoteSize(size, round.Checkpoint.Origin);
+            answer = await PostAsync(round, stop);
+        }
+
+        var line = CosignatureIn(answer, round.Offered.Text);
+        _failure = line is null ? await ExplainAsync(answer, round) : null;
+        if (line is not null)
+        {
+            var took = port.Time.GetElapsedTime(_askedAt);
+            (_size, _cosigned, _failures) = (round.Size, round.Size, 0);
+            Slowness = took < Slow ? "" : $" {witness.Name} is slow: it took {took.TotalSeconds:0} seconds.";
+        }
+
+        return line;
+    }
+
+    private async Task<WitnessAnswer> PostAsync(WitnessRound round, CancellationToken stop) => await port.AddCheckpointAsync(
+        witness, new CheckpointProof(_size, await shard.ProveGrowthAsync(_size, round.Size, CancellationToken.None), round.Offered), stop);
+
+    private void NoteSize(ulong size, string origin)
+    {
+        if (size < _cosigned)
+        {
+            _lossAt = port.Time.GetTimestamp();
+            _loss = TroubleOf(
+                "loss", $"has lost its state: it had cosigned {_cosigned} entries of {origin}, and then knew {size}. Tell its operator.");
+        }
+
+        _size = size;
+    }
+
+    private NoteSignature? CosignatureIn(WitnessAnswer answer, string text) =>
+        answer.Status == HttpStatusCode.OK && SignedNote.TryParse($"{text}\n{answer.Body}", out var note)
+        && note.Signatures.FirstOrDefault(witness.Key.IsNamedBy) is { } line && witness.Verify(text, line) is not null ? line : null;
+
+    private async Task<Trouble?> ExplainAsync(WitnessAnswer answer, WitnessRound round)
+    {
+        const string Fork = "Another service signs under this origin, this one has lost entries, or the witness lies.";
+        var (origin, register) = (round.Checkpoint.Origin, $"Give it the lines of 'synod witness logs --ledger {shard.Key.Ledger}'.");
+        if (SizeIn(answer) is { } size && size > round.Size)
+        {
+            // Another leader of this shard may have offered a newer checkpoint. That is no fault, and the next round covers it.
+            await shard.ReadyAsync(ReadConsistency.Strong, CancellationToken.None);
+            return shard.Read(state => state.TreeSize) is var own && size > own
+                ? TroubleOf("larger", $"has a larger tree of {origin}: {size} entries, and this service has {own}. {Fork}")
+                : null;
+        }
+
+        var quote = string.Concat(answer.Body.Take(LongestQuote).Select(c => c is >= ' ' and <= '~' ? c : ' ')).Trim();
+        return TroubleOf($"{answer.Status}", answer.Status switch
+        {
+            null => $"does not answer for {origin}: {quote}",
+            HttpStatusCode.OK => $"has answered for {origin} without a valid cosignature. It lies, or the policy has a wrong key for it.",
+            HttpStatusCode.NotFound => $"does not know the log {origin}, or its URL is wrong. {register}",
+            HttpStatusCode.Forbidden => $"knows none of the keys that sign {origin}. {register}",
+
+            // Older versions of the protocol report another root of the same size as a conflict.
+            var status when status == HttpStatusCode.UnprocessableEntity || SizeIn(answer) == _size =>
+                $"has another tree of {origin}. {Fork}",
+            var status => $"has answered for {origin} with status {(int)status}: \"{quote}\"",
+        });
+    }
+
+    private Trouble TroubleOf(string cause, string text) =>
+        new(BackgroundWork.Witnesses, $"The witness {witness.Name} {text}") { Cause = $"{witness.Name} {cause}" };
+
+    private static ulong? SizeIn(WitnessAnswer answer) => answer.Status == HttpStatusCode.Conflict
+        && ulong.TryParse(answer.Body, NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out var size) ? size : null;
+}
