@@ -41,9 +41,9 @@ groups:
         annotations:
           summary: "{{ $value | humanize }} requests a second are not carried out, or not known to be"
           action: "Look at the acceptors: synod_vote_duration_seconds, and the disk or the table service behind them."
-      # Whoever reads events waits for them.
+      # Readers of events and of witnessed receipts wait by design.
       - alert: SynodIsSlow
-        expr: histogram_quantile(0.99, sum by (le) (rate(synod_gateway_request_duration_seconds_bucket{kind!="read-events"}[5m]))) > 1
+        expr: histogram_quantile(0.99, sum by (le) (rate(synod_gateway_request_duration_seconds_bucket{kind!~"read-events|prove-witnessed"}[5m]))) > 1
         for: 5m
         annotations:
           summary: "One request of a hundred takes {{ $value | humanizeDuration }} or longer"
@@ -134,6 +134,17 @@ groups:
         annotations:
           summary: "Another service may have taken this one's place"
           action: "synod status says why. Only one of them may take writes."
+      - alert: SynodWitnessFails
+        expr: synod_background_trouble{work="witnesses"} > 0
+        for: 10m
+        annotations:
+          summary: "A witness does not cosign, or has seen another history"
+          action: "synod status says why."
+      - alert: SynodIsNotWitnessed
+        expr: synod_shard_unwitnessed_seconds > 300
+        annotations:
+          summary: "Entries of {{ $labels.shard }} have had no quorum of witnesses for {{ $value | humanizeDuration }}"
+          action: "Payments go on, and witnessed receipts fail. synod status says why."
       - alert: SynodMemberFails
         expr: synod_background_trouble{work="members"} > 0
         for: 5m

@@ -26,6 +26,7 @@ public static class BugCatalog
         .. RuleBugs.All,
         .. CopyBugs.All,
         .. SetbackBugs.All,
+        .. WitnessBugs.All,
     ];
 
     /// <summary>Those that the simulator catches.</summary>

@@ -72,6 +72,9 @@ public static class Checkers
     /// <summary>A service that reaches its promoted follower ends for good, and no other service does.</summary>
     public const string Fences = "fences";
 
+    /// <summary>A follower has every entry of a tree on its disk when it cosigns that tree.</summary>
+    public const string CosignedIsStored = "cosigned is stored";
+
     /// <summary>The code throws no unexpected exception, and no shard stops.</summary>
     public const string NoCrash = "no crash of the code";
 

@@ -45,6 +45,9 @@ public sealed record SeededBug
     /// <summary>True for the world of restores and promotions.</summary>
     public bool IsOfSetbacks { get; init; }
 
+    /// <summary>True if it shows only in runs with witnesses.</summary>
+    public bool IsOfWitnesses { get; init; }
+
     /// <summary>True if it is sought in the runs of a ledger whose acceptors change.</summary>
     public bool IsOfSets { get; init; }
 

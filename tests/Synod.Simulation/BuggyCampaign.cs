@@ -17,6 +17,7 @@ public static class BuggyCampaign
             // Checking determinism takes two runs of a seed.
             var check = bug.IsOfMachines ? nameof(CheckerOfMachines)
                 : bug.IsOfSetbacks ? nameof(CheckerOfSetbacks)
+                : bug.IsOfWitnesses ? nameof(CheckerOfWitnesses)
                 : bug.IsOfFollowers ? nameof(CheckerOfFollowers)
                 : bug.IsOfFailover ? nameof(CheckerOfFailover)
                 : bug.IsOfSets ? nameof(CheckerOfSets)
@@ -52,6 +53,9 @@ public static class BuggyCampaign
 
     /// <summary>The same for restores and promotions.</summary>
     public static string? CheckerOfSetbacks(ulong seed) => Simulation.Run(new RunOptions(seed) { IsOfSetbacks = true }).Failure?.Checker;
+
+    /// <summary>The same for forked servers and their witnesses.</summary>
+    public static string? CheckerOfWitnesses(ulong seed) => Simulation.Run(new RunOptions(seed) { IsOfWitnesses = true }).Failure?.Checker;
 
     /// <summary>Runs a seed of the rule that demotes silos, and returns the checker that fails. Called in the bug's world.</summary>
     /// <returns>The checker; null for nothing.</returns>

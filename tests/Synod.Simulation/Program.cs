@@ -17,6 +17,7 @@ var operations = new Option<int?>("--operations") { Description = "At most so ma
 var machines = new Option<bool>("--machines") { Description = "Three machines without a ledger: first starts, texts, lost disks." };
 var followers = new Option<bool>("--followers") { Description = "A follower of two sources, of which one is a fork of the other." };
 var setbacks = new Option<bool>("--setbacks") { Description = "Restores and promotions, with a follower and a reader of events." };
+var witnesses = new Option<bool>("--witnesses") { Description = "Forked servers with one key, and witnesses of which one lies." };
 var failover = new Option<bool>("--failover") { Description = "Three or five silos with nothing but the rule that demotes them." };
 var sets = new Option<bool>("--sets") { Description = "The acceptors change: those of a ledger, or of the three machines." };
 var members = new Option<bool>("--members") { Description = "The members of a consortium, with as many faulty as their protocol bears." };
@@ -30,7 +31,7 @@ var bug = new Option<string?>("--bug")
 
 var command = new RootCommand("Simulates whole deployments under faults, one seed a run.")
 {
-    seed, runs, minutes, threads, without, clients, operations, machines, followers, setbacks,
+    seed, runs, minutes, threads, without, clients, operations, machines, followers, setbacks, witnesses,
     failover, sets, members, tooManyFaulty, transcript,
     quiet, bug,
 };
@@ -56,6 +57,7 @@ command.SetAction(parsed =>
         {
             IsOfMachines = parsed.GetValue(machines),
             IsOfSetbacks = parsed.GetValue(setbacks),
+            IsOfWitnesses = parsed.GetValue(witnesses),
             IsOfFollowers = parsed.GetValue(followers),
             IsOfFailover = parsed.GetValue(failover),
             ChangesSets = parsed.GetValue(sets),

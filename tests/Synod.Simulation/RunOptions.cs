@@ -13,6 +13,9 @@ public sealed record RunOptions(ulong Seed)
     /// <summary>True for the world of restores and promotions.</summary>
     public bool IsOfSetbacks { get; init; }
 
+    /// <summary>True for forked servers that ask the same witnesses.</summary>
+    public bool IsOfWitnesses { get; init; }
+
     /// <summary>True for silos that have nothing but the rule that demotes them.</summary>
     public bool IsOfFailover { get; init; }
 
@@ -34,6 +37,7 @@ public sealed record RunOptions(ulong Seed)
         Seed.ToString(System.Globalization.CultureInfo.InvariantCulture),
         IsOfMachines ? " --machines" : "",
         IsOfSetbacks ? " --setbacks" : "",
+        IsOfWitnesses ? " --witnesses" : "",
         IsOfFollowers ? " --followers" : "",
         IsOfFailover ? " --failover" : "",
         ChangesSets ? " --sets" : "",

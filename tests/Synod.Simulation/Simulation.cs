@@ -63,6 +63,11 @@ public sealed class Simulation : IDisposable
             return MachinesSimulation.Run(options);
         }
 
+        if (options.IsOfWitnesses)
+        {
+            return ForksSimulation.Run(options);
+        }
+
         if (options.IsOfSetbacks)
         {
             return SetbacksSimulation.Run(options);

@@ -275,6 +275,6 @@ internal sealed class FollowersSimulation : IDisposable
         public ValueTask<byte[]> SignAsync(ReadOnlyMemory<byte> message, CancellationToken cancellationToken) =>
             throw new NotSupportedException("A follower signs nothing.");
 
-        public byte[] SecretFor(string purpose) => throw new NotSupportedException("A follower sends no webhooks.");
+        public byte[] SecretFor(string purpose) => new byte[32];
     }
 }

@@ -1,13 +1,15 @@
 using Synod.Ledger;
+using Synod.Proofs;
 using Synod.Runtime;
 
 namespace Synod.Simulation;
 
 /// <summary>A follower's durable notes.</summary>
 /// <param name="pass">Lets the time of a write pass, in which the follower may crash.</param>
-internal sealed class SimFollowerNotes(Func<Task> pass) : IFollowerNotes
+internal sealed class SimFollowerNotes(Func<Task> pass) : IFollowerNotes, ICosignedNotes
 {
     private readonly Dictionary<ShardKey, IReadOnlyList<string>> _checkpoints = [];
+    private readonly Dictionary<ShardKey, SignedNote> _cosigned = [];
 
     public IReadOnlyList<Discrepancy> Evidence { get; private set; } = [];
 
@@ -23,6 +25,15 @@ internal sealed class SimFollowerNotes(Func<Task> pass) : IFollowerNotes
     {
         await pass();
         _checkpoints[shard] = checkpoints;
+        await pass();
+    }
+
+    public ValueTask<SignedNote?> ReadCosignedAsync(ShardKey shard) => new(_cosigned.GetValueOrDefault(shard));
+
+    public async ValueTask KeepCosignedAsync(ShardKey shard, SignedNote checkpoint)
+    {
+        await pass();
+        _cosigned[shard] = checkpoint;
         await pass();
     }
 }

@@ -3,6 +3,7 @@ using System.Formats.Asn1;
 using System.Globalization;
 using System.Numerics;
 using System.Security.Cryptography;
+using System.Text;
 using Synod.Runtime;
 
 namespace Synod.Simulation;
@@ -42,7 +43,7 @@ internal sealed class SimKeys(int number) : ICheckpointSigner
         return new(der.Encode());
     }
 
-    public byte[] SecretFor(string purpose) => throw new NotSupportedException("These runs have no webhooks.");
+    public byte[] SecretFor(string purpose) => HMACSHA256.HashData(SecretOf(Number), Encoding.UTF8.GetBytes(purpose));
 
     private static byte[] SecretOf(int key) => SHA256.HashData([(byte)key]);
 

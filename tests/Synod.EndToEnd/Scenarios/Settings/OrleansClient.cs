@@ -110,6 +110,7 @@ public sealed partial class OrleansClient : Machines
             FindReceipt q => grain.FindReceiptAsync(q.Id, q.Of, token),
             ProveBalance q => grain.ProveBalanceAsync(q.Id, q.From, token),
             ListVerifierKeys => grain.VerifierKeysAsync(token),
+            ListLogKeys => grain.LogKeysAsync(token),
             ReadKeyHistory => grain.KeyHistoryAsync(token),
             FindCheckpoint { Log: null } q => grain.CheckpointAsync(q.Shard, token),
             FindBlock q => grain.FindBlockAsync(q.Shard, q.Height, token),

@@ -61,7 +61,7 @@ public class Application : Setting
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls(AnyPort).ConfigureSynodKestrel();
         builder.Services.AddSynodLedger(
-            new SynodLedgerOptions { Data = Scratch.Data, Gateway = new GatewayOptions { AllowsPrivateWebhooks = true } });
+            new SynodLedgerOptions { Data = Scratch.Data, Witnesses = Policy, Gateway = new() { AllowsPrivateWebhooks = true } });
         Configure(builder.Services);
         var app = builder.Build();
         app.MapSynodGateway();

@@ -21,6 +21,7 @@ internal enum Feature
 
     /// <summary>Atomic batches, previews, totals, bounds, dates to post at, and the chart.</summary>
     Rules = 128,
+    Witnesses = 256,
 }
 
 /// <summary>A way to run the product, inside this process. Scenarios reach it over HTTP.</summary>
@@ -36,6 +37,9 @@ public abstract class Setting : IAsyncLifetime
     internal virtual int Shards => 1;
 
     private protected Scratch Scratch { get; } = new();
+
+    /// <summary>The file of its policy of witnesses, which lists no ledger at first.</summary>
+    internal string Policy => field ??= TestWitness.WriteEmptyPolicy(Scratch["policy"]);
 
     /// <summary>The address that requests go to.</summary>
     private protected string Url { get; set; } = "";
@@ -110,7 +114,8 @@ public abstract class Setting : IAsyncLifetime
     /// <summary>Starts a server, and returns its address.</summary>
     private protected async Task<string> ServeAsync(ServerOptions options)
     {
-        var server = await SynodServer.StartAsync(options with { AllowsPrivateWebhooks = true }, TextWriter.Null, default);
+        options = options with { AllowsPrivateWebhooks = true, Witnesses = options.IsFollower ? null : Policy };
+        var server = await SynodServer.StartAsync(options, TextWriter.Null, default);
         AtTheEnd(async () =>
         {
             await server.StopAsync();

@@ -55,6 +55,7 @@ public abstract class Silos : Setting
             AllowsPrivateWebhooks = true,
             FailoverAfter = Runtime.FailoverLimit.Longest,
             FirstKey = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Key))),
+            Witnesses = Policy,
         };
         Cluster = await Task.WhenAll(Enumerable.Range(0, count).Select(async number =>
         {

@@ -1,0 +1,31 @@
+using static Synod.SeededBugs.Checkers;
+
+namespace Synod.SeededBugs;
+
+/// <summary>Synod.Proofs and Synod.Runtime: witnesses.</summary>
+internal static class WitnessBugs
+{
+    private const string Policy = "src/Synod.Proofs/Witnesses/WitnessPolicy.cs";
+    private const string Follower = "src/Synod.Runtime/Followers/FollowerWitness.cs";
+
+    public static IReadOnlyList<SeededBug> All { get; } =
+    [
+        OfWitnesses(
+            "witness-counts-twice", OneHistory, "One witness makes a quorum, if its line is repeated.",
+            new(
+                Policy, "group.Members.Count(satisfied.Contains)",
+                "group.Members.Where(satisfied.Contains).Sum(name => Math.Max(1, cosigners.Count(one => one.Name == name)))")),
+        OfWitnesses(
+            "policy-accepts-an-unlisted-timeline", OneHistory, "An operator escapes into a timeline, which is a new log for the witnesses.",
+            new(Policy, "!Origins.Contains(origin)", "!Origins.Any(listed => Timeline.AreOfOneShard(listed, origin))")),
+        OfWitnesses(
+            "follower-cosigns-before-it-has-the-block", CosignedIsStored, "A cosigned receipt is lost in a promotion.",
+            new(Follower, "misfit ?? isCopied switch", "misfit ?? (bool?)(isCopied ?? true) switch")),
+        OfWitnesses(
+            "service-keeps-a-wrong-cosignature", ReceiptsVerify, "One lying witness spoils every receipt.",
+            new("src/Synod.Runtime/Shards/Witnesses/WitnessLink.cs", " && witness.Verify(text, line) is not null", "")),
+    ];
+
+    private static SeededBug OfWitnesses(string name, string checker, string harm, SourceEdit edit) =>
+        new() { Name = name, Checker = checker, MaxSeeds = 500, IsOfWitnesses = true, Harm = harm, Edits = [edit] };
+}
