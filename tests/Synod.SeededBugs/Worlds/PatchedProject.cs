@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Text;
@@ -103,8 +104,10 @@ internal sealed class PatchedProject
         return compilation;
     }
 
-    private static SyntaxTree Parse(string file, string text) =>
-        CSharpSyntaxTree.ParseText(SourceText.From(text), ParseOptions, file);
+    // No source generators run here, so a generated regular expression becomes an ordinary one.
+    private static SyntaxTree Parse(string file, string text) => CSharpSyntaxTree.ParseText(
+        SourceText.From(Regex.Replace(text, @"\[GeneratedRegex(\(.*\))\]\s+(.*) partial (Regex \w+\(\));", "$2 $3 => new$1;")),
+        ParseOptions, file);
 
     // The identity must be that of the built project: the other projects ask for it by name and version.
     private static string AssemblyInfo(ProjectFile project)
@@ -118,12 +121,12 @@ internal sealed class PatchedProject
     private static string GlobalUsings(ProjectFile project) =>
         string.Join('\n', ImplicitUsings.Concat(project.Usings).Select(name => $"global using {name};"));
 
-    // The pure projects use only the base library and logging. The compiler would read and search every other assembly of the process too.
+    // The pure projects use only these libraries. The compiler would read and search every other assembly of the process too.
     private static MetadataReference[] LoadPlatform() =>
     [
         .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
             .Where(path => Path.GetFileName(path).StartsWith("System.", StringComparison.Ordinal)
-                || Path.GetFileName(path) == "Microsoft.Extensions.Logging.Abstractions.dll")
+                || Path.GetFileName(path) is "Microsoft.Extensions.Logging.Abstractions.dll" or "BouncyCastle.Cryptography.dll")
             .Select(path => MetadataReference.CreateFromFile(path)),
     ];
 }
