@@ -10,21 +10,24 @@ import options from './scenarios/options.js';
 import proofs from './scenarios/proofs.js';
 import webhooks from './scenarios/webhooks.js';
 import { createLedger, inSession, payment } from './session.js';
+import { startWitness } from './witnesses.js';
 
 const drivers = startDrivers();
 const table = {};
 let server, apiKey, earlier;
 
-// The service has access control, and has changed its signing key since the `earlier` ledger's first payment.
+// The service has access control, and has changed its signing key since the `earlier` ledger's first payment. That ledger has a witness.
 before(async () => {
   server = await serve('service');
   const { ledger, send } = await createLedger(server, undefined, { shards: 4 });
   await send('POST', '/transactions', payment('before'));
   earlier = { ledger, keys: await send('GET', '/key/history'), receipt: await send('GET', '/transactions/before/receipt') };
+  earlier.policy = await startWitness(await send('GET', '/key/logs'), scratch('policy'));
+  await send('PUT', '/closed', { before: '2026-02' });
   await server.stop();
   await synod('signing-key', 'change', '--data', scratch('service'));
   ({ secret: apiKey } = await synod('key', 'create', 'shop', '--may', 'administer', '--data', scratch('service')));
-  server = await serve('service', '--private-webhooks');
+  server = await serve('service', '--private-webhooks', '--witnesses', scratch('policy'));
 });
 
 after(async () => {

@@ -21,6 +21,7 @@ const QUERIES = {
   EventFilter: ['GetEvents', name => name !== 'wait'],
   HistoryFilter: ['GetBalanceHistory'],
   JournalFilter: ['GetJournal'],
+  ProofQuery: ['GetBalanceProof'],
   ReceiptQuery: ['GetReceipt'],
   TransactionFilter: ['GetTransactions'],
   TransactionQuery: ['GetTransaction'],

@@ -4,7 +4,6 @@ import (
 	"context"
 	"iter"
 	"net/http"
-	"net/url"
 	"strconv"
 )
 
@@ -72,23 +71,25 @@ func (l *Ledger) EraseAccountMetadata(ctx context.Context, id string) (Erasure, 
 }
 
 // AccountReceipt returns the receipt of an account's opening, which proves its asset.
-func (l *Ledger) AccountReceipt(ctx context.Context, id string) ([]byte, error) {
-	return l.at("accounts", id, "receipt").read(ctx)
+func (l *Ledger) AccountReceipt(ctx context.Context, id string, query ProofQuery) ([]byte, error) {
+	return l.at("accounts", id, "receipt").with(queryOf(query)).read(ctx)
 }
 
 // ProveBalance returns a receipt of an account's current balance.
-func (l *Ledger) ProveBalance(ctx context.Context, id string) ([]byte, error) {
-	return l.at("accounts", id, "proof").read(ctx)
+func (l *Ledger) ProveBalance(ctx context.Context, id string, query ProofQuery) ([]byte, error) {
+	return l.at("accounts", id, "proof").with(queryOf(query)).read(ctx)
 }
 
 // ProveClosedBalance returns a receipt of the balance at the end of a closed month, such as "2026-01".
-func (l *Ledger) ProveClosedBalance(ctx context.Context, id, month string) ([]byte, error) {
-	a, err := l.at("accounts", id, "proof", month).send(ctx, http.MethodPut, nil, true)
+func (l *Ledger) ProveClosedBalance(ctx context.Context, id, month string, query ProofQuery) ([]byte, error) {
+	a, err := l.at("accounts", id, "proof", month).with(queryOf(query)).send(ctx, http.MethodPut, nil, true)
 	return a.body, err
 }
 
 // ProveStatement returns a file that proves the balance and all postings.
 // from is the index of the entry with which the last statement ended, or 0.
-func (l *Ledger) ProveStatement(ctx context.Context, id string, from int64) ([]byte, error) {
-	return l.at("accounts", id, "statement").with(url.Values{"from": {strconv.FormatInt(from, 10)}}).read(ctx)
+func (l *Ledger) ProveStatement(ctx context.Context, id string, from int64, query ProofQuery) ([]byte, error) {
+	values := queryOf(query)
+	values.Set("from", strconv.FormatInt(from, 10))
+	return l.at("accounts", id, "statement").with(values).read(ctx)
 }

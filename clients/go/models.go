@@ -1343,6 +1343,12 @@ type JournalFilter struct {
 	Cursor string `json:"cursor,omitzero"`
 }
 
+// ProofQuery: The query parameters of the operation GetBalanceProof.
+type ProofQuery struct {
+	// true: every part has the cosignatures of a quorum of witnesses. It waits for them, 15 seconds at most.
+	Witnessed bool `json:"witnessed,omitzero"`
+}
+
 // ReceiptQuery: The query parameters of the operation GetReceipt.
 type ReceiptQuery struct {
 	// The entry that gave the transaction its current status, the one that created it, or all versions of its metadata. Values:

@@ -38,6 +38,22 @@ export default [{
     await fails(['keyChanges'], 'protocol', [rewrite(changes => changes + others)]);
   },
 }, {
+  name: 'witnessed receipts, proofs and statements',
+  notDotNet: 'An option of the client asks for them, which the tests of the terminal use.',
+  async run({ gives, fails, connect, earlier: { ledger, policy } }) {
+    await fails(['accounts.receipt', 'ada', { witnessed: true }], 'refused');
+    await connect({ ledger });
+    const keys = await gives(['keys']);
+    const check = text => gives(['verifyReceipt', text, keys, { policy }], { witnesses: ['w.example 1'] });
+    const witnessed = (...call) => gives([...call, { witnessed: true }]);
+    await fails(['verifyReceipt', await gives(['transactions.receipt', 'before']), keys, { policy }], 'proof');
+    await check(await witnessed('transactions.receipt', 'before'));
+    await check(await witnessed('accounts.receipt', 'ada'));
+    await check(await witnessed('accounts.proveBalance', 'ada'));
+    await check(await witnessed('accounts.proveClosedBalance', 'ada', '2026-01'));
+    await check((await witnessed('accounts.proveStatement', 'ada', 0)).split(/^(?=c2sp\.org)/m).at(-1));
+  },
+}, {
   name: 'golden receipts, and parts that do not belong together',
   async run({ gives, fails }) {
     for (const { keys, parts, receipts } of [golden('receipts'), golden('metadata')]) {

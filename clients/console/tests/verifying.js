@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
-import { fill } from '../../conformance/witnesses.js';
+import { fill, startWitness } from '../../conformance/witnesses.js';
 import { alarms, has, promise } from './harness.js';
 import { relay, scratch, serve, synod } from './synod.js';
 import { drop, locked, keys, newLedger, open, read, settled } from './world.js';
@@ -219,6 +219,28 @@ promise('with a pasted policy, a file counts only with its witnesses', async ({ 
 
   await press(page, 'Remove the policy');
   has(await drop(page, 'r', fill('{signed}{by1}')), 'Genuine');
+});
+
+promise('with a pasted policy, the proofs of the service need their witnesses too', async ({ visit, frontOf }) => {
+  const [first, at] = [await serve('witnessed'), '/ledgers/bank'];
+  await first.send('PUT', at);
+  await first.send('POST', `${at}/accounts`, ['cash', 'ada'].map(id => ({ id, asset: 'EUR/2', overdraft: 'unlimited' })));
+  await first.send('POST', `${at}/transactions`, { id: 't', transfers: [{ debit: 'cash', credit: 'ada', amount: '5' }] });
+  const policy = await startWitness(await first.send('GET', `${at}/key/logs`), scratch('policy'));
+  await first.stop();
+  const server = await serve('witnessed', '--witnesses', scratch('policy'));
+  const front = await frontOf(server);
+  const page = await visit(front);
+  await read(page, `${at}/verify`);
+  await page.getByLabel('A policy').fill(policy);
+  await press(page, 'Require');
+  has(await read(page, `${at}/transactions/t`), 'Verified in this browser', 'Witnessed by w.example');
+  has(await read(page, `${at}/accounts/ada/statement`), 'Witnessed by w.example');
+
+  front.lie = (path, body) => path.includes('/t/receipt') ? body.replace(/— w\.example .*\n/, '') : body;
+  await read(page, `${at}/transactions/t`);
+  await alarms(page, 'Too few witnesses have cosigned');
+  await server.stop();
 });
 
 promise('a new user verifies a payment in two clicks, and a change of the signing key raises no alarm', async ({ visit, frontOf }) => {

@@ -60,22 +60,22 @@ export class Accounts {
   }
 
   /** The receipt of the account's opening, which proves its asset. */
-  async receipt(id: string): Promise<string> {
-    return this.route.at(id, 'receipt').text();
+  async receipt(id: string, query: api.ProofQuery = {}): Promise<string> {
+    return this.route.at(id, 'receipt').text(query);
   }
 
   /** A receipt of the current balance. */
-  async proveBalance(id: string): Promise<string> {
-    return this.route.at(id, 'proof').text();
+  async proveBalance(id: string, query: api.ProofQuery = {}): Promise<string> {
+    return this.route.at(id, 'proof').text(query);
   }
 
   /** A receipt of the balance at the end of a closed month, such as `2026-01`. */
-  async proveClosedBalance(id: string, month: string): Promise<string> {
-    return (await this.route.at(id, 'proof', month).send('PUT')).text;
+  async proveClosedBalance(id: string, month: string, query: api.ProofQuery = {}): Promise<string> {
+    return (await this.route.at(id, 'proof', month).with(query).send('PUT')).text;
   }
 
   /** A file for `verifyStatement`. `from` is the index of the entry with which the last statement ended. */
-  async proveStatement(id: string, from?: bigint | number): Promise<string> {
-    return this.route.at(id, 'statement').text({ from });
+  async proveStatement(id: string, from?: bigint | number, query: api.ProofQuery = {}): Promise<string> {
+    return this.route.at(id, 'statement').text({ ...query, from });
   }
 }

@@ -1104,6 +1104,12 @@ export interface JournalFilter {
   cursor?: string;
 }
 
+/** The query parameters of the operation GetBalanceProof. */
+export interface ProofQuery {
+  /** true: every part has the cosignatures of a quorum of witnesses. It waits for them, 15 seconds at most. */
+  witnessed?: boolean;
+}
+
 /** The query parameters of the operation GetReceipt. */
 export interface ReceiptQuery {
   /** The entry that gave the transaction its current status, the one that created it, or all versions of its metadata. */

@@ -17,12 +17,16 @@ export class Route {
     return new Route(this.transport, this.path + segments.map(segmentOf).join(''), this.signal);
   }
 
+  with(query: object): Route {
+    return new Route(this.transport, this.path + queryOf(query), this.signal);
+  }
+
   send(method: string, body?: object, isWrite = true): Promise<Answer> {
     return this.transport.send({ method, path: this.path, body: body && encode(body), isWrite, signal: this.signal });
   }
 
   async text(query: object = {}): Promise<string> {
-    return (await this.transport.send({ method: 'GET', path: this.path + queryOf(query), signal: this.signal })).text;
+    return (await this.with(query).send('GET', undefined, false)).text;
   }
 
   async get<Name extends keyof Answers>(name: Name, query?: object): Promise<Answers[Name]> {

@@ -164,21 +164,21 @@ class AsyncAccounts:
         """Erases all versions of the account's metadata, for good."""
         return await self._route.at(id, "metadata").change("DELETE", api.Erasure)
 
-    async def receipt(self, id: str) -> bytes:
+    async def receipt(self, id: str, **query: Unpack[api.ProofQuery]) -> bytes:
         """The receipt of the account's opening, which proves its asset."""
-        return await self._route.at(id, "receipt").read()
+        return await self._route.at(id, "receipt").read(query)
 
-    async def prove_balance(self, id: str) -> bytes:
+    async def prove_balance(self, id: str, **query: Unpack[api.ProofQuery]) -> bytes:
         """A receipt of the current balance."""
-        return await self._route.at(id, "proof").read()
+        return await self._route.at(id, "proof").read(query)
 
-    async def prove_closed_balance(self, id: str, month: str) -> bytes:
+    async def prove_closed_balance(self, id: str, month: str, **query: Unpack[api.ProofQuery]) -> bytes:
         """A receipt of the balance at the end of a closed month, such as `2026-01`."""
-        return (await self._route.at(id, "proof", month).send("PUT")).body
+        return (await self._route.at(id, "proof", month).with_query(query).send("PUT")).body
 
-    async def prove_statement(self, id: str, from_: int | None = None) -> bytes:
+    async def prove_statement(self, id: str, from_: int | None = None, **query: Unpack[api.ProofQuery]) -> bytes:
         """A file that proves the balance and all postings. `from_` is the index of the entry with which the last statement ended."""
-        return await self._route.at(id, "statement").read({"from": from_})
+        return await self._route.at(id, "statement").read({**query, "from": from_})
 
 
 class AsyncTransactions:

@@ -105,11 +105,14 @@ class AsyncRoute:
     def at(self, *segments: str) -> Self:
         return replace(self, path=self.path + "".join(map(segment_of, segments)))
 
+    def with_query(self, query: Mapping[str, object]) -> Self:
+        return replace(self, path=self.path + query_of(query))
+
     async def send(self, method: str, body: object = None, *, is_write: bool = True) -> Attempt:
         return await self.transport.send(method, self.path, None if body is None else encode(body), is_write)
 
     async def read(self, query: Mapping[str, object] | None = None) -> bytes:
-        attempt = await self.transport.send("GET", self.path + query_of(query or {}), None, is_write=False)
+        attempt = await self.with_query(query or {}).send("GET", is_write=False)
         return attempt.body
 
     async def get(self, model: type[T], query: Mapping[str, object] | None = None) -> T:

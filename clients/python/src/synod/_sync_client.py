@@ -166,21 +166,21 @@ class Accounts:
         """Erases all versions of the account's metadata, for good."""
         return self._route.at(id, "metadata").change("DELETE", api.Erasure)
 
-    def receipt(self, id: str) -> bytes:
+    def receipt(self, id: str, **query: Unpack[api.ProofQuery]) -> bytes:
         """The receipt of the account's opening, which proves its asset."""
-        return self._route.at(id, "receipt").read()
+        return self._route.at(id, "receipt").read(query)
 
-    def prove_balance(self, id: str) -> bytes:
+    def prove_balance(self, id: str, **query: Unpack[api.ProofQuery]) -> bytes:
         """A receipt of the current balance."""
-        return self._route.at(id, "proof").read()
+        return self._route.at(id, "proof").read(query)
 
-    def prove_closed_balance(self, id: str, month: str) -> bytes:
+    def prove_closed_balance(self, id: str, month: str, **query: Unpack[api.ProofQuery]) -> bytes:
         """A receipt of the balance at the end of a closed month, such as `2026-01`."""
-        return (self._route.at(id, "proof", month).send("PUT")).body
+        return (self._route.at(id, "proof", month).with_query(query).send("PUT")).body
 
-    def prove_statement(self, id: str, from_: int | None = None) -> bytes:
+    def prove_statement(self, id: str, from_: int | None = None, **query: Unpack[api.ProofQuery]) -> bytes:
         """A file that proves the balance and all postings. `from_` is the index of the entry with which the last statement ended."""
-        return self._route.at(id, "statement").read({"from": from_})
+        return self._route.at(id, "statement").read({**query, "from": from_})
 
 
 class Transactions:

@@ -107,11 +107,14 @@ class Route:
     def at(self, *segments: str) -> Self:
         return replace(self, path=self.path + "".join(map(segment_of, segments)))
 
+    def with_query(self, query: Mapping[str, object]) -> Self:
+        return replace(self, path=self.path + query_of(query))
+
     def send(self, method: str, body: object = None, *, is_write: bool = True) -> Attempt:
         return self.transport.send(method, self.path, None if body is None else encode(body), is_write)
 
     def read(self, query: Mapping[str, object] | None = None) -> bytes:
-        attempt = self.transport.send("GET", self.path + query_of(query or {}), None, is_write=False)
+        attempt = self.with_query(query or {}).send("GET", is_write=False)
         return attempt.body
 
     def get(self, model: type[T], query: Mapping[str, object] | None = None) -> T:

@@ -74,6 +74,7 @@ __all__ = [
     "PostOptions",
     "PostRequest",
     "Problem",
+    "ProofQuery",
     "ReceiptQuery",
     "Resolution",
     "ReverseItem",
@@ -1391,6 +1392,13 @@ class JournalFilter(TypedDict, total=False):
     """How many to ask for in one request, 1 to 1,000. A list goes on with further requests."""
     cursor: str | None
     """The value of next from the previous page."""
+
+
+class ProofQuery(TypedDict, total=False):
+    """The query parameters of the operation GetBalanceProof."""
+
+    witnessed: bool | None
+    """true: every part has the cosignatures of a quorum of witnesses. It waits for them, 15 seconds at most."""
 
 
 class ReceiptQuery(TypedDict, total=False):
