@@ -1,5 +1,6 @@
 // Called by measure.sh. It loads two ledgers of one service in turn: "bank" has witnesses, and "plain" has none. The followers copy both.
 import { readdirSync, readFileSync } from 'node:fs';
+import process from 'node:process';
 import { setTimeout as pause } from 'node:timers/promises';
 
 const [service, pid, pairs] = process.argv.slice(2);
@@ -12,7 +13,9 @@ async function send(method, path, body) {
   const headers = body && { 'content-type': 'application/json' };
   const answer = await fetch(`${service}/v1/ledgers/${path}`, { method, headers, body: JSON.stringify(body) });
   const text = await answer.text();
-  if (!answer.ok) throw new Error(text);
+  if (!answer.ok) {
+    throw new Error(text);
+  }
 }
 
 async function pay(ledger, count) {
@@ -59,12 +62,18 @@ for (const ledger in runs) {
 for (let pair = -6; pair < pairs; pair++) {
   for (const ledger of pair % 2 ? ['bank', 'plain'] : ['plain', 'bank']) {
     const run = await load(ledger);
-    if (pair >= 0) runs[ledger].push(run);
+    if (pair >= 0) {
+      runs[ledger].push(run);
+    }
   }
 }
 
 const alone = [];
-while (alone.length < 10) alone.push(await pause(1100).then(() => waitForReceipt('bank')));
+while (alone.length < 10) {
+  await pause(1100);
+  alone.push(await waitForReceipt('bank'));
+}
+
 report('us a transaction, no witnesses', runs.plain.map((run) => run.each), 1);
 report('us a transaction, three witnesses', runs.bank.map((run) => run.each), 1);
 report('ratio in a pair', runs.bank.map((run, i) => run.each / runs.plain[i].each), 3);

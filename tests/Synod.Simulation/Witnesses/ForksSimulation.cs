@@ -98,7 +98,9 @@ internal sealed class ForksSimulation
                 1 when _faults.Crashes > 0 => RestartFollower,
                 2 when _faults.Partitions > 0 => () => _network.Cut(witness.Key.Name, server.Process.Name),
                 3 when _faults.Partitions > 0 => () => _network.Cut("service", "follower"),
-                4 => server.ChangeKey,
+
+                // The store must begin with the key that the follower trusts.
+                4 when SimSource.BlocksIn(server.Disk, ShardKey.Directory).Any() => server.ChangeKey,
                 5 => () => witness.Delay = TimeSpan.FromSeconds(4 * _random.Fraction()),
                 _ => _network.MendAll,
             };
