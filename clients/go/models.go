@@ -985,11 +985,14 @@ type LedgerRequest struct {
 	// The time zone of its days and months, by its name in the IANA database, for good; UTC if left out.
 	TimeZone string `json:"timeZone,omitzero"`
 
-	// To join a consortium: its member list, as text. It goes with 'as', and with no other field.
+	// To join a consortium: its member list, as text. It goes with 'as' and 'trust', and with no other field.
 	Members string `json:"members,omitzero"`
 
 	// The member of that list whose key this server has.
 	As string `json:"as,omitzero"`
+
+	// To join under a later list than the first: the ledger's key history, as GET …/key/history gives it.
+	Trust string `json:"trust,omitzero"`
 }
 
 // MetadataChangeRequest: A change of a transaction's metadata.

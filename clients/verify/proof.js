@@ -204,19 +204,20 @@ async function signersOf({ name, id, spki, members }, signature, message) {
     throw new ProofError('the id of a verifier key is not that of the key.');
   }
 
-  return members ? membersOf(members, signature, message) : await verify(spki, readDer(signature), message) ? [] : null;
+  return members ? membersOf(members, spki, signature, message) : await verify(spki, readDer(signature), message) ? [] : null;
 }
 
-// The votes of all members, or the finals of more than two thirds: each a member's number, r and s.
-/** @type {(members: Member[], signature: Bytes, message: Bytes) => Promise<string[] | null>} */
-async function membersOf(members, signature, message) {
+// The votes of all members, or the finals of more than two thirds: each a member's number, r and s. Since version 2 they name their list.
+/** @type {(members: Member[], list: Bytes, signature: Bytes, message: Bytes) => Promise<string[] | null>} */
+async function membersOf(members, list, signature, message) {
   const kind = { 1: 'vote', 2: 'final' }[signature[0]];
   const count = kind === 'vote' ? members.length : (2 * members.length + 1) / 3;
   if (kind === undefined || signature.length !== 5 + 65 * count || signature[1] > 0x7f) {
     return null;
   }
 
-  const text = concat(message, new TextEncoder().encode(`${kind} ${new DataView(signature.buffer).getUint32(1)}\n`));
+  const named = new TextDecoder().decode(list).startsWith('synod members 1') ? '' : ` ${hex(await sha256(list))}`;
+  const text = concat(message, new TextEncoder().encode(`${kind} ${new DataView(signature.buffer).getUint32(1)}${named}\n`));
   const ballots = Array.from({ length: count }, (_, i) => signature.slice(5 + 65 * i, 70 + 65 * i));
   const checks = await Promise.all(ballots.map((ballot, i) =>
     ballot[0] < members.length && (i === 0 || ballot[0] > ballots[i - 1][0]) && BigInt(`0x${hex(ballot.slice(33))}`) <= HALF_OF_ORDER

@@ -81,7 +81,7 @@ function readMembers(origin, bytes) {
   const members = lines.map(line => line.split(' ')).filter(([word]) => word === 'member')
     .map(([, name, spki]) => ({ name, spki: readBase64(spki) }));
   require(
-    first === 'synod members 1' && ledger?.startsWith(`ledger ${origin} `) && [4, 7, 10].includes(members.length),
+    /^synod members [12]$/.test(first) && ledger?.startsWith(`ledger ${origin} `) && [4, 7, 10].includes(members.length),
     'the key is no member list of its ledger.');
   return members;
 }

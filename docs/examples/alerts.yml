@@ -149,7 +149,7 @@ groups:
         expr: synod_background_trouble{work="members"} > 0
         for: 5m
         annotations:
-          summary: "A member of a consortium is not connected, or lies"
+          summary: "A member of a consortium is not connected, lies or has a wrong clock, or its ledger stands still"
           action: "synod status says why."
       - alert: SynodKeysAreStale
         expr: synod_background_trouble{work="keys"} > 0

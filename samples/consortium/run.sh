@@ -15,7 +15,7 @@ trap 'kill $(jobs -p) 2>/dev/null; wait; rm -r "$work"' EXIT
 cd "$work"
 
 echo "== Each member makes its key. One of them writes the list."
-printf 'synod members 1\nledger trade.example/trade/0 %s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" > trade.members
+printf 'synod members 2\nledger trade.example/trade/0 %s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" > trade.members
 for i in 0 1 2 3; do
     synod consortium init "${members[i]}" --address "127.0.0.1:$((port + 11 + i))" --data "${members[i]}" >> trade.members
 done
@@ -44,7 +44,7 @@ echo "== delta cannot spend bolt's money."
 if synod transfer --id delta:1 --debit bolt:cash --credit cargo:cash --amount 1.00 --server "$delta"; then exit 1; fi
 
 echo "== cargo gets the receipt from its own server. It verifies offline: in the terminal, in .NET and in JavaScript."
-curl -fsS "$cargo/v1/ledgers/trade/key" > trade.keys
+curl -fsS "$cargo/v1/ledgers/trade/key/history" > trade.keys
 synod receipt get bolt:1 -o payment.tlog-proof --server "$cargo"
 synod receipt verify payment.tlog-proof --key trade.keys
 dotnet "$sample/bin/Debug/net10.0/consortium.dll" payment.tlog-proof trade.keys

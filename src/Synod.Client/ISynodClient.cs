@@ -290,6 +290,17 @@ public interface ISynodClient
     Task<Written<LedgerSummary>> JoinConsortiumAsync(MemberList list, string member, CancellationToken cancellationToken = default) =>
         throw IsNoMember();
 
+    /// <inheritdoc cref="SynodClient.JoinChangedConsortiumAsync"/>
+    Task<Written<LedgerSummary>> JoinChangedConsortiumAsync(
+        MemberList list, string member, string trust, CancellationToken cancellationToken = default) => throw IsNoMember();
+
+    /// <inheritdoc cref="SynodClient.ChangeMembersAsync"/>
+    Task<ConsortiumDetails> ChangeMembersAsync(MemberList list, bool afterStop = false, CancellationToken cancellationToken = default) =>
+        throw IsNoMember();
+
+    /// <inheritdoc cref="SynodClient.CancelMemberChangeAsync"/>
+    Task<ConsortiumDetails> CancelMemberChangeAsync(LedgerName ledger, CancellationToken cancellationToken = default) => throw IsNoMember();
+
     /// <inheritdoc cref="SynodClient.ReadMembersAsync"/>
     Task<ConsortiumDetails> ReadMembersAsync(LedgerName ledger, CancellationToken cancellationToken = default) => throw IsNoMember();
 

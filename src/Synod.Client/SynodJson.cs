@@ -62,6 +62,7 @@ public sealed partial class SynodJson : JsonSerializerContext;
     RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(LedgerRequest))]
 [JsonSerializable(typeof(JoinRequest))]
+[JsonSerializable(typeof(NextMembersRequest))]
 [JsonSerializable(typeof(ClosingRequest))]
 [JsonSerializable(typeof(ChangeRequest))]
 [JsonSerializable(typeof(AcceptedClock))]

@@ -74,6 +74,10 @@ public sealed partial class StartingLedgers : ILedgerService
         Ledgers.JoinAsync(list, member, cancellationToken);
 
     /// <inheritdoc/>
+    ValueTask<LedgerCreation> ILedgerService.JoinAsync(Membership membership, CancellationToken cancellationToken) =>
+        Ledgers.JoinAsync(membership, cancellationToken);
+
+    /// <inheritdoc/>
     public ValueTask<IReadOnlyList<LedgerInfo>> ListLedgersAsync(CancellationToken cancellationToken) =>
         Ledgers.ListLedgersAsync(cancellationToken);
 

@@ -38,6 +38,17 @@ public static class SigningKeyFile
         }
     }
 
+    /// <summary>Makes a key, and writes it after those of a file.</summary>
+    /// <exception cref="KeyFileException">The file cannot be read, or is no key.</exception>
+    /// <exception cref="IOException">The file cannot be written.</exception>
+    public static void AddKey(string path)
+    {
+        PemKey[] keys = [.. PemKey.ReadAll(path), PemKey.Create()];
+        var text = string.Concat(keys.Select(key => key.ToPem()));
+        Array.ForEach(keys, key => key.Dispose());
+        DurableFile.WriteAllText(path, text, secret: true);
+    }
+
     /// <summary>A warning about a file that works but is not safe, in a sentence; null for none.</summary>
     /// <remarks>
     /// Containers get their key mounted: as a link, and often as a file of another user, with a mode that the container cannot change. Such

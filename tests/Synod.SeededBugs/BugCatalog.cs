@@ -15,6 +15,7 @@ public static class BugCatalog
         .. FailoverBugs.All,
         .. MachineBugs.All,
         .. SetBugs.All,
+        .. MemberBugs.All,
         .. AnswerBugs.All,
         .. LedgerBugs.All,
         .. CrossShardBugs.All,

@@ -78,6 +78,18 @@ public static class Checkers
     /// <summary>The code throws no unexpected exception, and no shard stops.</summary>
     public const string NoCrash = "no crash of the code";
 
+    /// <summary>No honest member gives a ballot under a list after its last block, or after the member's stop.</summary>
+    public const string ListsEnd = "lists end";
+
+    /// <summary>An honest member signs one change of a list, and at most one change has a quorum.</summary>
+    public const string OneChangeAList = "one change a list";
+
+    /// <summary>A planned change loses no block. One after a stop loses at most one, which no member of the new list has.</summary>
+    public const string ChangesKeepBlocks = "changes keep blocks";
+
+    /// <summary>No key of an honest member signs two ballots that contradict each other.</summary>
+    public const string BallotsAgree = "ballots agree";
+
     /// <summary>The same seed leads to the same run.</summary>
     public const string Deterministic = "deterministic";
 
@@ -85,7 +97,7 @@ public static class Checkers
     public static IReadOnlyList<string> All { get; } =
     [
         OneValueASlot, VotesNeverGoBack, AnswersAreDurable, OneValueABallot, SlotsFollowEachOther, ChosenPrefix, PastIsFinal,
-        IndexFollowsTheChain, ChainAudits,
+        IndexFollowsTheChain, ChainAudits, ListsEnd, OneChangeAList, ChangesKeepBlocks, BallotsAgree,
         BooksBalance, AcknowledgedOnce, ReceiptsVerify, Linearizable, PastAddsUp, RulesHold, HoldsEndInTime, MemoryEqualsDisk,
         Progress, FailsOver, DoesNotFlap, DemotesFew, OneHistory, Fences, NoCrash, Deterministic,
     ];

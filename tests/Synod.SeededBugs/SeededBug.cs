@@ -54,6 +54,9 @@ public sealed record SeededBug
     /// <summary>True if it is sought in the runs of the rule that demotes silos.</summary>
     public bool IsOfFailover { get; init; }
 
+    /// <summary>True if it is sought in the runs of whole members of a consortium.</summary>
+    public bool IsOfConsortium { get; init; }
+
     /// <summary>What goes wrong, a sentence.</summary>
     public required string Harm { get; init; }
 

@@ -20,6 +20,7 @@ public static class BuggyCampaign
                 : bug.IsOfWitnesses ? nameof(CheckerOfWitnesses)
                 : bug.IsOfFollowers ? nameof(CheckerOfFollowers)
                 : bug.IsOfFailover ? nameof(CheckerOfFailover)
+                : bug.IsOfConsortium ? nameof(CheckerOfConsortium)
                 : bug.IsOfSets ? nameof(CheckerOfSets)
                 : bug.Checker == Checkers.Deterministic ? nameof(CheckerOfTwo)
                 : nameof(CheckerOf);
@@ -64,6 +65,10 @@ public static class BuggyCampaign
     /// <summary>Runs a seed with changing acceptors, and returns the checker that fails. Called in the bug's world.</summary>
     /// <returns>The checker; null for nothing.</returns>
     public static string? CheckerOfSets(ulong seed) => Simulation.Run(new RunOptions(seed) { ChangesSets = true }).Failure?.Checker;
+
+    /// <summary>The same for whole members of a consortium.</summary>
+    public static string? CheckerOfConsortium(ulong seed) =>
+        Simulation.Run(new RunOptions(seed) { IsOfConsortium = true }).Failure?.Checker;
 
     /// <summary>Runs a seed twice, and returns the checker that fails. Called in the bug's world.</summary>
     /// <returns>The checker; null for nothing.</returns>

@@ -22,6 +22,7 @@ var failover = new Option<bool>("--failover") { Description = "Three or five sil
 var sets = new Option<bool>("--sets") { Description = "The acceptors change: those of a ledger, or of the three machines." };
 var members = new Option<bool>("--members") { Description = "The members of a consortium, with as many faulty as their protocol bears." };
 var tooManyFaulty = new Option<bool>("--too-many-faulty") { Description = "With --members: f + 1 are faulty. A fork must convict them." };
+var consortium = new Option<bool>("--consortium") { Description = "Whole members with a ledger, whose list changes." };
 var transcript = new Option<bool>("--transcript") { Description = "Prints what happened." };
 var quiet = new Option<bool>("--quiet") { Description = "Prints failures and the sum only." };
 var bug = new Option<string?>("--bug")
@@ -32,7 +33,7 @@ var bug = new Option<string?>("--bug")
 var command = new RootCommand("Simulates whole deployments under faults, one seed a run.")
 {
     seed, runs, minutes, threads, without, clients, operations, machines, followers, setbacks, witnesses,
-    failover, sets, members, tooManyFaulty, transcript,
+    failover, sets, members, tooManyFaulty, consortium, transcript,
     quiet, bug,
 };
 command.SetAction(parsed =>
@@ -60,6 +61,7 @@ command.SetAction(parsed =>
             IsOfWitnesses = parsed.GetValue(witnesses),
             IsOfFollowers = parsed.GetValue(followers),
             IsOfFailover = parsed.GetValue(failover),
+            IsOfConsortium = parsed.GetValue(consortium),
             ChangesSets = parsed.GetValue(sets),
             Without = parsed.GetValue(without) ?? [],
             MaxClients = parsed.GetValue(clients),
@@ -71,7 +73,12 @@ command.SetAction(parsed =>
         Threads = parsed.GetValue(threads),
         IsQuiet = parsed.GetValue(quiet),
     };
-    return campaign.Run() ? 0 : 1;
+
+    // Compiling the patch pays only for many runs.
+    var isClean = campaign is { First: { IsOfConsortium: true, KeepTranscript: false }, Runs: >= 50 and { } count }
+        ? MemoizedProofs.Run(first, count, campaign.Threads, campaign.IsQuiet)
+        : campaign.Run();
+    return isClean ? 0 : 1;
 });
 return command.Parse(args).Invoke();
 

@@ -19,6 +19,9 @@ public sealed record RunOptions(ulong Seed)
     /// <summary>True for silos that have nothing but the rule that demotes them.</summary>
     public bool IsOfFailover { get; init; }
 
+    /// <summary>True for whole members of a consortium, whose list changes.</summary>
+    public bool IsOfConsortium { get; init; }
+
     /// <summary>True if the acceptors change while the run goes on.</summary>
     public bool ChangesSets { get; init; }
 
@@ -40,6 +43,7 @@ public sealed record RunOptions(ulong Seed)
         IsOfWitnesses ? " --witnesses" : "",
         IsOfFollowers ? " --followers" : "",
         IsOfFailover ? " --failover" : "",
+        IsOfConsortium ? " --consortium" : "",
         ChangesSets ? " --sets" : "",
         string.Concat(Without.Select(name => $" --without {name}")),
         MaxClients is { } clients ? $" --clients {clients}" : "",

@@ -22,6 +22,12 @@ public static class Shrinking
 
     private static IEnumerable<RunOptions> Smaller(RunOptions options)
     {
+        // These runs draw their own faults and clients.
+        if (options.IsOfConsortium)
+        {
+            yield break;
+        }
+
         foreach (var name in FaultMix.Without.Keys.Except(options.Without))
         {
             yield return options with { Without = [.. options.Without, name] };

@@ -78,6 +78,11 @@ public sealed class Simulation : IDisposable
             return FollowersSimulation.Run(options);
         }
 
+        if (options.IsOfConsortium)
+        {
+            return ConsortiumSimulation.Run(options);
+        }
+
         if (options.IsOfFailover)
         {
             return FailoverSimulation.Run(options);

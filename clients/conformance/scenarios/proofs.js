@@ -108,6 +108,15 @@ export default [{
     await fails(['verifyReceipt', resigned(finals, bytes => bytes.fill(mirrored(bytes.subarray(-32)), bytes.length - 32)), list], 'proof');
   },
 }, {
+  name: 'receipts of a consortium that went from four members to seven and to four, in lists of version 2',
+  async run({ gives, fails }) {
+    const [history, before, after] = ['changed.keys', 'before-changes.tlog-proof', 'changed.tlog-proof'].map(ofMembers);
+    await gives(['verifyReceipt', before, history], { signers: ['acme', 'bolt', 'cargo', 'delta'] });
+    await gives(['verifyReceipt', after, history], { signers: ['acme', 'bolt', 'echo', 'delta'] });
+    await fails(['verifyReceipt', after, history.split('\n')[0]], 'proof');
+    await fails(['verifyReceipt', after, resigned(history, bytes => bytes.subarray(0, -65))], 'proof');
+  },
+}, {
   name: 'a receipt with any character changed, or cut short',
   async run({ gives, fails }) {
     const { keys, parts } = golden('receipts');

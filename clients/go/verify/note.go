@@ -68,8 +68,8 @@ func (p *parser) members(origin, list string) (members []member) {
 			members = append(members, member{words[1], string(p.base64(words[2]))})
 		}
 	}
-	isList := strings.HasPrefix(list, "synod members 1\nledger "+origin+" ") && slices.Contains([]int{4, 7, 10}, len(members))
-	p.require(isList, "the key is no member list of its ledger")
+	isList := strings.HasPrefix(list, "synod members 1\nledger "+origin+" ") || strings.HasPrefix(list, "synod members 2\nledger "+origin+" ")
+	p.require(isList && slices.Contains([]int{4, 7, 10}, len(members)), "the key is no member list of its ledger")
 	return members
 }
 
@@ -99,7 +99,7 @@ func (n note) check(size uint64, trusted []*key, isWitnessed bool) (signers []st
 	for _, k := range trusted {
 		for _, signature := range n.signatures[k.keyName] {
 			if k.members != nil {
-				signers, isSigned = signersOf(k.members, signature, message)
+				signers, isSigned = signersOf(k.members, k.material, signature, message)
 			} else {
 				isSigned = holdsDER(k.material, signature, message)
 			}
@@ -122,7 +122,7 @@ func (n note) check(size uint64, trusted []*key, isWitnessed bool) (signers []st
 }
 
 // signersOf checks the votes of all members, or the finals of more than two thirds: each a member's number, r and s.
-func signersOf(members []member, signature []byte, message string) (signers []string, ok bool) {
+func signersOf(members []member, list string, signature []byte, message string) (signers []string, ok bool) {
 	kind, count := "vote", len(members)
 	if signature[0] == 2 {
 		kind, count = "final", (2*len(members)+1)/3
@@ -130,7 +130,11 @@ func signersOf(members []member, signature []byte, message string) (signers []st
 	if signature[0] < 1 || signature[0] > 2 || len(signature) != 5+65*count || signature[1] > 0x7f {
 		return nil, false
 	}
-	message += fmt.Sprintf("%s %d\n", kind, binary.BigEndian.Uint32(signature[1:]))
+	named := ""
+	if !strings.HasPrefix(list, "synod members 1") {
+		named = fmt.Sprintf(" %x", sha256.Sum256([]byte(list)))
+	}
+	message += fmt.Sprintf("%s %d%s\n", kind, binary.BigEndian.Uint32(signature[1:]), named)
 	previous := -1
 	for ballot := range slices.Chunk(signature[5:], 65) {
 		number, r, s := int(ballot[0]), new(big.Int).SetBytes(ballot[1:33]), new(big.Int).SetBytes(ballot[33:])

@@ -822,10 +822,12 @@ export interface LedgerRequest {
   together?: number | null;
   /** The time zone of its days and months, by its name in the IANA database, for good; UTC if left out. */
   timeZone?: string | null;
-  /** To join a consortium: its member list, as text. It goes with 'as', and with no other field. */
+  /** To join a consortium: its member list, as text. It goes with 'as' and 'trust', and with no other field. */
   members?: string | null;
   /** The member of that list whose key this server has. */
   as?: string | null;
+  /** To join under a later list than the first: the ledger's key history, as GET …/key/history gives it. */
+  trust?: string | null;
 }
 
 /** A change of a transaction's metadata. */

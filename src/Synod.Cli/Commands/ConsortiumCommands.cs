@@ -1,3 +1,5 @@
+using System.CommandLine;
+using Spectre.Console;
 using Synod.Client;
 using Synod.Hosting;
 using Synod.Proofs;
@@ -10,7 +12,7 @@ internal static class ConsortiumCommands
 {
     public static Command Build(CommonOptions options) => new("consortium", "Keep a ledger with other organisations.")
     {
-        BuildInit(options), BuildJoin(options), BuildStatus(options), BuildVerify(options),
+        BuildInit(options), BuildJoin(options), BuildChange(options), BuildStatus(options), BuildVerify(options),
     };
 
     private static Command BuildInit(CommonOptions options)
@@ -20,17 +22,24 @@ internal static class ConsortiumCommands
             "--address", "HOST:PORT", "Where the other members reach your server's --member-port.",
             text => Member.TryReadAddress(text, out _, out _) ? text : throw new FormatException(Member.AddressRule));
         var data = Parsed.Option("--data", "DIR", "Your server's data directory. Default: ./data.", Parsed.FileName, () => "./data");
+        var renew = new Option<bool>("--new-key") { Description = "Add a key for the next list. The file keeps the earlier ones." };
         return new Command("init", "Make your member's key, unless it is there, and print your line of the member list.")
         {
-            name, address, data,
+            name, address, data, renew,
         }.Does(options, session =>
         {
             var path = MemberFiles.KeyOf(session.Get(data), session.Get(name));
             DurableFile.CreateDirectory(session.Get(data), secret: true);
-            using var key = SigningKeyFile.Open(path, storeIsNew: true);
+            if (session.Get(renew) && File.Exists(path))
+            {
+                SigningKeyFile.AddKey(path);
+            }
+
+            using var file = SigningKeyFile.Open(path, storeIsNew: true);
             session.CheckOwner(path);
-            var report = new MemberLineReport(path, MemberList.LineOf(session.Get(name), session.Get(address), key.PublicKey.Span));
-            session.Output.Note($"Your key is in {path}. Keep a copy in a safe place: the member list cannot change.");
+            var newest = file.Keys.All.Last().PublicKey;
+            var report = new MemberLineReport(path, MemberList.LineOf(session.Get(name), session.Get(address), newest.Span));
+            session.Output.Note($"Your key is in {path}. Keep a copy of that file in a safe place: backups do not have it.");
             session.Output.Result(report, CliJson.Default.MemberLineReport, _ => session.Host.Out.Write(report.Line + "\n"));
             return Task.FromResult(ExitCode.Ok);
         });
@@ -40,11 +49,15 @@ internal static class ConsortiumCommands
     {
         var file = Parsed.Argument("FILE", "The member list, the same for all members.", Parsed.FileName);
         var name = Parsed.Required("--as", "NAME", "The member whose key your server has.", ParseName);
-        return options.Online(new Command("join", "Make your server a member. Repeating the command changes nothing.") { file, name })
+        var trust = Parsed.Option<string?>(
+            "--trust", "FILE", "The ledger's key history. You need it for every list but the ledger's first.", Parsed.FileName, () => null);
+        return options.Online(new Command("join", "Make your server a member. Repeating it changes nothing.") { file, name, trust })
             .Does(options, async session =>
             {
                 var list = ReadList(session.Get(file));
-                var written = await session.Client.JoinConsortiumAsync(list, session.Get(name), session.Cancel);
+                var written = await (session.Get(trust) is { } history
+                    ? session.Client.JoinChangedConsortiumAsync(list, session.Get(name), InputFile.ReadAllText(history), session.Cancel)
+                    : session.Client.JoinConsortiumAsync(list, session.Get(name), session.Cancel));
                 var key = VerifierKey.For(list.Origin, list.Key);
                 var report = new JoinReport(
                     written.Value.Name.Value, session.Get(name), written.IsNew, list.Hash.ToString(), key.ToString());
@@ -54,6 +67,37 @@ internal static class ConsortiumCommands
                     ("members", string.Join(", ", list.Members.Select(member => member.Name))),
                     ("list", report.List)));
             });
+    }
+
+    private static Command BuildChange(CommonOptions options)
+    {
+        var file = Parsed.Argument<string?>("FILE", "The new member list, the same for all members.", Parsed.FileName);
+        file.Arity = ArgumentArity.ZeroOrOne;
+        var afterStop = new Option<bool>("--after-stop")
+        {
+            Description = "The ledger cannot decide any more. All keys must be new. It can lose a block, and cannot be cancelled.",
+        };
+        var cancel = new Option<bool>("--cancel") { Description = "Take back your request for a planned change of --ledger." };
+        return options.Online(new Command("change", "Ask for a new member list. Each member of the present list runs it.")
+        {
+            file, afterStop, cancel, options.OptionalLedger,
+        }).Does(options, async session =>
+        {
+            var consortium = await ((session.Get(file), session.Get(cancel), session.Get(afterStop), session.OptionalLedger) switch
+            {
+                ({ } path, false, var isStopped, _) => session.Client.ChangeMembersAsync(ReadList(path), isStopped, session.Cancel),
+                (null, true, false, { } ledger) => session.Client.CancelMemberChangeAsync(ledger, session.Cancel),
+                _ => throw CliException.Usage("Give the FILE of the new list, or else only --cancel and --ledger."),
+            });
+            session.Output.Result(consortium, SynodJson.Default.ConsortiumDetails, console =>
+            {
+                WriteNext(console, session.Get(cancel) ? null : consortium.Next);
+                session.Host.Out.Write(
+                    session.Get(cancel) ? "This member asks for no change. A quorum of the others can still make one.\n"
+                    : consortium.Next is null ? "The members have agreed on this list.\n"
+                    : "The change needs the other members too. 'synod consortium status' shows how far it is.\n");
+            });
+        });
     }
 
     private static Command BuildStatus(CommonOptions options)
@@ -66,7 +110,8 @@ internal static class ConsortiumCommands
                 var rows = consortium.Members.Select(member => RowOf(member, consortium.As, session.Host.Clock)).ToArray();
                 session.Output.Result(consortium, SynodJson.Default.ConsortiumDetails, console =>
                 {
-                    console.WriteTable(["member", "connected", ">block", "last vote", ">answers in"], rows);
+                    console.WriteTable(["member", "connected", ">block", "last vote", ">answers in", ">clock"], rows);
+                    WriteNext(console, consortium.Next);
                     foreach (var member in consortium.Members.Where(member => member.Lie is not null))
                     {
                         session.Host.Out.Write($"{ParseName(member.Name)} LIES: {member.Lie!.Says} ({Save(member)})\n");
@@ -119,7 +164,18 @@ internal static class ConsortiumCommands
         member.LastVote is not { } vote ? ""
             : clock.GetUtcNow() - vote.ToDateTimeOffset() < TimeSpan.FromSeconds(5) ? "now" : vote.ToString(),
         member is { Connected: true, AnswersInMs: { } time } ? Texts.Number(time) + " ms" : "",
+        member.ClockAheadSeconds is { } ahead and not 0 ? $"{Texts.Number(Math.Abs(ahead))} s {(ahead > 0 ? "ahead" : "behind")}" : "",
     ];
+
+    private static void WriteNext(IAnsiConsole console, NextMembersDetails? next)
+    {
+        if (next is not null)
+        {
+            console.WriteFields(("next list", next.List), ("agreed", NamesOf(next.Agreed)), ("missing", NamesOf(next.Missing)));
+        }
+
+        static string NamesOf(IReadOnlyList<string> names) => names.Count == 0 ? "none" : string.Join(", ", names);
+    }
 
     private static string Save(MemberDetails faulty)
     {
@@ -142,6 +198,7 @@ internal static class ConsortiumCommands
     private static string Verdict(ConsortiumDetails consortium) => consortium switch
     {
         { As: null } => "This server only reads its copy of the ledger: it is no member.",
+        { Spare: < 0, Next: not null } => "This member takes no writes now. A change of the members is under way.",
         { Spare: < 0 } => $"The ledger stands still until {-consortium.Spare} more of its members take part.",
         { Spare: 0 } => "The ledger goes on. With one more member away it would stand still.",
         _ => $"The ledger goes on, also with {consortium.Spare} more of its members away.",

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Synod.Client;
 
 /// <summary>A consortium as one of its members sees it.</summary>
@@ -6,7 +8,18 @@ namespace Synod.Client;
 /// <param name="Spare">How many more members could be away without halting the ledger; less than 0 if it stands still.</param>
 /// <param name="Members">The members, in the order of the list.</param>
 /// <seealso cref="Proofs.MemberList"/>
-public sealed record ConsortiumDetails(string List, string? As, int Spare, IReadOnlyList<MemberDetails> Members);
+public sealed record ConsortiumDetails(string List, string? As, int Spare, IReadOnlyList<MemberDetails> Members)
+{
+    /// <summary>The change of the members that is under way; left out if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public NextMembersDetails? Next { get; init; }
+}
+
+/// <summary>A change of a consortium's members, as one of them sees it.</summary>
+/// <param name="List">The hash of the new list, in hex.</param>
+/// <param name="Agreed">The members that have asked for it; after a stop, those that report the server's newest block.</param>
+/// <param name="Missing">The members of the new list that the server waits for.</param>
+public sealed record NextMembersDetails(string List, IReadOnlyList<string> Agreed, IReadOnlyList<string> Missing);
 
 /// <summary>A member of a consortium.</summary>
 /// <param name="Name">Its name.</param>
@@ -17,7 +30,12 @@ public sealed record ConsortiumDetails(string List, string? As, int Spare, IRead
 /// <param name="AnswersInMs">How long its last answer took; null for none.</param>
 /// <param name="Lie">Null unless it has lied.</param>
 public sealed record MemberDetails(
-    string Name, bool Connected, bool TakesPart, ulong? Height, Timestamp? LastVote, long? AnswersInMs, LieDetails? Lie);
+    string Name, bool Connected, bool TakesPart, ulong? Height, Timestamp? LastVote, long? AnswersInMs, LieDetails? Lie)
+{
+    /// <summary>How far its last proposal was ahead of the server's clock, or behind it if negative; left out if not known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? ClockAheadSeconds { get; init; }
+}
 
 /// <summary>Two ballots of a member that contradict each other.</summary>
 /// <param name="Says">The contradiction in words.</param>

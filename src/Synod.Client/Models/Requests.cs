@@ -7,7 +7,9 @@ namespace Synod.Client;
 // the server refuses a null where it expects a value.
 internal sealed record LedgerRequest(int Shards, string? TimeZone, int? Together);
 
-internal sealed record JoinRequest(string Members, string As);
+internal sealed record JoinRequest(string Members, string As, string? Trust);
+
+internal sealed record NextMembersRequest(string Members, bool AfterStop);
 
 internal sealed record ClosingRequest(Timestamp Before);
 

@@ -39,13 +39,7 @@ internal static class LedgerEndpoints
             Summary = "Shows a ledger with the heads of its shards",
             Problems = [ProblemType.LedgerNotFound],
         });
-        routes.MapGet("/v1/ledgers/{ledger}/members", MembersAsync).Produces<ConsortiumDetails>().Document(new()
-        {
-            Id = "GetMembers",
-            Tag = Tag,
-            Summary = "Shows the members of a consortium ledger, with the evidence against faulty members",
-            Problems = [ProblemType.LedgerNotFound, ProblemType.LedgerConflict],
-        });
+        MapMembers(routes);
         routes.MapPut("/v1/ledgers/{ledger}/closed", CloseAsync).Produces<LedgerDetails>().Document(new()
         {
             Id = "CloseBooks",
@@ -64,6 +58,33 @@ internal static class LedgerEndpoints
             Summary = "Advances the time of all ledgers to the machines' clocks, however far ahead these are",
         });
         MapKeys(routes);
+    }
+
+    private static void MapMembers(IEndpointRouteBuilder routes)
+    {
+        routes.MapGet("/v1/ledgers/{ledger}/members", MembersAsync).Produces<ConsortiumDetails>().Document(new()
+        {
+            Id = "GetMembers",
+            Tag = Tag,
+            Summary = "Shows the members of a consortium ledger, with the evidence against faulty members",
+            Problems = [ProblemType.LedgerNotFound, ProblemType.LedgerConflict],
+        });
+        routes.MapPut("/v1/ledgers/{ledger}/members/next", ChangeMembersAsync).Produces<ConsortiumDetails>().Document(new()
+        {
+            Id = "ChangeMembers",
+            Tag = Tag,
+            Summary = "Gives this member the list that its consortium is to change to",
+            Description = "The answer does not wait for the change, which needs the other members too. A repeat changes nothing.",
+            Body = typeof(NextMembersRequestBody),
+            Problems = [ProblemType.LedgerNotFound, ProblemType.LedgerConflict],
+        });
+        routes.MapDelete("/v1/ledgers/{ledger}/members/next", CancelChangeAsync).Produces<ConsortiumDetails>().Document(new()
+        {
+            Id = "CancelMemberChange",
+            Tag = Tag,
+            Summary = "Takes back this member's request for a planned change",
+            Problems = [ProblemType.LedgerNotFound, ProblemType.LedgerConflict],
+        });
     }
 
     // These say nothing of any account, so a key for some accounts may read them too.
@@ -116,17 +137,16 @@ internal static class LedgerEndpoints
             call.Caller.Require(Right.Administer, name);
         }
 
-        var (ledgerToCreate, members, member) =
-            await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadLedger(ref json, errors, name));
-        if (members is not null)
+        var (ledgerToCreate, joining) = await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadLedger(ref json, errors, name));
+        if (joining is not null)
         {
             // Required for a repeat too, since a repeat replaces the members' addresses.
             call.Caller.Require(Right.Administer, name);
         }
 
-        var creation = members is null
+        var creation = joining is null
             ? await call.SendAsync(new CreateLedgerCommand(ledgerToCreate))
-            : await call.SendAsync(new JoinCommand(name, members, member!));
+            : await call.SendAsync(new JoinCommand(name, joining));
         return Outcomes.ProblemOf(creation.Result) is { } problem
             ? new ProblemAnswer(problem)
             : Answers.Written(call.Http, creation.Result, Details.Of(creation.Ledger!), $"/v1/ledgers/{name}");
@@ -164,8 +184,21 @@ internal static class LedgerEndpoints
             : new ProblemAnswer(Missing.Ledger(name));
     }
 
-    private static async Task<IResult> MembersAsync(string ledger, GatewayCall call) =>
-        await call.AskAsync(call.Path.Ledger(ledger), new ListMembers()) is { } view
+    private static Task<IResult> MembersAsync(string ledger, GatewayCall call) =>
+        AskMemberAsync(call, call.Path.Ledger(ledger), new ListMembers());
+
+    private static async Task<IResult> ChangeMembersAsync(string ledger, GatewayCall call)
+    {
+        var name = call.Path.Ledger(ledger);
+        var change = await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadNextMembers(ref json, errors, name));
+        return await AskMemberAsync(call, name, change);
+    }
+
+    private static Task<IResult> CancelChangeAsync(string ledger, GatewayCall call) =>
+        AskMemberAsync(call, call.Path.Ledger(ledger), new ChangeMembers(null));
+
+    private static async Task<IResult> AskMemberAsync(GatewayCall call, LedgerName name, ILedgerQuestion<ConsortiumView?> question) =>
+        await call.AskAsync(name, question) is { } view
             ? Answers.Json(Details.Of(view))
             : new ProblemAnswer(new Problem(ProblemType.LedgerConflict, "This is the ledger of one organisation: it has no members."));
 

@@ -7,7 +7,8 @@ namespace Synod.Gateway;
 /// <summary>Reads the JSON bodies of actions on transactions, accounts and ledgers (docs/api.md).</summary>
 internal static class ObjectInput
 {
-    private const string ListRule = "A member list is a text that begins with 'synod members 1'";
+    private const string ListRule = "A member list is a text that begins with 'synod members 1' or 'synod members 2'";
+    private const string TrustRule = "A key history is the text of a file of trusted keys";
     private const string MemberRule = "A member's name is 1 to 32 of a-z 0-9 -";
 
     private static readonly FieldNames NoNames = new();
@@ -16,7 +17,8 @@ internal static class ObjectInput
         "id", "reference", "metadata", "effectiveAt", "amounts", "pastOverdraft", "pending");
 
     private static readonly FieldNames MarkNames = new("metadata", "revision");
-    private static readonly FieldNames LedgerNames = new("shards", "together", "timeZone", "members", "as");
+    private static readonly FieldNames LedgerNames = new("shards", "together", "timeZone", "members", "as", "trust");
+    private static readonly FieldNames NextMembersNames = new("members", "afterStop");
     private static readonly FieldNames ClosingNames = new("before");
     private static readonly FieldNames ChangeNames = new("overdraft", "status", "metadata", "revision");
 
@@ -33,15 +35,15 @@ internal static class ObjectInput
     }
 
     /// <summary>Reads the body of a ledger's creation. Defaults: one shard, UTC, no consortium.</summary>
-    public static (CreateLedger Ledger, MemberList? Members, string? As) ReadLedger(
-        ref Utf8JsonReader json, InputErrors errors, LedgerName name)
+    public static (CreateLedger Ledger, Membership? Joining) ReadLedger(ref Utf8JsonReader json, InputErrors errors, LedgerName name)
     {
         const int Shards = 0;
         const int Together = 1;
         const int Members = 3;
         const int As = 4;
+        const int Trust = 5;
         var fields = new JsonFields(LedgerNames, errors);
-        (MemberList? list, string? member) = (null, null);
+        (MemberList? list, string? member, string? trust) = (null, null, null);
         var ledger = new CreateLedger(name, 1);
         if (fields.Enter(ref json))
         {
@@ -49,9 +51,10 @@ internal static class ObjectInput
             {
                 list = field == Members ? ReadMembers(ref json, ref fields, field, name) : list;
                 member = field == As ? fields.Read<string>(ref json, field, IsMember, MemberRule) : member;
+                trust = field == Trust ? Encoding.UTF8.GetString(fields.Text(ref json, field, TrustRule)) : trust;
                 ledger = field switch
                 {
-                    Members or As => ledger,
+                    Members or As or Trust => ledger,
                     Shards => ledger with { Shards = (int)(fields.Whole(ref json, field, 1, ShardKey.MaxShards, FieldRules.Shards) ?? 1) },
                     Together => ledger with { Together = (int?)fields.Whole(ref json, field, 1, 1, FieldRules.Together) },
                     _ => ledger with { TimeZone = ReadTimeZone(ref json, ref fields, field) },
@@ -59,7 +62,7 @@ internal static class ObjectInput
             }
         }
 
-        if (fields.Has(Members) || fields.Has(As))
+        if (fields.Has(Members) || fields.Has(As) || fields.Has(Trust))
         {
             fields.Require(Members, ListRule);
             fields.Require(As, MemberRule);
@@ -69,7 +72,38 @@ internal static class ObjectInput
             }
         }
 
-        return (ledger, list, member);
+        var joining = list is null || member is null ? null : new Membership(member, list) { Trust = fields.IsGood(Trust) ? trust : null };
+        try
+        {
+            _ = joining?.ReadHistory();
+        }
+        catch (FormatException e)
+        {
+            fields.Refuse(Trust, e.Message);
+        }
+
+        return (ledger, joining);
+    }
+
+    /// <summary>Reads the body of a change of the members.</summary>
+    public static ChangeMembers ReadNextMembers(ref Utf8JsonReader json, InputErrors errors, LedgerName name)
+    {
+        const int Members = 0;
+        var fields = new JsonFields(NextMembersNames, errors);
+        var change = new ChangeMembers(null);
+        if (fields.Enter(ref json))
+        {
+            while (fields.TryNext(ref json, out var field))
+            {
+                change = field == Members
+                    ? change with { Members = ReadMembers(ref json, ref fields, field, name)?.ToString() }
+                    : change with { IsAfterStop = fields.Flag(ref json, field) };
+            }
+
+            fields.Require(Members, ListRule);
+        }
+
+        return change;
     }
 
     /// <summary>Reads the date in the body of a closing.</summary>

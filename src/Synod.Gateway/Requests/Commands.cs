@@ -16,7 +16,7 @@ internal sealed record CreateLedgerCommand(CreateLedger Command) : LedgerCommand
 }
 
 /// <summary>Joins a consortium.</summary>
-internal sealed record JoinCommand(LedgerName Name, Proofs.MemberList List, string Member)
+internal sealed record JoinCommand(LedgerName Name, Membership Membership)
     : LedgerCommand("join-consortium", Name), IRequest<LedgerCreation>;
 
 /// <summary>Advances the ledgers' time to the machines' clocks.</summary>
@@ -74,7 +74,7 @@ internal sealed class CommandHandler(ILedgerService ledgers) :
         ledgers.CreateLedgerAsync(request.Command, cancellationToken).AsTask();
 
     public Task<LedgerCreation> Handle(JoinCommand request, CancellationToken cancellationToken) =>
-        ledgers.JoinAsync(request.List, request.Member, cancellationToken).AsTask();
+        ledgers.JoinAsync(request.Membership, cancellationToken).AsTask();
 
     public Task<TimeSpan> Handle(AcceptClockCommand request, CancellationToken cancellationToken) =>
         ledgers.AcceptClockAsync(cancellationToken).AsTask();

@@ -28,7 +28,10 @@ internal static partial class Details
     };
 
     public static ConsortiumDetails Of(ConsortiumView view) => new(
-        view.List.ToString(), view.Self is { } self ? view.List.Members[self].Name : null, view.Spare, [.. view.Members.Select(Of)]);
+        view.List.ToString(), view.Self is { } self ? view.List.Members[self].Name : null, view.Spare, [.. view.Members.Select(Of)])
+    {
+        Next = view.Next is { } next ? new NextMembersDetails(next.List.ToString(), next.Agreed, next.Missing) : null,
+    };
 
     public static ChartDetails Of(ChartView view) => new(view.Chart.Revision, view.IsComplete, view.Chart.Rules);
 
@@ -43,7 +46,10 @@ internal static partial class Details
 
     private static MemberDetails Of(MemberView view) => new(
         view.Member.Name, view.IsConnected, view.TakesPart, view.Height, view.LastVote, (long?)view.AnswersIn?.TotalMilliseconds,
-        view.Evidence is { } evidence ? new LieDetails(evidence.Lie, evidence.Slot, evidence.Text) : null);
+        view.Evidence is { } evidence ? new LieDetails(evidence.Lie, evidence.Slot, evidence.Text) : null)
+    {
+        ClockAheadSeconds = view.ClockAhead is { } ahead ? (long)Math.Round(ahead.TotalSeconds) : null,
+    };
 
     private static SeenBlock Of(Seen seen) => new(seen.Shard, seen.Height, seen.Hash);
 

@@ -84,6 +84,7 @@ internal static class GatewayJson
 /// <summary>The bodies that have no model in the client.</summary>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(LedgerRequestBody))]
+[JsonSerializable(typeof(NextMembersRequestBody))]
 [JsonSerializable(typeof(ClosingRequestBody))]
 [JsonSerializable(typeof(AccountChangeRequestBody))]
 [JsonSerializable(typeof(AccountRequestBody))]

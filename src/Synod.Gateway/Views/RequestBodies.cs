@@ -16,11 +16,24 @@ internal sealed record LedgerRequestBody
     [Description("The time zone of its days and months, by its name in the IANA database, for good; UTC if left out.")]
     public string? TimeZone { get; init; }
 
-    [Description("To join a consortium: its member list, as text. It goes with 'as', and with no other field.")]
+    [Description("To join a consortium: its member list, as text. It goes with 'as' and 'trust', and with no other field.")]
     public string? Members { get; init; }
 
     [Description("The member of that list whose key this server has.")]
     public string? As { get; init; }
+
+    [Description("To join under a later list than the first: the ledger's key history, as GET …/key/history gives it.")]
+    public string? Trust { get; init; }
+}
+
+[Description("The member list that a consortium is to change to.")]
+internal sealed record NextMembersRequestBody
+{
+    [Description("The list, as text. It keeps the 'ledger' line of the present one.")]
+    public required string Members { get; init; }
+
+    [Description("True if the ledger cannot decide any more. All keys must then be new, and a block can be lost. False if left out.")]
+    public bool? AfterStop { get; init; }
 }
 
 [Description("The date before which the books are to be closed.")]

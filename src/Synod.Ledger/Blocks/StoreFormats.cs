@@ -18,6 +18,9 @@ public static class StoreFormats
     /// <summary>The first format whose programs know timelines.</summary>
     public const int WithTimelines = 4;
 
+    /// <summary>The first format whose programs know member lists of version 2, and changes of the members.</summary>
+    public const int WithMemberChanges = 4;
+
     private const int Second = 2;
     private const int Third = 3;
     private const int Fourth = 4;
@@ -38,7 +41,9 @@ public static class StoreFormats
         EntryKind.ChartSet or EntryKind.ClosedBalanceStated => Fourth,
         _ when entry?.Additions is { Bounds: not null } or { Total: not null } or { PostAt: not null } => Fourth,
         > EntryKind.AuthorsNamed => Third,
-        EntryKind.ShardOpened when MemberList.FromKey(((ShardOpened)entry!).SignerKey.Span) is not null => Third,
+        EntryKind.ShardOpened when MemberList.FromKey(((ShardOpened)entry!).SignerKey.Span) is { } list =>
+            list.Version == 1 ? Third : WithMemberChanges,
+        EntryKind.SignerChanged when MemberList.FromKey(((SignerChanged)entry!).SignerKey.Span) is not null => WithMemberChanges,
         EntryKind.ShardOpened when !Timeline.Of(((ShardOpened)entry!).Origin).IsFirst => WithTimelines,
         EntryKind.SignerChanged when !Timeline.Of(((SignerChanged)entry!).Origin).IsFirst => WithTimelines,
         _ when entry?.Additions is { } additions && (EntryCodec.BitsOf(additions) & ~AdditionsOfSecond) != AdditionBits.None => Third,

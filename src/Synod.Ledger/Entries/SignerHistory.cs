@@ -12,7 +12,10 @@ namespace Synod.Ledger;
 public sealed record ShardSigner(ulong Position, string Origin, ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Signature)
 {
     /// <summary>The timeline of the entries that it signs.</summary>
-    public Timeline Timeline { get; } = Timeline.Of(Origin);
+    public Timeline Timeline { get; internal init; } = Timeline.Of(Origin);
+
+    /// <summary>The key as a member list, in the chain of a consortium; otherwise null.</summary>
+    public MemberList? Members { get; internal init; }
 }
 
 /// <summary>The keys that a chain has named for its checkpoints, in order. Each tree is signed by exactly one of them. Immutable.</summary>
@@ -28,8 +31,8 @@ public sealed class SignerHistory : IReadOnlyList<ShardSigner>
     /// <inheritdoc/>
     public int Count => _signers.Count;
 
-    /// <summary>The members, if the first key is the list of a consortium; otherwise null.</summary>
-    public MemberList? Members { get; private init; }
+    /// <summary>The newest members, if the first key is the list of a consortium; otherwise null.</summary>
+    public MemberList? Members => Newest?.Members;
 
     /// <summary>The present key; null before block 1.</summary>
     public ShardSigner? Newest => _signers.IsEmpty ? null : _signers[^1];
@@ -87,6 +90,29 @@ public sealed class SignerHistory : IReadOnlyList<ShardSigner>
         return string.Concat(bare.Select(signer => VerifierKey.For(signer.Origin, signer.Key) + "\n")) + string.Concat(Notes());
     }
 
+    /// <summary>Why a list cannot follow the present members, in sentences; null if it can.</summary>
+    /// <param name="next">The list.</param>
+    /// <param name="isAfterStop">False for a planned change.</param>
+    public string? MisfitOf(MemberList next, bool isAfterStop)
+    {
+        ArgumentNullException.ThrowIfNull(next);
+        if ((next.Origin, next.Founded) != (Members?.Origin, Members?.Founded))
+        {
+            return "The new list must keep the 'ledger' line of the old one.";
+        }
+
+        // A key from before a stop may have ballots in the slots of lost blocks.
+        var beforeStop = _signers.Where(signer => isAfterStop || signer.Timeline != Newest!.Timeline);
+        return KeptFrom(beforeStop) is { } stopped ? $"After a stop every key must be new, and that of {stopped.Name} is not."
+            : HasNamed(next.Key) ? "The ledger has had this list before, and none comes back. Give one member a new key."
+            : next.Version == 1 && KeptFrom(_signers) is { } kept
+                ? $"{kept.Name} keeps its key, so the new list must begin with 'synod members 2'."
+            : null;
+
+        Member? KeptFrom(IEnumerable<ShardSigner> signers) =>
+            next.Members.FirstOrDefault(member => signers.Any(signer => signer.Members!.HasKeyOf(member)));
+    }
+
     /// <summary>The change that introduced a signer other than the first. The previous key's signature, if any, is over its text.</summary>
     internal KeyChange ChangeAt(int index) => Change(_signers[index - 1].Origin, _signers[index].Key, _signers[index].Position);
 
@@ -109,9 +135,24 @@ public sealed class SignerHistory : IReadOnlyList<ShardSigner>
     }
 
     internal static SignerHistory Of(ShardOpened opened) =>
-        new([new ShardSigner(0, opened.Origin, opened.SignerKey, default)]) { Members = MemberList.FromKey(opened.SignerKey.Span) };
+        new([new ShardSigner(0, opened.Origin, opened.SignerKey, default) { Members = MemberList.FromKey(opened.SignerKey.Span) }]);
 
-    internal SignerHistory Add(ShardSigner signer) => new(_signers.Add(signer));
+    internal SignerHistory Add(ShardSigner signer)
+    {
+        if (Members is not null)
+        {
+            // A change after a stop may lose blocks. So it begins a timeline, though the origin stays.
+            var key = VerifierKey.For(signer.Origin, signer.Key);
+            var timeline = IsAfterStop(signer.Signature) == true ? new Timeline(Math.Max(key.KeyId, 1)) : Newest!.Timeline;
+            signer = signer with { Members = key.Members, Timeline = timeline };
+        }
+
+        return new(_signers.Add(signer));
+    }
+
+    /// <summary>The kind of change that the present members' signature is for; null if it has another form. Verifies nothing.</summary>
+    internal bool? IsAfterStop(ReadOnlyMemory<byte> signature) =>
+        MembersSignature.Read(signature.Span, Members!) is { AreFinals: true, Round: <= 1 and var round } ? round == 1 : null;
 
     private static KeyChange Change(string origin, ReadOnlyMemory<byte> key, ulong position) =>
         new(origin, position, VerifierKey.For(origin, key));
@@ -119,6 +160,13 @@ public sealed class SignerHistory : IReadOnlyList<ShardSigner>
     /// <summary>Why an entry cannot change the signer at a position, a sentence; null if it can.</summary>
     internal string? Misfit(SignerChanged change, ulong position)
     {
+        if (Members is not null)
+        {
+            return MemberList.FromKey(change.SignerKey.Span) is { } next && IsAfterStop(change.Signature) is { } isAfterStop
+                ? MisfitOf(next, isAfterStop) ?? MisfitOfSignature(change, position, isSetback: false)
+                : "The members of a consortium are followed only by a list that they have signed.";
+        }
+
         // A replaced key may be compromised.
         var isSetback = IsNewTimeline(change.Origin);
         if (HasNamed(change.SignerKey) && !(isSetback && change.SignerKey.Span.SequenceEqual(Newest!.Key.Span)))
@@ -131,11 +179,11 @@ public sealed class SignerHistory : IReadOnlyList<ShardSigner>
             return "The chain has left this timeline, and none comes back.";
         }
 
-        if (change.Signature.IsEmpty)
-        {
-            return null;
-        }
+        return change.Signature.IsEmpty ? null : MisfitOfSignature(change, position, isSetback);
+    }
 
+    private string? MisfitOfSignature(SignerChanged change, ulong position, bool isSetback)
+    {
         var isSigned = (change.Origin == Newest!.Origin || isSetback) && KeyOf(Newest.Origin, Newest.Key) is { } before
             && before.Verify(Encoding.UTF8.GetBytes(ChangeTo(change.SignerKey, position).ToText()), change.Signature.Span);
         return isSigned ? null : "The key before has not signed this change.";

@@ -16,6 +16,6 @@ public sealed partial class BlockDraft
     /// <summary>Attaches metadata to the entries of the sealed block. Space for it was reserved when the entries were made.</summary>
     internal void Attach(IReadOnlyList<Attachment> attachments) => _block = Block with { Attachments = attachments };
 
-    private Refusal? RefusalOfMember(TransactionBatch transactions, int number) =>
-        Overlay.Members!.RefusalOf(transactions.IdOf(number), TransfersOf(transactions, number), Overlay.Accounts);
+    private Refusal? RefusalOfMember(TransactionBatch transactions, int number, bool isDated) =>
+        Overlay.Members!.RefusalOf(transactions.IdOf(number), TransfersOf(transactions, number), isDated, Overlay.Accounts);
 }

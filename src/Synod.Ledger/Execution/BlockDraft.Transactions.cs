@@ -144,7 +144,7 @@ public sealed partial class BlockDraft
 
     private Refusal? Post(TransactionBatch transactions, int number, Timestamp? effectiveAt, out ArraySegment<AccountTotals> accounts)
     {
-        if (Overlay.Members is not null && RefusalOfMember(transactions, number) is { } foreign)
+        if (Overlay.Members is not null && RefusalOfMember(transactions, number, effectiveAt is not null) is { } foreign)
         {
             accounts = default;
             return foreign;

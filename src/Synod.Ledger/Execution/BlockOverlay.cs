@@ -49,7 +49,7 @@ internal sealed partial class BlockOverlay(
     public SignerHistory Signers { get; private set; } = state.Signers;
 
     /// <summary>The rules for members; null in a ledger of one organisation.</summary>
-    public MemberRules? Members { get; } = state.Signers.Members is { } list ? new MemberRules(list) : null;
+    public MemberRules? Members { get; } = state.Signers.Members is null ? null : new MemberRules(state.Signers);
 
     /// <summary>True once the chain has its first entry.</summary>
     public bool IsOpen => Layout.Shards > 0;
@@ -100,7 +100,7 @@ internal sealed partial class BlockOverlay(
     {
         Begin();
 
-        if (Members?.RefusalOf(entry, Accounts) is { } foreign)
+        if (Members?.RefusalOf(entry, Accounts, Pendings) is { } foreign)
         {
             return foreign;
         }

@@ -73,6 +73,10 @@ internal sealed class BlockReplay
         Require(
             _block.Entries.Count is >= 1 and <= Block.MaxEntries && _block.EntryBytes.Count == _block.Entries.Count,
             $"It has {_block.Entries.Count} entries.");
+        if (Overlay.Members is not null && NextMembers.Misfit(_state, _block.Entries[0] as SignerChanged) is { } misfit)
+        {
+            throw Refuse(null, misfit);
+        }
     }
 
     // Nearly all entries are postings, which are executed from their bytes. A posting that a rule may refuse takes the general path, which
@@ -157,6 +161,7 @@ internal sealed class BlockReplay
             ClosedBalanceStated stated when !Overlay.Accounts.TryGet(stated.Id, out var account)
                 || (account.Asset, account.NormalSide) != (stated.Asset, stated.NormalSide) =>
                 $"There is no account '{stated.Id}' of that asset and normal side.",
+            SignerChanged when Overlay.Members is not null && _block.Entries.Count > 1 => "A change of the members has a block of its own.",
             SignerChanged changed => Overlay.Signers.Misfit(changed, _state.TreeSize + (ulong)position),
             AcceptorsChanged when _block.Entries.Count > 1 => "A change of the acceptors has a block of its own.",
             AuthorsNamed named when position != _block.Entries.Count - 1 || named.Entries != position =>

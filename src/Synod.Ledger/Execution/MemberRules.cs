@@ -8,16 +8,18 @@ namespace Synod.Ledger;
 /// Who may do what in one block of a consortium ledger (docs/consortium.md, "What a member may do"). The rules are about entries, so they
 /// hold for a block that is replayed or audited, as for a new one.
 /// </summary>
-/// <param name="list">The members.</param>
-internal sealed class MemberRules(MemberList list)
+/// <param name="signers">The lists of the chain.</param>
+internal sealed class MemberRules(SignerHistory signers)
 {
-    private readonly byte[][] _issuers = [.. list.Issuers.Select(issuer => issuer.Member).Distinct().Select(PrefixOf)];
+    // The beginnings of the ids of all present and former issuers.
+    private readonly byte[][] _issuers = [.. IssuersIn(signers).Select(issuer => issuer.Member).Distinct().Select(PrefixOf)];
+    private readonly (string Asset, string Member)[] _formerIssuers = [.. IssuersIn(signers).Except(signers.Members!.Issuers)];
 
     // The member of the order that is being executed, and the beginning of its ids; null before the block's first order.
     private string? _name;
     private byte[]? _prefix;
 
-    public MemberList List => list;
+    public MemberList List { get; } = signers.Members!;
 
     /// <summary>The number of a member's last order; 0 for none.</summary>
     public static ulong LastOrder(ImmutableSortedDictionary<string, Setting> settings, Member member) =>
@@ -28,20 +30,25 @@ internal sealed class MemberRules(MemberList list)
     /// </summary>
     public Setting Begin(OrderTaken taken, ulong index)
     {
-        var member = list.Members[taken.Member];
+        var member = List.Members[taken.Member];
         (_name, _prefix) = (member.Name, PrefixOf(member.Name));
         return new Setting(SettingOf(member), taken.Number.ToString(CultureInfo.InvariantCulture), index);
     }
 
     /// <summary>The refusal of an entry; null if the present order may make it.</summary>
-    public Refusal? RefusalOf(Entry entry, AccountOverlay accounts) => entry switch
+    public Refusal? RefusalOf(Entry entry, AccountOverlay accounts, PendingOverlay pendings) => entry switch
     {
-        OrderTaken or PendingExpired or AuthorsNamed or TimePassed => null,
+        OrderTaken or PendingExpired or AuthorsNamed or TimePassed or SignerChanged => null,
         { Additions: { Bounds: not null } or { Total: not null } or { PostAt: not null } } =>
             NotYours("No member of a consortium may give a total, bounds or a date to post at."),
-        TransactionEntry { Agreement: null } made => RefusalOf(made.Id, made.Transfers.AsSpan(), accounts)
+        TransactionEntry { Agreement: null } made =>
+            RefusalOf(made.Id, made.Transfers.AsSpan(), made.Additions?.EffectiveAt is not null, accounts)
             ?? (made.Additions?.Capture is { } part ? Own("reservation", part.Reservation.AsSpan()) : null)
             ?? (made.Additions?.IsPastOverdraft == true ? IssuerOf(made.Transfers, accounts) : null),
+        PendingVoided voided when List.Version > 1 && pendings.TryGetOpen(voided.Id, out var reservation)
+            && reservation.Transfers.Any(transfer => OwnCredit(transfer) is null) => null,
+        PendingPosted { Additions.EffectiveAt: not null } posted when List.Version > 1 =>
+            Own("reservation", posted.Id.AsSpan()) ?? posted.Transfers.Select(OwnCredit).FirstOrDefault(refusal => refusal is not null),
         ResolutionEntry end => Own("reservation", end.Id.AsSpan()),
         MetadataChanged changed => Own("transaction", changed.Id.AsSpan()),
         AccountOpened opened => Own("account", opened.Id.AsSpan())
@@ -54,16 +61,20 @@ internal sealed class MemberRules(MemberList list)
     };
 
     /// <summary>The refusal of a new transaction; null if the present order may make it.</summary>
-    public Refusal? RefusalOf(TransactionId id, ReadOnlySpan<Transfer> transfers, AccountOverlay accounts)
+    public Refusal? RefusalOf(TransactionId id, ReadOnlySpan<Transfer> transfers, bool isDated, AccountOverlay accounts)
     {
         var refusal = Own("transaction", id.AsSpan());
         foreach (ref readonly var transfer in transfers)
         {
-            refusal ??= Own("debited account", transfer.Debit.AsSpan()) ?? RefusalOfCredit(transfer.Credit, accounts);
+            refusal ??= Own("debited account", transfer.Debit.AsSpan()) ?? RefusalOfDebit(transfer.Debit, accounts)
+                ?? (List.Version == 1 ? RefusalOfCredit(transfer.Credit, accounts) : isDated ? OwnCredit(transfer) : null);
         }
 
         return refusal;
     }
+
+    private static IEnumerable<(string Asset, string Member)> IssuersIn(SignerHistory signers) =>
+        signers.SelectMany(signer => signer.Members!.Issuers);
 
     private static string SettingOf(Member member) => "orders/" + member.Name;
 
@@ -75,6 +86,23 @@ internal sealed class MemberRules(MemberList list)
         _prefix is null ? NotYours("It belongs to no member's order.")
         : id.StartsWith(_prefix) ? null
         : NotYours($"The {what} '{Encoding.ASCII.GetString(id)}' is not {_name}'s: its id does not begin with '{_name}:'.");
+
+    private Refusal? OwnCredit(Transfer transfer) => Own("dated entry's account", transfer.Credit.AsSpan());
+
+    // A former issuer keeps the accounts with which it has made money.
+    private Refusal? RefusalOfDebit(AccountId id, AccountOverlay accounts)
+    {
+        foreach (var (asset, member) in _formerIssuers)
+        {
+            if (member == _name && accounts.TryGet(id, out var account) && account.Asset.Value == asset
+                && (account.NormalSide == NormalSide.Debit || account.Overdraft != Overdraft.None))
+            {
+                return NotYours($"{_name} no longer issues {asset}, and '{id}' has an overdraft or the normal side debit.");
+            }
+        }
+
+        return null;
+    }
 
     // A credit lowers the balance of an account whose normal side is debit. Only issuers have those, so no other account is looked up.
     private Refusal? RefusalOfCredit(AccountId id, AccountOverlay accounts)
@@ -95,7 +123,7 @@ internal sealed class MemberRules(MemberList list)
         .Select(transfer => accounts.TryGet(transfer.Debit, out var account) ? IssuerOf(account.Asset) : null)
         .FirstOrDefault(refusal => refusal is not null);
 
-    private Refusal? IssuerOf(Asset asset) => list.Issuers.Contains((asset.Value, _name!))
+    private Refusal? IssuerOf(Asset asset) => List.Issuers.Contains((asset.Value, _name!))
         ? null
         : NotYours(
             $"{_name} does not issue {asset}. Only its issuer may give overdrafts, go past them, or open accounts on the debit side.");

@@ -7,6 +7,7 @@ public static class MemberBlocks
 {
     private const int LeastExpiries = 1_024;
     private const int MostExpiries = 4_096;
+    private const int MostBytesOfChange = 2 * (MemberList.MaxKeyBytes + MembersSignature.MaxSize);
 
     /// <summary>The ledger of a list.</summary>
     /// <exception cref="FormatException">Its origin does not name a ledger of one shard, or an issuer's asset is malformed.</exception>
@@ -34,6 +35,38 @@ public static class MemberBlocks
         draft.OpenShard(1, list.Origin, list.Key);
         draft.Seal();
         return draft;
+    }
+
+    /// <summary>The first block of a later list; null unless the present members have signed the change to it at this state.</summary>
+    /// <param name="state">The state before it.</param>
+    /// <param name="maker">The number in the new list of the member that proposes it.</param>
+    /// <param name="time">That member's clock.</param>
+    /// <param name="next">The new list.</param>
+    /// <param name="signature">The present members' signature of the change.</param>
+    public static BlockDraft? Change(ShardState state, int maker, Timestamp time, MemberList next, ReadOnlyMemory<byte> signature)
+    {
+        ArgumentNullException.ThrowIfNull(state);
+        ArgumentNullException.ThrowIfNull(next);
+        var draft = state.Draft(time, (uint)maker + 1);
+        var change = new SignerChanged(draft.Timestamp, next.Origin, next.Key, signature);
+        if ((NextMembers.Misfit(state, change) ?? state.Signers.Misfit(change, state.TreeSize)) is not null)
+        {
+            return null;
+        }
+
+        _ = draft.TryAppend(change, EntryCodec.Encode(change), Metadata.None, default, out _);
+        draft.Seal();
+        return draft;
+    }
+
+    /// <summary>The list that a block from another member changes to; null unless the present members have signed that change.</summary>
+    public static MemberList? NextListIn(ReadOnlyMemory<byte> block, SignerHistory signers)
+    {
+        ArgumentNullException.ThrowIfNull(signers);
+        return block.Length <= MostBytesOfChange && Decode(block) is { Entries: [SignerChanged change], Header.TreeSize: > 0 and var size }
+            && signers.Misfit(change, size - 1) is null
+                ? MemberList.FromKey(change.SignerKey.Span)
+                : null;
     }
 
     /// <summary>The number that a member's next order must have.</summary>
@@ -83,12 +116,7 @@ public static class MemberBlocks
     public static BlockDraft? Replay(ShardState state, ReadOnlyMemory<byte> bytes)
     {
         ArgumentNullException.ThrowIfNull(state);
-        Block block;
-        try
-        {
-            block = BlockCodec.Decode(bytes);
-        }
-        catch (FormatException)
+        if (Decode(bytes) is not { } block)
         {
             return null;
         }
@@ -101,6 +129,18 @@ public static class MemberBlocks
     /// <summary>A stored block as other members may see it: without metadata.</summary>
     public static ReadOnlyMemory<byte> WithoutMetadata(ReadOnlyMemory<byte> block) =>
         BlockErasure.Without(block, BlockFrame.Read(block).Attachments.Select(attachment => attachment.Position).ToHashSet());
+
+    private static Block? Decode(ReadOnlyMemory<byte> bytes)
+    {
+        try
+        {
+            return BlockCodec.Decode(bytes);
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
+    }
 
     // Stops at the first command without room, so that no later one overtakes it.
     private static List<(ulong, Outcome?)> Execute(BlockDraft draft, Order order, History history)

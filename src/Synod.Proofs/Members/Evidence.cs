@@ -40,9 +40,10 @@ public sealed record Evidence(string Origin, string Member, ulong Slot, string L
             throw new ProofException(ProofFault.Malformed, "Evidence is two ballots, each as a signed note.");
         }
 
-        var list = trusted.FirstOrDefault(key => key.Name == one.Origin && key.Members is not null)?.Members
-            ?? throw new ProofException(ProofFault.UnknownSigner, $"No key that is trusted here lists the members of {one.Origin}.");
-        var signer = first.Open(list.Members.Select(member => member.Key))[0];
+        var members = trusted.Where(key => key.Name == one.Origin).SelectMany(key => key.Members?.Members ?? []).ToArray();
+        var signer = members.Length > 0
+            ? first.Open(members.Select(member => member.Key).Distinct())[0]
+            : throw new ProofException(ProofFault.UnknownSigner, $"No key that is trusted here lists the members of {one.Origin}.");
         second.OpenInFile([signer], text.AsSpan(0, border).Count('\n'));
         var lie = (one.Origin, one.Slot, one.Round) != (other.Origin, other.Slot, other.Round) ? null : (one.Kind, other.Kind) switch
         {

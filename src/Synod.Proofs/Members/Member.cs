@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 namespace Synod.Proofs;
 
 /// <summary>An organisation of a consortium.</summary>
-[SuppressMessage("Reliability", "CA1001", Justification = "Keys are values that no caller owns. The handle has a finalizer.")]
 public sealed class Member
 {
     /// <summary>The length of a member's signature: r and s, 32 bytes each.</summary>
@@ -16,13 +15,18 @@ public sealed class Member
     /// <summary>The rule for addresses, for messages.</summary>
     public const string AddressRule = "An address is a host and a port, such as acme.example:7447.";
 
-    // Imported once, since importing costs more than verifying. ECDsa is not thread-safe: it is its own lock.
-    private readonly ECDsa _verifier = ECDsa.Create();
+    // Imported once, at its first use, since importing costs more than verifying. ECDsa is not thread-safe: it is its own lock.
+    private readonly Lazy<ECDsa> _verifier;
 
     internal Member(VerifierKey key, string? address)
     {
         (Key, Address) = (key, address);
-        _verifier.ImportSubjectPublicKeyInfo(key.PublicKey.Span, out _);
+        _verifier = new(() =>
+        {
+            var verifier = ECDsa.Create();
+            verifier.ImportSubjectPublicKeyInfo(key.PublicKey.Span, out _);
+            return verifier;
+        });
     }
 
     /// <summary>Its name. The ids of its accounts and transactions begin with it, and a colon.</summary>
@@ -67,9 +71,10 @@ public sealed class Member
             return false;
         }
 
-        lock (_verifier)
+        var verifier = _verifier.Value;
+        lock (verifier)
         {
-            return _verifier.VerifyData(message, signature, HashAlgorithmName.SHA256, DSASignatureFormat.IeeeP1363FixedFieldConcatenation);
+            return verifier.VerifyData(message, signature, HashAlgorithmName.SHA256, DSASignatureFormat.IeeeP1363FixedFieldConcatenation);
         }
     }
 }

@@ -14,7 +14,6 @@ public sealed class MemberList
     /// <summary>The most characters of a list with its addresses and comments.</summary>
     public const int MaxLength = 16_384;
 
-    private const string FirstLine = "synod members 1";
     private const string TimeFormat = "yyyy-MM-dd'T'HH:mm:ss'Z'";
 
     private readonly List<Member> _members = [];
@@ -23,6 +22,9 @@ public sealed class MemberList
     private MemberList()
     {
     }
+
+    /// <summary>1 or 2. Under version 2 votes and finals name their list, and some rules for entries differ.</summary>
+    public int Version { get; private set; }
 
     /// <summary>The first line of the ledger's checkpoints.</summary>
     public string Origin { get; private set; } = "";
@@ -77,6 +79,9 @@ public sealed class MemberList
     /// <summary>A member's number; -1 if there is none of that name.</summary>
     public int NumberOf(string name) => _members.FindIndex(member => member.Name == name);
 
+    /// <summary>True if the list has a member's key, under any name.</summary>
+    public bool HasKeyOf(Member member) => _members.Exists(own => own.Key.IsSameKey(member.Key));
+
     /// <summary>The list as text, with the addresses that it has.</summary>
     public override string ToString() => Write(hasAddresses: true);
 
@@ -108,7 +113,7 @@ public sealed class MemberList
 
     private string? ReadLine(int number, string[] words, bool hasAddresses) => (number, words) switch
     {
-        (0, _) => string.Join(' ', words) == FirstLine ? null : $"A member list begins with '{FirstLine}'.",
+        (0, _) => ReadVersion(words),
         (1, ["ledger", var origin, var time]) => ReadLedger(origin, time),
         (1, _) => "The second line is 'ledger', an origin and a time: ledger trade.example/trade/0 2026-01-01T00:00:00Z.",
         (_, ["member", var name, var address, var key]) when hasAddresses => ReadMember(name, address, key),
@@ -116,6 +121,12 @@ public sealed class MemberList
         (_, ["issuer", var asset, var name]) => ReadIssuer(asset, name),
         _ => "A line is 'member NAME HOST:PORT KEY' or 'issuer ASSET NAME'.",
     };
+
+    private string? ReadVersion(string[] words)
+    {
+        Version = words is ["synod", "members", "1" or "2"] ? words[2][0] - '0' : 0;
+        return Version > 0 ? null : "A member list begins with 'synod members 1' or 'synod members 2'.";
+    }
 
     private string? ReadLedger(string origin, string time)
     {
@@ -156,7 +167,7 @@ public sealed class MemberList
     }
 
     private string Write(bool hasAddresses) =>
-        $"{FirstLine}\nledger {Origin} {Founded.ToString(TimeFormat, CultureInfo.InvariantCulture)}\n"
+        $"synod members {Version}\nledger {Origin} {Founded.ToString(TimeFormat, CultureInfo.InvariantCulture)}\n"
         + string.Concat(_members.Select(
             member => LineOf(member.Name, hasAddresses ? member.Address : null, member.Key.PublicKey.Span) + "\n"))
         + string.Concat(_issuers.Select(issuer => $"issuer {issuer.Asset} {issuer.Member}\n"));

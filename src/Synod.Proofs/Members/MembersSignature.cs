@@ -47,7 +47,7 @@ public sealed record MembersSignature(bool AreFinals, int Round, IReadOnlyList<(
     /// <param name="list">The list that it was read with.</param>
     public bool Verify(ReadOnlySpan<byte> checkpoint, MemberList list)
     {
-        byte[] message = [.. checkpoint, .. Encoding.UTF8.GetBytes(BallotText.LineOf(AreFinals, Round))];
+        byte[] message = [.. checkpoint, .. Encoding.UTF8.GetBytes(BallotText.LineOf(list, AreFinals, Round))];
         return Ballots.All(ballot => list.Members[ballot.Member].HasSigned(message, ballot.Signature.Span));
     }
 

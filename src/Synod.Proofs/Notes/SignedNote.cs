@@ -35,16 +35,16 @@ public sealed record SignedNote(string Text, IReadOnlyList<NoteSignature> Signat
     /// <param name="key">The key that signed.</param>
     /// <param name="derSignature">
     /// The signature, DER. Both (r, s) and (r, n - s) verify. The note gets the form with the smaller s, the only one that <see
-    /// cref="ReceiptVerifier"/> accepts.
+    /// cref="ReceiptVerifier"/> accepts. For a member list it is a <see cref="MembersSignature"/>.
     /// </param>
     /// <exception cref="ArgumentException">The text cannot be that of a note, or the signature is malformed.</exception>
     public static SignedNote Compose(string text, VerifierKey key, ReadOnlyMemory<byte> derSignature)
     {
         ArgumentNullException.ThrowIfNull(text);
         ArgumentNullException.ThrowIfNull(key);
-        var signature = EcdsaSignature.Decode(derSignature.Span)
+        var signature = key.Members is not null ? derSignature : EcdsaSignature.Decode(derSignature.Span)?.ToLow().Encode()
             ?? throw new ArgumentException("This is not an ECDSA signature over P-256 in DER.", nameof(derSignature));
-        return new SignedNote(text, [new NoteSignature(key.Name, key.KeyId, signature.ToLow().Encode())]);
+        return new SignedNote(text, [new NoteSignature(key.Name, key.KeyId, signature)]);
     }
 
     /// <summary>Reads a note; false if <paramref name="source"/> is not one. Verifies no signature.</summary>

@@ -13,12 +13,15 @@ internal sealed class FollowerTrust(IReadOnlyList<VerifierKey> file, Func<Signer
     /// <summary>The public keys that are trusted for a shard: those of the file, and the successors that they have signed.</summary>
     /// <param name="shard">The shard.</param>
     /// <param name="signers">The keys that its chain names.</param>
-    /// <param name="members">The hash of its member list, as the list of ledgers has it; null without a consortium.</param>
+    /// <param name="members">The hash of its first member list, as the list of ledgers has it; null without a consortium.</param>
     public IReadOnlyList<ReadOnlyMemory<byte>> KeysOf(ShardKey shard, SignerHistory signers, Hash256? members)
     {
         if (members is not null)
         {
-            return signers.Members is { } list && list.Hash == members ? [signers[0].Key] : [];
+            // Replay has verified each change since the first list. A later list in the file vouches for blocks without a checkpoint.
+            return signers is [{ Members: { } first }, ..] && first.Hash == members
+                ? [signers.Newest!.Key, .. file.Where(key => key.Members?.Origin == first.Origin).Select(key => key.PublicKey)]
+                : [];
         }
 
         var keys = file.Where(key => key.Members is null).Select(key => key.PublicKey).ToList();

@@ -1,5 +1,3 @@
-using Synod.Proofs;
-
 namespace Synod.Runtime;
 
 /// <content>Consortium ledgers.</content>
@@ -15,10 +13,11 @@ public sealed partial class EmbeddedLedgers
         select $"The member {member.Member.Name} of the ledger '{shard.Key.Ledger}' lies: {member.Evidence!.Lie}.";
 
     /// <inheritdoc/>
-    public override ValueTask<LedgerCreation> JoinAsync(MemberList list, string member, CancellationToken cancellationToken) =>
+    public override ValueTask<LedgerCreation> JoinAsync(Membership membership, CancellationToken cancellationToken) =>
         ServiceAnswer.OfAsync(async () =>
         {
-            var create = new CreateLedger(MemberBlocks.LedgerOf(list), 1) { Members = list.Hash };
+            var list = membership.List;
+            var create = new CreateLedger(MemberBlocks.LedgerOf(list), 1) { Members = membership.ReadHistory()[0].Members!.Hash };
             var memberships = _ports.Memberships ?? throw NoMember;
             if (list.Founded > _ports.Time.GetUtcNow())
             {
@@ -32,9 +31,14 @@ public sealed partial class EmbeddedLedgers
             {
                 // The list is saved before the ledger exists, so that a start after a crash finds it.
                 var known = (await ListLedgersAsync(cancellationToken)).FirstOrDefault(ledger => ledger.Name == create.Name);
-                if (known is null || known.Members == list.Hash)
+                if (known is null)
                 {
-                    memberships.Save(create.Name, list, member);
+                    memberships.Save(create.Name, membership);
+                }
+                else if (known.Members is not null)
+                {
+                    await OpenAsync(known);
+                    create = await FindConsortium(known.Name)!.TryJoinAsync(membership) ? create with { Members = known.Members } : create;
                 }
 
                 return await CreateLedgerAsync(create, CancellationToken.None);
@@ -44,4 +48,7 @@ public sealed partial class EmbeddedLedgers
                 _joining.Release();
             }
         });
+
+    private Shard? FindConsortium(LedgerName name) =>
+        _ledgers.TryGetValue(name, out var ledger) && ledger.Router.Info.Members is not null ? ledger.Shards[0] : null;
 }

@@ -83,7 +83,10 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     public override IReadOnlyList<FollowerAnswer> Followers => _succession?.Followers ?? [];
 
     /// <inheritdoc/>
-    public override Timeline TimelineOf(LedgerName ledger) => ShardOrigin.TimelineOf(_ports.OriginPrefix);
+    public override Timeline TimelineOf(LedgerName ledger) =>
+        FindConsortium(ledger)?.Read(state => state.Signers.Newest?.Timeline) is { IsFirst: false } own
+            ? own
+            : ShardOrigin.TimelineOf(_ports.OriginPrefix);
 
     /// <inheritdoc/>
     public override async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
@@ -302,7 +305,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
             FirstSet = firstSet,
             Format = _ports.Format,
             Witnesses = _ports.Witnesses,
-            Member = members is { } list ? _ports.Memberships?.Open(key.Ledger, list) : null,
+            Memberships = _ports.Memberships,
         },
         _options,
         _logs.CreateLogger<Shard>());

@@ -63,13 +63,16 @@ public partial interface ILedgerService
     ValueTask<LedgerCreation> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken);
 
     /// <summary>Joins a consortium, and creates its ledger here (docs/consortium.md). Repeating the call is harmless.</summary>
-    /// <param name="list">The members, with their addresses.</param>
-    /// <param name="member">The name of this service's member.</param>
+    /// <param name="membership">The list, and the name of this service's member.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>
-    /// <exception cref="FormatException">The list names no ledger.</exception>
+    /// <exception cref="FormatException">The list names no ledger, or the key history does not fit it.</exception>
     /// <exception cref="RefusedException">This service cannot be that member.</exception>
-    ValueTask<LedgerCreation> JoinAsync(Proofs.MemberList list, string member, CancellationToken cancellationToken) =>
+    ValueTask<LedgerCreation> JoinAsync(Membership membership, CancellationToken cancellationToken) =>
         throw LedgerService.NoMember;
+
+    /// <summary>Joins a consortium under its first list, as the member of that name.</summary>
+    ValueTask<LedgerCreation> JoinAsync(Proofs.MemberList list, string member, CancellationToken cancellationToken) =>
+        JoinAsync(new Membership(member, list), cancellationToken);
 
     /// <summary>All ledgers, by name.</summary>
     ValueTask<IReadOnlyList<LedgerInfo>> ListLedgersAsync(CancellationToken cancellationToken);

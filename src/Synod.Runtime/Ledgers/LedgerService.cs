@@ -97,7 +97,7 @@ public abstract class LedgerService : ILedgerService
         });
 
     /// <inheritdoc/>
-    public virtual ValueTask<LedgerCreation> JoinAsync(MemberList list, string member, CancellationToken cancellationToken) =>
+    public virtual ValueTask<LedgerCreation> JoinAsync(Membership membership, CancellationToken cancellationToken) =>
         throw NoMember;
 
     /// <inheritdoc/>

@@ -20,7 +20,9 @@ public sealed class ShardGauges : IDisposable
         }
 
         Add("synod.shard.available", "1", "1 while the shard answers, else 0.", shard => shard.Unavailable is null ? 1 : 0);
-        Add("synod.shard.writable", "1", "1 while the shard takes writes, else 0.", shard => shard.Status.Unavailable is null ? 1 : 0);
+        Add(
+            "synod.shard.writable", "1", "1 while the shard takes writes, else 0.",
+            shard => shard.Status.Unavailable is null && shard.Consortium is not { Spare: < 0 } ? 1 : 0);
         Add("synod.shard.height", "{block}", "The newest block.", shard => shard.Read(state => state.Height));
         Add("synod.shard.waiting", "{command}", "Commands that are not answered yet.", shard => shard.Waiting);
         Add("synod.shard.reservations", "{reservation}", "Open reservations.", shard => shard.Read(state => state.PendingIds.Count));

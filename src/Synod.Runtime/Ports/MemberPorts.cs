@@ -5,26 +5,54 @@ namespace Synod.Runtime;
 /// <summary>The consortia that a store is a member of (docs/consortium.md).</summary>
 public interface IMemberships
 {
-    /// <summary>Durably notes that this store takes part in a ledger. The same list again replaces the addresses.</summary>
-    /// <param name="ledger">The ledger.</param>
-    /// <param name="list">Its members, with their addresses.</param>
-    /// <param name="name">This store's member.</param>
-    /// <exception cref="RefusedException">The host does not have that member's key, or takes part as another member.</exception>
+    /// <summary>Durably replaces this store's membership in a ledger.</summary>
+    /// <exception cref="RefusedException">The host does not have the key that one of the lists has for the member.</exception>
     /// <exception cref="StoreException">It cannot be written.</exception>
-    void Save(LedgerName ledger, MemberList list, string name);
+    void Save(LedgerName ledger, Membership membership);
 
-    /// <summary>The ports for a ledger; null if this store does not take part in it with that list.</summary>
-    /// <exception cref="StoreException">The list or the key cannot be read.</exception>
-    MemberPorts? Open(LedgerName ledger, Hash256 list);
+    /// <summary>This store's membership in a ledger; null for none.</summary>
+    /// <exception cref="StoreException">It cannot be read.</exception>
+    Membership? Read(LedgerName ledger);
+
+    /// <summary>The journal of a saved membership. The caller disposes of it.</summary>
+    IMemberJournal OpenJournal(LedgerName ledger);
+
+    /// <summary>The ports of a member of a list.</summary>
+    /// <exception cref="StoreException">Its key cannot be read.</exception>
+    MemberPorts Open(MemberList list, string name);
 }
 
-/// <summary>The ports of a member of one consortium ledger.</summary>
+/// <summary>The lists that an operator has given a server for one ledger. The server takes part under no others.</summary>
+/// <param name="Name">The server's member.</param>
+/// <param name="List">The members, with their addresses.</param>
+public sealed record Membership(string Name, MemberList List)
+{
+    /// <summary>The list to change to; null for none. A member that leaves is not in it.</summary>
+    public MemberList? Next { get; init; }
+
+    /// <summary>The ledger's key history, as a file of trusted keys; null if <see cref="List"/> is the first list.</summary>
+    public string? Trust { get; init; }
+
+    /// <summary>The lists that have the member.</summary>
+    public IEnumerable<MemberList> OwnLists => Next?.NumberOf(Name) >= 0 ? [List, Next] : [List];
+
+    /// <summary>The lists of the key history as keys, beginning with that of block 1.</summary>
+    /// <exception cref="FormatException">The history is malformed, or of another ledger.</exception>
+    public IReadOnlyList<VerifierKey> ReadHistory()
+    {
+        VerifierKey[] keys = Trust is null
+            ? [VerifierKey.For(List.Origin, List.Key)]
+            : [.. TrustedKeys.Parse(Trust).Where(key => key.Name == List.Origin && key.Members?.Founded == List.Founded)];
+        return keys.Length > 0 ? keys : throw new FormatException("The key history has no member list with the same 'ledger' line.");
+    }
+}
+
+/// <summary>The ports of a member under one list.</summary>
 /// <param name="List">The members, with their addresses.</param>
 /// <param name="Self">This member's number.</param>
 /// <param name="Key">This member's key.</param>
-/// <param name="Journal">Its journal. The shard disposes of it.</param>
 /// <param name="Network">The way to the others.</param>
-public sealed record MemberPorts(MemberList List, int Self, ICheckpointSigner Key, IMemberJournal Journal, IMemberNetwork Network);
+public sealed record MemberPorts(MemberList List, int Self, ICheckpointSigner Key, IMemberNetwork Network);
 
 /// <summary>A member's durable memory of one ledger, beside the decided blocks. A member that forgets a ballot counts as faulty.</summary>
 /// <remarks>

@@ -51,8 +51,8 @@ public sealed record ShardPorts(
     /// <summary>The store's declared format; null for a store that declares none.</summary>
     public IStoreFormat? Format { get; init; }
 
-    /// <summary>The ports of a member of the shard's consortium; null if there is none, or this process only reads its ledger.</summary>
-    public MemberPorts? Member { get; init; }
+    /// <summary>The consortia that its store is a member of; null if this process only reads their ledgers.</summary>
+    public IMemberships? Memberships { get; init; }
 
     /// <summary>The witnesses; null for a service that has none.</summary>
     public IWitnesses? Witnesses { get; init; }
@@ -84,7 +84,7 @@ public sealed record ShardIdentity(int Shards, string Origin)
     /// <summary>The <see cref="ShardLayout.Together"/> of its ledger.</summary>
     public int? Together { get; init; }
 
-    /// <summary>The hash of its member list, if a consortium decides its blocks; otherwise null.</summary>
+    /// <summary>The hash of its first member list, if a consortium decides its blocks; otherwise null.</summary>
     public Proofs.Hash256? Members { get; init; }
 
     /// <summary>The time zone of its ledger's days.</summary>

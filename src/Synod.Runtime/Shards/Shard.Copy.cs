@@ -50,6 +50,15 @@ public sealed partial class Shard
     /// <exception cref="StoreException">Some of the metadata may be left.</exception>
     internal async ValueTask EraseCopyAsync(MetadataErased erased)
     {
+        if (!await TryRepeatAsync(erased))
+        {
+            throw new StoreException($"The remains of the metadata of the {erased.Owner} cannot be destroyed now.");
+        }
+    }
+
+    /// <returns>False if an acceptor may still have some of the metadata.</returns>
+    private async ValueTask<bool> TryRepeatAsync(MetadataErased erased)
+    {
         // In a consortium, a faulty member may name the entries of others.
         var entries = new List<ulong>();
         foreach (var entry in erased.Entries.Where(entry => entry < _chain.State.TreeSize))
@@ -60,10 +69,7 @@ public sealed partial class Shard
             }
         }
 
-        if (await EraseEntriesAsync(entries) is { Missing.Count: > 0 })
-        {
-            throw new StoreException($"The remains of the metadata of the {erased.Owner} cannot be destroyed now.");
-        }
+        return await EraseEntriesAsync(entries) is { Missing.Count: 0 };
     }
 
     /// <summary>Waits until a copy has the source's entries for these steps, which a reader needs and cannot write here.</summary>

@@ -19,7 +19,7 @@ public sealed partial class Shard
 
         // Waits for all writes, since the host closes the stores next.
         await _chain.EndAsync();
-        _context?.Dispose();
+        _member?.Given.Dispose();
     }
 
     private async Task LiveAsync(CancellationToken cancellationToken)

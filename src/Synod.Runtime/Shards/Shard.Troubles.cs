@@ -13,14 +13,14 @@ public sealed partial class Shard
     [
         .. _troubles.SelectMany(noted => Trouble.Of(noted.Key, noted.Value)),
         .. Trouble.Of(BackgroundWork.Snapshots, _chain.SnapshotTrouble),
-        .. Trouble.Of(BackgroundWork.Members, AbsentMembers),
+        .. Trouble.Of(BackgroundWork.Members, (_member?.Warnings ?? []).Concat(AbsentMembers)),
         .. _witnesses?.Troubles ?? [],
     ];
 
     /// <inheritdoc cref="WitnessCollector.Unwitnessed"/>
     internal TimeSpan Unwitnessed => _witnesses?.Unwitnessed ?? TimeSpan.Zero;
 
-    private IEnumerable<string> AbsentMembers => _context?.View is { } view
+    private IEnumerable<string> AbsentMembers => _member is { HasLeft: false, View: var view }
         ? view.Members.Where((member, number) => number != view.Self && !member.IsConnected)
             .Select(member => $"The member {member.Member.Name} of the ledger '{Key.Ledger}' is not connected.")
         : [];

@@ -82,10 +82,10 @@ public sealed partial class Shard : IShard, ILeadership
         _deadline = new SubmitDeadline(options.SubmitTimeout, ports.Time, GiveUp);
         _acceptors = new ShardAcceptors(key, ports, options);
         _isWarm = follower is { IsSound: true };
-        _context = ports.Member is { } member ? new MemberContext(member, ports.Time, log) : null;
         _chain = _isWarm ? follower!.Chain : new ShardChain(
             key, _acceptors, ports.Index, ports.Signer, options, log,
-            IsOfConsortium ? height => _context?.Journal.FindDecision(height) : ports.CopiedSignature);
+            IsOfConsortium ? height => _member?.Given.Journal.FindDecision(height) : ports.CopiedSignature);
+        _member = OpenMember();
         _proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain);
         _blocks = new ChosenBlocks(key, _acceptors, _chain.Index);
         _earlier = new EarlierTransactions(key, _chain.Index, _blocks);
@@ -165,7 +165,7 @@ public sealed partial class Shard : IShard, ILeadership
         }
 
         _deadline.Watch(submission);
-        _context?.Inbox.Wake();
+        _member?.Given.Signal.Wake();
         return new(submission.Done.WaitAsync(cancellationToken));
     }
 
@@ -185,7 +185,7 @@ public sealed partial class Shard : IShard, ILeadership
         {
             var confirmed = _mailbox.AddConfirmation(time);
             _pauses.Wake();
-            _context?.Inbox.Wake();
+            _member?.Given.Signal.Wake();
             await confirmed.WaitAsync(_options.SubmitTimeout, _ports.Time, cancellationToken);
         }
         catch (TimeoutException)
@@ -204,7 +204,7 @@ public sealed partial class Shard : IShard, ILeadership
         _draining = true;
         _mailbox.Close(Draining);
         _pauses.Wake();
-        _context?.Inbox.Wake();
+        _member?.Given.Signal.Wake();
     }
 
     private void ThrowIfUnfit(Command command)

@@ -26,8 +26,9 @@ internal sealed partial class ShardReads
     {
         var block = await _blocks.OfEntryAsync(entry, cancellationToken);
 
-        // All parts of a file must have one origin, so entries of earlier timelines are proved in the present one.
-        var isEarlier = _chain.Read(s => s.Signers.TimelineOf(entry + 1) != s.Signers.Newest!.Timeline);
+        // All parts of a file must have one origin, so entries of earlier timelines are proved in the present one. A consortium keeps
+        // its origin.
+        var isEarlier = _chain.Read(s => s.Signers.Members is null && s.Signers.TimelineOf(entry + 1) != s.Signers.Newest!.Timeline);
         var signed = Signed(await (isEarlier ? NewestRowAsync(cancellationToken) : SignedFromAsync(block.Row, cancellationToken)));
         return await ReceiptAsync(block, entry, EndOf(signed), SignedNote.Parse(signed.Checkpoint), cancellationToken);
     }

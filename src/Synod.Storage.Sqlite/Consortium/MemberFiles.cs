@@ -10,6 +10,11 @@ namespace Synod.Storage.Sqlite;
 /// <param name="network">The way to other members.</param>
 public sealed class MemberFiles(string data, IMemberNetwork network) : IMemberships, IDisposable
 {
+    private const string Name = "name";
+    private const string Trust = "trust";
+    private const string Members = "members";
+    private const string NextMembers = "next-members";
+
     private readonly ConcurrentQueue<PemCheckpointSigner> _keys = [];
 
     /// <summary>The file of a member's key in a data directory.</summary>
@@ -19,51 +24,55 @@ public sealed class MemberFiles(string data, IMemberNetwork network) : IMembersh
         : Path.Combine(data, member + ".key");
 
     /// <inheritdoc/>
-    public void Save(LedgerName ledger, MemberList list, string name)
+    public void Save(LedgerName ledger, Membership membership) => Use(ledger, () =>
     {
-        ArgumentNullException.ThrowIfNull(list);
         try
         {
-            LoadKey(list, name).Dispose();
-            if (Read(ledger, list.Hash) is var (_, before) && before != name)
-            {
-                throw new KeyFileException($"This server has joined '{ledger}' as {before}.");
-            }
-
-            // The list last: it completes the membership.
-            DurableFile.CreateDirectory(FolderOf(ledger));
-            DurableFile.WriteAllText(Path.Combine(FolderOf(ledger), "name"), name + "\n");
-            DurableFile.WriteAllText(Path.Combine(FolderOf(ledger), "members"), list.ToString());
+            membership.OwnLists.ToList().ForEach(list => LoadKey(list, membership.Name).File.Dispose());
         }
         catch (KeyFileException e)
         {
             throw new RefusedException(new Refusal(RefusalCode.LedgerConflict, e.Message));
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException)
-        {
-            throw Unusable(ledger, e);
-        }
-    }
+
+        // The list completes a new membership. The next list goes only after it has become the list.
+        DurableFile.CreateDirectory(FolderOf(ledger));
+        Write(ledger, Name, membership.Name + "\n");
+        Write(ledger, Trust, membership.Trust);
+        Write(ledger, Members, membership.List.ToString());
+        Write(ledger, NextMembers, membership.Next?.ToString());
+        return membership;
+    });
 
     /// <inheritdoc/>
-    public MemberPorts? Open(LedgerName ledger, Hash256 list)
+    public Membership? Read(LedgerName ledger) => Use(ledger, () =>
     {
-        try
+        if (Read(ledger, Members) is not { } list)
         {
-            if (Read(ledger, list) is not var (members, name))
-            {
-                return null;
-            }
+            return null;
+        }
 
-            var key = LoadKey(members, name);
-            _keys.Enqueue(key);
-            return new MemberPorts(members, members.NumberOf(name), key, new MemberJournal(FolderOf(ledger)), network);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException or KeyFileException)
+        var membership = new Membership(InputFile.ReadAllText(Path.Combine(FolderOf(ledger), Name)).Trim(), MemberList.Parse(list))
         {
-            throw Unusable(ledger, e);
-        }
-    }
+            Next = Read(ledger, NextMembers) is { } next ? MemberList.Parse(next) : null,
+            Trust = Read(ledger, Trust),
+        };
+
+        // Reports a damaged history with the name of its folder.
+        _ = membership.ReadHistory();
+        return membership;
+    });
+
+    /// <inheritdoc/>
+    public IMemberJournal OpenJournal(LedgerName ledger) => new MemberJournal(FolderOf(ledger));
+
+    /// <inheritdoc/>
+    public MemberPorts Open(MemberList list, string name) => Use(MemberBlocks.LedgerOf(list), () =>
+    {
+        var (file, key) = LoadKey(list, name);
+        _keys.Enqueue(file);
+        return new MemberPorts(list, list.NumberOf(name), key, network);
+    });
 
     /// <inheritdoc/>
     public void Dispose()
@@ -81,28 +90,46 @@ public sealed class MemberFiles(string data, IMemberNetwork network) : IMembersh
 
     private string FolderOf(LedgerName ledger) => Path.Combine(data, "consortium", ledger.Value);
 
-    private StoreException Unusable(LedgerName ledger, Exception why) =>
-        new($"The membership in '{FolderOf(ledger)}' cannot be used. {why.Message}", why);
+    private T Use<T>(LedgerName ledger, Func<T> use)
+    {
+        try
+        {
+            return use();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException or KeyFileException)
+        {
+            throw new StoreException($"The membership in '{FolderOf(ledger)}' cannot be used. {e.Message}", e);
+        }
+    }
 
-    private (MemberList List, string Name)? Read(LedgerName ledger, Hash256 hash) =>
-        Path.Combine(FolderOf(ledger), "members") is var path && File.Exists(path)
-        && MemberList.Parse(InputFile.ReadAllText(path)) is var list && list.Hash == hash
-            ? (list, InputFile.ReadAllText(Path.Combine(FolderOf(ledger), "name")).Trim())
-            : null;
+    private string? Read(LedgerName ledger, string file) =>
+        Path.Combine(FolderOf(ledger), file) is var path && File.Exists(path) ? InputFile.ReadAllText(path) : null;
 
-    private PemCheckpointSigner LoadKey(MemberList list, string name)
+    private void Write(LedgerName ledger, string file, string? text)
+    {
+        if (text is not null)
+        {
+            DurableFile.WriteAllText(Path.Combine(FolderOf(ledger), file), text);
+            return;
+        }
+
+        File.Delete(Path.Combine(FolderOf(ledger), file));
+        DurableFile.SyncDirectory(FolderOf(ledger));
+    }
+
+    private (PemCheckpointSigner File, ICheckpointSigner Key) LoadKey(MemberList list, string name)
     {
         var listed = list.Members.FirstOrDefault(member => member.Name == name)
             ?? throw new KeyFileException($"The list has no member named '{name}'.");
-        var key = File.Exists(KeyOf(data, name))
+        var file = File.Exists(KeyOf(data, name))
             ? PemCheckpointSigner.Load(KeyOf(data, name))
             : throw new KeyFileException($"The data directory has no {name}.key. Put that member's key there.");
-        if (!key.PublicKey.Span.SequenceEqual(listed.Key.PublicKey.Span))
+        if (file.Keys.Find(listed.Key.PublicKey)?.Signer is not { } key)
         {
-            key.Dispose();
+            file.Dispose();
             throw new KeyFileException($"{name}.key in the data directory is not the key that the list has for {name}.");
         }
 
-        return key;
+        return (file, key);
     }
 }

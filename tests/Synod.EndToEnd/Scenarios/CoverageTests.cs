@@ -22,9 +22,11 @@ public sealed class CoverageTests
             from part in OfferedBy(operation.Json).Except(used)
             select $"{operation.Method} {operation.Route}: {part}";
 
-        // This server refuses both: it is in no consortium, whose scenarios read the members, and it has no provider of tokens.
+        // This server refuses these: it is in no consortium, whose scenarios read the members, and it has no provider of tokens.
         AssertNone(unused.Except([
             "GET /v1/ledgers/{ledger}/members: answer application/json",
+            "PUT /v1/ledgers/{ledger}/members/next: answer application/json",
+            "DELETE /v1/ledgers/{ledger}/members/next: answer application/json",
             "GET /.well-known/oauth-protected-resource: answer application/json"]));
     }
 

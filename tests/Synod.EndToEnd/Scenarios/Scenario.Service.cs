@@ -54,9 +54,16 @@ public partial class Scenario
             return $"member m{number} 127.0.0.1:{number} {Convert.ToBase64String(key.ExportSubjectPublicKeyInfo())}\n";
         });
         var list = $"synod members 1\nledger a.example/strangers/0 2020-01-01T00:00:00Z\n{string.Concat(members)}";
+        var trust = Proofs.VerifierKey.For("a.example/strangers/0", Proofs.MemberList.Parse(list).Key).ToString();
+        var next = list.Replace("/strangers/", $"/{bank.Name}/", StringComparison.Ordinal);
 
-        await bank.PutAsync("/v1/ledgers/strangers", JsonSerializer.Serialize(new { members = list, @as = "m1" }))
+        await bank.PutAsync("/v1/ledgers/strangers", JsonSerializer.Serialize(new { members = list, @as = "m1", trust }))
             .Refuses("409 ledger-conflict");
+        await bank.PutAsync("members/next", JsonSerializer.Serialize(new { members = next, afterStop = false }))
+            .Refuses("409 ledger-conflict");
+        await bank.PutAsync("members/next", JsonSerializer.Serialize(new { members = list })).Refuses("400 malformed-request");
+        var cancelled = bank.DeleteAsync("members/next");
+        await (setting is Consortium ? cancelled.Is(200, "as=my") : cancelled.Refuses("409 ledger-conflict"));
 
         var own = bank.GetAsync("members");
         await (setting is Consortium ? own.Is(200, "as=my", "members.*.name=my bolt cargo delta") : own.Refuses("409 ledger-conflict"));

@@ -137,6 +137,7 @@ public class JsonTests
         [typeof(ConsortiumDetails)] = $$"""{"list":"x","as":"acme","spare":1,"members":[{{FaultyMember}}]}""",
         [typeof(MemberDetails)] = FaultyMember,
         [typeof(LieDetails)] = Lie,
+        [typeof(NextMembersDetails)] = """{"list":"x","agreed":["acme"],"missing":["echo"]}""",
         [typeof(ErasureDetails)] = """{"entries":2,"missingAcceptors":[3],"followers":["f"],"retiredAcceptors":["r"]}""",
         [typeof(ServiceDetails)] = $$"""
             {"status":"no-quorum","reason":"x","warnings":["y"],"processes":[{{Process}}],"shards":[{{Shard}}],

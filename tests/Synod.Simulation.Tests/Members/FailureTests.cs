@@ -121,14 +121,20 @@ public class FailureTests
     [Theory]
     [InlineData(1)]
     [InlineData(-1)]
-    public async Task A_clock_that_is_an_hour_wrong_stops_no_payment_and_dates_no_block(int hours)
+    public async Task A_clock_that_is_an_hour_wrong_is_named_stops_no_payment_and_dates_no_block(int hours)
     {
         await using var all = await Consortium.FoundAsync();
         var start = DateTimeOffset.UtcNow;
         all[2].ClockError = TimeSpan.FromHours(hours);
 
-        await all.PayAsync(all.Nodes);
+        await Eventually.TrueAsync(async () =>
+        {
+            await all.PayAsync(all.Nodes);
+            return all[0].Ledgers.Warnings.Any(warning => warning.StartsWith("The clock of the member cargo", StringComparison.Ordinal))
+                && all[2].Ledgers.Warnings.Any(warning => warning.StartsWith("This server's clock", StringComparison.Ordinal));
+        });
 
+        Assert.Equal(hours, all[0].View.Members[2].ClockAhead!.Value.TotalHours, precision: 1);
         Assert.InRange(all[0].Shard.Status.Timestamp.ToDateTimeOffset(), start, DateTimeOffset.UtcNow.AddMinutes(1));
         await all.AuditAsync(all.Nodes);
     }

@@ -25,7 +25,7 @@ public sealed class FormatTests : IDisposable
     }
 
     [Theory]
-    [InlineData("members 1", "members 2", "Line 1: A member list begins")]
+    [InlineData("members 1", "members 3", "Line 1: A member list begins")]
     [InlineData("T00:00:00Z", "", "Line 2: The time is")]
     [InlineData("member bolt", "member Bolt", "Line 4: A member's name")]
     [InlineData("member bolt", "member acme", "two members named acme")]
@@ -108,13 +108,31 @@ public sealed class FormatTests : IDisposable
         Assert.Throws<ProofException>(() => Evidence.Verify(lie, [strangers.Verifier]));
     }
 
-    [Fact]
-    public void The_golden_receipt_verifies_as_it_does_in_JavaScript()
+    [Theory]
+    [InlineData("trade", "finals", "acme bolt cargo")]
+    [InlineData("changed", "before-changes", "acme bolt cargo delta")]
+    [InlineData("changed", "changed", "acme bolt echo delta")]
+    public void The_golden_receipt_verifies_as_it_does_in_JavaScript(string history, string receipt, string signers)
     {
-        var keys = TrustedKeys.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Members", "golden", "trade.keys")));
-        var file = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Members", "golden", "finals.tlog-proof"), Encoding.UTF8);
+        var keys = TrustedKeys.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Members", "golden", history + ".keys")));
+        var file = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Members", "golden", receipt + ".tlog-proof"), Encoding.UTF8);
 
-        Assert.Equal(["acme", "bolt", "cargo"], LedgerReceipt.Verify(file, keys).Subject.Proof.Signers);
+        Assert.Equal(signers.Split(' '), LedgerReceipt.Verify(file, keys).Subject.Proof.Signers);
+    }
+
+    [Fact]
+    public void Ballots_that_decide_nothing_under_one_list_decide_nothing_under_the_next_one_with_the_same_keys()
+    {
+        using var seven = new Keys(7);
+        var four = Keys.ListOf([.. Enumerable.Range(0, 4).Select(seven.LineOf)]);
+        var text = new Checkpoint(Keys.Origin, 9, Hash256.Of([1]), 3, Hash256.Of([2])).ToText();
+
+        Assert.True(DecideUnderFour(four));
+        Assert.False(DecideUnderFour(seven.List));
+        Assert.False(DecideUnderFour(Keys.ListOf([.. Enumerable.Range(0, 7).Select(seven.LineOf)])));
+
+        bool DecideUnderFour(MemberList given) =>
+            VerifierKey.For(Keys.Origin, four.Key).Verify(Encoding.UTF8.GetBytes(text), seven.Finals(text, given, round: 0));
     }
 
     private Evidence Verify(string text) => Evidence.Verify(text, [_keys.Verifier]);

@@ -145,8 +145,8 @@ public class LedgerTests
         var (ledgers, other) = (all[0].Ledgers, MemberList.Parse(all.Keys.Text + "issuer EUR/2 bolt\n"));
         await ledgers.CreateLedgerAsync(LedgerName.Parse("own"), 1, default);
 
-        Assert.True((await ledgers.JoinAsync(all.Keys.List, "acme", default)).Result is CommandResult.Done { IsRepeat: true });
-        Assert.IsType<CommandResult.Refused>((await ledgers.JoinAsync(other, "acme", default)).Result);
+        Assert.True((await ledgers.JoinAsync(new("acme", all.Keys.List), default)).Result is CommandResult.Done { IsRepeat: true });
+        Assert.IsType<CommandResult.Refused>((await ledgers.JoinAsync(new("acme", other), default)).Result);
         Assert.IsType<CommandResult.Refused>((await ledgers.CreateLedgerAsync(Name, 1, default)).Result);
         Assert.IsType<CommandResult.Refused>((await JoinAsync("/trade/0", "/own/0", "acme")).Result);
         Assert.Contains("no bolt.key", (await Assert.ThrowsAsync<RefusedException>(() => JoinAsync("/trade/0", "/new/0", "bolt"))).Message);
@@ -158,7 +158,7 @@ public class LedgerTests
         await all.PayAsync(all.Nodes, each: 1);
 
         Task<LedgerCreation> JoinAsync(string old, string text, string member) =>
-            ledgers.JoinAsync(MemberList.Parse(all.Keys.Text.Replace(old, text, StringComparison.Ordinal)), member, default).AsTask();
+            ledgers.JoinAsync(new(member, MemberList.Parse(all.Keys.Text.Replace(old, text, StringComparison.Ordinal))), default).AsTask();
     }
 
     [Fact]

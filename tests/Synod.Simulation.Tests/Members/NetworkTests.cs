@@ -141,5 +141,5 @@ public sealed class NetworkTests : IAsyncLifetime, IDisposable, ILogger
     });
 
     private IMemberLinks Connect(MemberNetwork network, int member, int key) => network.Connect(
-        new MemberPorts(_keys.List, member, _keys.Signers[key], null!, network), (sender, message) => _received.Enqueue((sender, message)));
+        new MemberPorts(_keys.List, member, _keys.Signers[key], network), (sender, message) => _received.Enqueue((sender, message)));
 }

@@ -3,7 +3,7 @@ using static Synod.Members.Tests.Trade;
 namespace Synod.Members.Tests;
 
 /// <summary>Orders, and what their members may do, on a state without any runtime.</summary>
-public sealed class OrderTests : IDisposable
+public sealed partial class OrderTests : IDisposable
 {
     private const int Acme = 0;
     private const int Bolt = 1;
@@ -166,7 +166,7 @@ public sealed class OrderTests : IDisposable
     {
         var writer = new OrderWriter(member, MemberBlocks.NextOrder(_state, _keys.List.Members[member]), () => default);
         Assert.All(commands, command => Assert.True(writer.TryAdd(command, AuthorId.None, _state, History.Empty)));
-        return Order.Read(_keys.SignOrder(member, writer.Written), _keys.List);
+        return Order.Read(_keys.SignOrder(member, writer.Written, _state.Signers.Members), _state.Signers.Members!);
     }
 
     private ExecutedOrders Execute(params Order[] orders) => MemberBlocks.Execute(_state, 0, default, orders, History.Empty);

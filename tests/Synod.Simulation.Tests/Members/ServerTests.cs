@@ -50,13 +50,14 @@ public sealed class ServerTests : IAsyncLifetime, IDisposable
         File.Move(_scratch["delta.key"], Path.Combine(Directory.CreateDirectory(_scratch["delta"]).FullName, "delta.key"));
         await Task.WhenAll(Enumerable.Range(0, 4).Select(StartAsync));
         await AskAsync(3, $"consortium join {list} --as delta");
+        await ChangeKeyAsync(list, lines[1]);
         await PayAsync(3);
         Assert.Contains("3.00", await AskAsync(3, "account show bolt:cash --ledger trade"));
         await AskAsync(3, $"receipt get acme:1 --ledger trade --key {key}");
 
         await RunAsync($"audit {_servers[3]!.Url} --ledger trade --key {key}");
         await CheckFollowerAsync(key);
-        await CheckBackupAsync();
+        await CheckBackupAsync(list);
     }
 
     [Fact]
@@ -71,6 +72,8 @@ public sealed class ServerTests : IAsyncLifetime, IDisposable
             (new { members = keys.Text, @as = "acme" }, 409, "--member-port"), (new { members = keys.Text }, 400, "$.as"),
             (new { @as = "acme" }, 400, "$.members"), (new { members = 4, @as = "acme" }, 400, "$.members"),
             (new { members = "synod members 1\nx", @as = "acme" }, 400, "Line 2"), (new { members = keys.Text, @as = "../x" }, 400, "$.as"),
+            (new { members = keys.Text, @as = "acme", trust = "x" }, 400, "$.trust"), (new { trust = "" }, 400, "$.members"),
+            (new { members = keys.Text, @as = "acme", trust = "" }, 400, "no member list"),
             (new { members = keys.Text, @as = "acme", shards = 2 }, 400, "one shard"),
             (new { members = keys.Text.Replace("/trade/", "/other/", StringComparison.Ordinal), @as = "acme" }, 400,
             "is not that of the ledger"),
@@ -84,6 +87,7 @@ public sealed class ServerTests : IAsyncLifetime, IDisposable
         }
 
         Assert.Contains("no members", (await CliRun.Of($"consortium status synod --server {server.Url}")).Error);
+        Assert.Contains("Give the FILE", (await CliRun.Of($"consortium change --cancel --server {server.Url}")).Error);
         Assert.Contains("--member-port is a port", (await ServerProcess.RunToEndAsync(_scratch["other"], "--member-port", "here")).Output);
     }
 
@@ -118,6 +122,18 @@ public sealed class ServerTests : IAsyncLifetime, IDisposable
         return run.Out;
     }
 
+    // bolt gets a new key, in a list of version 2.
+    private async Task ChangeKeyAsync(string list, string oldLine)
+    {
+        var line = await RunAsync($"consortium init bolt --address {_addresses[1].Address} --data {_scratch["bolt"]} --new-key");
+        _scratch.Write("list", (await File.ReadAllTextAsync(list)).Replace("members 1", "members 2").Replace(oldLine, line));
+        Assert.Matches("missing +bolt, cargo, delta", await AskAsync(0, $"consortium change {list}"));
+        await AskAsync(0, "consortium change --cancel --ledger trade");
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(i => AskAsync(i, $"consortium change {list}")));
+        await Eventually.TrueAsync(
+            async () => (await AskAsync(0, "consortium status trade --json", isChecked: false)).Contains("synod members 2"));
+    }
+
     // The file of trusted keys has only the server's key. Its list of ledgers vouches for the members.
     private async Task CheckFollowerAsync(string? key)
     {
@@ -128,20 +144,29 @@ public sealed class ServerTests : IAsyncLifetime, IDisposable
             async () => (await CliRun.Of($"receipt get acme:3 --ledger trade --key {key} --server {follower.Url}")).Code == ExitCode.Ok);
     }
 
-    // An erasure reaches the backup, and the restored copy reads the ledger.
-    private async Task CheckBackupAsync()
+    // An erasure reaches the backup, and the restored copy reads the ledger. A copy from before it erases when it has joined.
+    private async Task CheckBackupAsync(string list)
     {
         var (backup, blocks) = ($"backup --data {_scratch["acme"]} -o {_scratch["backup"]}", _scratch["backup"]);
         await RunAsync(backup);
         Assert.True(HasSecret());
+        await RunAsync($"restore {blocks} --data {_scratch["copy"]}");
         await AskAsync(0, "erase transaction acme:1 --ledger trade");
         await RunAsync(backup);
         Assert.False(HasSecret());
         Assert.Equal(0, await _servers[0]!.StopAsync());
         await CliRun.AssertAuditAsync(_scratch["acme"]);
-        await RunAsync($"restore {blocks} --data {_scratch["copy"]}");
-        await using var copy = await ServerProcess.StartAsync(_scratch["copy"]);
-        Assert.Contains("3.00", await RunAsync($"account show bolt:cash --ledger trade --server {copy.Url}"));
+        await RunAsync($"restore {blocks} --data {_scratch["reader"]}");
+        await using var reader = await ServerProcess.StartAsync(_scratch["reader"]);
+        Assert.Contains("3.00", await RunAsync($"account show bolt:cash --ledger trade --server {reader.Url}"));
+
+        File.Move(_scratch["acme/acme.key"], _scratch["copy/acme.key"]);
+        Directory.Delete(_scratch["acme"], recursive: true);
+        Directory.Move(_scratch["copy"], _scratch["acme"]);
+        await StartAsync(0);
+        Assert.Contains("secret", await AskAsync(0, "transaction show acme:1 --ledger trade"));
+        await AskAsync(0, $"consortium join {list} --as acme");
+        Assert.DoesNotContain("secret", await AskAsync(0, "transaction show acme:1 --ledger trade"));
 
         bool HasSecret() => Directory.EnumerateFiles(blocks, "*", SearchOption.AllDirectories)
             .Any(file => File.ReadAllBytes(file).AsSpan().IndexOf("secret"u8) >= 0);

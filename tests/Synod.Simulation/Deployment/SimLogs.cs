@@ -5,6 +5,9 @@ namespace Synod.Simulation;
 /// <summary>Writes logs to the transcript. A critical line means that a shard gave up, which must not happen in a simulation.</summary>
 internal sealed class SimLogs(World world, SimProcess process) : ILoggerFactory, ILogger
 {
+    /// <summary>Says whether the faults of the run are a reason to give up in this way.</summary>
+    public Func<Exception?, bool> MayStop { get; init; } = _ => false;
+
     public ILogger CreateLogger(string categoryName) => this;
 
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException("The transcript is the only log.");
@@ -21,7 +24,7 @@ internal sealed class SimLogs(World world, SimProcess process) : ILoggerFactory,
         var lines = formatter(state, exception).Split('\n').Where(text => !text.StartsWith('—'));
         var line = $"{process} says: {string.Join('\n', lines)}";
         world.Log(line);
-        if (logLevel == LogLevel.Critical)
+        if (logLevel == LogLevel.Critical && !MayStop(exception))
         {
             world.Fail(new SimulationFailedException(Checkers.NoCrash, $"{line} {exception}", exception));
         }

@@ -219,7 +219,8 @@ public sealed class DiskFailureTests : IDisposable
         var list = MemberList.Parse($"synod members 1\nledger a.example/trade/0 2020-01-01T00:00:00Z\n{string.Concat(members)}");
         using var files = new MemberFiles(_scratch.Root, network: null!);
 
-        await FailsAndThenWorksAsync<StoreException>(call, file, () => Task.Run(() => files.Save(LedgerName.Parse("trade"), list, "m1")));
+        await FailsAndThenWorksAsync<StoreException>(
+            call, file, () => Task.Run(() => files.Save(LedgerName.Parse("trade"), new("m1", list))));
     }
 
     [BrokenDiskTheory]

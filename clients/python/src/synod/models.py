@@ -992,9 +992,11 @@ class LedgerRequest:
     time_zone: str | None = None
     """The time zone of its days and months, by its name in the IANA database, for good; UTC if left out."""
     members: str | None = None
-    """To join a consortium: its member list, as text. It goes with 'as', and with no other field."""
+    """To join a consortium: its member list, as text. It goes with 'as' and 'trust', and with no other field."""
     as_: str | None = None
     """The member of that list whose key this server has."""
+    trust: str | None = None
+    """To join under a later list than the first: the ledger's key history, as GET …/key/history gives it."""
 
 
 class LedgerOptions(TypedDict, total=False):
@@ -1007,9 +1009,11 @@ class LedgerOptions(TypedDict, total=False):
     time_zone: str | None
     """The time zone of its days and months, by its name in the IANA database, for good; UTC if left out."""
     members: str | None
-    """To join a consortium: its member list, as text. It goes with 'as', and with no other field."""
+    """To join a consortium: its member list, as text. It goes with 'as' and 'trust', and with no other field."""
     as_: str | None
     """The member of that list whose key this server has."""
+    trust: str | None
+    """To join under a later list than the first: the ledger's key history, as GET …/key/history gives it."""
 
 
 @dataclass(kw_only=True, slots=True)

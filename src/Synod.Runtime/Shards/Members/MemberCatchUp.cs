@@ -1,9 +1,10 @@
 using Synod.Consensus;
+using Synod.Proofs;
 
 namespace Synod.Runtime;
 
 /// <summary>Exchanges decided blocks: fetches the blocks that this member has missed, and serves those that others have missed.</summary>
-internal sealed class MemberCatchUp(MemberContext context, MemberChain chain)
+internal sealed class MemberCatchUp(MemberContext context, MemberChain chain, ListChange change)
 {
     private const ulong BlocksAtOnce = 16;
 
@@ -53,10 +54,11 @@ internal sealed class MemberCatchUp(MemberContext context, MemberChain chain)
         }
     }
 
-    /// <summary>Verifies the decision of a block from another member.</summary>
-    /// <returns>Its ballots, if it is the block after the newest one here; otherwise null.</returns>
+    /// <summary>Verifies the decision of a block from another member, with the list that the chain names for it.</summary>
+    /// <returns>That list and its ballots, if it is the block after the newest one here, and may be taken; otherwise null.</returns>
     /// <exception cref="CorruptRecordException">The members have decided two chains.</exception>
-    public async ValueTask<IReadOnlyList<MemberVote>?> VerifyAsync(MemberMessage.Decided decided, CancellationToken cancellationToken)
+    public async ValueTask<(Hash256 List, IReadOnlyList<MemberVote> Ballots)?> VerifyAsync(
+        int sender, MemberMessage.Decided decided, CancellationToken cancellationToken)
     {
         var state = chain.State;
         if (BlockCodec.FindHeader(decided.Block.Span) is not { } header || header.Height > state.Height + 1)
@@ -67,14 +69,35 @@ internal sealed class MemberCatchUp(MemberContext context, MemberChain chain)
         var own = header.Height > state.Height ? null
             : header.Height == state.Height ? state.Head
             : BlockCodec.FindHeader((await chain.ReadAsync(header.Height, cancellationToken)).Span);
-        if (own == header || context.Ballots.DecisionOf(header, decided.Signature.Span) is not { } decision)
+        if (header.Height == 2 && own is null)
+        {
+            context.NoteFirstBlock(sender, isOther: header.Previous != state.HeadHash);
+        }
+
+        // Blocks of earlier lists are not compared: the keys of members that have left must not be able to stop this one.
+        if (own == header || own?.TreeSize <= state.Signers.Newest!.Position)
+        {
+            return null;
+        }
+
+        var next = MemberBlocks.NextListIn(decided.Block, state.Signers);
+        var list = next ?? state.Signers.Members!;
+        if (!change.MayFetch(header.TreeSize, next, change.HasReported(context, sender))
+            || new SignedBallots(list).DecisionOf(header, decided.Signature.Span) is not { } decision)
         {
             return null;
         }
 
         if (own is null && header.Previous == state.HeadHash)
         {
-            return decision;
+            return (list.Hash, decision);
+        }
+
+        if (next is not null)
+        {
+            throw new CorruptRecordException(
+                $"The members of {next.Origin} have changed their list without this member's block {state.Height}. "
+                + "Join again with --trust, in an empty data directory or from an earlier backup.");
         }
 
         foreach (var ballot in own is null ? [] : context.Ballots.DecisionOf(own, context.Journal.FindDecision(own.Height)) ?? [])

@@ -10,9 +10,13 @@ namespace Synod.Runtime;
 /// <param name="earlier">Looks up the facts of earlier blocks.</param>
 /// <param name="writer">An id never used before, for the ballots of the acceptors.</param>
 /// <param name="storing">Held while a block is stored and applied, so that a change of the acceptors misses no block.</param>
+/// <param name="format">The store's declared format; null for none.</param>
 internal sealed class MemberChain(
-    ShardChain chain, ShardAcceptors acceptors, ChosenBlocks blocks, EarlierTransactions earlier, ProposerId writer, SemaphoreSlim storing)
+    ShardChain chain, ShardAcceptors acceptors, ChosenBlocks blocks, EarlierTransactions earlier, ProposerId writer, SemaphoreSlim storing,
+    IStoreFormat? format)
 {
+    private int _format = StoreFormats.First;
+
     public ShardState State => chain.State;
 
     /// <summary>The facts of earlier blocks that some commands need.</summary>
@@ -37,6 +41,10 @@ internal sealed class MemberChain(
         return new Candidate(draft, BlockCodec.Encode(draft.Block)) { Outcomes = outcomes, LookUp = lookUp };
     }
 
+    /// <inheritdoc cref="MemberBlocks.Change"/>
+    public Candidate? Change(int maker, Timestamp time, MemberList next, ReadOnlyMemory<byte> signature) =>
+        MemberBlocks.Change(State, maker, time, next, signature) is { } draft ? new(draft, BlockCodec.Encode(draft.Block)) : null;
+
     /// <summary>Executes a block that an honest member has judged; null if its sender has changed it.</summary>
     /// <exception cref="BlockRefusedException">This member computes another result, and must stop.</exception>
     public Candidate? Replay(ReadOnlyMemory<byte> block) => MemberBlocks.Replay(State, block) is { } draft ? new(draft, block) : null;
@@ -49,6 +57,12 @@ internal sealed class MemberChain(
     /// <exception cref="NoQuorumException">Too few of the member's acceptors answer.</exception>
     public async ValueTask CommitAsync(Candidate block, CancellationToken cancellationToken)
     {
+        if (block.Draft.StoreFormat > _format)
+        {
+            await (format?.RaiseAsync(block.Draft.StoreFormat, cancellationToken) ?? default);
+            _format = block.Draft.StoreFormat;
+        }
+
         var value = block.Draft.Block.Attachments.Count == 0 ? block.Bytes : BlockCodec.Encode(block.Draft.Block);
         await storing.WaitAsync(CancellationToken.None);
         try
@@ -89,6 +103,15 @@ internal sealed record Candidate(BlockDraft Draft, ReadOnlyMemory<byte> Bytes)
     public IReadOnlyDictionary<TransactionId, TransactionPlace>? LookUp { get; init; }
 
     /// <summary>True if the block has taken an order.</summary>
-    public bool Has(Order order) => Outcomes?.ContainsKey(order.Hash) ?? Enumerable.Range(0, Draft.EntryCount)
-        .Any(i => !Draft.Block.IsPosting(i) && Draft.Block.Entries[i] is OrderTaken taken && taken.Order == order.Hash);
+    public bool Has(Order order) => Outcomes?.ContainsKey(order.Hash)
+        ?? OtherThanPostings.Any(entry => entry is OrderTaken taken && taken.Order == order.Hash);
+
+    /// <summary>The erasures that a member records in the block.</summary>
+    public IEnumerable<MetadataErased> ErasuresOf(string member) =>
+        Draft.FindSetting(MetadataErased.SettingOf(member))?.Position >= Draft.FirstIndex
+            ? OtherThanPostings.Select(MetadataErased.In).OfType<MetadataErased>().Where(e => MetadataErased.MemberOf(e.Owner) == member)
+            : [];
+
+    private IEnumerable<Entry> OtherThanPostings =>
+        Enumerable.Range(0, Draft.EntryCount).Where(i => !Draft.Block.IsPosting(i)).Select(i => Draft.Block.Entries[i]);
 }

@@ -25,10 +25,14 @@ internal static class MemberCodec
         MemberMessage.Probe m => new Writer().U8(9).U64(m.Number),
         MemberMessage.Status m => new Writer().U8(10).U64(m.Answers).U64(m.Height).Hash(m.Head).U64(m.NewestSlot).U8(m.TakesPart ? 1 : 0),
         MemberMessage.Accusation m => new Writer().U8(11).U8(m.Member).Bytes(Encoding.UTF8.GetBytes(m.Text)),
+        MemberMessage.Change m => m.Signatures.Aggregate(
+            new Writer().U8(12).U64(m.TreeSize).Hash(m.List).U8(m.Round).U8(m.Signatures.Count),
+            (writer, one) => writer.U8(one.Member).Bytes(one.Signature.Span)),
+        MemberMessage.Report m => new Writer().U8(13).U64(m.Height).Hash(m.Head),
         _ => throw new ArgumentException($"{message.GetType().Name} is not a kind of message.", nameof(message)),
     }).ToArray();
 
-    /// <summary>Reads a message. Members' numbers in it are in range; no signature is verified.</summary>
+    /// <summary>Reads a message. Members' numbers in it are in range, except those of a change; no signature is verified.</summary>
     /// <exception cref="FormatException">The bytes are not a message.</exception>
     public static MemberMessage Decode(ReadOnlyMemory<byte> bytes, int members)
     {
@@ -46,21 +50,27 @@ internal static class MemberCodec
             9 => new MemberMessage.Probe(reader.U64()),
             10 => new MemberMessage.Status(reader.U64(), reader.U64(), reader.Hash(), reader.U64(), reader.U8() == 1),
             11 => new MemberMessage.Accusation(reader.Member(), Encoding.UTF8.GetString(reader.Rest().Span)),
+            12 => new MemberMessage.Change(reader.U64(), reader.Hash(), reader.U8(), reader.Signatures()),
+            13 => new MemberMessage.Report(reader.U64(), reader.Hash()),
             var other => throw new FormatException($"There is no message of type {other}."),
         };
         return reader.Rest().IsEmpty ? message : throw new FormatException("Bytes are left over after a message.");
     }
 
-    public static byte[] Encode(NewBlock block) =>
-        block.Orders.Aggregate(new Writer().U64((ulong)block.Time.Microseconds), (writer, order) => writer.Hash(order)).ToArray();
+    /// <summary>Reads a record of the journal, which may be of an earlier list with more members.</summary>
+    public static MemberMessage DecodeRecord(byte[] record) => Decode(record, byte.MaxValue);
+
+    public static byte[] Encode(NewBlock block) => block.Orders
+        .Aggregate(new Writer().U64((ulong)block.Time.Microseconds), (writer, order) => writer.Hash(order))
+        .Bytes(block.Change.Span).ToArray();
 
     /// <summary>Reads the content of a proposal; null if it is malformed, or has more orders than there are members.</summary>
-    public static NewBlock? DecodeNewBlock(ReadOnlyMemory<byte> bytes, int members)
+    public static NewBlock? DecodeNewBlock(ReadOnlyMemory<byte> bytes, int members, bool isChange)
     {
-        var (count, rest) = Math.DivRem(bytes.Length - sizeof(ulong), Hash256.Size);
+        var (count, rest) = isChange && bytes.Length > sizeof(ulong) ? (0, 0) : Math.DivRem(bytes.Length - sizeof(ulong), Hash256.Size);
         var reader = new Reader(bytes, members);
         return rest == 0 && count <= members && reader.U64() is var time && time < (ulong)Timestamp.Max.Microseconds
-            ? new NewBlock(new Timestamp((long)time), [.. Enumerable.Range(0, count).Select(_ => reader.Hash())])
+            ? new NewBlock(new Timestamp((long)time), [.. Enumerable.Range(0, count).Select(_ => reader.Hash())]) { Change = reader.Rest() }
             : null;
     }
 
@@ -139,6 +149,9 @@ internal static class MemberCodec
         }
 
         public MemberVote[] Ballots() => [.. Enumerable.Range(0, U8()).Select(_ => Ballot())];
+
+        public (int, ReadOnlyMemory<byte>)[] Signatures() =>
+            [.. Enumerable.Range(0, U8()).Select(_ => ((int)U8(), Take(Proofs.Member.SignatureSize)))];
 
         public RoundCertificate Certificate() => new([.. Enumerable.Range(0, U16()).Select(_ => Ballots())]);
 

@@ -5,8 +5,8 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>A member's shared state: its ports, and its knowledge of the others. It lasts as long as the shard.</summary>
-internal sealed class MemberContext(MemberPorts ports, TimeProvider time, ILogger log) : IDisposable
+/// <summary>A member's links under one list, and its knowledge of the others. It outlasts failures of the loop.</summary>
+internal sealed class MemberContext(MemberPorts ports, IMemberJournal journal, TimeProvider time, ILogger log) : IDisposable
 {
     private const int InboxBytes = 32 << 20;
 
@@ -18,6 +18,9 @@ internal sealed class MemberContext(MemberPorts ports, TimeProvider time, ILogge
     // Written by the loop under _lock; read by the loop freely and by others under _lock.
     private readonly MemberView[] _views = [.. ports.List.Members.Select(member => new MemberView(member))];
     private readonly TimeSpan?[] _heard = new TimeSpan?[ports.List.Members.Count];
+
+    // Used by the loop only: the members whose last proposal had a time too far behind.
+    private readonly HashSet<int> _late = [];
     private IMemberLinks? _links;
 
     public MemberList List => ports.List;
@@ -26,7 +29,7 @@ internal sealed class MemberContext(MemberPorts ports, TimeProvider time, ILogge
 
     public ICheckpointSigner Key => ports.Key;
 
-    public IMemberJournal Journal => ports.Journal;
+    public IMemberJournal Journal => journal;
 
     public TimeProvider Time => time;
 
@@ -35,6 +38,9 @@ internal sealed class MemberContext(MemberPorts ports, TimeProvider time, ILogge
     public SignedBallots Ballots { get; } = new(ports.List);
 
     public MemberInbox Inbox { get; } = new(ports.List.Members.Count, InboxBytes);
+
+    /// <summary>The last report of each member that has sent one.</summary>
+    public Dictionary<int, MemberMessage.Report> Reports { get; } = [];
 
     /// <summary>A time that only runs forward, for timers.</summary>
     public TimeSpan Now => time.GetElapsedTime(0);
@@ -58,7 +64,7 @@ internal sealed class MemberContext(MemberPorts ports, TimeProvider time, ILogge
     }
 
     /// <summary>Reads the evidence of earlier starts, and connects to the others. Call it after the journal is recovered.</summary>
-    public void Connect()
+    public void Connect(MemberSignal signal)
     {
         for (var member = 0; member < _views.Length; member++)
         {
@@ -68,7 +74,11 @@ internal sealed class MemberContext(MemberPorts ports, TimeProvider time, ILogge
             }
         }
 
-        _links ??= ports.Network.Connect(ports, Inbox.Add);
+        _links ??= ports.Network.Connect(ports, (sender, message) =>
+        {
+            Inbox.Add(sender, message);
+            signal.Wake();
+        });
     }
 
     public void Send(int member, MemberMessage message) => _links!.Send(member, MemberCodec.Encode(message));
@@ -101,6 +111,23 @@ internal sealed class MemberContext(MemberPorts ports, TimeProvider time, ILogge
     }
 
     public void NoteVote(int member) => Note(member, view => view with { LastVote = Clock });
+
+    /// <summary>Notes the time of a proposal. A single time that is far behind does not count: the proposal may have been late.</summary>
+    public void NoteClock(int leader, TimeSpan ahead)
+    {
+        if (-ahead <= MemberSlot.MostBehind)
+        {
+            _late.Remove(leader);
+        }
+        else if (_late.Add(leader))
+        {
+            return;
+        }
+
+        Note(leader, view => view with { ClockAhead = ahead });
+    }
+
+    public void NoteFirstBlock(int member, bool isOther) => Note(member, view => view with { HasOtherFirstBlock = isOther });
 
     /// <summary>Convicts the member of two verified ballots that contradict each other.</summary>
     public void Convict(MemberVote one, MemberVote other)
@@ -135,11 +162,7 @@ internal sealed class MemberContext(MemberPorts ports, TimeProvider time, ILogge
         }
     }
 
-    public void Dispose()
-    {
-        _links?.Dispose();
-        Journal.Dispose();
-    }
+    public void Dispose() => _links?.Dispose();
 
     private string EvidenceName(int member) => List.Members[member].Name + ".evidence";
 

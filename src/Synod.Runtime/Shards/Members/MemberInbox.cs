@@ -15,8 +15,6 @@ internal sealed class MemberInbox(int members, int maxBytes)
     // All guarded by _lock.
     private readonly Queue<byte[]>[] _queues = [.. Enumerable.Range(0, members).Select(_ => new Queue<byte[]>())];
     private readonly int[] _bytes = new int[members];
-    private TaskCompletionSource? _waiter;
-    private bool _isAwake;
     private int _turn;
 
     public void Add(int sender, byte[] message)
@@ -29,8 +27,6 @@ internal sealed class MemberInbox(int members, int maxBytes)
             {
                 Dequeue(sender);
             }
-
-            Wake();
         }
     }
 
@@ -50,33 +46,6 @@ internal sealed class MemberInbox(int members, int maxBytes)
 
             return null;
         }
-    }
-
-    /// <summary>Ends the present wait, or else the next one.</summary>
-    public void Wake()
-    {
-        lock (_lock)
-        {
-            _isAwake = _waiter?.TrySetResult() != true;
-        }
-    }
-
-    /// <summary>Waits for a message or a call of <see cref="Wake"/>, at most for the given time.</summary>
-    public async ValueTask WaitAsync(TimeSpan limit, TimeProvider time)
-    {
-        var waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        lock (_lock)
-        {
-            _waiter = _isAwake || Array.Exists(_queues, queue => queue.Count > 0) ? null : waiter;
-            _isAwake = false;
-            if (_waiter is null)
-            {
-                return;
-            }
-        }
-
-        using var timer = time.CreateTimer(_ => waiter.TrySetResult(), null, limit, Timeout.InfiniteTimeSpan);
-        await waiter.Task;
     }
 
     private byte[] Dequeue(int sender)

@@ -56,9 +56,27 @@ internal abstract record MemberMessage
 
     /// <summary>The text of <see cref="Evidence"/> against a member.</summary>
     public sealed record Accusation(int Member, string Text) : MemberMessage;
+
+    /// <summary>Signatures of the old list's members under the change to a new one.</summary>
+    /// <param name="TreeSize">The tree size of the old list's last block.</param>
+    /// <param name="List">The hash of the new list.</param>
+    /// <param name="Round">0 for a planned change, 1 after a stop.</param>
+    /// <param name="Signatures">Each signer's number in the old list, and its signature.</param>
+    public sealed record Change(
+        ulong TreeSize, Hash256 List, int Round, IReadOnlyList<(int Member, ReadOnlyMemory<byte> Signature)> Signatures) : MemberMessage
+    {
+        public bool IsSame(Change other) => (TreeSize, List, Round) == (other.TreeSize, other.List, other.Round);
+    }
+
+    /// <summary>The newest block of a member of the new list, which gives and counts no ballots of the old one.</summary>
+    public sealed record Report(ulong Height, Hash256 Head) : MemberMessage;
 }
 
 /// <summary>The content of a proposal. It has no result: each member computes its own.</summary>
 /// <param name="Time">The leader's clock.</param>
 /// <param name="Orders">The hashes of the orders to execute.</param>
-internal sealed record NewBlock(Timestamp Time, IReadOnlyList<Hash256> Orders);
+internal sealed record NewBlock(Timestamp Time, IReadOnlyList<Hash256> Orders)
+{
+    /// <summary>In the first slot of a later list, the old list's signature of the change, in place of orders.</summary>
+    public ReadOnlyMemory<byte> Change { get; init; }
+}

@@ -13,8 +13,13 @@ internal sealed class MemberProbes(MemberContext context, ulong first, TimeSpan 
     private ulong _newest = first;
     private TimeSpan _sentAt;
 
-    /// <summary>The reads that are not confirmed yet.</summary>
-    public List<Confirmation> Waiting => [.. _reads.SelectMany(poll => poll.Reads)];
+    /// <summary>Gives up the reads that are not confirmed yet.</summary>
+    public List<Confirmation> TakeWaiting()
+    {
+        List<Confirmation> waiting = [.. _reads.SelectMany(poll => poll.Reads)];
+        _reads.Clear();
+        return waiting;
+    }
 
     /// <summary>Sends a probe. Its answers count for all earlier ones too.</summary>
     public void Send()
@@ -38,7 +43,7 @@ internal sealed class MemberProbes(MemberContext context, ulong first, TimeSpan 
         foreach (var poll in _reads.Append(_sinceStart).Where(poll => poll.Probe <= status.Answers && status.Answers <= _newest))
         {
             // Each answer is valid by itself. The lowest is kept, since this member reaches that slot first.
-            if (!poll.Answers.TryGetValue(sender, out var before) || status.NewestSlot < before.NewestSlot)
+            if (!poll.Answers.TryGetValue(sender, out var before) || status.NewestSlot <= before.NewestSlot)
             {
                 poll.Answers[sender] = status;
             }
@@ -68,13 +73,15 @@ internal sealed class MemberProbes(MemberContext context, ulong first, TimeSpan 
 
     /// <summary>The first slot in which a member with a new journal may give ballots; null while too few have answered.</summary>
     /// <remarks>
-    /// Its lost ballots are at most one slot beyond the newest decision. A consortium that has decided nothing yet must be able to begin,
+    /// Its lost ballots are at most one slot beyond the newest decision. A list that has decided nothing yet must be able to begin,
     /// though all its journals are new.
     /// </remarks>
-    public ulong? FirstSlot(ulong height)
+    /// <param name="state">The member's state.</param>
+    /// <param name="isFounder">True if the next slot is the first of its list, and its key is new in that list.</param>
+    public ulong? FirstSlot(ShardState state, bool isFounder)
     {
-        var answers = _sinceStart.Answers.Values;
-        return height == 1 && answers.Count(answer => answer.Height == 1) >= context.Committee.Quorum - 1 ? 2
+        var (answers, height) = (_sinceStart.Answers.Values, state.Height);
+        return isFounder && answers.Count(answer => answer.Head == state.HeadHash) >= context.Committee.Quorum - 1 ? height + 1
             : context.Committee.IsCurrent(height, answers.Select(answer => answer.NewestSlot)) ? height + 3
             : null;
     }

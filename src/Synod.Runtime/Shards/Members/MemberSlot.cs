@@ -7,8 +7,8 @@ namespace Synod.Runtime;
 internal sealed class MemberSlot
 {
     // A new block's time may be this far from the voter's clock, and a second more in each round: fixed limits could halt the chain.
-    private static readonly TimeSpan MostAhead = TimeSpan.FromSeconds(0.5);
-    private static readonly TimeSpan MostBehind = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan MostAhead = TimeSpan.FromSeconds(0.5);
+    public static readonly TimeSpan MostBehind = TimeSpan.FromSeconds(5);
 
     // A missing order or block is usually on its way already.
     private static readonly TimeSpan FirstAsk = TimeSpan.FromMilliseconds(50);
@@ -18,6 +18,7 @@ internal sealed class MemberSlot
     private readonly MemberChain _chain;
     private readonly OrderPool _pool;
     private readonly RoundTimes _times;
+    private readonly byte[]? _change;
     private readonly SlotMember _rules;
     private readonly Dictionary<BlockId, Candidate> _candidates = [];
     private readonly HashSet<BlockId> _inJournal = [];
@@ -40,10 +41,12 @@ internal sealed class MemberSlot
     /// <param name="times">The lengths of timers.</param>
     /// <param name="abstains">True if the member may give no ballots in this slot.</param>
     /// <param name="journal">The records of its journal.</param>
+    /// <param name="change">In the first slot of a later list, the old list's signature of the change; otherwise null.</param>
     public MemberSlot(
-        MemberContext context, MemberChain chain, OrderPool pool, RoundTimes times, bool abstains, IReadOnlyList<MemberMessage> journal)
+        MemberContext context, MemberChain chain, OrderPool pool, RoundTimes times, bool abstains, IReadOnlyList<MemberMessage> journal,
+        byte[]? change)
     {
-        (_context, _chain, _pool, _times, Number) = (context, chain, pool, times, chain.State.Height + 1);
+        (_context, _chain, _pool, _times, _change, Number) = (context, chain, pool, times, change, chain.State.Height + 1);
         _rules = new SlotMember(context.Committee, context.Self, Number, abstains);
         foreach (var block in journal.OfType<MemberMessage.Offered>().Select(offered => offered.Block))
         {
@@ -53,7 +56,8 @@ internal sealed class MemberSlot
             }
         }
 
-        var records = journal.Where(record => record.Slot == Number).ToArray();
+        // After a stop, the journal may have ballots of the old list for the same slot.
+        var records = journal.Where(record => record.Slot == Number && (change is null || IsOfThisList(record))).ToArray();
         _rules.Begin(
             records.OfType<MemberMessage.Certified>().LastOrDefault()?.Certificate ?? RoundCertificate.First,
             [.. records.OfType<MemberMessage.Cast>().Select(cast => new MemberEffect.Say(cast.Ballot, cast.Votes))]);
@@ -169,6 +173,12 @@ internal sealed class MemberSlot
     private bool Verify(RoundCertificate certificate) =>
         certificate.Demand(_context.Committee, Number) is not null && certificate.Ballots.All(_context.Ballots.Verify);
 
+    private bool IsOfThisList(MemberMessage record) =>
+        record is MemberMessage.Cast cast ? _context.Ballots.Verify(cast.Ballot) : Verify(((MemberMessage.Certified)record).Certificate);
+
+    private NewBlock? ContentOf(Proposal proposal) =>
+        MemberCodec.DecodeNewBlock(proposal.Content, _context.Committee.Members, isChange: _change is not null);
+
     private BlockId Keep(Candidate candidate)
     {
         var id = candidate.Draft.BlockHash.ToId();
@@ -202,8 +212,8 @@ internal sealed class MemberSlot
                 _timers.Add((_context.Now + _times.Of(Number, timer), timer));
                 break;
             case MemberEffect.Lead(var certificate, var demanded):
-                _own = new Proposal(
-                    Number, certificate, demanded == BlockId.None ? MemberCodec.Encode(new NewBlock(_context.Clock, _pool.Choose())) : []);
+                var content = new NewBlock(_context.Clock, _change is null ? _pool.Choose() : []) { Change = _change };
+                _own = new Proposal(Number, certificate, demanded == BlockId.None ? MemberCodec.Encode(content) : []);
                 _context.Broadcast(new MemberMessage.Proposed(_own));
                 _rules.Receive(_own, _context.Self);
                 break;
@@ -238,14 +248,18 @@ internal sealed class MemberSlot
 
         _unjudged = null;
         var isGood = id != BlockId.None;
-        if (!isGood && MemberCodec.DecodeNewBlock(proposal.Content, _context.Committee.Members) is var (time, orders))
+        if (!isGood && ContentOf(proposal) is var (time, orders) and { Change: var change })
         {
             var (ahead, leeway) = (time.ToDateTimeOffset() - _context.Time.GetUtcNow(), TimeSpan.FromSeconds(proposal.Round));
-            isGood = ahead <= MostAhead + leeway && -ahead <= MostBehind + leeway;
+            var maker = _context.Committee.LeaderOf(Number, proposal.Round);
+            _context.NoteClock(maker, ahead);
 
             // Executes the block even if its time looks wrong: this member's clock may be the wrong one, and the others may decide it.
-            var maker = _context.Committee.LeaderOf(Number, proposal.Round);
-            id = Keep(await _chain.ExecuteAsync(maker, time, [.. orders.Select(order => _proposed[order])], cancellationToken));
+            var block = _change is null
+                ? await _chain.ExecuteAsync(maker, time, [.. orders.Select(order => _proposed[order])], cancellationToken)
+                : _chain.Change(maker, time, _context.List, change);
+            id = block is null ? id : Keep(block);
+            isGood = block is not null && ahead <= MostAhead + leeway && -ahead <= MostBehind + leeway;
         }
 
         if (isGood)
@@ -261,8 +275,7 @@ internal sealed class MemberSlot
     }
 
     private IEnumerable<Hash256> MissingOrders() =>
-        _unjudged is var (proposal, demanded) && demanded == BlockId.None
-        && MemberCodec.DecodeNewBlock(proposal.Content, _context.Committee.Members) is { } block
+        _unjudged is var (proposal, demanded) && demanded == BlockId.None && ContentOf(proposal) is { } block
             ? block.Orders.Where(order => !_proposed.ContainsKey(order))
             : [];
 

@@ -36,9 +36,6 @@ internal sealed class OrderPool(MemberList list, MemberChain chain)
 
     public Order? Find(Hash256 hash) => _orders.Find(order => order.Hash == hash);
 
-    /// <summary>True if a block has taken this order, or another one in its place.</summary>
-    public bool IsVoid(Order order) => order.Number < NextOf(order);
-
     public void DropVoid() => _orders.RemoveAll(IsVoid);
 
     /// <summary>The orders for a new block: the oldest one, and those of other members that fit behind it.</summary>
@@ -58,6 +55,9 @@ internal sealed class OrderPool(MemberList list, MemberChain chain)
     }
 
     private ulong NextOf(Order order) => MemberBlocks.NextOrder(chain.State, list.Members[order.Member]);
+
+    // A block has taken this order, or another one in its place.
+    private bool IsVoid(Order order) => order.Number < NextOf(order);
 
     private bool IsNext(Order order) => order.Number == NextOf(order);
 }

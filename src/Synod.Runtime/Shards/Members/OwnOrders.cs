@@ -4,15 +4,13 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>Turns the commands of this member's clients into orders, one at a time, and answers them.</summary>
-/// <param name="context">The member.</param>
+/// <param name="journal">The member's journal.</param>
 /// <param name="chain">Its chain.</param>
-/// <param name="pool">The orders of all members.</param>
 /// <param name="mailbox">The waiting commands.</param>
 /// <param name="newSalt">Draws a salt for metadata.</param>
 /// <param name="answer">Answers the commands of a block that is applied.</param>
 internal sealed class OwnOrders(
-    MemberContext context, MemberChain chain, OrderPool pool, Mailbox mailbox, Func<MetadataSalt> newSalt,
-    Func<PendingBlock, ValueTask> answer)
+    IMemberJournal journal, MemberChain chain, Mailbox mailbox, Func<MetadataSalt> newSalt, Func<PendingBlock, ValueTask> answer)
 {
     // The order under way, if it has metadata. The order may be decided after a crash, and no other member has that metadata.
     private const string Document = "order";
@@ -23,31 +21,40 @@ internal sealed class OwnOrders(
     public bool IsFree => _placed is null;
 
     /// <summary>Takes up the order of an earlier start.</summary>
-    public void Recover()
+    /// <param name="given">The list that the member was given. The order is of that one, or of one in the chain.</param>
+    public void Recover(MemberList given)
     {
-        if (context.Journal.Read(Document) is not { } bytes)
+        if (journal.Read(Document) is not { } bytes)
         {
             return;
         }
 
-        try
+        Exception? fault = null;
+        foreach (var list in chain.State.Signers.Select(signer => signer.Members!).Prepend(given))
         {
-            var end = sizeof(int) + BinaryPrimitives.ReadInt32BigEndian(bytes);
-            _placed = new(Order.Read(bytes.AsMemory(sizeof(int)..end), context.List), OrderMetadata.Decode(bytes.AsSpan(end)), []);
-        }
-        catch (Exception e) when (e is FormatException or ArgumentOutOfRangeException)
-        {
-            throw new CorruptRecordException($"The file '{Document}' in the journal of {context.List.Origin} is damaged. {e.Message}", e);
+            try
+            {
+                var end = sizeof(int) + BinaryPrimitives.ReadInt32BigEndian(bytes);
+                _placed = new(Order.Read(bytes.AsMemory(sizeof(int)..end), list), list, OrderMetadata.Decode(bytes.AsSpan(end)), []);
+                _ = TakeIfVoid();
+                return;
+            }
+            catch (Exception e) when (e is FormatException or ArgumentOutOfRangeException)
+            {
+                fault ??= e;
+            }
         }
 
-        pool.Add(_placed.Order);
-        _ = TakeIfVoid();
+        throw new CorruptRecordException($"The file '{Document}' in the journal of {given.Origin} is damaged. {fault!.Message}", fault);
     }
 
-    /// <summary>Orders the waiting commands. Without any, the order only makes a block.</summary>
-    public async ValueTask PlaceAsync(CancellationToken cancellationToken)
+    /// <summary>Makes an order of the waiting commands. Without any, the order only makes a block.</summary>
+    /// <param name="context">The member under the present list.</param>
+    /// <param name="own">A command of the member itself, to order in their place; null for none.</param>
+    /// <param name="cancellationToken">Stops the work.</param>
+    public async ValueTask PlaceAsync(MemberContext context, Command? own, CancellationToken cancellationToken)
     {
-        var waiting = mailbox.Take(Order.MaxCommands);
+        var waiting = own is null ? mailbox.Take(Order.MaxCommands) : [new WaitingCommands([own]).Take(1)];
         var compared = waiting.FindAll(piece => !piece.Source.AreColumns
             && Enumerable.Range(piece.First, piece.Count).Any(i => piece.Source[i] is ChangeAccount or ChangeMetadata));
         var history = compared.Count == 0 ? History.Empty : await chain.HistoryAsync(compared, cancellationToken);
@@ -59,22 +66,18 @@ internal sealed class OwnOrders(
         {
             byte[] document = [0, 0, 0, 0, .. order.Bytes.Span, .. writer.Metadata.Encode()];
             BinaryPrimitives.WriteInt32BigEndian(document, order.Bytes.Length);
-            context.Journal.Write(Document, document);
+            journal.Write(Document, document);
         }
 
-        _placed = new(order, writer.Metadata, taken);
-        pool.Add(order);
-        Send();
+        _placed = new(order, context.List, writer.Metadata, taken);
     }
 
-    /// <summary>Sends the order under way to all others.</summary>
-    public void Send()
-    {
-        if (_placed is not null)
-        {
-            context.Broadcast(new MemberMessage.Ordered(_placed.Order.Bytes));
-        }
-    }
+    /// <summary>The order under way, if it is signed for a list; otherwise null.</summary>
+    public Order? Under(MemberList list) => _placed?.List.Hash == list.Hash ? _placed.Order : null;
+
+    /// <summary>True if a block has this member's order, and all its callers will get their outcomes.</summary>
+    public bool AnswersAll(Candidate block) => _placed is { Taken: [_, ..] taken } && block.Outcomes is not null && block.Has(_placed.Order)
+        && !taken.Any(piece => piece.Source.IsFinished);
 
     /// <summary>Puts this member's metadata into a decided block, before that is stored.</summary>
     public void AttachTo(Candidate block) => _placed?.Metadata.AttachTo(block.Draft, _placed.Order);
@@ -82,7 +85,7 @@ internal sealed class OwnOrders(
     /// <summary>Answers the order under way, if the newest block has taken it.</summary>
     public async ValueTask SettleAsync(Candidate block)
     {
-        if (TakeIfVoid() is not var (order, _, taken))
+        if (TakeIfVoid() is not var (order, _, _, taken))
         {
             return;
         }
@@ -90,7 +93,7 @@ internal sealed class OwnOrders(
         var pending = new PendingBlock(block.Draft, taken);
         if (!block.Has(order))
         {
-            // An order of an earlier start had the same number.
+            // An order of an earlier start had the same number, or the list has changed.
             pending.PutBack();
         }
         else if (block.Outcomes is { } outcomes)
@@ -112,16 +115,19 @@ internal sealed class OwnOrders(
         mailbox.RemoveFinished();
     }
 
+    private bool IsVoid(Order order, MemberList list) => order.Number < MemberBlocks.NextOrder(chain.State, list.Members[order.Member])
+        || (chain.State.Signers.Members!.Hash != list.Hash && chain.State.Signers.HasNamed(list.Key));
+
     private Placed? TakeIfVoid()
     {
-        if (_placed is not { } placed || !pool.IsVoid(placed.Order))
+        if (_placed is not { } placed || !IsVoid(placed.Order, placed.List))
         {
             return null;
         }
 
         if (!placed.Metadata.IsEmpty)
         {
-            context.Journal.Write(Document, null);
+            journal.Write(Document, null);
         }
 
         _placed = null;
@@ -146,5 +152,5 @@ internal sealed class OwnOrders(
         return piece;
     }
 
-    private sealed record Placed(Order Order, OrderMetadata Metadata, IReadOnlyList<TakenCommands> Taken);
+    private sealed record Placed(Order Order, MemberList List, OrderMetadata Metadata, IReadOnlyList<TakenCommands> Taken);
 }

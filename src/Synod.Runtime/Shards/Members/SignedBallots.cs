@@ -30,7 +30,7 @@ internal sealed class SignedBallots(MemberList list)
     }
 
     /// <summary>True if a ballot's member has signed it.</summary>
-    public bool Verify(MemberVote ballot) => TextOf(ballot) is { } text
+    public bool Verify(MemberVote ballot) => ballot.Member < list.Members.Count && TextOf(ballot) is { } text
         && list.Members[ballot.Member].HasSigned(Encoding.UTF8.GetBytes(text), ballot.Proof.Span[..Member.SignatureSize]);
 
     /// <summary>The ballots in a block's signature; null unless all of them hold.</summary>
@@ -77,6 +77,6 @@ internal sealed class SignedBallots(MemberList list)
     private string TextOf(MemberVote ballot, BlockHeader? header) => header is null
         ? BallotText.ForSkip(list.Origin, ballot.Slot, ballot.Round, ballot.Block == BlockId.None ? null : ballot.Block.ToHash())
         : BallotText.For(
-            new Checkpoint(list.Origin, header.TreeSize, header.TreeRoot, header.Height, ballot.Block.ToHash()),
-            ballot.Kind == VoteKind.Final, ballot.Round);
+            new Checkpoint(list.Origin, header.TreeSize, header.TreeRoot, header.Height, ballot.Block.ToHash()).ToText(),
+            list, ballot.Kind == VoteKind.Final, ballot.Round);
 }

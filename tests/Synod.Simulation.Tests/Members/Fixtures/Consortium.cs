@@ -77,7 +77,7 @@ internal sealed class Consortium(int members) : IAsyncDisposable
 
             auditor.AddCheckpoint(note);
             auditor.Finish();
-            Assert.All(honest, other => Assert.Null(node.View.Members[other.Number].Evidence));
+            Assert.All(honest, other => Assert.Null(node.View.Members[node.View.List.NumberOf(other.Name)].Evidence));
         }
     }
 

@@ -30,19 +30,31 @@ internal sealed class Keys : IDisposable
 
     public VerifierKey Verifier => VerifierKey.For(Origin, List.Key);
 
+    /// <summary>A list of version 2 of the same ledger.</summary>
+    public static MemberList ListOf(string[] lines, string issuer = "acme") =>
+        MemberList.Parse($"synod members 2\nledger {Origin} 2020-01-01T00:00:00Z\n{string.Join('\n', lines)}\nissuer USD/2 {issuer}");
+
+    public string LineOf(int member) => Text.Split('\n')[2 + member];
+
+    /// <summary>The finals of the first three members for a text, as one signature.</summary>
+    public byte[] Finals(string text, MemberList list, int round) => new MembersSignature(
+        AreFinals: true, round,
+        [.. Enumerable.Range(0, 3).Select(i => (i, Sign(i, BallotText.For(text, list, isFinal: true, round))))]).Encode();
+
     public byte[] Sign(int member, string text) => Sign(member, Encoding.UTF8.GetBytes(text));
 
     public byte[] Sign(int member, byte[] text) => Member.SignatureOf(Signers[member].SignAsync(text, default).AsTask().Result);
 
     /// <summary>The signed bytes of an order.</summary>
-    public byte[] SignOrder(int member, ReadOnlySpan<byte> order) =>
-        [.. order, .. Sign(member, OrderTaken.TextOf(List, Hash256.Of(order)))];
+    public byte[] SignOrder(int member, ReadOnlySpan<byte> order, MemberList? list = null) =>
+        [.. order, .. Sign(member, OrderTaken.TextOf(list ?? List, Hash256.Of(order)))];
 
-    /// <summary>Puts a member's key into a data directory.</summary>
+    /// <summary>Adds a member's key to its file in a data directory.</summary>
     public void CopyTo(int member, string data)
     {
         Directory.CreateDirectory(data);
-        File.Copy(Folder[Names[member] + ".key"], Path.Combine(data, Names[member] + ".key"), overwrite: true);
+        var (path, key) = (Path.Combine(data, Names[member] + ".key"), File.ReadAllText(Folder[Names[member] + ".key"]));
+        File.AppendAllText(path, File.Exists(path) && File.ReadAllText(path).Contains(key, StringComparison.Ordinal) ? "" : key);
     }
 
     public void Dispose()

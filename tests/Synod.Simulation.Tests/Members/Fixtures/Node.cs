@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Hosting;
 using Synod.Storage.Memory;
@@ -8,14 +9,16 @@ namespace Synod.Members.Tests;
 /// <summary>
 /// A member's whole runtime in this process: its real journal, votes in memory, and a clock and network under test control.
 /// </summary>
-internal sealed class Node(Consortium consortium, int number, string data) : TimeProvider, IMemberNetwork, IMemberLinks
+internal sealed class Node(Consortium consortium, int number, string data) : TimeProvider, IMemberNetwork
 {
-    private volatile Action<int, byte[]>? _receive;
+    private readonly ConcurrentDictionary<Hash256, Action<int, byte[]>> _receivers = new();
     private MemberFiles? _files;
 
     public int Number => number;
 
     public string Name => Keys.Names[number];
+
+    public string Data => data;
 
     public string Journal => Path.Combine(data, "consortium", "trade");
 
@@ -43,7 +46,11 @@ internal sealed class Node(Consortium consortium, int number, string data) : Tim
 
     public async Task StartAsync(bool isMember = true, bool joins = true)
     {
-        consortium.Keys.CopyTo(number, data);
+        if (joins)
+        {
+            consortium.Keys.CopyTo(number, data);
+        }
+
         _files = new MemberFiles(data, this);
         Ledgers = new EmbeddedLedgers(
             new EmbeddedPorts(
@@ -55,11 +62,11 @@ internal sealed class Node(Consortium consortium, int number, string data) : Tim
         await Ledgers.StartAsync(default);
         if (isMember && joins)
         {
-            Assert.IsType<CommandResult.Done>((await Ledgers.JoinAsync(consortium.Keys.List, Name, default)).Result);
+            Assert.IsType<CommandResult.Done>((await Ledgers.JoinAsync(new(Name, consortium.Keys.List), default)).Result);
         }
     }
 
-    public Task UntilItTakesPartAsync() => Eventually.TrueAsync(() => View.Members[number].TakesPart);
+    public Task UntilItTakesPartAsync() => Eventually.TrueAsync(() => View is { Self: { } self } view && view.Members[self].TakesPart);
 
     public async Task CrashAsync()
     {
@@ -110,26 +117,30 @@ internal sealed class Node(Consortium consortium, int number, string data) : Tim
 
     IMemberLinks IMemberNetwork.Connect(MemberPorts member, Action<int, byte[]> receive)
     {
-        _receive = receive;
-        return this;
+        _receivers[member.List.Hash] = receive;
+        return new Links(this, member.List);
     }
 
-    public void Send(int member, byte[] message)
+    public void Inject(int member, byte[] message, MemberList? list = null)
     {
-        foreach (var bytes in Tamper?.Invoke(member, MemberCodec.Decode(message, consortium.Keys.Signers.Count)) ?? [message])
-        {
-            Inject(member, bytes);
-        }
-    }
-
-    public void Inject(int member, byte[] message)
-    {
+        list ??= consortium.Keys.List;
         consortium.Wire?.Invoke(message);
-        foreach (var node in consortium.Nodes.Where(node => node.Number == member && Reaches(node) && node.Reaches(this)))
+        foreach (var node in consortium.Nodes.Where(node => node.Name == list.Members[member].Name && Reaches(node) && node.Reaches(this)))
         {
-            node._receive?.Invoke(number, message);
+            node._receivers.GetValueOrDefault(list.Hash)?.Invoke(list.NumberOf(Name), message);
         }
     }
 
-    void IDisposable.Dispose() => _receive = null;
+    private sealed class Links(Node node, MemberList list) : IMemberLinks
+    {
+        public void Send(int member, byte[] message)
+        {
+            foreach (var bytes in node.Tamper?.Invoke(member, MemberCodec.Decode(message, list.Members.Count)) ?? [message])
+            {
+                node.Inject(member, bytes, list);
+            }
+        }
+
+        public void Dispose() => node._receivers.TryRemove(list.Hash, out _);
+    }
 }

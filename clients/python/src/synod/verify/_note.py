@@ -78,7 +78,7 @@ def check_note(note: Note, size: int, trusted: list[Key], is_witnessed: bool = F
     signers: list[str] = []
     for key, signature in signed:
         if key.members:
-            signers = _check_ballots(key.members, signature, message)
+            signers = _check_ballots(key.members, key.material, signature, message)
         else:
             _check_ecdsa(key.material, signature, message)
         if key.last is not None and size > key.last:
@@ -105,19 +105,19 @@ def _read_signature(line: str) -> Signature:
 def _read_members(origin: str, material: bytes) -> list[Member]:
     text = read_text(material)
     members = [Member(name, read_base64(spki)) for name, spki in re.findall(r"(?m)^member (\S+) (\S+)", text)]
-    require(
-        text.startswith(f"synod members 1\nledger {origin} ") and len(members) in (4, 7, 10), "the key is no member list of its ledger."
-    )
+    is_list = any(text.startswith(f"synod members {version}\nledger {origin} ") for version in (1, 2))
+    require(is_list and len(members) in (4, 7, 10), "the key is no member list of its ledger.")
     return members
 
 
-def _check_ballots(members: list[Member], signature: bytes, message: bytes) -> list[str]:
+def _check_ballots(members: list[Member], material: bytes, signature: bytes, message: bytes) -> list[str]:
     """The votes of all members, or the finals of more than two thirds: each a member's number, r and s."""
     kind, count = ("vote", len(members)) if signature[0] == 1 else ("final", (2 * len(members) + 1) // 3)
     numbers = list(signature[5::65])
     is_quorum = signature[0] in (1, 2) and len(signature) == 5 + 65 * count and numbers == sorted(set(numbers))
     require(is_quorum and signature[1] < 0x80 and numbers[-1] < len(members), "the signature is not that of enough members.")
-    message += f"{kind} {int.from_bytes(signature[1:5])}\n".encode()
+    named = "" if material.startswith(b"synod members 1") else f" {sha256(material).hexdigest()}"
+    message += f"{kind} {int.from_bytes(signature[1:5])}{named}\n".encode()
     for at in range(5, len(signature), 65):
         r, s = int.from_bytes(signature[at + 1 : at + 33]), int.from_bytes(signature[at + 33 : at + 65])
         _check_ecdsa(members[signature[at]].spki, utils.encode_dss_signature(r, s), message)

@@ -1,0 +1,98 @@
+using Synod.Consensus;
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <content>The requests of the member's operator.</content>
+internal sealed partial class ListChange
+{
+    /// <summary>The hash of the only list that this member can still change to; null while it is free.</summary>
+    private Hash256? Bound => _kept?.List ?? _agreed?.Hash;
+
+    public static RefusedException Conflict(string why) => new(new Refusal(RefusalCode.LedgerConflict, why));
+
+    /// <summary>Replaces the addresses of a given list, or takes a later list in place of one that is over.</summary>
+    /// <exception cref="RefusedException">The member cannot take the list.</exception>
+    public void Join(Membership joining)
+    {
+        var (own, list) = (given.Membership, joining.List);
+        var isOver = Present.Hash != own.List.Hash || HasLeft
+            || joining.ReadHistory().Any(key => key.Members!.Hash == own.List.Hash && key.Replacement is not null);
+        Save(
+            joining.Name != own.Name ? throw Conflict($"This server has joined '{State.Key.Ledger}' as {own.Name}.")
+            : list.Hash == own.List.Hash ? joining with { Next = own.Next }
+            : list.Hash == own.Next?.Hash ? own with { Next = list, Trust = joining.Trust }
+            : isOver ? joining
+            : throw Conflict("This server is a member of the present list. Give it the next one with 'synod consortium change'."));
+    }
+
+    /// <summary>Forgets the next list. The loop then takes the member's request out of the chain.</summary>
+    /// <exception cref="RefusedException">It is too late.</exception>
+    public void Cancel() => Save(
+        _isStopped ? throw Conflict("A change after a stop cannot be cancelled. Until it is signed, another list can take its place.")
+        : Bound is { } bound ? throw Conflict($"The members have agreed on the list {bound}: the change cannot be cancelled any more.")
+        : given.Membership with { Next = null });
+
+    /// <summary>Takes the list to change to.</summary>
+    /// <exception cref="RefusedException">The member cannot change to it.</exception>
+    public async ValueTask BeginAsync(MemberList next, bool isAfterStop, IStoreFormat? format)
+    {
+        // A repeat that comes after the change.
+        if (next.Hash == given.Membership.List.Hash && (State.Signers.Count > 1 || next.Hash != Present.Hash))
+        {
+            return;
+        }
+
+        if (RefusalOf(next, isAfterStop) is { } why)
+        {
+            throw Conflict(why);
+        }
+
+        // An older program would go on voting under the old list.
+        await (format?.RaiseAsync(StoreFormats.WithMemberChanges, CancellationToken.None) ?? default);
+        Save(given.Membership with { Next = next }, stops: isAfterStop);
+    }
+
+    private string? RefusalOf(MemberList next, bool isAfterStop)
+    {
+        if (given.Membership.List.Hash != Present.Hash)
+        {
+            return "This server's chain is not at the list that it has joined. Wait until it has caught up; a newcomer only joins.";
+        }
+
+        if (Bound is { } bound)
+        {
+            return bound == next.Hash ? null : $"The change to the list {bound} is agreed or signed: no other list can follow now.";
+        }
+
+        // Only members that stay have links under both lists. An honest one must pass the blocks on, and after a stop only they can sign.
+        var staying = Present.Members.Count(member => next.NumberOf(member.Name) >= 0);
+        var willSign = isAfterStop || (_isStopped && State.Signers.MisfitOf(next, isAfterStop: true) is null);
+        var needed = willSign ? Present.Quorum : new Committee(Present.Members.Count).MaxFaulty + 1;
+        return isAfterStop && !_isStopped && given.Contexts[0].View.Spare >= 0
+                ? "A quorum of the members takes part, so the ledger can decide. Make a planned change, which loses nothing."
+            : State.Signers.MisfitOf(next, isAfterStop) is { } misfit ? misfit
+            : staying < needed ? $"At least {needed} of the present members must stay in this change, and the new list has {staying}."
+            : isAfterStop && next.NumberOf(given.Name) < 0 ? $"{given.Name} is not in the new list, so it has no part in this change."
+            : null;
+    }
+
+    private void Save(Membership membership, bool stops = false)
+    {
+        try
+        {
+            given.Save(membership);
+            if (stops)
+            {
+                given.Journal.Write(Stopped, membership.List.Hash.ToArray());
+            }
+
+            Load();
+        }
+        catch (Exception e) when (e is not RefusedException)
+        {
+            IsLoaded = false;
+            throw;
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using System.Text;
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <content>How far a change is. Any thread may read the public properties here.</content>
+internal sealed partial class ListChange
+{
+    private volatile Progress _progress = new(null, null, HasLeft: false);
+
+    /// <summary>True once the chain shows that this member is not in the next list.</summary>
+    public bool HasLeft => _progress.HasLeft;
+
+    public ConsortiumView View => given.Contexts[0].View with { Next = _progress.Next };
+
+    /// <summary>The warnings for the member's operator. Their texts stay the same while their causes last.</summary>
+    public IEnumerable<string> Warnings => HasLeft ? [] : MemberWarnings.Of(chain.Read(state => state.Key.Ledger), View, _progress.Wait);
+
+    /// <summary>The members of the awaited list that report this member's newest block, with itself.</summary>
+    private IEnumerable<string> Reporting => Awaited?.List.Members
+        .Where((_, number) => number == Awaited.Self || Awaited.Reports.GetValueOrDefault(number) == OwnReport)
+        .Select(member => member.Name) ?? [];
+
+    /// <summary>The members of the awaited list that the change waits for.</summary>
+    private IEnumerable<string> Missing => Awaited is null ? []
+        : _isStopped ? Awaited.List.Members.Select(member => member.Name).Except(Reporting)
+        : Awaited.View.Members.Where(view => !IsReady(view)).Select(view => view.Member.Name);
+
+    // The ledger would stand still while newcomers fetch the chain, and for good if too many kept keys may not vote.
+    private bool IsReady(MemberView view)
+    {
+        if (!view.IsConnected || !Rules.IsOpen || given.Under(Present) is not { } present)
+        {
+            return view.IsConnected;
+        }
+
+        var old = present.View.Members.FirstOrDefault(one => one.Member.Name == view.Member.Name && one.IsConnected);
+        return Present.HasKeyOf(view.Member) ? old is { TakesPart: true } : old is not null || view.Height >= _heightToReach;
+    }
+
+    private void Publish()
+    {
+        var requests = NextMembers.RequestsIn(State).OrderByDescending(names => names.Count())
+            .Select(names => new NextListView(Hash256.Of(Encoding.UTF8.GetBytes(names.Key)), [.. names], [])).ToList();
+        var next = (Successor ?? given.Membership.Next)?.Hash is { } hash
+            ? new(hash, _isStopped ? [.. Reporting] : requests.Find(request => request.List == hash)?.Agreed ?? [], [.. Missing])
+            : requests.FirstOrDefault();
+        var newest = _agreed ?? Present;
+        var wait = Awaited == given.Contexts[0] ? "its chain has not reached the list that it has joined"
+            : given.Under(newest) is null ? $"the members have agreed on the list {newest.Hash}, which it has not been given"
+            : Rules.IsOpen ? null
+            : _agreed is not null || IsSigned ? "the new list has not decided its first block yet"
+            : "it is stopped, until all members of a list with new keys report one block and a quorum of the old keys has signed";
+        _progress = new(next, wait, Awaited is null && newest.NumberOf(given.Name) < 0);
+    }
+
+    private sealed record Progress(NextListView? Next, string? Wait, bool HasLeft);
+}

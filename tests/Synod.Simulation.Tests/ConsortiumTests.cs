@@ -1,0 +1,23 @@
+using Synod.SeededBugs;
+
+namespace Synod.Simulation.Tests;
+
+/// <summary>Whole members that change their list under faults.</summary>
+public class ConsortiumTests
+{
+    private static readonly RunOptions First = new(1) { IsOfConsortium = true };
+
+    [Fact]
+    public void The_first_seeds_find_nothing_and_are_the_same_each_time() =>
+        Assert.Equal(Seeds.AssertFindNothing(First, last: 2), Seeds.AssertFindNothing(First, last: 2));
+
+    [Fact]
+    [Trait("Tier", "Thorough")]
+    public Task The_rest_of_sixty_seeds_find_nothing() => Seeds.AssertFindNothingAsync(3, 60, "--consortium");
+
+    [Theory]
+    [Trait("Tier", "Thorough")]
+    [InlineData("member-votes-after-the-last-block")]
+    [InlineData("member-waits-for-a-quorum-of-reports")]
+    public void A_seeded_bug_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);
+}
