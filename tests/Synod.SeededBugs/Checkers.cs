@@ -99,6 +99,6 @@ public static class Checkers
         OneValueASlot, VotesNeverGoBack, AnswersAreDurable, OneValueABallot, SlotsFollowEachOther, ChosenPrefix, PastIsFinal,
         IndexFollowsTheChain, ChainAudits, ListsEnd, OneChangeAList, ChangesKeepBlocks, BallotsAgree,
         BooksBalance, AcknowledgedOnce, ReceiptsVerify, Linearizable, PastAddsUp, RulesHold, HoldsEndInTime, MemoryEqualsDisk,
-        Progress, FailsOver, DoesNotFlap, DemotesFew, OneHistory, Fences, NoCrash, Deterministic,
+        Progress, FailsOver, DoesNotFlap, DemotesFew, OneHistory, CosignedIsStored, Fences, NoCrash, Deterministic,
     ];
 }
