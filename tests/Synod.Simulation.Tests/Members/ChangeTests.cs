@@ -110,7 +110,7 @@ public sealed class ChangeTests : IDisposable
         await Eventually.TrueAsync(() => all[0].View.Next is { Agreed: ["delta"], Missing: ["echo"] });
     }
 
-    private static Task ChangeAsync(Node[] nodes, MemberList next, bool isAfterStop = false) =>
+    private static Task<ConsortiumView?[]> ChangeAsync(Node[] nodes, MemberList next, bool isAfterStop = false) =>
         Task.WhenAll(nodes.Select(node => node.AskAsync(new ChangeMembers(next.ToString(), isAfterStop))));
 
     private static Task UntilWarnsAsync(Node node, string words) =>

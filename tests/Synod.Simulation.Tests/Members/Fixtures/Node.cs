@@ -9,7 +9,7 @@ namespace Synod.Members.Tests;
 /// <summary>
 /// A member's whole runtime in this process: its real journal, votes in memory, and a clock and network under test control.
 /// </summary>
-internal sealed class Node(Consortium consortium, int number, string data) : TimeProvider, IMemberNetwork
+internal sealed class Node(Consortium consortium, int number, string data) : TimeProvider, IMemberNetwork, IDisposable
 {
     private readonly ConcurrentDictionary<Hash256, Action<int, byte[]>> _receivers = new();
     private MemberFiles? _files;
@@ -71,8 +71,10 @@ internal sealed class Node(Consortium consortium, int number, string data) : Tim
     public async Task CrashAsync()
     {
         await (Ledgers?.DisposeAsync() ?? default);
-        _files?.Dispose();
+        Dispose();
     }
+
+    public void Dispose() => _files?.Dispose();
 
     public void LoseDisk()
     {
