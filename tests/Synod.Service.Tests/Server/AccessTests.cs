@@ -127,7 +127,7 @@ public sealed class AccessTests : IAsyncLifetime
             var isOfSellers = isPublic || id == "CreateLedger"
                 || id is "GetAccount" or "GetAccounts" or "GetStatement" or "GetStatedBalances" or "GetBalanceHistory"
                     or "SubmitTransactions" or "GetBalanceProof" or "GetVerifierKeys" or "GetKeyChanges" or "GetKeyHistory"
-                    or "GetCheckpoint" or "GetAccountReceipt" or "SubmitBatch" or "GetClosedBalanceProof";
+                    or "GetCheckpoint" or "GetAccountReceipt" or "SubmitBatch" or "GetClosedBalanceProof" or "GetLogKeys";
             await AssertAnswersAsync(sellers, isOfSellers, HttpStatusCode.Forbidden);
 
             async Task AssertAnswersAsync(IEnumerable<string?> callers, bool may, HttpStatusCode otherwise)
