@@ -65,8 +65,11 @@ internal sealed class Matcher
 
         // A reference may be mistyped, or used twice. The true partner is then among the items that are left.
         var left = new DayIndex<BigInteger>(_lines.Concat<Item>(_postings), item => [item.Amount]);
+        var named = new DayIndex<string>(_lines, line => line.Names);
+        bool HasParts(Posting one) =>
+            one.Names.Any(name => named.Near(name, one.Day, _days) is [_, ..] all && named.SumOf(all) == one.Amount);
         return single
-            .Select(match => match.Items.Any(item => left.Near(item.Amount, item.Day, _days).Count > 0)
+            .Select(match => match.Items.Any(item => left.Near(item.Amount, item.Day, _days).Count > 0) || HasParts(match.Postings[0])
                 ? match with { Rule = MatchRule.Equal, State = MatchState.Proposed }
                 : match)
             .Concat(batches).Concat(parts).ToLookup(match => match.State);

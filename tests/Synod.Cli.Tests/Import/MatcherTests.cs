@@ -16,6 +16,7 @@ public sealed class MatcherTests
     [InlineData("9 50 R-101", "9 50 R-101; 8 50 R-101", "")]
     [InlineData("9 50 R-101; 8 50 R-101", "9 50 R-101", "")]
     [InlineData("9 50 R-101", "9 50 R-101; 8 50 R-102", "Equal 1=a")]
+    [InlineData("9 50 R-101; 8 20 R-101; 9 30 R-101", "9 50 R-101", "Equal 1=a")]
     [InlineData("9 50 R-101; 9 50 R-102", "9 50 R-101; 8 50 R-102", "Reference 1=a; Reference 2=b")]
     [InlineData("9 50 R-101 R-102", "8 20 R-101; 9 30 R-102", "Batch 1=a,b")]
     [InlineData("9 50 PO-77 W-45", "8 70 x PO-77 W-45; 9 -20 y PO-77 W-45", "Batch 1=a,b")]
