@@ -11,6 +11,8 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
     // With more combinations than these, the later doubts are tried with their first choices only.
     private const int MaxTrials = 128;
 
+    private static readonly MapChange OpenAmount = MapChanges.Amount(amount => amount with { Column = MapVersion2.Open });
+
     /// <summary>The mapping of the draft that the file bears out, with the questions that remain.</summary>
     /// <param name="drafts">The drafts that the columns' names and values suggest.</param>
     /// <param name="others">Drafts for the other columns of money, which are tried if the balances contradict all of the first.</param>
@@ -35,8 +37,7 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
         var document = choices[0].Apply(best.Draft.Document);
         var question =
             await AskAsync("Which column is the amount by which the account changed?", choices, choice => choice.Apply(document));
-        var open = MapChanges.Amount(amount => amount with { Column = MapVersion2.Open });
-        return new Suggestion(open(document), new Dictionary<string, string>(), [question]);
+        return new Suggestion(OpenAmount(document), new Dictionary<string, string>(), [question]);
     }
 
     private static MapDocument2 Apply(Draft draft, IEnumerable<Choice> choices) =>
@@ -122,12 +123,28 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
         }
 
         var document = Apply(draft, chosen.Select((choice, i) => open.Contains(i) ? choice with { Apply = draft.Doubts[i].Open } : choice));
+        if (tried.Evidence == MapTrial.Refuted && await AskAboutBalanceAsync(Apply(draft, chosen)) is { } contradiction)
+        {
+            questions.Add(contradiction);
+            document = OpenAmount(document);
+        }
+
         var suggestion = new Suggestion(document, new Dictionary<string, string>(), questions);
         return document.Transaction.Balance is null ? suggestion
             : tried.Evidence == MapTrial.Refuted ? suggestion.WithoutBalance()
-            : await trial.HasGapsAsync(Apply(draft, chosen)) ? suggestion.WithGaps()
+            : await trial.GapsAsync(Apply(draft, chosen)) is [_, ..] ? suggestion.WithGaps()
             : suggestion;
     }
+
+    // One gap may be a missing line, and gets a warning. More of them, in most lines, contradict the reading.
+    private async Task<OpenQuestion?> AskAboutBalanceAsync(MapDocument2 document) =>
+        document.Transaction.Balance is { } column && new ColumnName(column).IsBalanceAfter
+        && await trial.GapsAsync(document) is [var first, _, ..] && !answers.Has(AnswerOption.Unrelated, column)
+            ? new OpenQuestion(
+                $"Most balances in '{column}' contradict the amounts: {first}. Does the file have only some of the account's lines, or is "
+                + $"that column something else? Then say {SuggestAnswers.Typed(AnswerOption.Unrelated, column)}.",
+                [new(AnswerOption.Unrelated.Name, column, null)])
+            : null;
 
     private async Task<OpenQuestion> AskAsync(string question, IReadOnlyList<Choice> choices, Func<Choice, MapDocument2> documentOf)
     {

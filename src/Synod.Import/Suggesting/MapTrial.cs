@@ -26,23 +26,23 @@ internal sealed class MapTrial(StatementColumns columns, CancellationToken cance
     /// </summary>
     public async Task<int> EvidenceAsync(MapDocument2 document)
     {
-        var (fits, misfits) = await CheckAsync(document, withTitles: Table.IsSampleAll);
+        var (fits, misfits, _) = await CheckAsync(document, withTitles: Table.IsSampleAll);
         return misfits > fits ? Refuted : (int)((3 * fits) - (2 * misfits));
     }
 
-    /// <summary>True if a balance among the rows does not follow from the amounts.</summary>
-    public async Task<bool> HasGapsAsync(MapDocument2 document) => (await CheckAsync(document, withTitles: false)).Misfits > 0;
+    /// <summary>The first places where a balance among the rows does not follow from the amounts.</summary>
+    public async Task<string[]> GapsAsync(MapDocument2 document) => (await CheckAsync(document, withTitles: false)).Gaps;
 
-    private async Task<(long Fits, long Misfits)> CheckAsync(MapDocument2 document, bool withTitles)
+    private async Task<(long Fits, long Misfits, string[] Gaps)> CheckAsync(MapDocument2 document, bool withTitles)
     {
         if (document.Transaction.Balance is null && !Table.HasSum)
         {
-            return (0, 0);
+            return (0, 0, []);
         }
 
         await using var file = Open(document, Table.Sample);
         var check = await file.CheckAsync(withTitles ? Table.Titles : [], Patience);
-        return (check.Fits, check.Misfits);
+        return (check.Fits, check.Misfits, [.. check.Warnings]);
     }
 
     private async IAsyncEnumerable<MappedRow> ReadAsync(MapDocument2 document, IReadOnlyList<TableRow> rows)

@@ -39,12 +39,14 @@ public class BalanceTests
         "in and out are swapped", await Downloads.WarningAsync(await Downloads.MapOfAsync(Whole, Euro + " --positive out"), Whole));
 
     [Fact]
-    public async Task Many_gaps_make_a_short_warning()
+    public async Task Gaps_in_most_lines_are_a_question_and_then_a_short_warning()
     {
         var file = Header + string.Concat(Enumerable.Repeat("2026-03-02,Tea,-4.00,1.00\n", 100));
 
-        var warnings = (await Downloads.WarningAsync(await Downloads.MapOfAsync(file, Euro), file))!.Split('\n');
+        var map = await Downloads.MapOfAsync(file, Euro + " --unrelated Balance");
+        var warnings = (await Downloads.WarningAsync(map, file))!.Split('\n');
 
+        Assert.Equal("? unrelated Balance", await Downloads.OutcomeAsync(file, Euro));
         Assert.Equal(["the balances do not fit in 99 places altogether"], warnings[5..]);
     }
 
