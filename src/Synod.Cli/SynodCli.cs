@@ -33,7 +33,14 @@ public static class SynodCli
 
     private static async Task<ExitCode> InvokeAsync(string[] args, CliHost host, CancellationToken cancellationToken)
     {
-        var (parsed, mistyped) = ParsedLine.Of(BuildRoot(new CommonOptions(host)), args);
+        var root = BuildRoot(new CommonOptions(host));
+        if (args is [CompletionCommand.Query, .. var typed])
+        {
+            await host.Out.WriteAsync(string.Concat(CompletionCommand.WordsAfter(root, typed).Select(word => word + "\n")));
+            return ExitCode.Ok;
+        }
+
+        var (parsed, mistyped) = ParsedLine.Of(root, args);
         if (mistyped is not null || parsed.Errors.Count > 0)
         {
             var problems = mistyped ?? string.Join('\n', parsed.Errors.Select(error => error.Message));
@@ -41,7 +48,7 @@ public static class SynodCli
         }
 
         var invocation = new InvocationConfiguration { Output = host.Out, Error = host.Error, EnableDefaultExceptionHandler = false };
-        if (parsed.CommandResult.Command.Name == ServeCommand.Name)
+        if (parsed.CommandResult.Command.Name is ServeCommand.Name or ServeCommand.SiloName)
         {
             // The server turns SIGTERM and Ctrl+C into a drain; the parser's own handling would cut it short.
             invocation.ProcessTerminationTimeout = null;
@@ -55,7 +62,9 @@ public static class SynodCli
         {
             options.Json,
             ServeCommand.Build(options),
+            ServeCommand.BuildSilo(options),
             StatusCommand.Build(options),
+            HealthCommand.Build(options),
             AcceptorCommands.Build(options),
             ConsoleCommand.Build(options),
             LedgerCommands.Build(options),
@@ -90,6 +99,7 @@ public static class SynodCli
             EraseCommand.Build(options),
             DeleteOldIndexCommand.Build(options),
             BenchCommand.Build(options),
+            CompletionCommand.Build(options),
         };
 
     private static string PathOf(CommandResult command)

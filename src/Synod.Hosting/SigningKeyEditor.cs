@@ -17,6 +17,19 @@ public sealed class SigningKeyEditor(string path)
     public IReadOnlyList<ListedSigningKey> List() =>
         Edit(keys => keys.Select((key, i) => new ListedSigningKey(IdOf(key), i == 0, key.CanSign)).ToArray());
 
+    /// <summary>Makes the file, with a new key.</summary>
+    /// <exception cref="KeyFileException">The file cannot be written, or exists already.</exception>
+    public void Create()
+    {
+        if (Path.Exists(path))
+        {
+            throw new KeyFileException($"'{path}' is there already. A signing key is never overwritten: a store may need it.");
+        }
+
+        using var key = PemKey.Create();
+        Write([key.ToPem()]);
+    }
+
     /// <summary>Adds a new key. It does not sign until <see cref="Use"/> selects it.</summary>
     /// <returns>Its id.</returns>
     /// <exception cref="KeyFileException">The file cannot be read or written.</exception>

@@ -31,7 +31,7 @@ public static class ServerCommand
             + "all acceptors, or once for each.");
 
     private static readonly Option<string?> Key = Make.Text(
-        "--key", "The signing key of a store on tables or on machines, a PEM file; made for a new store.");
+        "--key", "The signing key, a PEM file; made for a new store. By default signing.key in the data directory.");
 
     private static readonly Option<string?> ServiceId = Make.Text(
         "--service-id", "The service id of silos on the same tables. Fixed when the store is made; synod by default.");

@@ -12,7 +12,7 @@ public sealed record ServerOptions(string? Data, string Urls, int? Acceptors = n
     /// <summary>Connections to table services, one for all acceptors or one for each; none to use the data directory.</summary>
     public IReadOnlyList<string> Stores { get; init; } = [];
 
-    /// <summary>The file of the signing key, with <see cref="Stores"/>.</summary>
+    /// <summary>The file of the signing key; null for that in the data directory.</summary>
     public string? Key { get; init; }
 
     /// <summary>The service id of a new store, with <see cref="Stores"/>; null for <c>synod</c>. An existing store keeps its id.</summary>

@@ -13,7 +13,7 @@ public sealed class SynodServer : IAsyncDisposable
 {
     private const string Name = "synod-server";
     private readonly StartingLedgers _starting = new();
-    private readonly AccessControl _access;
+    private readonly GatewayHost _host;
     private readonly WebApplication _app;
     private readonly TextWriter _output;
     private readonly LeaderStandby _standby;
@@ -33,9 +33,8 @@ public sealed class SynodServer : IAsyncDisposable
 
     private SynodServer(ServerOptions options, TextWriter output)
     {
-        var host = new GatewayHost(options, options.Urls, output);
-        _access = host.Access;
-        _app = host.Build(
+        _host = new GatewayHost(options, options.Urls, output);
+        _app = _host.Build(
             Name, _starting, new LastBackup(() => _store?.BackupNote ?? _follower?.BackupNote), builder => Configure(builder, options.Log));
         if (options.Cosign is not null)
         {
@@ -79,7 +78,7 @@ public sealed class SynodServer : IAsyncDisposable
             if (options.Stores.Count == 0)
             {
                 // The access rules are read before the first request is answered.
-                await server._access.OpenAsync(new AccessFile(options.Data ?? DirectoryStore.DefaultPath), cancellationToken);
+                await server._host.Access.OpenAsync(new AccessFile(options.Data ?? DirectoryStore.DefaultPath), cancellationToken);
             }
 
             await server.ListenAsync(options, cancellationToken);
@@ -167,9 +166,7 @@ public sealed class SynodServer : IAsyncDisposable
                 { Trust: not null } => throw new ServerStartException("--trust is for --follow."),
                 { Cosign: not null } => throw new ServerStartException("--cosign is for --follow."),
                 { Stores: [], ServiceId: not null } => throw new ServerStartException("--service-id is for a store on tables (--store)."),
-                { Stores: [], Key: not null } => throw new ServerStartException(
-                    "--key is for a store on tables (--store); a directory has its own signing.key."),
-                { Stores: [] } => DirectoryStore.Open(options.Data, options.Acceptors, options.Origin),
+                { Stores: [] } => DirectoryStore.Open(options.Data, options.Acceptors, options.Origin, options.Key),
                 { Key: null } => throw new ServerStartException("--store needs --key FILE, the signing key; it is made for a new store."),
                 _ => await TablesStore.OpenAsync(
                     options.Stores, options.Acceptors, options.Origin, options.ServiceId, options.Key,
@@ -217,7 +214,7 @@ public sealed class SynodServer : IAsyncDisposable
     {
         var own = options.PublicUrl is { } url ? [url] : Addresses;
         _follower = await FollowerHost.OpenAsync(options, own, _app.Services.GetRequiredService<ILogger<Follower>>());
-        _access.KnowAuthorsBy(_follower.Store.Signer);
+        await _host.OpenAccessAsync(new AccessFile(_follower.Store.Root), _follower.Store.Signer, CancellationToken.None);
         foreach (var warning in _follower.Follower.Warnings)
         {
             await _output.WriteLineAsync("Warning: " + warning);
@@ -240,7 +237,7 @@ public sealed class SynodServer : IAsyncDisposable
             await _output.WriteLineAsync($"Listening on {address}");
         }
 
-        if (OpenDoor.Warning(_access, Addresses) is { } warning)
+        if (OpenDoor.Warning(_host.Access, Addresses) is { } warning)
         {
             await _output.WriteLineAsync(warning);
         }
@@ -251,8 +248,7 @@ public sealed class SynodServer : IAsyncDisposable
         _store = await OpenOrCreateAsync(options, cancellationToken);
         try
         {
-            await _access.OpenAsync(_store.Keys!, cancellationToken);
-            _access.KnowAuthorsBy(_store.Signer);
+            await _host.OpenAccessAsync(_store.Keys!, _store.Signer, cancellationToken);
         }
         catch
         {

@@ -40,7 +40,13 @@ internal sealed class GatewayHost
             output.WriteLine("Warning: " + danger);
         }
 
-        Access = new AccessControl(new CryptographicEntropy(), TimeProvider.System, isLocked: _provider is not null);
+        if (options.FirstKey is { } first && !AccessKey.IsHash(first))
+        {
+            throw new FormatException("--first-key is the SHA-256 of a key, in 64 hex digits of 0-9 a-f.");
+        }
+
+        Access = new AccessControl(
+            new CryptographicEntropy(), TimeProvider.System, isLocked: _provider is not null || options.FirstKey is not null);
     }
 
     public string[] Urls { get; }
@@ -54,6 +60,18 @@ internal sealed class GatewayHost
     /// <summary>The rules of access. The host opens them on its store.</summary>
     public AccessControl Access { get; }
 
+    /// <summary>Opens the rules of access on a store, and gives it the first key if it has never had one.</summary>
+    /// <exception cref="StoreException">The keys cannot be read or written.</exception>
+    public async Task OpenAccessAsync(IAccessStore keys, ICheckpointSigner signer, CancellationToken cancellationToken)
+    {
+        await Access.OpenAsync(keys, cancellationToken);
+        Access.KnowAuthorsBy(signer);
+        if (_options.FirstKey is { } first)
+        {
+            await Access.EnsureFirstAsync(first, cancellationToken);
+        }
+    }
+
     /// <summary>Builds the application.</summary>
     /// <param name="name">The program's name in traces and metrics.</param>
     /// <param name="ledgers">Answers the requests.</param>
@@ -61,8 +79,10 @@ internal sealed class GatewayHost
     /// <param name="configure">Adds the host's logging, and whatever else is its own.</param>
     public WebApplication Build(string name, ILedgerService ledgers, LastBackup backup, Action<WebApplicationBuilder> configure)
     {
-        // Only the options configure the program, never a file in the working directory.
-        var builder = WebApplication.CreateBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
+        // Only the options configure the program, never a file in the working directory. The program's own folder is not watched for
+        // changed settings: a single file may lie above the data, or in a home directory, and the watch covers the whole tree.
+        var builder = WebApplication.CreateBuilder(
+            new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, Args = ["--hostBuilder:reloadConfigOnChange=false"] });
         builder.WebHost.UseUrls(Urls).ConfigureSynodKestrel().LimitSynodConnections(ProcessLimits.Connections);
 
         // Allocates the buffer before data arrives. That costs 4 KiB for an idle connection, and saves a system call for each request.

@@ -20,6 +20,10 @@ internal sealed class ServiceArguments(OptionMaker make)
         "--private-webhooks",
         "Let webhooks send to every address, and over http: to this machine, and to networks that only it can reach.");
 
+    // A single server reads this variable too: to ignore it would leave the service open to every caller.
+    private readonly Option<string?> _firstKey = new OptionMaker(Environment.GetEnvironmentVariable).Text(
+        "--first-key", "The SHA-256 of an administrator's key, in hex: a service that has never had a key starts with this one.");
+
     private readonly Option<string?> _issuer = make.Text(
         "--issuer", "The OpenID Connect provider whose tokens callers may send beside keys, an https address; the same on all silos.");
 
@@ -47,8 +51,8 @@ internal sealed class ServiceArguments(OptionMaker make)
     /// <summary>The options, in the order of the help text.</summary>
     public IReadOnlyList<Option> All =>
     [
-        _publicUrl, _certificate, _certificateKey, _privateWebhooks, _issuer, _audience, _permissionsClaim, _noConsole, _consoleClientId,
-        _consoleScope, _rateLimit, _witnesses, _log,
+        _publicUrl, _certificate, _certificateKey, _privateWebhooks, _firstKey, _issuer, _audience, _permissionsClaim, _noConsole,
+        _consoleClientId, _consoleScope, _rateLimit, _witnesses, _log,
     ];
 
     /// <summary>Adds their values to other options.</summary>
@@ -59,6 +63,7 @@ internal sealed class ServiceArguments(OptionMaker make)
             Certificate = parsed.GetValue(_certificate),
             CertificateKey = parsed.GetValue(_certificateKey),
             AllowsPrivateWebhooks = parsed.GetValue(_privateWebhooks),
+            FirstKey = parsed.GetValue(_firstKey)?.Trim().ToLowerInvariant(),
             Issuer = parsed.GetValue(_issuer),
             Audience = parsed.GetValue(_audience),
             PermissionsClaim = parsed.GetValue(_permissionsClaim),

@@ -14,6 +14,9 @@ public abstract record ServiceOptions
     /// <summary>The PEM file with the certificate's private key; null if it is in the same file.</summary>
     public string? CertificateKey { get; init; }
 
+    /// <summary>The hash of the first key, for a service that has never had one; null for none.</summary>
+    public string? FirstKey { get; init; }
+
     /// <summary>The OpenID Connect provider whose tokens callers may send; null for none.</summary>
     public string? Issuer { get; init; }
 

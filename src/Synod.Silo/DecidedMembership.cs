@@ -15,17 +15,24 @@ namespace Synod.Silo;
 /// <param name="text">The text.</param>
 /// <param name="exchangeSignsOfLife">Reports the given silo, if any, as alive. Returns the age of each silo's last sign of life.</param>
 /// <param name="here">This silo.</param>
+/// <param name="directory">The id of this machine's directory, with which the names of its silos end.</param>
 /// <param name="orleans">The options that Orleans uses.</param>
 /// <param name="clock">The clock that Orleans compares the rows' times with.</param>
 /// <param name="leaving">Cancelled when this silo leaves. From then on no call waits: the others notice by their probes.</param>
 internal sealed class DecidedMembership(
     ReplicatedValue text, Func<string?, Task<IReadOnlyDictionary<string, TimeSpan>>> exchangeSignsOfLife, SiloAddress here,
-    ClusterMembershipOptions orleans, TimeProvider clock, CancellationToken leaving)
+    string directory, ClusterMembershipOptions orleans, TimeProvider clock, CancellationToken leaving)
     : IMembershipTable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
-    public Task InitializeMembershipTable(bool tryInitTableVersion) => Task.CompletedTask;
+    // One process at a time has a directory, so its earlier silos have ended. Orleans sees that only at the same address. At another one,
+    // it would wait for their signs of life to age, and then probe them.
+    public Task InitializeMembershipTable(bool tryInitTableVersion) => ChangeAsync(rows => rows.Select(row =>
+        row.Name?.EndsWith(directory, StringComparison.Ordinal) == true
+        && !SiloAddress.FromParsableString(row.Silo).Endpoint.Equals(here.Endpoint)
+            ? row with { Status = SiloStatus.Dead }
+            : row));
 
     public Task DeleteMembershipTableEntries(string clusterId) => RemoveAsync(_ => true);
 
@@ -71,10 +78,12 @@ internal sealed class DecidedMembership(
             && await ReplaceAsync(table, [.. rows.Where(other => other.Silo != row.Silo), row]);
     }
 
-    private async Task RemoveAsync(Func<Row, bool> isGone)
+    private Task RemoveAsync(Func<Row, bool> isGone) => ChangeAsync(rows => rows.Where(row => !isGone(row)));
+
+    private async Task ChangeAsync(Func<Row[], IEnumerable<Row>> change)
     {
         var table = await ReadAsync();
-        while (RowsOf(table).Any(isGone) && !await ReplaceAsync(table, [.. RowsOf(table).Where(row => !isGone(row))]))
+        while (RowsOf(table) is var rows && !change(rows).SequenceEqual(rows) && !await ReplaceAsync(table, [.. change(rows)]))
         {
             table = await ReadAsync();
         }

@@ -56,7 +56,4 @@ public sealed record SiloOptions(IReadOnlyList<string> Stores, string Key, strin
 
     /// <summary>A silo that answers no heartbeat for so long is demoted.</summary>
     public TimeSpan FailoverAfter { get; init; } = FailoverLimit.Default;
-
-    /// <summary>The hash of the first key, for a service that has never had one; null for none.</summary>
-    public string? FirstKey { get; init; }
 }

@@ -33,9 +33,6 @@ public static class SiloSettings
 
     private static readonly Option<string?> Urls = Make.Text("--urls", "Where the HTTP API listens.", "http://127.0.0.1:5080");
 
-    private static readonly Option<string?> FirstKey = Make.Text(
-        "--first-key", "The SHA-256 of an administrator's key, in hex: a service that has never had a key starts with this one.");
-
     private static readonly Option<int?> Acceptors = Make.Number(
         "--acceptors", "1, 3, 5 or 7 tables of votes, of which a majority must survive. Fixed when the store is made; 1 by default.");
 
@@ -75,14 +72,14 @@ public static class SiloSettings
     public static IReadOnlyList<Option> All { get; } =
     [
         Stores, Machines, MachinePort, Key, Data, Urls, Acceptors, Origin, ServiceId, Cluster, ClusterId, SiloPort, GatewayPort, Advertise,
-        SiloTls, GatewayTls, IsAlone, FirstKey, FailoverAfter, .. Service.All,
+        SiloTls, GatewayTls, IsAlone, FailoverAfter, .. Service.All,
     ];
 
     /// <summary>The options that say which machine of a store this is.</summary>
     public static IReadOnlyList<Option> OfMachine { get; } = [Machines, MachinePort, Advertise];
 
     /// <summary>The options that a silo on machines has beyond those of a single server.</summary>
-    public static IReadOnlyList<Option> BeyondServer { get; } = [.. OfMachine, SiloPort, GatewayPort, FirstKey, FailoverAfter];
+    public static IReadOnlyList<Option> BeyondServer { get; } = [.. OfMachine, SiloPort, GatewayPort, FailoverAfter];
 
     /// <summary>The environment variable of an option.</summary>
     public static string VariableOf(Option option)
@@ -127,7 +124,6 @@ public static class SiloSettings
     {
         SiloPort = PortOf(parsed, SiloPort),
         GatewayPort = PortOf(parsed, GatewayPort),
-        FirstKey = parsed.GetValue(FirstKey) is { } first ? HashOf(first) : null,
         FailoverAfter = parsed.GetValue(FailoverAfter) is { } seconds ? LimitOf(seconds) : FailoverLimit.Default,
     };
 
@@ -172,10 +168,6 @@ public static class SiloSettings
         && FailoverLimit.IsValid(seconds)
             ? TimeSpan.FromSeconds(seconds)
             : throw new SiloStartException($"{FailoverAfter.Name} is {FailoverLimit.Range}, written like 1.5, which '{text}' is not.");
-
-    private static string HashOf(string text) => AccessKey.IsHash(text)
-        ? text
-        : throw new SiloStartException($"{FirstKey.Name} is the SHA-256 of a key, in 64 hex digits of 0-9 a-f.");
 
     private static SiloStartException Missing(Option option) => new($"{option.Name} or {VariableOf(option)} is missing.");
 }

@@ -32,7 +32,8 @@ internal static class SynodCluster
             cluster.ClusterId = options.ClusterId;
             cluster.ServiceId = ServiceIdOf(store);
         });
-        silo.Configure<global::Orleans.Configuration.SiloOptions>(named => named.SiloName = SiloName.New(options.HasSiloTls));
+        silo.Configure<global::Orleans.Configuration.SiloOptions>(
+            named => named.SiloName = SiloName.New(options.HasSiloTls, (store as MachinesSiloStore)?.Machines.Description.Id));
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, UnlikeSilos>();
         WatchdogLog.AddTo(silo.Services);
         silo.Configure<SynodSiloOptions>(ledger => ledger.Witnesses = options.Witnesses);
@@ -111,7 +112,7 @@ internal static class SynodCluster
     {
         silo.Services.AddSingleton<IMembershipTable>(services => new DecidedMembership(
             machines.Acceptors.TextOf(ReplicatedValue.Silos), machines.ExchangeSignsOfLifeAsync,
-            services.GetRequiredService<ILocalSiloDetails>().SiloAddress,
+            services.GetRequiredService<ILocalSiloDetails>().SiloAddress, machines.Description.Id,
             services.GetRequiredService<IOptions<ClusterMembershipOptions>>().Value, clock,
             services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
         silo.Configure<ClusterMembershipOptions>(membership =>

@@ -75,13 +75,7 @@ public sealed class SynodSilo : IAsyncDisposable
             store = machine is null
                 ? await OpenTablesAsync(options, cancellationToken)
                 : await OpenMachineAsync(machine, host, output, cancellationToken);
-            await host.Access.OpenAsync(store.Keys!, cancellationToken);
-            host.Access.KnowAuthorsBy(store.Signer);
-            if (options.FirstKey is { } first)
-            {
-                await host.Access.EnsureFirstAsync(first, cancellationToken);
-            }
-
+            await host.OpenAccessAsync(store.Keys!, store.Signer, cancellationToken);
             silo = new SynodSilo(options, store, host, output);
             await silo._gateway.StartAsync(cancellationToken);
             await silo._silo.StartAsync(cancellationToken);

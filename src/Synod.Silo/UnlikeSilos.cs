@@ -78,9 +78,11 @@ internal sealed class UnlikeSilos(
 internal sealed partial record SiloName(SiloVersion Version, bool HasTls)
 {
     /// <summary>A new name for a silo of this program.</summary>
-    public static string New(bool hasTls) => string.Create(
+    /// <param name="hasTls">True if it speaks TLS with other silos.</param>
+    /// <param name="directory">The id of its machine's directory, with which the name ends; null for random digits.</param>
+    public static string New(bool hasTls, string? directory) => string.Create(
         CultureInfo.InvariantCulture,
-        $"synod-{SiloProtocol.Version}-{(hasTls ? "tls-" : "")}{ProcessStatus.OwnVersion}-{Guid.NewGuid():N}");
+        $"synod-{SiloProtocol.Version}-{(hasTls ? "tls-" : "")}{ProcessStatus.OwnVersion}-{directory ?? Guid.NewGuid().ToString("N")}");
 
     public static SiloName Parse(string name) => Pattern().Match(name) is { Success: true, Groups: var groups }
         ? new SiloName(

@@ -17,25 +17,10 @@ public partial class ReadmeTests
         // Only two things differ from the README: the server has a free port, and "synod" runs the program that is built already.
         var script = $"synod() {{ dotnet '{Path.Combine(AppContext.BaseDirectory, "synod.dll")}' \"$@\"; }}\n"
             + QuickStart().Match(readme).Groups[1].Value.Replace("http://127.0.0.1:5080", server.Url, StringComparison.Ordinal);
-        var (exitCode, output) = await BashAsync(script, scratch.Root);
+        var output = await Tool.RunAsync(new ProcessStartInfo("bash", ["-e", "-c", script]) { WorkingDirectory = scratch.Root });
 
-        Assert.True(exitCode == 0, output);
         Assert.Contains("verified    yes", output, StringComparison.Ordinal);
         Assert.Contains("\"balance\":\"2500\"", output, StringComparison.Ordinal);
-    }
-
-    private static async Task<(int ExitCode, string Output)> BashAsync(string script, string folder)
-    {
-        using var bash = Process.Start(new ProcessStartInfo("bash", ["-e", "-c", script])
-        {
-            WorkingDirectory = folder,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
-        var errors = bash.StandardError.ReadToEndAsync();
-        var output = await bash.StandardOutput.ReadToEndAsync();
-        await bash.WaitForExitAsync();
-        return (bash.ExitCode, output + await errors);
     }
 
     [GeneratedRegex("<!-- quick-start.*?```sh\n(.*?)```", RegexOptions.Singleline)]

@@ -57,7 +57,6 @@ public class TablesTests
 
     [Theory]
     [InlineData("--key FILE", "--store", "TABLES")]
-    [InlineData("--key is for a store on tables", "--key", "signing.key")]
     [InlineData("--service-id is for a store on tables", "--service-id", "books")]
     [InlineData("cannot be a service id", "--store", "TABLES", "--key", "signing.key", "--service-id", "my_books")]
     [InlineData("name=value", "--store", "nonsense", "--key", "signing.key")]

@@ -10,7 +10,8 @@ internal sealed class Payers : IAsyncDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(4);
 
-    private readonly HttpClient _http = new();
+    private readonly HttpClient _http;
+    private readonly Func<HttpMessageHandler>? _transport;
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _lock = new();
     private readonly SynodClient _client;
@@ -19,8 +20,9 @@ internal sealed class Payers : IAsyncDisposable
     // The acknowledged payments of each client. Guarded by _lock.
     private readonly int[] _paid;
 
-    private Payers(string server, int clients)
+    private Payers(string server, int clients, Func<HttpMessageHandler>? transport)
     {
+        (_transport, _http) = (transport, new HttpClient(transport?.Invoke() ?? new SocketsHttpHandler()));
         _client = new SynodClient(_http, new SynodClientOptions
         {
             Addresses = [.. server.Split(',').Select(url => new Uri(url))],
@@ -39,7 +41,8 @@ internal sealed class Payers : IAsyncDisposable
     /// <param name="server">The addresses of the service, as <c>--server</c> takes them.</param>
     /// <param name="shards">How many shards the ledger has.</param>
     /// <param name="clients">How many clients pay, each up to 25 times a second.</param>
-    public static async Task<Payers> StartAsync(string server, int shards = 1, int clients = 2)
+    /// <param name="transport">Makes the connections; null for the network as it is.</param>
+    public static async Task<Payers> StartAsync(string server, int shards = 1, int clients = 2, Func<HttpMessageHandler>? transport = null)
     {
         string[] lines =
         [
@@ -48,11 +51,11 @@ internal sealed class Payers : IAsyncDisposable
         ];
         foreach (var line in lines)
         {
-            var run = await CliRun.Of($"{line} --server {server}".Split(' '));
+            var run = await CliRun.Of($"{line} --server {server}".Split(' '), transport);
             Assert.True(run.Code == ExitCode.Ok, run.Error);
         }
 
-        return new Payers(server, clients);
+        return new Payers(server, clients, transport);
     }
 
     /// <summary>Waits for ten more payments of every client, so that no current wait is counted in the next call.</summary>
@@ -81,7 +84,7 @@ internal sealed class Payers : IAsyncDisposable
     public async Task AssertAllPaidAsync(string server, string key = "")
     {
         var till = await CliRun.Of(
-            $"account show till --ledger bank --json --server {server}".Split(' '),
+            $"account show till --ledger bank --json --server {server}".Split(' '), _transport,
             environment: new Dictionary<string, string> { ["SYNOD_API_KEY"] = key });
         Assert.True(till.Code == ExitCode.Ok, till.Out + till.Error);
         Assert.Equal($"{Paid}", till.Json.GetProperty("balance").GetString());

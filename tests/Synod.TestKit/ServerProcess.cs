@@ -80,6 +80,13 @@ internal sealed partial class ServerProcess : IAsyncDisposable
         return process;
     }
 
+    /// <summary>Starts any program, and waits for nothing.</summary>
+    public static ServerProcess Start(ProcessStartInfo start)
+    {
+        (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
+        return new ServerProcess(start);
+    }
+
     /// <summary>Starts a server whose files cannot grow past a size: a full disk that needs no disk.</summary>
     public static async Task<ServerProcess> StartWithFullDiskAsync(string data, int maxFileKib)
     {

@@ -37,6 +37,7 @@ internal sealed class AcceptorCommands
             new AcceptorCommands().BuildReplace(options),
             new AcceptorCommands().BuildAdd(options),
             new AcceptorCommands().BuildRemove(options),
+            new AcceptorCommands().BuildRename(options),
             new AcceptorCommands().BuildCancel(options),
             new AcceptorCommands().BuildForget(options),
         };
@@ -97,6 +98,26 @@ internal sealed class AcceptorCommands
         var numbers = Numbers("The acceptors that go.");
         return WithLocation(new Command("remove", "Remove acceptors: two make one of three, or three of five.") { numbers, _noWait })
             .Does(options, async session => await ChangeAsync(session, await OpenAsync(session), session.Get(numbers), []));
+    }
+
+    private Command BuildRename(CommonOptions options)
+    {
+        var numbers = Numbers("The acceptors whose machines have new names.");
+        var at = new Option<string[]>("--at") { Description = "The new name of each: HOST or HOST:PORT.", HelpName = "MACHINE" };
+        var command = new Command("rename", "Give machines new names. They keep their acceptors, and must run.") { numbers, at, _data };
+        return command.Does(options, async session =>
+        {
+            var (renamed, names) = (session.Get(numbers), session.Get(at) ?? []);
+            if (renamed.Distinct().Count() < renamed.Length || names.Length != renamed.Length)
+            {
+                throw CliException.Usage("Name each acceptor once, and give --at once for each.");
+            }
+
+            var machines = session.Keep(MachinesReader.Open(DataOf(session), KeyVaultKeys.Connect))
+                ?? throw CliException.Usage($"'{DataOf(session)}' is no directory of a service with --machines. Only machines have names.");
+            await machines.RenameAsync(renamed.Zip(names, (number, name) => new AcceptorPlace(number, name)), session.Cancel);
+            await ShowAsync(session, machines.Acceptors);
+        });
     }
 
     private Command BuildCancel(CommonOptions options) =>

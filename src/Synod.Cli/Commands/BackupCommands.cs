@@ -23,7 +23,7 @@ internal static class BackupCommands
         var folder = Parsed.Required("-o", "FOLDER", "The backup's folder. Blocks that it already has are not copied again.", text => text);
         var withKey = Parsed.Option(
             "--with-key", "FILE", "Copy the signing key too, encrypted with the passphrase that this file has.", text => text);
-        var key = Parsed.Option("--key", "FILE", "With --store and --with-key: the signing key.", text => text);
+        var key = Parsed.Option("--key", "FILE", "For --with-key: the signing key, if it is not in the directory.", text => text);
         var tables = new TablesOption();
         var command = new Command("backup", "Copy all ledgers of a store to a folder, and audit the new blocks, while servers run.")
         {
@@ -36,9 +36,9 @@ internal static class BackupCommands
                 throw CliException.Usage("Give a directory (--data) or tables (--store).");
             }
 
-            if (session.Get(key) is not null != (tables.IsGiven(session) && session.Get(withKey) is not null))
+            if (session.Get(withKey) is null ? session.Get(key) is not null : tables.IsGiven(session) && session.Get(key) is null)
             {
-                throw CliException.Usage("--key names the signing key of tables (--store), for --with-key.");
+                throw CliException.Usage("--key names the signing key for --with-key, which needs it with tables (--store).");
             }
 
             await using var directory = session.Get(data) is { } path ? await DataDirectory.OpenAsync(path, session.Cancel) : null;

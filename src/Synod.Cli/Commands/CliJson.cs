@@ -24,6 +24,8 @@ namespace Synod.Cli;
 [JsonSerializable(typeof(OldIndexReport))]
 [JsonSerializable(typeof(BackupReport))]
 [JsonSerializable(typeof(AcceptorsReport))]
+[JsonSerializable(typeof(CompletionReport))]
+[JsonSerializable(typeof(HealthReport))]
 [JsonSerializable(typeof(MendReport))]
 [JsonSerializable(typeof(ClockReport))]
 [JsonSerializable(typeof(MemberLineReport))]

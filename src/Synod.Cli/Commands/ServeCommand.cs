@@ -5,35 +5,47 @@ using Synod.Silo;
 
 namespace Synod.Cli;
 
-/// <summary><c>synod serve</c>: the server, with the options of <c>Synod.Server</c>; with <c>--machines</c> the silo.</summary>
+/// <summary>
+/// <c>synod serve</c>: the server, with the options of <c>Synod.Server</c>; with <c>--machines</c> the silo. And <c>synod silo</c>.
+/// </summary>
 internal static class ServeCommand
 {
     public const string Name = "serve";
+    public const string SiloName = "silo";
 
-    public static Command Build(CommonOptions options)
+    public static Command Build(CommonOptions options) => Serving(
+        new Command(Name, "Serve ledgers over HTTP until it is stopped."), [.. ServerCommand.Options, .. SiloSettings.BeyondServer],
+        options, (parsed, log, stop) => ServeAsync(parsed, options.Host, log, stop));
+
+    public static Command BuildSilo(CommonOptions options) => Serving(
+        new Command(SiloName, "Serve as a silo of a cluster. Each option can be a variable of the environment."), [.. SiloSettings.All],
+        options, async (parsed, log, stop) => (ExitCode)await SiloCommand.RunAsync(parsed, log, options.Host.Error, stop));
+
+    private static Command Serving(
+        Command command, List<Option> own, CommonOptions options, Func<ParseResult, TextWriter, CancellationToken, Task<ExitCode>> serve)
     {
-        var command = new Command(Name, "Serve ledgers over HTTP until it is stopped.");
-        foreach (var option in ServerCommand.Options.Concat(SiloSettings.BeyondServer))
-        {
-            command.Options.Add(option);
-        }
-
+        own.ForEach(command.Add);
         command.SetAction(async (parsed, stop) =>
         {
             var output = new CommandOutput(options.Host, parsed.GetValue(options.Json));
-            var log = output.IsJson ? options.Host.Error : options.Host.Out;
-            return (int)await CommandRunner.GuardAsync(output, () => ServeAsync(parsed, options.Host, log, stop), stop);
+            return (int)await CommandRunner.GuardAsync(
+                output,
+                async () =>
+                {
+                    var log = output.IsJson ? options.Host.Error : options.Host.Out;
+                    var (isOut, isError) = (ReferenceEquals(log, Console.Out), ReferenceEquals(log, Console.Error));
+
+                    // An unread console must not block the server.
+                    using var console = isOut || isError ? BackgroundConsole.Begin() : null;
+                    return await serve(parsed, isOut ? Console.Out : isError ? Console.Error : log, stop);
+                },
+                stop);
         });
         return command;
     }
 
     private static async Task<ExitCode> ServeAsync(ParseResult parsed, CliHost host, TextWriter output, CancellationToken stop)
     {
-        var (isOut, isError) = (ReferenceEquals(output, Console.Out), ReferenceEquals(output, Console.Error));
-
-        // An unread console must not block the server.
-        using var console = isOut || isError ? BackgroundConsole.Begin() : null;
-        output = isOut ? Console.Out : isError ? Console.Error : output;
         var server = ServerCommand.Read(parsed, host.Environment);
         if (SiloSettings.HasMachines(parsed))
         {
@@ -48,7 +60,7 @@ internal static class ServeCommand
             }
 
             var silo = ServerCommand.ReadService(parsed, SiloOptionsOf(server));
-            await ServeMachineAsync(SiloSettings.ReadBeyondServer(parsed, silo), output, stop);
+            await SiloCommand.ServeAsync(SiloSettings.ReadBeyondServer(parsed, silo), output, stop);
         }
         else
         {
@@ -65,20 +77,6 @@ internal static class ServeCommand
         if (options.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } given)
         {
             throw CliException.Usage($"{given.Name} is for --machines.");
-        }
-    }
-
-    private static async Task ServeMachineAsync(SiloOptions options, TextWriter output, CancellationToken stop)
-    {
-        try
-        {
-            await using var silo = await SynodSilo.StartAsync(options, output, stop);
-            await silo.RunUntilStoppedAsync(stop);
-        }
-        catch (OperationCanceledException)
-        {
-            // Stopped before it was ready, so no accepted request needs an answer.
-            await output.WriteLineAsync("Stopped");
         }
     }
 

@@ -13,12 +13,13 @@ internal sealed class SigningKeyCommands
         "--data", "DIR", "The data directory that has the key, whether a server runs on it or not.", text => text);
 
     private readonly Option<string> _key = Parsed.Option(
-        "--key", "FILE", "The key's file, of a server or silo on Azure tables.", text => text);
+        "--key", "FILE", "The key's file, as the server or silo is given it.", text => text);
 
     private readonly TablesOption _tables = new();
 
-    public static Command Build(CommonOptions options) => new("signing-key", "Change the key that signs receipts.")
+    public static Command Build(CommonOptions options) => new("signing-key", "Make or change the key that signs receipts.")
     {
+        BuildCreate(options),
         new SigningKeyCommands().BuildChange(options),
         new SigningKeyCommands().BuildList(options),
         new SigningKeyCommands().BuildAdd(options),
@@ -27,6 +28,18 @@ internal sealed class SigningKeyCommands
         BuildHistory(options),
         BuildChanges(options),
     };
+
+    private static Command BuildCreate(CommonOptions options)
+    {
+        var file = Parsed.Argument("FILE", "The new file, for --key.", text => text);
+        return new Command("create", "Make the key of a store that does not exist yet.") { file }.Does(options, session =>
+        {
+            var editor = new SigningKeyEditor(session.Get(file));
+            editor.Create();
+            Print(session, editor.List());
+            return Task.CompletedTask;
+        });
+    }
 
     private Command BuildChange(CommonOptions options)
     {

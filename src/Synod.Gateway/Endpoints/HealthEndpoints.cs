@@ -36,6 +36,14 @@ internal static class HealthEndpoints
             IsLocal = true,
             Problems = Problems,
         });
+        routes.MapGet("/health/voting", VotingAsync).Produces<HealthBody>().Document(new()
+        {
+            Id = "GetVoting",
+            Tag = Tag,
+            Summary = "Says whether the service is ready, and this machine has fetched the votes that it missed before its start",
+            IsLocal = true,
+            Problems = Problems,
+        });
         routes.MapGet("/health/whole", WholeAsync).Produces<HealthBody>().Document(new()
         {
             Id = "GetWhole",
@@ -50,6 +58,9 @@ internal static class HealthEndpoints
 
     private static async Task<IResult> ReadyAsync(ILedgerService ledgers, AccessControl access, HttpContext http) =>
         Answer(await ledgers.CheckAsync(http.RequestAborted), ledgers, access, http);
+
+    private static async Task<IResult> VotingAsync(ILedgerService ledgers, AccessControl access, HttpContext http) =>
+        Answer(await ledgers.CheckAsync(http.RequestAborted) ?? ledgers.WhyNotVoting, ledgers, access, http);
 
     private static async Task<IResult> WholeAsync(ILedgerService ledgers, AccessControl access, HttpContext http) =>
         Answer(await ledgers.CheckWholeAsync(http.RequestAborted), ledgers, access, http);

@@ -31,6 +31,8 @@ internal sealed class ClusterLedgers(
     public override async ValueTask<UnavailableException?> CheckWholeAsync(CancellationToken cancellationToken) =>
         await CheckAsync(cancellationToken) ?? await report.FindGapAsync(cancellationToken);
 
+    public override UnavailableException? WhyNotVoting => ports.Mending?.WhyNotVoting;
+
     public override ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) => cluster.ReadAsync(cancellationToken);
 
     protected override ICheckpointSigner Signer => ports.Signer;

@@ -174,7 +174,7 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
         }
     }
 
-    private async Task<AcceptorPlan> ReplaceAsync(AcceptorPlan next, CancellationToken cancellationToken) =>
+    private protected async Task<AcceptorPlan> ReplaceAsync(AcceptorPlan next, CancellationToken cancellationToken) =>
         await TryReplaceAsync(next, cancellationToken) ? next : throw Overtaken();
 
     /// <summary>The exception for a change that is refused because another change was written first.</summary>

@@ -9,7 +9,7 @@ namespace Synod.Runtime;
 /// <param name="entropy">Makes secrets; null for a service that keeps no keys.</param>
 /// <param name="time">The source of the keys' creation times.</param>
 /// <param name="isLocked">
-/// True for a service that requires credentials even before it has a key, since its callers may have tokens of a provider.
+/// True for a service that requires credentials even before it has a key, since it has a provider of tokens or gets a first key.
 /// </param>
 [SuppressMessage("Reliability", "CA1001", Justification = "It lives as long as the process, and no wait handle of the semaphore is used.")]
 public sealed class AccessControl(IEntropy? entropy, TimeProvider time, bool isLocked = false)

@@ -34,6 +34,9 @@ public partial interface ILedgerService
     /// </summary>
     ValueTask<UnavailableException?> CheckWholeAsync(CancellationToken cancellationToken) => CheckAsync(cancellationToken);
 
+    /// <summary>Why this machine has no acceptor with the votes that it missed before its start; null also if it is no machine.</summary>
+    UnavailableException? WhyNotVoting => null;
+
     /// <summary>The status of the service, for operators. It is available in every state.</summary>
     ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) =>
         new(new ServiceStatus([new ProcessStatus(ProcessStatus.Server, Unavailable) { Warnings = Warnings }]));

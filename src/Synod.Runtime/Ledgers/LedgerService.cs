@@ -41,6 +41,9 @@ public abstract class LedgerService : ILedgerService
     public virtual ValueTask<UnavailableException?> CheckWholeAsync(CancellationToken cancellationToken) => CheckAsync(cancellationToken);
 
     /// <inheritdoc/>
+    public virtual UnavailableException? WhyNotVoting => null;
+
+    /// <inheritdoc/>
     public virtual ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) => new(new ServiceStatus(Unavailable));
 
     /// <inheritdoc/>

@@ -59,25 +59,25 @@ internal sealed class HeardVotes
 }
 
 /// <summary>An acceptor's votes, with a notice of each record that is written.</summary>
-/// <param name="votes">The votes.</param>
+/// <param name="votes">Finds the votes for each call, since their machine may get a new name.</param>
 /// <param name="written">Called when a record is durable.</param>
-internal sealed class WatchedVotes(ISlotStore votes, Action<ShardKey, Slot, SlotState> written) : ISlotStore
+internal sealed class WatchedVotes(Func<ISlotStore> votes, Action<ShardKey, Slot, SlotState> written) : ISlotStore
 {
     public ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>
-        votes.ReadAsync(shard, slot, cancellationToken);
+        votes().ReadAsync(shard, slot, cancellationToken);
 
     public ValueTask<IReadOnlyList<StoredSlot>> ReadRangeAsync(
         ShardKey shard, Slot first, int limit, CancellationToken cancellationToken) =>
-        votes.ReadRangeAsync(shard, first, limit, cancellationToken);
+        votes().ReadRangeAsync(shard, first, limit, cancellationToken);
 
     public ValueTask<IReadOnlyList<byte[]>> ReadPartsAsync(
         ShardKey shard, IReadOnlyList<ValueParts> parts, CancellationToken cancellationToken) =>
-        votes.ReadPartsAsync(shard, parts, cancellationToken);
+        votes().ReadPartsAsync(shard, parts, cancellationToken);
 
     public async ValueTask<SlotWrite> WriteAsync(
         ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken)
     {
-        var write = await votes.WriteAsync(shard, slot, state, expected, cancellationToken);
+        var write = await votes().WriteAsync(shard, slot, state, expected, cancellationToken);
         if (write.Written)
         {
             written(shard, slot, state);
@@ -86,10 +86,10 @@ internal sealed class WatchedVotes(ISlotStore votes, Action<ShardKey, Slot, Slot
         return write;
     }
 
-    public ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) => votes.DestroyReplacedAsync(cancellationToken);
+    public ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) => votes().DestroyReplacedAsync(cancellationToken);
 
     public ValueTask<byte[]> DigestsAsync(ShardKey shard, Slot first, int span, CancellationToken cancellationToken) =>
-        votes.DigestsAsync(shard, first, span, cancellationToken);
+        votes().DigestsAsync(shard, first, span, cancellationToken);
 
-    public IReadOnlyList<DamagedRecord> TakeDamaged() => votes.TakeDamaged();
+    public IReadOnlyList<DamagedRecord> TakeDamaged() => votes().TakeDamaged();
 }

@@ -20,6 +20,9 @@ public class MachineAcceptors(MachineDescription description, IMachinePeers peer
     private readonly string _store = description.Store!;
     private readonly ValueSlots _slots = new(entropy, time);
 
+    // New addresses that the plan does not have yet.
+    private volatile AcceptorPlace[] _expected = [];
+
     /// <summary>The chain of the plans.</summary>
     public static ShardKey Plans { get; } = new(LedgerName.Directory, 103);
 
@@ -37,7 +40,7 @@ public class MachineAcceptors(MachineDescription description, IMachinePeers peer
 
     /// <inheritdoc/>
     public override ISlotStore? VotesOf(int number) =>
-        Plan.Find(number) is { } place ? peers.At(place.At).VotesOf(_store, number) : null;
+        Plan.Find(number) is { } place ? peers.At(AddressOf(place)).VotesOf(_store, number) : null;
 
     /// <inheritdoc/>
     public override string Describe(AcceptorPlace place)
@@ -59,8 +62,41 @@ public class MachineAcceptors(MachineDescription description, IMachinePeers peer
         };
     }
 
+    /// <summary>Uses the addresses of a plan that is not decided yet. Under the old ones, no majority may be there to decide it.</summary>
+    /// <remarks>A wrong address decides nothing, since every request names its store and its acceptor.</remarks>
+    public void Expect(AcceptorPlan renamed)
+    {
+        ArgumentNullException.ThrowIfNull(renamed);
+        _expected = [.. renamed.All.Except(Plan.All)];
+    }
+
+    /// <summary>Decides new addresses for some acceptors, unless they have them.</summary>
+    /// <inheritdoc cref="StoreAcceptors.RequestChangeAsync" path="/exception"/>
+    public async Task RenameAsync(IReadOnlyList<AcceptorPlace> renamed, CancellationToken cancellationToken)
+    {
+        await RefreshAsync(cancellationToken);
+
+        // Revision 0 is this machine's own list, which those of the others need not equal.
+        if (Plan is var plan && (plan.Revision == 0 || renamed.Except(plan.All).Any()))
+        {
+            await ReplaceAsync(
+                plan.Stage == ChangeStage.None ? plan.Rename(renamed) : throw new AcceptorChangeException(plan.IsChanging),
+                cancellationToken);
+        }
+    }
+
     /// <summary>Takes a plan that another machine knows to be decided.</summary>
-    internal ValueTask LearnAsync(AcceptorPlan plan) => AdoptAsync(plan);
+    public ValueTask LearnAsync(AcceptorPlan plan) => AdoptAsync(plan);
+
+    /// <summary>The address at which an acceptor of the plan is asked.</summary>
+    internal string AddressOf(AcceptorPlace place) => (Array.Find(_expected, one => one.Number == place.Number) ?? place).At;
+
+    /// <inheritdoc/>
+    protected override ValueTask AdoptedAsync()
+    {
+        _expected = [.. _expected.Except(Plan.All)];
+        return default;
+    }
 
     /// <inheritdoc/>
     protected override async ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken)
@@ -166,7 +202,7 @@ public class MachineAcceptors(MachineDescription description, IMachinePeers peer
 
     private async Task AskForNewerAsync(AcceptorPlan known, CancellationToken cancellationToken)
     {
-        string[] addresses = [.. known.All.Select(place => place.At).Union(description.Machines)];
+        string[] addresses = [.. known.All.Select(AddressOf).Union(description.Machines)];
         var answers = await MachineCalls.AskEachAsync(
             Enumerable.Range(1, addresses.Length), (number, token) => peers.At(addresses[number - 1]).DescribeAsync(token), time,
             cancellationToken);
@@ -193,7 +229,7 @@ public class MachineAcceptors(MachineDescription description, IMachinePeers peer
             async (number, token) =>
             {
                 var place = places.Single(one => one.Number == number);
-                await ask(peers.At(place.At), number, token);
+                await ask(peers.At(AddressOf(place)), number, token);
                 return place;
             },
             time, cancellationToken);

@@ -143,7 +143,7 @@ public sealed partial class MachineNode
                 throw new CorruptRecordException(forgotten);
             }
 
-            var watched = new WatchedVotes(votes, (shard, slot, state) =>
+            var watched = new WatchedVotes(() => votes, (shard, slot, state) =>
             {
                 heard.Add(shard, VoteMark.Of(slot, state));
                 if (state.Vote is not null && shard != MachineAcceptors.Plans)
@@ -172,12 +172,17 @@ public sealed partial class MachineNode
     {
         public override ISlotStore? VotesOf(int number) => number == node._description.Place ? node.OwnOf(number)
             : base.VotesOf(number) is { } votes
-                ? new WatchedVotes(votes, (shard, slot, state) => node.Heard(number).Add(shard, VoteMark.Of(slot, state)))
+                ? new WatchedVotes(
+                    () => base.VotesOf(number) ?? votes, (shard, slot, state) => node.Heard(number).Add(shard, VoteMark.Of(slot, state)))
             : null;
 
         public override string? WhyLost(int number) =>
             number == node._description.Place && Plan.Find(number) is not null ? node._lost : null;
 
-        protected override async ValueTask AdoptedAsync() => await node.TryFollowPlanAsync();
+        protected override async ValueTask AdoptedAsync()
+        {
+            await base.AdoptedAsync();
+            await node.TryFollowPlanAsync();
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Synod.Consensus;
 
 namespace Synod.Runtime;
 
@@ -14,6 +15,8 @@ public sealed partial class MachineNode
     private volatile string? _notesFailure;
     private volatile string? _defect;
     private volatile bool _hearsAll;
+    private volatile bool _hearsMajority;
+    private volatile bool _hasCaughtUp;
     private volatile UnavailableException? _notWhole =
         new(UnavailableReason.Starting, "The machine has not compared its votes with those of all others yet.");
 
@@ -24,6 +27,11 @@ public sealed partial class MachineNode
 
     /// <summary>Why this machine's acceptor may lack votes; null if the newest round left none missing, or if it has no acceptor.</summary>
     public UnavailableException? WhyNotWhole => IsInBase ? _notWhole : null;
+
+    /// <summary>Why this machine has no acceptor with the votes that it missed before its start; null if it has one.</summary>
+    public UnavailableException? WhyNotVoting => !IsInBase ? new(UnavailableReason.NoQuorum, Lost ?? "This machine has no acceptor.")
+        : _hasCaughtUp ? null
+        : new(UnavailableReason.Starting, MissingVotes ?? "The machine has not compared its votes with those of a majority yet.");
 
     /// <summary>The failures of the rounds, for operators; null for each kind that does not fail.</summary>
     internal string?[] Failures => [_mendingFailure is null ? null : MissingVotes, _notesFailure, _defect];
@@ -84,6 +92,7 @@ public sealed partial class MachineNode
             var answers = await MachineCalls.AskEachAsync(Others, AskProgressAsync, time, stop);
             _silent = [.. answers.Missing().Select(machine => machine.Why)];
             _hearsAll = _silent.Length == 0;
+            _hearsMajority = _silent.Length < Quorum.Majority(Plan.Acceptors.Count);
 
             // A machine that does not answer may have been replaced.
             if (_silent.Length > 0)
@@ -114,12 +123,13 @@ public sealed partial class MachineNode
         while (true)
         {
             // The marks are used one round later: by then the votes that were on their way here have arrived.
-            var areOfAll = _hearsAll;
+            var (areOfAll, areOfMajority) = (_hearsAll, _hearsMajority);
             var marks = Others.SelectMany(number => Heard(number).Marks).Where(mark => mark.Key != MachineAcceptors.Plans).ToArray();
             await Task.Delay(RoundPause, time, stop);
             if (Plan is { Stage: not ChangeStage.Binding } plan && IsInBase)
             {
                 _mendingFailure = await MendAsync(plan, marks, stop);
+                _hasCaughtUp |= areOfMajority && MissingVotes is null;
                 if (areOfAll || _notWhole is not { Reason: UnavailableReason.Starting })
                 {
                     var why = MissingVotes ?? (areOfAll ? null : "The machine could not compare its votes with those of all others.");

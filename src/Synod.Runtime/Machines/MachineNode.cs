@@ -206,8 +206,9 @@ public sealed partial class MachineNode(
 
     private HeardVotes Heard(int acceptor) => _heard.GetOrAdd(acceptor, _ => new HeardVotes());
 
-    private string AddressOf(int number) =>
-        Plan.Find(number)?.At ?? throw new StoreException($"Acceptor {number} was replaced.");
+    private string AddressOf(int number) => Plan.Find(number) is { } place
+        ? _acceptors?.AddressOf(place) ?? place.At
+        : throw new StoreException($"Acceptor {number} was replaced.");
 
     private IMachinePeer PeerOf(int number) => peers.At(AddressOf(number));
 

@@ -19,6 +19,9 @@ public sealed record MendingPorts(Func<IReadOnlyList<MendedAcceptor>> Acceptors,
     /// <summary>False for a store in which reading costs money. Its weekly check looks for gaps only.</summary>
     public bool ChecksRecords { get; init; } = true;
 
+    /// <inheritdoc cref="MachineNode.WhyNotVoting"/>
+    public UnavailableException? WhyNotVoting => Machine?.WhyNotVoting;
+
     /// <summary>The machine whose acceptor is mended; null for other stores. It knows all chains, and fills its own gaps.</summary>
     internal MachineNode? Machine { get; private init; }
 

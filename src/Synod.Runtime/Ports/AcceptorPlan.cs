@@ -69,7 +69,7 @@ public sealed record AcceptorPlan(int Revision, int Set, IReadOnlyList<AcceptorP
         && (Stage == ChangeStage.None ? Next.Count == 0 : IsSet(Next)) && All.DistinctBy(place => place.Number).Count() == All.Count
         && Retired.All(place => place?.Number > 0 && place.Number <= Highest && Find(place.Number) is null);
 
-    private string IsChanging => $"The acceptors are changing to {NumbersOf(Next)}. Wait until that is done, or cancel it.";
+    internal string IsChanging => $"The acceptors are changing to {NumbersOf(Next)}. Wait until that is done, or cancel it.";
 
     /// <summary>The plan that a store begins with: acceptors with the numbers from 1, at these places.</summary>
     public static AcceptorPlan First(IEnumerable<string> places)
@@ -135,6 +135,23 @@ public sealed record AcceptorPlan(int Revision, int Set, IReadOnlyList<AcceptorP
         : numbers.Except(Retired.Select(place => place.Number)).ToArray() is [var other, ..]
             ? throw new AcceptorChangeException($"The store has no retired acceptor {other}.")
         : (this with { Revision = Revision + 1, NotedRetired = null }).WithRetired(Retired.Where(place => !numbers.Contains(place.Number)));
+
+    /// <summary>The plan in which some acceptors have new places. Retired acceptors that were beside them move along.</summary>
+    /// <exception cref="AcceptorChangeException">One of them does not exist, or two would get one place.</exception>
+    public AcceptorPlan Rename(IReadOnlyList<AcceptorPlace> renamed)
+    {
+        var moves = renamed.ToLookup(
+            place => Find(place.Number)?.At
+                ?? throw new AcceptorChangeException($"The store has no acceptor {place.Number}. It has {NumbersOf(All)}."),
+            place => place.At);
+        var next = this with { Revision = Revision + 1, Acceptors = Move(Acceptors), Next = Move(Next), NotedRetired = null };
+        return next.Acceptors.GroupBy(place => place.At).FirstOrDefault(one => one.Count() > 1) is { } twice
+            ? throw new AcceptorChangeException($"The acceptors {NumbersOf(twice)} would be at one place, {twice.Key}.")
+            : next.WithRetired(Move(Retired));
+
+        AcceptorPlace[] Move(IEnumerable<AcceptorPlace> places) =>
+            [.. places.Select(place => place with { At = moves[place.At].FirstOrDefault(place.At) })];
+    }
 
     /// <summary>"1, 3, 4".</summary>
     public static string NumbersOf(IEnumerable<AcceptorPlace> places) => string.Join(", ", places.Select(place => place.Number));

@@ -14,7 +14,9 @@ namespace Synod.Storage.Machines;
 /// <param name="address">The machine, as <c>HOST:PORT</c>.</param>
 /// <param name="certificates">The proofs.</param>
 /// <param name="longestSilence">A connection that is silent for so long is closed.</param>
-internal sealed class MachineLink(string address, PeerCertificates certificates, TimeSpan longestSilence) : IMachinePeer, IDisposable
+/// <param name="own">This machine's IP address, if the link leads to this machine. It stands in while the name does not resolve.</param>
+internal sealed class MachineLink(string address, PeerCertificates certificates, TimeSpan longestSilence, IPAddress? own = null)
+    : IMachinePeer, IDisposable
 {
     private readonly Uri _base = new($"https://{address}/");
     private readonly ConcurrentDictionary<(string Store, int Acceptor), MachineSlotStore> _votes = [];
@@ -26,6 +28,7 @@ internal sealed class MachineLink(string address, PeerCertificates certificates,
         AllowAutoRedirect = false,
         ActivityHeadersPropagator = null,
         InitialHttp2StreamWindowSize = MachineWire.WindowBytes,
+        ConnectCallback = (context, token) => NamedConnection.OpenAsync(context.DnsEndPoint, own, token),
 
         // After a long cut, TCP waits up to two minutes before it sends again, and a new connection does not.
         ConnectTimeout = longestSilence,
@@ -56,6 +59,10 @@ internal sealed class MachineLink(string address, PeerCertificates certificates,
 
     public ValueTask CreateAcceptorAsync(string store, int acceptor, AcceptorPlan requested, CancellationToken cancellationToken) =>
         PostAsync($"{store}/acceptor/{acceptor}", requested, cancellationToken);
+
+    /// <inheritdoc cref="MachineAcceptors.Expect"/>
+    public ValueTask ExpectAsync(string store, AcceptorPlan renamed, CancellationToken cancellationToken) =>
+        PostAsync($"{store}/names", renamed, cancellationToken);
 
     /// <summary>Reports a silo as alive, and reads the age in milliseconds of each silo's last sign of life.</summary>
     /// <param name="store">The store.</param>

@@ -5,12 +5,14 @@ namespace Synod.Storage.Machines;
 /// <summary>The connections to all machines that were asked so far.</summary>
 /// <param name="signer">The signing key, which admits this process to their ports.</param>
 /// <param name="longestSilence">A connection that is silent for so long is closed; null for twelve seconds.</param>
-internal sealed class MachineLinks(PemCheckpointSigner signer, TimeSpan? longestSilence = null) : IMachinePeers, IDisposable
+/// <param name="here">This machine; null for a command.</param>
+internal sealed class MachineLinks(PemCheckpointSigner signer, TimeSpan? longestSilence = null, MachineLocation? here = null)
+    : IMachinePeers, IDisposable
 {
     private readonly ConcurrentDictionary<string, Lazy<MachineLink>> _links = [];
 
-    public MachineLink this[string address] => _links.GetOrAdd(
-        address, _ => new(() => new MachineLink(address, new PeerCertificates(signer), longestSilence ?? TimeSpan.FromSeconds(12)))).Value;
+    public MachineLink this[string address] =>
+        _links.GetOrAdd(address, static (address, links) => new(() => links.Create(address)), this).Value;
 
     public IMachinePeer At(string address) => this[address];
 
@@ -27,4 +29,8 @@ internal sealed class MachineLinks(PemCheckpointSigner signer, TimeSpan? longest
     }
 
     public void Dispose() => _links.Values.ToList().ForEach(link => link.Value.Dispose());
+
+    private MachineLink Create(string address) => new(
+        address, new PeerCertificates(signer), longestSilence ?? TimeSpan.FromSeconds(12),
+        here?.Machines.NamedLikeThisHost(here.Own.Port) == address ? here.Own.Address : null);
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.NetworkInformation;
 using System.Net.Sockets;
 
 namespace Synod.Storage.Machines;
@@ -42,8 +43,10 @@ public sealed class MachineList
 
         // A machine's own name may stand for a loopback address, as on Debian.
         address ??= _machines.SelectMany(Resolve).Select(SourceFor).OfType<IPAddress>().OrderBy(IPAddress.IsLoopback).FirstOrDefault()
+            ?? (NamedLikeThisHost(port.Value) is null ? null : OnlyAddressOfThisHost())
             ?? throw new MachineRefusedException(
-                $"None of {string.Join(", ", Addresses)} has an address that this machine has a route to. Check names and network.");
+                $"None of {string.Join(", ", Addresses)} has an address that this machine has a route to. Check names and network. "
+                + "With --advertise it waits for the names.");
         return new IPEndPoint(address, port.Value);
     }
 
@@ -51,8 +54,18 @@ public sealed class MachineList
     public bool IsFirst(IPEndPoint own)
     {
         ArgumentNullException.ThrowIfNull(own);
-        return _machines[0].Port == own.Port && Resolve(_machines[0]).Any(
-            first => first.Equals(own.Address) || (IPAddress.IsLoopback(first) && !IPAddress.IsLoopback(own.Address)));
+        return Resolve(_machines[0]).ToArray() is [_, ..] addresses
+            ? _machines[0].Port == own.Port
+                && addresses.Any(first => first.Equals(own.Address) || (IPAddress.IsLoopback(first) && !IPAddress.IsLoopback(own.Address)))
+            : NamedLikeThisHost(own.Port) == Addresses[0];
+    }
+
+    /// <summary>The address that has this host's name, with or without a domain, and a port; null unless there is just one.</summary>
+    public string? NamedLikeThisHost(int port)
+    {
+        var name = Dns.GetHostName() + ".";
+        return Addresses.Where((_, i) => _machines[i].Port == port
+            && (_machines[i].Host + ".").StartsWith(name, StringComparison.OrdinalIgnoreCase)).ToArray() is [var only] ? only : null;
     }
 
     /// <summary>Where a machine with this address listens: on all interfaces, unless it is a loopback address.</summary>
@@ -81,6 +94,10 @@ public sealed class MachineList
             return [];
         }
     }
+
+    private static IPAddress? OnlyAddressOfThisHost() => NetworkInterface.GetAllNetworkInterfaces()
+        .SelectMany(one => one.GetIPProperties().UnicastAddresses).Select(one => one.Address)
+        .Where(address => !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal).ToArray() is [var only] ? only : null;
 
     // Connecting a datagram socket only looks the route up, and sends nothing.
     private static IPAddress? SourceFor(IPAddress target)

@@ -165,6 +165,10 @@ internal sealed class MachineRoutes(MachineNode node, SignsOfLife signs)
             case ("POST", ["", var store, "plan"]):
                 await node.KeepPlanAsync(store, await PlanOfAsync(http));
                 return [];
+            case ("POST", ["", var store, "names"]):
+                node.RequireStore(store);
+                node.Acceptors.Expect(await PlanOfAsync(http));
+                return [];
             case ("POST", ["", var store, "acceptor", var acceptor]):
                 await node.CreateAcceptorAsync(store, Number<int>(acceptor), await PlanOfAsync(http), http.RequestAborted);
                 return [];

@@ -62,6 +62,11 @@ public sealed class MachinesReader : IAsyncDisposable
         return await Task.WhenAll(Acceptors.Plan.Acceptors.Select(place => OpenAcceptorAsync(place, cancellationToken)));
     }
 
+    /// <summary>Gives the machines of some acceptors new names, under which they must answer.</summary>
+    /// <inheritdoc cref="MachineAcceptors.RenameAsync" path="/exception"/>
+    public Task RenameAsync(IEnumerable<AcceptorPlace> renamed, CancellationToken cancellationToken) =>
+        new MachineRenaming(_description.Store!, Acceptors, _links).RunAsync(renamed, cancellationToken);
+
     /// <summary>Opens this machine's index, which has the shards that it leads or follows.</summary>
     /// <exception cref="StoreException">The index cannot be read.</exception>
     public IShardIndex OpenIndex() => Keep(MachineDirectory.OpenIndexToRead(_path, _description.Store!));

@@ -52,10 +52,10 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
     // A majority is known to have this format.
     private volatile int _format = FirstFormat;
 
-    private MachinesStore(PemCheckpointSigner signer, MachineDirectory directory, TimeSpan failoverAfter)
+    private MachinesStore(PemCheckpointSigner signer, MachineDirectory directory, MachineLocation location)
     {
         (_signer, _directory) = (signer, directory);
-        _links = new MachineLinks(signer, FailoverLimit.Scale(failoverAfter, seconds: 3));
+        _links = new MachineLinks(signer, FailoverLimit.Scale(location.FailoverAfter, seconds: 3), location);
         _dangers = [.. new[] { SigningKeyFile.Warning(directory.Opened.Key), NetworkShare.Warning(Root) }.OfType<string>()];
         _node = new MachineNode(directory.Opened, directory, _links, new CryptographicEntropy(), TimeProvider.System);
     }
@@ -200,7 +200,7 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
         MachinesStore? store = null;
         try
         {
-            store = new MachinesStore(OpenKey(location, isNew: directory.Opened.Store is null), directory, location.FailoverAfter);
+            store = new MachinesStore(OpenKey(location, isNew: directory.Opened.Store is null), directory, location);
             store._port = await MachinePort.ListenAsync(
                 location.Own, new PeerCertificates(store._signer), new MachineRoutes(store._node, store._signs));
             return store;
@@ -216,7 +216,7 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
         isNew && !Path.Exists(location.Key) && !location.Machines.IsFirst(location.Own)
             ? throw new KeyFileException(
                 $"The signing key '{location.Key}' is missing. Start the first machine of the list, {location.Machines.Addresses[0]}, "
-                + "which makes it, and copy it from there.")
+                + "which makes it, and copy it from there. Or make it beforehand with 'synod signing-key create'.")
             : SigningKeyFile.Open(location.Key, isNew, location.Connect);
 
     // If this machine was a single server, its callers' keys become version 1 of the replicated value, before any caller is answered.

@@ -46,7 +46,7 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
         var files = StoreFiles.In(path);
         try
         {
-            StoreCreation.PrepareDirectory(files, allowed: wanted.Key);
+            StoreCreation.PrepareDirectory(files with { NamedKey = wanted.Key });
             using var opening = DirectoryLock.Take(files.Lock);
             StoreDirectoryException.ThrowIf(
                 DirectoryLock.IsHeld(files.MachineLock) ? $"Another process has '{files.Root}' open. Stop it first." : null);

@@ -90,19 +90,20 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
     /// The prefix of the shards' origins; null to keep the store's. A new store then gets <c>synod/</c> and the first 12 digits of its id.
     /// </param>
     /// <param name="clock">The source of a new store's creation time.</param>
+    /// <param name="key">The file of the signing key; null for that in the directory.</param>
     /// <exception cref="StoreDirectoryException">The directory cannot be used; the message is for an operator.</exception>
-    public static SqliteStoreDirectory OpenOrCreate(string path, int? acceptors, string? origin, TimeProvider clock) =>
+    public static SqliteStoreDirectory OpenOrCreate(string path, int? acceptors, string? origin, TimeProvider clock, string? key = null) =>
         FollowerDirectory.IsAt(path)
             ? throw new StoreDirectoryException($"'{path}' is a follower's directory. Serve it with --follow, or see synod promote.")
-            : OpenAnyOrCreate(path, acceptors, origin, clock);
+            : OpenAnyOrCreate(path, acceptors, origin, clock, key);
 
     /// <summary>The same for a directory that may be a follower's, whose chains the caller must not extend.</summary>
-    public static SqliteStoreDirectory OpenAnyOrCreate(string path, int? acceptors, string? origin, TimeProvider clock)
+    public static SqliteStoreDirectory OpenAnyOrCreate(string path, int? acceptors, string? origin, TimeProvider clock, string? key = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
         ArgumentNullException.ThrowIfNull(clock);
         StoreDirectoryException.ThrowIf(StoreOptions.Fault(acceptors, origin));
-        var files = StoreFiles.In(path);
+        var files = StoreFiles.In(path) with { NamedKey = key is null ? null : Path.GetFullPath(key) };
         try
         {
             StoreCreation.PrepareDirectory(files);

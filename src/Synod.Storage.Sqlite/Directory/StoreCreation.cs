@@ -13,18 +13,16 @@ internal static class StoreCreation
     private const int StoreIdBytes = 16;
 
     /// <summary>Makes the directory if it is missing, and refuses one that is in use for something else.</summary>
-    /// <param name="files">The directory.</param>
-    /// <param name="allowed">The full path of a file that a new directory may have.</param>
     /// <exception cref="StoreDirectoryException">It is a file, has other files, or is write-protected.</exception>
     /// <exception cref="IOException">It cannot be made or read.</exception>
-    public static void PrepareDirectory(StoreFiles files, string? allowed = null)
+    public static void PrepareDirectory(StoreFiles files)
     {
         StoreDirectoryException.ThrowIf(File.Exists(files.Root) ? $"'{files.Root}' is a file; a store needs a directory." : null);
         DurableFile.CreateDirectory(files.Root);
         StoreDirectoryException.ThrowIf(WriteProtection.Describe(files.Root));
         if (!File.Exists(files.Manifest))
         {
-            RefuseForeignFiles(files, allowed);
+            RefuseForeignFiles(files);
         }
     }
 
@@ -64,17 +62,15 @@ internal static class StoreCreation
             }
         }
 
-        using var signer = File.Exists(files.SigningKey)
-            ? PemCheckpointSigner.Load(files.SigningKey)
-            : PemCheckpointSigner.Create(files.SigningKey);
+        using var signer = SigningKeyFile.Open(files.SigningKey, storeIsNew: true);
         var complete = manifest with { SigningKey = signer.PublicKeyHash(), Complete = true };
         complete.Write(files.Manifest);
         return complete;
     }
 
-    private static void RefuseForeignFiles(StoreFiles files, string? allowed = null)
+    private static void RefuseForeignFiles(StoreFiles files)
     {
-        if (files.FindForeign(allowed) is { } foreign)
+        if (files.FindForeign() is { } foreign)
         {
             throw new StoreDirectoryException(
                 $"The directory '{files.Root}' has no synod.json and is not empty: there is '{Path.GetFileName(foreign)}'. "

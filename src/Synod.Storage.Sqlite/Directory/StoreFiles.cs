@@ -18,7 +18,10 @@ internal sealed record StoreFiles(string Root)
 
     public string Index => Path.Combine(Root, "index.db");
 
-    public string SigningKey => Path.Combine(Root, SigningKeyFile.Name);
+    /// <summary>The full path of a signing key that the operator named; null for the directory's own.</summary>
+    public string? NamedKey { get; init; }
+
+    public string SigningKey => NamedKey ?? Path.Combine(Root, SigningKeyFile.Name);
 
     public string Access => Path.Combine(Root, "access.json");
 
@@ -56,8 +59,7 @@ internal sealed record StoreFiles(string Root)
     public static StoreFiles In(string path) => new(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)));
 
     /// <summary>A file that no store would have put there; null if there is none.</summary>
-    /// <param name="allowed">The full path of one more file that may be there.</param>
-    public string? FindForeign(string? allowed)
+    public string? FindForeign()
     {
         // An interrupted creation leaves the lock and an unfinished manifest. A new disk has `lost+found`.
         string[] known =
@@ -65,7 +67,7 @@ internal sealed record StoreFiles(string Root)
             Lock, Manifest, Manifest + UnfinishedSuffix, Access, Access + UnfinishedSuffix, Path.Combine(Root, "lost+found"),
         ];
         return Directory.EnumerateFileSystemEntries(Root)
-            .FirstOrDefault(entry => !known.Contains(entry) && entry != allowed && !MemberFiles.IsKey(entry));
+            .FirstOrDefault(entry => !known.Contains(entry) && entry != NamedKey && !MemberFiles.IsKey(entry));
     }
 
     /// <summary>True if a process serves the directory.</summary>

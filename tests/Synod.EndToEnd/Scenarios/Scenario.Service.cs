@@ -13,6 +13,7 @@ public partial class Scenario
     {
         await bank.GetAsync("/health/live").Is(200);
         await bank.GetAsync("/health/ready").Is(200);
+        await bank.GetAsync("/health/voting").Is(200);
         await bank.GetAsync("/health/whole").Is(200);
         await bank.PostAsync("/v1/clock/accept").Is(200, "seconds=0");
         await bank.PostAsync("/v1/clock/accept?now=1").IsMalformed("query");

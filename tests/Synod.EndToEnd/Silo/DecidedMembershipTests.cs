@@ -122,6 +122,24 @@ public sealed class DecidedMembershipTests
         Assert.False(_orleans.UseLivenessGossip);
     }
 
+    [Fact]
+    public async Task A_silo_of_the_same_directory_at_another_address_is_dead_at_once()
+    {
+        var (table, moved) = (NewTable(), Entry(3));
+        moved.SiloName = Entry(1).SiloName;
+        foreach (var entry in new[] { Entry(1), Entry(2), moved })
+        {
+            Assert.True(await table.InsertRow(entry, (await table.ReadAll()).Version.Next()));
+        }
+
+        await table.InitializeMembershipTable(true);
+        await table.InitializeMembershipTable(true);
+
+        var read = await table.ReadAll();
+        Assert.Equal(moved.SiloAddress, Assert.Single(read.Members, row => row.Item1.Status == SiloStatus.Dead).Item1.SiloAddress);
+        Assert.Equal(4, read.Version.Version);
+    }
+
     private static MembershipEntry Entry(int number) => new()
     {
         SiloAddress = SiloAddress.New(IPAddress.Loopback, 11110 + number, 7),
@@ -145,5 +163,5 @@ public sealed class DecidedMembershipTests
 
             return Task.FromResult<IReadOnlyDictionary<string, TimeSpan>>(_ages);
         },
-        Entry(1).SiloAddress, _orleans, TimeProvider.System, leaving);
+        Entry(1).SiloAddress, "-1", _orleans, TimeProvider.System, leaving);
 }

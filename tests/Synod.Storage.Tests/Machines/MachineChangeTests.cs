@@ -157,6 +157,60 @@ public sealed class MachineChangeTests
     private static MachineLocation Alone(Trio trio) =>
         trio.LocationOf(1) with { Machines = MachineList.Parse($"{trio.LocationOf(1).Own}") };
 
+    [FactIf(Has.Linux)]
+    public async Task After_a_change_all_machines_get_new_names_at_once_and_keep_them()
+    {
+        await using var trio = new Trio();
+        await trio.StartAsync(1, 2, 3);
+        await trio.WriteAsync(1, "kept");
+        await ChangeAsync(trio[1], [2], [$"{trio.LocationOf(2).Own}"]);
+        await Task.WhenAll(trio[2].Acceptors.RefreshAsync(default).AsTask(), trio[3].Acceptors.RefreshAsync(default).AsTask());
+        await trio.StopAsync(1, 2, 3);
+        Array.ForEach([1, 2, 3], trio.Move);
+        while (trio.Waits.Reader.TryRead(out _))
+        {
+            // These are of the first start.
+        }
+
+        // Each machine misses two others.
+        var starting = trio.StartAsync(1, 2, 3);
+        await trio.Waits.Reader.ReadAllAsync().Distinct().Take(3).ToArrayAsync();
+        await using var reader = MachinesReader.Open(trio.PathOf("3"), null)!;
+        AcceptorPlace[] names = [NameOf(trio, 1, 1), NameOf(trio, 3, 3), NameOf(trio, 4, 2)];
+        await Assert.ThrowsAsync<AcceptorChangeException>(() => reader.RenameAsync([NameOf(trio, 4, 1)], default));
+        await Assert.ThrowsAsync<StoreException>(() => reader.RenameAsync([NameOf(trio, 1, 4)], default));
+        await reader.RenameAsync(names, default);
+        await starting;
+        var revision = reader.Acceptors.Plan.Revision;
+        await reader.RenameAsync(names, default);
+        await trio.StopAsync(1, 2, 3);
+        await trio.StartAsync(1, 2);
+
+        Assert.Equal(names, trio[2].Acceptors.Plan.Acceptors);
+        Assert.Equal([NameOf(trio, 2, 2)], trio[2].Acceptors.Plan.Retired);
+        Assert.Equal((revision, "kept"), (trio[1].Acceptors.Plan.Revision, await trio.ReadAsync(1)));
+    }
+
+    [FactIf(Has.Linux)]
+    public async Task Votes_that_are_in_use_follow_a_machine_to_its_new_name()
+    {
+        await using var trio = new Trio();
+        await trio.StartAsync(1, 2, 3);
+        var votes = trio[1].Acceptors.VotesOf(3)!;
+        await trio.StopAsync(3);
+        trio.Move(3);
+        await trio.StartAsync(3);
+        await Assert.ThrowsAsync<StoreException>(() => votes.ReadAsync(ReplicatedValue.Silos, default, default).AsTask());
+
+        await using var reader = MachinesReader.Open(trio.PathOf("3"), null)!;
+        await reader.RenameAsync([NameOf(trio, 3, 3)], default);
+
+        Assert.Null(await votes.ReadAsync(ReplicatedValue.Silos, default, default));
+        Assert.Equal(NameOf(trio, 3, 3), trio[1].Description.Acceptors.Find(3));
+    }
+
+    private static AcceptorPlace NameOf(Trio trio, int acceptor, int machine) => new(acceptor, $"{trio.LocationOf(machine).Own}");
+
     private static async Task ChangeAsync(MachinesStore machine, int[] removed, string[] added)
     {
         using var stop = new CancellationTokenSource();

@@ -28,6 +28,9 @@ internal sealed class Trio : IAsyncDisposable
     /// <summary>An open machine, from 1. Number 4 is not in the list.</summary>
     public MachinesStore this[int number] => _open[number - 1]!;
 
+    /// <summary>Gives a machine another address from its next start on.</summary>
+    public void Move(int number) => _addresses[number - 1] = Loopback.Draw(1)[0];
+
     public string PathOf(string name) => _scratch[name];
 
     public MachineLocation LocationOf(int number) =>

@@ -21,6 +21,12 @@ internal enum Has
     /// <summary>The broker that samples/relay/README.md installs.</summary>
     RabbitMq = 1024,
 
+    /// <summary>Helm, kubectl, kube-apiserver and etcd.</summary>
+    Kubernetes = 1 << 12,
+
+    /// <summary>The right to make namespaces and networks, which root lacks in most containers.</summary>
+    Namespaces = 1 << 13,
+
     /// <summary>The emulator of Azure tables, which a shell starts.</summary>
     Azurite = Linux | Node,
 }

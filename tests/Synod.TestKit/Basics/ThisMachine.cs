@@ -25,11 +25,21 @@ internal static class ThisMachine
             ? "Needs Go. On Debian: apt-get install golang-go golang-golang-x-mod-dev"
         : needs.HasFlag(Has.RabbitMq) && !Directory.Exists(RabbitMqPrograms) ? "Needs RabbitMQ: see samples/relay/README.md."
         : needs.HasFlag(Has.Postgres) && PostgresPrograms is null ? "Needs PostgreSQL. On Debian: apt-get install postgresql"
+        : needs.HasFlag(Has.Kubernetes) && !(IsOnPath("helm") && IsOnPath("kubectl") && IsOnPath("kube-apiserver") && IsOnPath("etcd"))
+            ? "Needs kubernetes-helm, kubernetes-client, kubernetes-server and etcd, as conda-forge has them."
+        : needs.HasFlag(Has.Namespaces) && !MayMakeNamespaces() ? "Needs iproute2, CAP_SYS_ADMIN and CAP_NET_ADMIN."
         : needs.HasFlag(Has.WholeBankFile) && WholeBankFile is null ? "Needs shared/data/berka/trans.asc in or above the checkout."
         : null;
 
     private static bool IsOnPath(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
         .Any(folder => File.Exists(Path.Combine(folder, OperatingSystem.IsWindows() ? program + ".exe" : program)));
+
+    private static bool MayMakeNamespaces()
+    {
+        const ulong Needed = (1 << 21) | (1 << 12);
+        return OperatingSystem.IsLinux() && IsOnPath("ip") && File.ReadLines("/proc/self/status")
+            .Any(line => line.Split('\t') is ["CapEff:", var bits] && (Convert.ToUInt64(bits, 16) & Needed) == Needed);
+    }
 
     private static string? FindAbove(string file)
     {
