@@ -1,15 +1,22 @@
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 WORKDIR /source
 COPY . .
-# Compiled beforehand, a silo joins in three quarters of the time.
-RUN dotnet publish src/Synod.Silo -c Release --use-current-runtime --self-contained false -p:PublishReadyToRun=true -o /app
+# SQLite stays beside the program. So nothing is unpacked at a start, and the file system may be read-only.
+RUN dotnet publish src/Synod.Cli -c Release --use-current-runtime -p:PublishProfile=SingleFile -p:RunAnalyzers=false \
+    -p:IncludeNativeLibrariesForSelfExtract=false -o /publish
 
-FROM mcr.microsoft.com/dotnet/aspnet:10.0
+FROM mcr.microsoft.com/dotnet/runtime-deps:10.0
 WORKDIR /app
-COPY --from=build /app .
-# The silo says itself where it listens: the base image's variable would only make it warn that it is overridden.
+COPY --from=build /publish/synod /publish/libe_sqlite3.so /source/infra/entrypoint.sh ./
+RUN ln -s /app/synod /usr/local/bin/synod && install -d -o "$APP_UID" -g "$APP_UID" /app/data
+# The program says itself where it listens: the base image's variable would only make it warn that it is overridden.
+# SYNOD_SERVER is for the health check, and for commands that are typed in the container.
 ENV ASPNETCORE_HTTP_PORTS= \
-    SYNOD_URLS=http://0.0.0.0:8080
-EXPOSE 8080 11111 30000
+    SYNOD_URLS=http://0.0.0.0:8080 \
+    SYNOD_SERVER=http://127.0.0.1:8080
+VOLUME /app/data
+EXPOSE 8080 5081 11111 30000
 USER $APP_UID
-ENTRYPOINT ["dotnet", "Synod.Silo.dll"]
+HEALTHCHECK --interval=10s --timeout=8s --start-period=10m CMD ["synod", "health"]
+# Not sh, which drops variables with dots in their names, such as Logging__LogLevel__Synod.Grains.
+ENTRYPOINT ["bash", "/app/entrypoint.sh"]

@@ -27,10 +27,12 @@ jobs:
           global-json-file: global.json
       - run: dotnet test Orleans.sln
 
-  # In Debian, whose packages .ci/run installs, and as root, which some tests need.
+  # In Debian, whose packages .ci/run installs, and as a root who may make namespaces, which some tests need.
   thorough:
     runs-on: ubuntu-latest
-    container: node:22-bookworm
+    container:
+      image: node:22-bookworm
+      options: --privileged
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
@@ -49,6 +51,8 @@ jobs:
           path: |
             artifacts
             !artifacts/rabbitmq
+            !artifacts/kubernetes
+            !artifacts/client-tools
 
   # A report to read. No figure of it fails a build.
   coverage:

@@ -5,7 +5,7 @@ using System.Text.Json;
 
 namespace Synod.EndToEnd;
 
-/// <summary>The server's container image as an archive, which needs no container engine.</summary>
+/// <summary>The container images, as far as they can be tested without a container engine.</summary>
 [Trait("Tier", "Thorough")]
 public class ImageTests
 {
@@ -38,22 +38,33 @@ public class ImageTests
         Assert.Equal(0, await server.StopAsync());
     }
 
+    [TheoryIf(Has.Linux)]
+    [InlineData("", "silo")]
+    [InlineData("--store x --alone", "silo --store x --alone")]
+    [InlineData("@options", "silo @options")]
+    [InlineData("--version", "--version")]
+    [InlineData("acceptors replace 2", "acceptors replace 2")]
+    [InlineData("serve --first-key @hash", "serve --first-key @hash --urls http://0.0.0.0:8080")]
+    [InlineData("serve --urls=http://[::]:1", "serve --urls=http://[::]:1")]
+    public async Task The_image_of_the_Dockerfile_runs_a_silo_unless_a_command_comes_first(string arguments, string expected)
+    {
+        using var scratch = new Scratch();
+        await Tool.RunAsync("chmod", "+x", scratch.Write("synod", "#!/bin/sh\nprintf %s \"$*\""));
+        var entry = Path.Combine(Checkout.Root, "infra", "entrypoint.sh");
+        var start = new ProcessStartInfo("bash", [entry, .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)])
+        {
+            Environment = { ["PATH"] = scratch.Root, ["SYNOD_URLS"] = "http://0.0.0.0:8080" },
+        };
+
+        Assert.Equal(expected, await Tool.RunAsync(start));
+    }
+
     private static string[] TextsOf(JsonElement settings, string name) =>
         [.. settings.GetProperty(name).EnumerateArray().Select(text => text.GetString()!)];
 
-    private static async Task PublishAsync(string baseImage, string archive)
-    {
-        using var publish = Process.Start(new ProcessStartInfo("dotnet", [
-            "publish", Path.Combine(Checkout.Root, "src", "Synod.Server"), "--no-build", "-c", Checkout.Configuration,
-            "-t:PublishContainer", "-p:ContainerBaseImage=" + baseImage, "-p:ContainerArchiveOutputPath=" + archive,
-        ])
-        {
-            RedirectStandardOutput = true,
-        })!;
-        var output = await publish.StandardOutput.ReadToEndAsync();
-        await publish.WaitForExitAsync();
-        Assert.True(publish.ExitCode == 0, output);
-    }
+    private static Task<string> PublishAsync(string baseImage, string archive) => Tool.RunAsync(
+        "dotnet", "publish", Path.Combine(Checkout.Root, "src", "Synod.Server"), "--no-build", "-c", Checkout.Configuration,
+        "-t:PublishContainer", "-p:ContainerBaseImage=" + baseImage, "-p:ContainerArchiveOutputPath=" + archive);
 
     private static async Task ExtractAsync(string archive, string folder)
     {

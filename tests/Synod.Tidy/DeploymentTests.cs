@@ -18,7 +18,9 @@ public class DeploymentTests
 
         Assert.Equal(Regex.Count(settings, @"readonly Option<"), options.Length);
         Assert.Equal(options.Select(VariableOf).Order(), Find(Repository.Read(Silos), @"name: '(SYNOD_\w+)'").Order());
-        Assert.Subset(options.Select(VariableOf).ToHashSet(), Find(Repository.Read("Dockerfile"), @"\b(SYNOD_\w+)=").ToHashSet());
+        Assert.Subset(
+            options.Select(VariableOf).Append("SYNOD_SERVER").ToHashSet(),
+            Find(Repository.Read("Dockerfile"), @"\b(SYNOD_\w+)=").ToHashSet());
 
         static string VariableOf(string option) => "SYNOD_" + option.Replace('-', '_').ToUpperInvariant();
     }
@@ -103,13 +105,15 @@ public class DeploymentTests
     }
 
     [Fact]
-    public void The_image_is_a_silo_and_runs_as_an_ordinary_user()
+    public void The_image_is_the_terminal_and_runs_as_an_ordinary_user()
     {
         var dockerfile = Repository.Read("Dockerfile");
         var project = Find(dockerfile, @"dotnet publish (\S+) -c Release ").Single();
 
-        Assert.Contains($"{project}/{Path.GetFileName(project)}.csproj", Repository.Files);
-        Assert.Equal(Path.GetFileName(project) + ".dll", Find(dockerfile, @"^ENTRYPOINT \[""dotnet"", ""([^""]+)""\]").Single());
+        Assert.Equal("src/Synod.Cli", project);
+        Assert.Contains(
+            $"{project}/Properties/PublishProfiles/{Find(dockerfile, @"PublishProfile=(\w+)").Single()}.pubxml", Repository.Files);
+        Assert.Contains("infra/" + Find(dockerfile, @"^ENTRYPOINT \[""bash"", ""/app/([^""]+)""\]").Single(), Repository.Files);
         Assert.Equal("$APP_UID", Find(dockerfile, @"^USER (\S+)").Single());
     }
 
@@ -119,8 +123,16 @@ public class DeploymentTests
         var letThrough = Find(Repository.Read(".dockerignore"), @"^!(\S+)$");
         var read = Repository.Files.Where(f => Regex.IsMatch(f, @"^([\w.]+\.(props|targets)|global\.json|BannedSymbols\.txt)$"));
 
-        Assert.All(read.Append("src"), name => Assert.Contains(name, letThrough));
+        Assert.All(read.Append("src").Append("infra/entrypoint.sh"), name => Assert.Contains(name, letThrough));
         Assert.All(letThrough, name => Assert.True(Path.Exists(Path.Combine(Repository.Root, name)), name));
+    }
+
+    [Fact]
+    public void The_chart_has_the_version_of_the_program()
+    {
+        var version = Find(Repository.Read("Directory.Build.props"), "<Version>(.+)</Version>").Single();
+
+        Assert.Equal([version, version], Find(Repository.Read("infra/helm/Chart.yaml"), @"^(?:version|appVersion): (\S+)"));
     }
 
     private static string[] Find(string text, string pattern) =>

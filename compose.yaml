@@ -1,0 +1,59 @@
+# docker compose up                       one server, at http://127.0.0.1:5080
+# docker compose --profile machines up    three machines, at the ports 5081, 5082 and 5083
+name: synod
+
+x-synod: &synod
+  build: .
+  restart: unless-stopped
+  stop_grace_period: 1m
+  environment:
+    # The SHA-256 of the first caller's key. Without it, every caller may do everything (docs/access.md).
+    SYNOD_FIRST_KEY: ${SYNOD_FIRST_KEY:-}
+
+x-machine: &machine
+  <<: *synod
+  profiles: [machines]
+  command: [serve, --machines, 'machine-1,machine-2,machine-3', --key, /keys/signing.key]
+  depends_on:
+    signing-key:
+      condition: service_completed_successfully
+
+services:
+  server:
+    <<: *synod
+    # The empty profile is active when no other is named.
+    profiles: ['', server]
+    command: [serve]
+    ports: ['127.0.0.1:5080:8080']
+    volumes: ['server:/app/data']
+
+  signing-key:
+    build: .
+    profiles: [machines]
+    entrypoint: [sh, -c, 'test -e data/signing.key || synod signing-key create data/signing.key']
+    volumes: ['keys:/app/data']
+
+  machine-1:
+    <<: *machine
+    hostname: machine-1
+    ports: ['127.0.0.1:5081:8080']
+    volumes: ['machine-1:/app/data', 'keys:/keys:ro']
+
+  machine-2:
+    <<: *machine
+    hostname: machine-2
+    ports: ['127.0.0.1:5082:8080']
+    volumes: ['machine-2:/app/data', 'keys:/keys:ro']
+
+  machine-3:
+    <<: *machine
+    hostname: machine-3
+    ports: ['127.0.0.1:5083:8080']
+    volumes: ['machine-3:/app/data', 'keys:/keys:ro']
+
+volumes:
+  server:
+  keys:
+  machine-1:
+  machine-2:
+  machine-3:

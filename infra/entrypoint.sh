@@ -1,0 +1,14 @@
+#!/bin/sh
+# The entry of the image: a silo, unless the first argument is a command of synod.
+case ${1-} in
+  --version) ;;
+  '' | -* | @*) set -- silo "$@" ;;
+  serve)
+    # By itself a server listens on loopback, which no port of a container leads to. A @FILE after the command may have --urls.
+    case "$*" in
+      *' --urls'* | 'serve @'*) ;;
+      *) set -- "$@" --urls "$SYNOD_URLS" ;;
+    esac
+    ;;
+esac
+exec synod "$@"

@@ -1,0 +1,144 @@
+{{- $name := include "synod.name" . }}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- if ne (index .metadata.annotations "synod/machines") (toString $.Values.machines) }}
+{{- fail "The number of machines is fixed at the first install. Restore a backup to a new release (docs/kubernetes.md)." }}
+{{- end }}
+{{- end }}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  labels: {{- include "synod.labels" . | nindent 4 }}
+  annotations:
+    synod/machines: {{ .Values.machines | quote }}
+spec:
+  replicas: {{ .Values.machines }}
+  serviceName: {{ $name }}-machines
+  # No machine gets ready alone. Updates still take one pod at a time.
+  podManagementPolicy: Parallel
+  updateStrategy: { type: RollingUpdate }
+  selector:
+    matchLabels: {{- include "synod.machineLabels" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- include "synod.machineLabels" . | nindent 8 }}
+      annotations: {{ toJson .Values.podAnnotations }}
+    spec:
+      {{- include "synod.pod" . | nindent 6 }}
+        {{- with .Values.files }}
+        - name: files
+          configMap: { name: {{ quote . }} }
+        {{- end }}
+        {{- with .Values.tlsSecret }}
+        - name: tls
+          secret: { secretName: {{ quote . }}, defaultMode: 288 }
+        {{- end }}
+      {{- if .Values.restore.folder }}
+        - name: backup
+          persistentVolumeClaim:
+            claimName: {{ required "restore.folder is on backup.claim, which is missing." .Values.backup.claim | quote }}
+            readOnly: true
+      initContainers:
+        - name: restore
+          command: [sh, -c, 'test -e data/restored || { synod restore "$@" && touch data/restored && sync data; }', restore]
+          args:
+            - {{ printf "/backup/%s" .Values.restore.folder | quote }}
+            - --replace
+            - {{ ternary "--nothing-lost" "--after-loss" .Values.restore.nothingLost }}
+            {{- include "synod.storeArgs" . | nindent 12 }}
+          {{- include "synod.container" . | nindent 10 }}
+            - { name: backup, mountPath: /backup, readOnly: true }
+          resources: {{ toJson .Values.resources }}
+      {{- end }}
+      containers:
+        - name: synod
+          args:
+            - serve
+            {{- include "synod.storeArgs" . | nindent 12 }}
+            - --first-key
+            - '@/etc/synod/keys/first-key'
+            - --urls
+            {{- if .Values.tlsSecret }}
+            - http://*:8080;https://*:8443
+            - --certificate
+            - /etc/synod/tls/tls.crt
+            - --certificate-key
+            - /etc/synod/tls/tls.key
+            {{- else }}
+            - http://*:8080
+            {{- end }}
+            {{- range .Values.args }}
+            - {{ quote . }}
+            {{- end }}
+          {{- include "synod.container" . | nindent 10 }}
+            {{- if .Values.files }}
+            - { name: files, mountPath: /etc/synod/files, readOnly: true }
+            {{- end }}
+            {{- if .Values.tlsSecret }}
+            - { name: tls, mountPath: /etc/synod/tls, readOnly: true }
+            {{- end }}
+          ports:
+            - { name: http, containerPort: 8080 }
+          resources: {{ toJson .Values.resources }}
+          # A pod is not ready before this probe has passed, so updates and evictions wait for the votes that it missed. A restart would
+          # not hasten them, so the probe allows a week.
+          startupProbe:
+            httpGet: { path: /health/voting, port: http }
+            periodSeconds: 1
+            timeoutSeconds: 5
+            failureThreshold: 604800
+          readinessProbe:
+            httpGet: { path: /health/ready, port: http }
+            periodSeconds: 1
+            timeoutSeconds: 2
+            failureThreshold: 2
+          livenessProbe:
+            httpGet: { path: /health/live, port: http }
+            periodSeconds: 10
+            timeoutSeconds: 10
+            failureThreshold: 6
+          {{- if gt (int .Values.machines) 1 }}
+          # The pod serves until proxies have dropped it. On SIGTERM it then hands its shards over, and closes its acceptor last.
+          lifecycle:
+            preStop:
+              exec: { command: [sleep, '3'] }
+          {{- end }}
+      terminationGracePeriodSeconds: 120
+      {{- if eq .Values.spread "required" }}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {{- include "synod.machineLabels" . | nindent 18 }}
+      {{- end }}
+      topologySpreadConstraints:
+        {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
+        - topologyKey: {{ . }}
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {{- include "synod.machineLabels" $ | nindent 14 }}
+        {{- end }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests: { storage: {{ .Values.storage.size | quote }} }
+{{- if gt (int .Values.machines) 1 }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ $name }}
+  labels: {{- include "synod.labels" . | nindent 4 }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{- include "synod.machineLabels" . | nindent 6 }}
+{{- end }}

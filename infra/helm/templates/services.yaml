@@ -1,0 +1,32 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "synod.name" . }}
+  labels: {{- include "synod.labels" . | nindent 4 }}
+spec:
+  type: {{ .Values.service.type }}
+  selector: {{- include "synod.machineLabels" . | nindent 4 }}
+  ports:
+    {{- if .Values.tlsSecret }}
+    - { name: https, port: {{ .Values.service.port }}, targetPort: 8443 }
+    {{- else }}
+    - { name: http, port: {{ .Values.service.port }}, targetPort: http }
+    {{- end }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "synod.name" . }}-machines
+  labels: {{- include "synod.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  # Machines get ready only after they have found each other by these names.
+  publishNotReadyAddresses: true
+  selector: {{- include "synod.machineLabels" . | nindent 4 }}
+  ports:
+    - { name: http, port: 8080 }
+    {{- if gt (int .Values.machines) 1 }}
+    - { name: tcp-votes, port: 5081 }
+    - { name: tcp-silos, port: 11111 }
+    - { name: tcp-orleans, port: 30000 }
+    {{- end }}

@@ -1,0 +1,69 @@
+# docs/kubernetes.md has the steps.
+
+# 1 or 3. It is fixed at the first install.
+machines: 3
+
+image:
+  # Build the Dockerfile, and push it to a registry of yours.
+  repository: synod
+  # The chart's appVersion by default.
+  tag: ''
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# The secret with `signing.key`, and with `first-key`: the SHA-256 of the first caller's key.
+secret: synod
+
+# A secret of the type kubernetes.io/tls. With it, the service speaks HTTPS.
+tlsSecret: ''
+
+# More options of `synod serve`, such as [--log, json], and more variables, as a container has them.
+args: []
+env: []
+
+# A config map with the files that these options name. It is mounted at /etc/synod/files.
+files: ''
+
+service:
+  type: ClusterIP
+  port: 5080
+
+clusterDomain: cluster.local
+
+storage:
+  size: 20Gi
+  # The cluster's default class by default. It must be block storage, not a file share.
+  className: ''
+
+resources:
+  requests:
+    cpu: '1'
+    memory: 1Gi
+
+# required: each machine has a node of its own. preferred: machines share a node if they must, for trying out.
+spread: required
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}
+
+backup:
+  # An existing volume claim for the backup. For three machines it must be ReadWriteMany. Without one there is no CronJob.
+  claim: ''
+  schedule: '0 * * * *'
+  # The backup's folder on that volume. A restored service needs a new one.
+  folder: ledgers
+
+restore:
+  # A folder on backup.claim, from which empty volumes are filled.
+  folder: ''
+  # True only if the old service took no write after that backup (docs/timelines.md).
+  nothingLost: false
+
+# Objects for the Prometheus Operator.
+prometheus:
+  # A secret whose `key` is a caller's key that may read all ledgers. With it there is a PodMonitor.
+  secret: ''
+  # The text of a PrometheusRule: --set-file prometheus.rules=docs/examples/alerts.yml
+  rules: ''
+  # The labels by which your Prometheus selects both.
+  labels: {}

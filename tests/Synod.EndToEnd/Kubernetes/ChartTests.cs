@@ -1,0 +1,87 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+
+namespace Synod.EndToEnd.Kubernetes;
+
+/// <summary>The chart, as Helm and a real API server see it.</summary>
+[Trait("Tier", "Thorough")]
+public sealed class ChartTests : IDisposable
+{
+    private const string Everything = "backup.claim=b,restore.folder=old,tlsSecret=tls,files=f,spread=preferred,storage.className=fast,"
+        + "args={--rate-limit,100},env[0].name=A,env[0].value=b,nodeSelector.disk=ssd,image.pullSecrets[0].name=r,image.tag=7";
+
+    private readonly Scratch _scratch = new();
+
+    public void Dispose() => _scratch.Dispose();
+
+    [FactIf(Has.Kubernetes)]
+    public async Task An_API_server_takes_it_with_strict_validation_in_a_restricted_namespace()
+    {
+        var (store, peer, port) = ($"http://127.0.0.1:{Ports.Free()}", $"http://127.0.0.1:{Ports.Free()}", Ports.Free());
+        using var key = RSA.Create();
+        _scratch.Write("accounts.key", key.ExportRSAPrivateKeyPem());
+        _scratch.Write("tokens", "test,test,1,system:masters");
+        await using var etcd = ServerProcess.Start(
+            Line($"exec etcd --listen-client-urls {store} --advertise-client-urls {store} --listen-peer-urls {peer} --unsafe-no-fsync"));
+        await using var api = ServerProcess.Start(Line(
+            $"exec kube-apiserver --etcd-servers {store} --bind-address 127.0.0.1 --secure-port {port} --advertise-address 127.0.0.1 "
+            + "--endpoint-reconciler-type none --cert-dir . --token-auth-file tokens --service-cluster-ip-range 10.0.0.0/24 "
+            + "--service-account-issuer test --service-account-key-file accounts.key --service-account-signing-key-file accounts.key"));
+        await RunAsync(
+            $"kubectl config set-cluster test --server https://127.0.0.1:{port} --certificate-authority apiserver.crt; "
+            + "kubectl config set-credentials test --token test; kubectl config set-context test --cluster test --user test; "
+            + "kubectl config use-context test");
+        await Eventually.TrueAsync(async () => api.HasEnded || (await Tool.TryAsync(Line("kubectl get --raw /readyz"))).ExitCode == 0);
+        Assert.False(api.HasEnded, api.Output);
+        await RunAsync("kubectl create namespace books; kubectl label namespace books pod-security.kubernetes.io/warn=restricted");
+
+        foreach (var values in new[] { "machines=3", "machines=1", "machines=3," + Everything, "machines=1," + Everything })
+        {
+            await RunAsync(
+                $"helm lint --strict \"$CHART\" --set '{values}'; helm template {new string('a', 45)} \"$CHART\" --set '{values}' "
+                + "| kubectl create -n books -f - --dry-run=server --validate=strict --warnings-as-errors");
+        }
+
+        await RunAsync("helm install synod \"$CHART\" -n books; helm upgrade synod \"$CHART\" -n books --set image.tag=next");
+        var (_, _, refusal) = await Tool.TryAsync(Line("helm upgrade synod \"$CHART\" -n books --set machines=1"));
+        Assert.Contains("fixed at the first install", refusal, StringComparison.Ordinal);
+    }
+
+    [FactIf(Has.Kubernetes)]
+    public async Task Machines_start_together_and_Prometheus_gets_the_alerts()
+    {
+        var alerts = Path.Combine(Checkout.Root, "docs", "examples", "alerts.yml");
+        var chart = await Chart.RenderAsync("--set", "prometheus.secret=metrics", "--set-file", "prometheus.rules=" + alerts);
+        var names = chart.Objects.Single(one => one.Text("metadata.name") == chart.Machines.Text("serviceName"));
+
+        Assert.Equal(("Parallel", "true"), (chart.Machines.Text("podManagementPolicy"), names.Text("spec.publishNotReadyAddresses")));
+        Assert.All(["PodMonitor", "PodDisruptionBudget"], kind => Assert.Equal(
+            chart.Machines.Text("template.metadata.labels"), chart.SpecOf(kind).Text("selector.matchLabels")));
+        Assert.Equal(
+            File.ReadLines(alerts).Count(line => line.Contains("- alert:", StringComparison.Ordinal)),
+            chart.SpecOf("PrometheusRule").Items("groups").Sum(group => group.Items("rules").Length));
+    }
+
+    [TheoryIf(Has.Kubernetes)]
+    [InlineData("synod --set machines=2", "machines")]
+    [InlineData("synod --set replicas=3", "replicas")]
+    [InlineData("synod --set restore.folder=old", "backup.claim")]
+    [InlineData("synod --set restore.folder=ledgers,backup.claim=b", "a new backup.folder")]
+    [InlineData("my.books", "The release's name")]
+    public async Task Values_that_cannot_be_meant_are_refused(string arguments, string named)
+    {
+        var (exitCode, _, error) = await Tool.TryAsync(Line($"helm template {arguments} \"$CHART\""));
+
+        Assert.Equal(1, exitCode);
+        Assert.Contains(named, error, StringComparison.Ordinal);
+    }
+
+    private Task<string> RunAsync(string line) => Tool.RunAsync(Line(line));
+
+    // With a configuration of its own, so that no command reaches a cluster of the user's.
+    private ProcessStartInfo Line(string line) => new("bash", ["-e", "-o", "pipefail", "-c", line])
+    {
+        WorkingDirectory = _scratch.Root,
+        Environment = { ["CHART"] = Chart.Folder, ["KUBECONFIG"] = _scratch["config"], ["HOME"] = _scratch.Root },
+    };
+}
