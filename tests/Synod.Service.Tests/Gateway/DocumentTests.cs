@@ -34,7 +34,7 @@ public sealed partial class DocumentTests : IAsyncLifetime
         var page = RowPattern().Matches(_api)
             .Select(row => (row.Groups[1].Value, Shape(row.Groups[2].Value.Split('[')[0]))).ToHashSet();
         var document = Operations().Select(o => (o.Method, Shape(o.Path))).ToHashSet();
-        Assert.Equal(72, page.Count);
+        Assert.Equal(73, page.Count);
         Assert.Equal(page.Order(), document.Order());
     }
 
