@@ -17,7 +17,6 @@ public sealed class SynodServer : IAsyncDisposable
     private readonly WebApplication _app;
     private readonly TextWriter _output;
     private readonly LeaderStandby _standby;
-    private readonly IWitnesses? _witnesses;
     private readonly ShardGauges _gauges;
     private readonly TroubleGauge _troubles;
 
@@ -42,7 +41,6 @@ public sealed class SynodServer : IAsyncDisposable
         }
 
         _output = output;
-        _witnesses = host.Witnesses;
         _standby = new LeaderStandby(
             stop => OpenStoreAsync(options, stop), _starting, TimeProvider.System,
             _app.Services.GetRequiredService<ILogger<LeaderStandby>>());
@@ -258,7 +256,7 @@ public sealed class SynodServer : IAsyncDisposable
 
         _memberships ??= _network is null ? null : new MemberFiles(_store.Place, _network);
         var ledgers = _store.CreateLedgers(
-            TimeProvider.System, _app.Services.GetRequiredService<ILoggerFactory>(), _memberships, _witnesses);
+            TimeProvider.System, _app.Services.GetRequiredService<ILoggerFactory>(), _memberships, _host.Witnesses);
         return new OpenLedgers(ledgers, _store.Processes!, _store.DisposeAsync);
     }
 
