@@ -21,7 +21,8 @@ public class ServiceArgumentsTests
         var (arguments, parsed) = Parse("", null);
 
         Assert.Equal(new Options(), arguments.Read(parsed, new Options()));
-        Assert.DoesNotContain(arguments.All, option => option.Description!.Contains("SYNOD_", StringComparison.Ordinal));
+        Assert.Equal(
+            "--first-key", Assert.Single(arguments.All, option => option.Description!.Contains("SYNOD_", StringComparison.Ordinal)).Name);
     }
 
     [Theory]
