@@ -73,9 +73,9 @@ public sealed class SynodServer : IAsyncDisposable
         try
         {
             server = new SynodServer(options, output);
-            if (options.Stores.Count == 0)
+            if (options.Stores.Count == 0 && options.FirstKey is null)
             {
-                // The access rules are read before the first request is answered.
+                // The access rules are read before the first request is answered. A first key has to wait for the store.
                 await server._host.Access.OpenAsync(new AccessFile(options.Data ?? DirectoryStore.DefaultPath), cancellationToken);
             }
 

@@ -64,12 +64,16 @@ internal sealed class GatewayHost
     /// <exception cref="StoreException">The keys cannot be read or written.</exception>
     public async Task OpenAccessAsync(IAccessStore keys, ICheckpointSigner signer, CancellationToken cancellationToken)
     {
-        await Access.OpenAsync(keys, cancellationToken);
-        Access.KnowAuthorsBy(signer);
         if (_options.FirstKey is { } first)
         {
-            await Access.EnsureFirstAsync(first, cancellationToken);
+            // Before the rules are open, callers are told to wait. Afterwards, a key that is not stored yet would be refused.
+            var maker = new AccessControl(new CryptographicEntropy(), TimeProvider.System);
+            await maker.OpenAsync(keys, cancellationToken);
+            await maker.EnsureFirstAsync(first, cancellationToken);
         }
+
+        await Access.OpenAsync(keys, cancellationToken);
+        Access.KnowAuthorsBy(signer);
     }
 
     /// <summary>Builds the application.</summary>

@@ -41,6 +41,21 @@ public sealed class ContainerCommandTests : IDisposable
 
     [Fact]
     [Trait("Tier", "Thorough")]
+    public async Task The_first_key_is_not_refused_while_its_server_starts()
+    {
+        var (url, hash) = ($"http://127.0.0.1:{Ports.Free()}", Convert.ToHexString(SHA256.HashData("first"u8)));
+        var program = Path.Combine(AppContext.BaseDirectory, "Synod.Server.dll");
+        await using var server = ServerProcess.Start(
+            new ProcessStartInfo("dotnet", [program, "--data", _scratch.Data, "--urls", url, "--first-key", hash]));
+
+        var status = await Eventually.ReadAsync(
+            () => CliRun.Of($"status --server {url} --api-key first"), run => run.Code != ExitCode.Unavailable);
+
+        Assert.Equal(ExitCode.Ok, status.Code);
+    }
+
+    [Fact]
+    [Trait("Tier", "Thorough")]
     public async Task A_single_server_takes_both_keys_from_files_and_its_health_needs_none()
     {
         var id = (await CliRun.Of(["signing-key", "create", Key, "--json"])).Json[0].GetProperty("id").GetString();
