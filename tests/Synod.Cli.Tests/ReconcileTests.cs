@@ -83,6 +83,17 @@ public sealed class ReconcileTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_later_posting_with_the_reference_of_a_saved_match_is_only_proposed()
+    {
+        await ExpectAsync($"reconcile {Settle}", 0);
+        await PayAsync("again", 50, "12-06", "--reference ORD-1");
+        _file = Header + "2025-12-03,Order ORD-1,50.00,888.10\n";
+
+        await ExpectAsync("reconcile --save --closing-date 2025-12-31", 5, "0 matched, 1 proposed", "nothing was saved");
+        await ExpectAsync("reconcile --save --closing-date 2025-12-31 --accept equal", 0, "1 matched, 0 proposed");
+    }
+
+    [Fact]
     public async Task An_interrupted_save_is_completed_or_removed()
     {
         await ExpectAsync($"reconcile {Settle}", 0);

@@ -18,7 +18,7 @@ internal sealed class ClosingReport(Worksheet sheet, BankStatement statement, Ac
     public IEnumerable<ReconciledPosting> OpenPostings()
     {
         var imported = sheet.Matches.Where(match => match.Rule is MatchRule.Imported or MatchRule.Booked).Select(match => match.Lines[0]);
-        var twins = Matcher.Match(imported.Where(line => line.Number > 0), sheet.OpenPostings, choices.Days)
+        var twins = Matcher.Match(imported.Where(line => line.Number > 0), sheet.OpenPostings, books.All, choices.Days)
             .SelectMany(match => match.Postings, (match, posting) => (posting, match.Lines[0])).ToDictionary();
         return sheet.OpenPostings.Where(p => (p.Day >= _since && p.Day <= date) || twins.ContainsKey(p)).Reverse().OrderBy(p => p.Day)
             .Select(posting => ReconciledPosting.Of(posting, twins.GetValueOrDefault(posting)));

@@ -118,7 +118,7 @@ internal sealed class ImportGuard(
         var saved = SavedMatches.Find(lines, [.. others.Union(own)], books);
         var openLines = lines.Where(line => books.Find(books.CurrentId(line.Id)) is null).Except(saved.SelectMany(m => m.Lines)).ToArray();
         var open = others.Except(saved.SelectMany(match => match.Postings)).ToArray();
-        var found = Matcher.Match(openLines, open, Matcher.DefaultDays);
+        var found = Matcher.Match(openLines, open, books.All, Matcher.DefaultDays);
         var isReconciled = saved.Exists(match => match.Rule == MatchRule.Marked);
         foreach (var match in saved.Where(match => match.Rule == MatchRule.Marked).Concat(found))
         {

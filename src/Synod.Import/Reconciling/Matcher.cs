@@ -19,11 +19,23 @@ internal sealed class Matcher
     private readonly List<Posting> _postings;
     private readonly int _days;
 
-    private Matcher(List<BankLine> lines, List<Posting> postings, int days) => (_lines, _postings, _days) = (lines, postings, days);
+    // The references and amounts that several postings share, as those of a standing order do. Lazy, since few matches ask.
+    private readonly Lazy<HashSet<(string, BigInteger)>> _repeated;
 
-    /// <summary>The sure and the proposed matches, within a window of some days in both directions.</summary>
-    public static List<Pairing> Match(IEnumerable<BankLine> lines, IEnumerable<Posting> postings, int days) =>
-        new Matcher([.. lines], [.. postings], days).Match();
+    private Matcher(List<BankLine> lines, List<Posting> postings, IEnumerable<Posting> books, int days)
+    {
+        (_lines, _postings, _days) = (lines, postings, days);
+        _repeated = new(() =>
+            [.. books.Where(p => p.Reference.Length > 0).CountBy(p => (p.Reference, p.Amount)).Where(n => n.Value > 1).Select(n => n.Key)]);
+    }
+
+    /// <summary>The sure and the proposed matches.</summary>
+    /// <param name="lines">The open lines.</param>
+    /// <param name="postings">The open postings.</param>
+    /// <param name="books">All postings that were read, also those that are matched already.</param>
+    /// <param name="days">The window, in both directions.</param>
+    public static List<Pairing> Match(IEnumerable<BankLine> lines, IEnumerable<Posting> postings, IEnumerable<Posting> books, int days) =>
+        new Matcher([.. lines], [.. postings], books, days).Match();
 
     private List<Pairing> Match()
     {
@@ -66,14 +78,23 @@ internal sealed class Matcher
         // A reference may be mistyped, or used twice. The true partner is then among the items that are left.
         var left = new DayIndex<BigInteger>(_lines.Concat<Item>(_postings), item => [item.Amount]);
         var named = new DayIndex<string>(_lines, line => line.Names);
-        bool HasParts(Posting one) =>
-            one.Names.Any(name => named.Near(name, one.Day, _days) is [_, ..] all && named.SumOf(all) == one.Amount);
-        return single
-            .Select(match => match.Items.Any(item => left.Near(item.Amount, item.Day, _days).Count > 0) || HasParts(match.Postings[0])
-                ? match with { Rule = MatchRule.Equal, State = MatchState.Proposed }
-                : match)
-            .Concat(batches).Concat(parts).ToLookup(match => match.State);
+        return single.Select(match => ProposeIf(match.Items.Any(HasEqual) || HasParts(match.Postings[0]) || MayBeAhead(match), match))
+            .Concat(batches).Concat(parts.Select(match => ProposeIf(MayBeAhead(match), match))).ToLookup(match => match.State);
+
+        bool HasEqual(Item item) => left.Near(item.Amount, item.Day, _days).Count > 0;
+
+        // One of the parts may lack the reference.
+        bool HasParts(Posting one) => one.Names.Any(name => named.Near(name, one.Day, _days) is [_, ..] some
+            && one.Amount - named.SumOf(some) is var rest && (rest.IsZero || HasEqual(new Item(one.Day, rest))));
+
+        static Pairing ProposeIf(bool isInDoubt, Pairing match) =>
+            isInDoubt ? match with { Rule = MatchRule.Equal, State = MatchState.Proposed } : match;
     }
+
+    // A repeated reference names a series, not a payment. A posting well after its line may be the next of the series, booked ahead.
+    private bool MayBeAhead(Pairing match) => match.Postings is [var posting]
+        && match.Lines.Any(line => posting.Day.DayNumber - line.Day.DayNumber > 1)
+        && _repeated.Value.Contains((posting.Reference, posting.Amount));
 
     // Candidates that share an item are all dropped.
     private List<Pairing> Take(MatchRule rule, IEnumerable<Candidate> found)

@@ -68,7 +68,8 @@ internal sealed class Worksheet(BankStatement statement, AccountPostings books, 
         var toBook = choices.ListOf(ReconcileOption.Book).Select(number => LineOf(ReconcileOption.Book, number)).ToHashSet();
         while (true)
         {
-            var found = Matcher.Match(OpenLines, OpenPostings, choices.Days).FindAll(match => !match.Items.Any(_keptOpen.Contains));
+            var found = Matcher.Match(OpenLines, OpenPostings, books.All, choices.Days)
+                .FindAll(match => !match.Items.Any(_keptOpen.Contains));
             var chosen = found.FindAll(match => match.State == MatchState.Proposed
                 && (lines.Overlaps(match.Lines) || (rules.Contains(match.Rule) && !toBook.Overlaps(match.Lines))));
             if (chosen.Count + toBook.Count == 0)

@@ -17,6 +17,12 @@ public sealed class MatcherTests
     [InlineData("9 50 R-101; 8 50 R-101", "9 50 R-101", "")]
     [InlineData("9 50 R-101", "9 50 R-101; 8 50 R-102", "Equal 1=a")]
     [InlineData("9 50 R-101; 8 20 R-101; 9 30 R-101", "9 50 R-101", "Equal 1=a")]
+    [InlineData("9 50 R-101; 8 20 R-101; 9 30 cash", "9 50 R-101", "Equal 1=a")]
+    [InlineData("9 50 R-101; 8 20 R-101; 9 31 cash", "9 50 R-101", "Reference 1=a")]
+    [InlineData("1 50 R-101; 20 50 R-101", "1 50 R-101; 21 50 R-101", "Reference 1=a; Reference 2=b")]
+    [InlineData("1 50 R-101; 20 50 R-101", "1 50 R-101; 22 50 R-101", "Reference 1=a; Equal 2=b")]
+    [InlineData("1 60 R-101; 20 50 R-101", "1 60 R-101; 22 50 R-101", "Reference 1=a; Reference 2=b")]
+    [InlineData("20 20 R-101; 21 30 R-101", "1 50 R-101; 23 50 R-101", "Equal 1,2=b")]
     [InlineData("9 50 R-101; 9 50 R-102", "9 50 R-101; 8 50 R-102", "Reference 1=a; Reference 2=b")]
     [InlineData("9 50 R-101 R-102", "8 20 R-101; 9 30 R-102", "Batch 1=a,b")]
     [InlineData("9 50 PO-77 W-45", "8 70 x PO-77 W-45; 9 -20 y PO-77 W-45", "Batch 1=a,b")]
@@ -30,7 +36,7 @@ public sealed class MatcherTests
     [InlineData("9 50 cash", "8 20 x; 8 30 y; 8 -5 z", "Day 1=a,b")]
     [InlineData("9 50 cash", "8 20 x; 8 30 y; 7 10 x; 7 40 y", "")]
     public void Each_rule_finds_its_matches_and_guesses_nothing(string lines, string postings, string matches) =>
-        Assert.Equal(matches, string.Join("; ", Matcher.Match(Lines(lines), Postings(postings), Matcher.DefaultDays).Select(match =>
+        Assert.Equal(matches, string.Join("; ", Match(Lines(lines), Postings(postings)).Select(match =>
             $"{match.Rule} {string.Join(',', match.Lines.Select(l => l.Number))}={string.Join(',', match.Postings.Select(p => p.Id))}")));
 
     [Fact]
@@ -42,15 +48,19 @@ public sealed class MatcherTests
         for (var i = 0; i < 200; i++)
         {
             var (lines, postings) = (Lines(Some()), Postings(Some()));
-            var sure = Matcher.Match(lines, postings, 5).FindAll(match => match.State == MatchState.New);
+            var sure = Match(lines, postings).FindAll(match => match.State == MatchState.New);
 
-            var again = Matcher.Match(lines.Except(sure.SelectMany(m => m.Lines)), postings.Except(sure.SelectMany(m => m.Postings)), 5);
+            var again = Matcher.Match(
+                lines.Except(sure.SelectMany(m => m.Lines)), postings.Except(sure.SelectMany(m => m.Postings)),
+                postings, Matcher.DefaultDays);
 
             Assert.All(sure, match => Assert.Equal(0, match.Difference));
             Assert.Distinct(sure.Concat(again).SelectMany(match => match.Items));
             Assert.DoesNotContain(again, match => match.State == MatchState.New);
         }
     }
+
+    private static List<Pairing> Match(BankLine[] lines, Posting[] books) => Matcher.Match(lines, books, books, Matcher.DefaultDays);
 
     private static BankLine[] Lines(string text) => Read(text, (i, day, amount, words) =>
         new BankLine(TransactionId.Parse($"{i}"), day, amount) { Number = i + 1, Text = string.Join(' ', words) });
