@@ -43,7 +43,7 @@ groups:
           action: "Look at the acceptors: synod_vote_duration_seconds, and the disk or the table service behind them."
       # Readers of events and of witnessed receipts wait by design.
       - alert: SynodIsSlow
-        expr: histogram_quantile(0.99, sum by (le) (rate(synod_gateway_request_duration_seconds_bucket{kind!~"read-events|prove-witnessed"}[5m]))) > 1
+        expr: histogram_quantile(0.99, sum by (le) (rate(synod_gateway_request_duration_seconds_bucket{kind!~"read-events|read-blocks|prove-witnessed"}[5m]))) > 1
         for: 5m
         annotations:
           summary: "One request of a hundred takes {{ $value | humanizeDuration }} or longer"

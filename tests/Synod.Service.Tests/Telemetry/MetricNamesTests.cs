@@ -44,6 +44,21 @@ public sealed partial class MetricNamesTests : IDisposable
         Assert.Contains("kind=\"read-events\"", metrics, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("alerts.yml")]
+    [InlineData("dashboard.json")]
+    public async Task Long_polls_do_not_count_as_slow_requests(string file)
+    {
+        var lines = await File.ReadAllLinesAsync(Path.Combine(Checkout.Root, "docs", "examples", file));
+        var queries = Array.FindAll(lines, line => line.Contains("request_duration_seconds_bucket", StringComparison.Ordinal));
+
+        Assert.NotEmpty(queries);
+        foreach (var kind in new[] { new AwaitEntries([], default).Kind, new AwaitBlock(0, 1, default).Kind })
+        {
+            Assert.All(queries, query => Assert.Matches($"kind!~[^}}]*{kind}", query));
+        }
+    }
+
     [Fact]
     public async Task Each_work_in_the_background_has_a_row_a_gauge_and_an_alert_that_agree()
     {
