@@ -13,9 +13,6 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReportPeriod = TimeSpan.FromSeconds(5);
 
-    /// <summary>The silo leaves after this many consecutive checks have found the index failing.</summary>
-    private const int MaxFailures = 5;
-
     private readonly IGrainFactory _grains;
     private readonly ClusterPorts _ports;
     private readonly ShardOptions _options;
@@ -255,8 +252,10 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
                 shard => shard?.Unavailable?.InnerException is StoreException and not CorruptRecordException && !IsElsewhere(shard.Key));
         }
 
+        // A demotion costs less than leaving, and the time that it needs grows with the failover limit.
+        var mostFailures = Math.Max(5, (int)(4 * _ports.FailoverAfter / LookPeriod));
         _failures = failed is null ? 0 : _failures + 1;
-        if (_failures == MaxFailures && _places.HasOthers)
+        if (_failures == mostFailures && _places.HasOthers)
         {
             LogLeaves(failed!.Key, failed.Unavailable?.Message ?? "");
             _host.StopApplication();

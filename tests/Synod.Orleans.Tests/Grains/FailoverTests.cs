@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -84,8 +85,10 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
 
         await load.RunThroughAsync(each: 10, async () =>
         {
+            var failing = Stopwatch.StartNew();
             await FillDiskAsync(_follower);
             await Eventually.TrueAsync(() => IsStopping(_follower));
+            Assert.True(failing.Elapsed > 3 * FailoverLimit.Longest, $"It gave a demotion only {failing.Elapsed}.");
             await _cluster.StopAsync(_follower);
         });
 
@@ -193,7 +196,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
         Eventually.TrueAsync(() => Follows(silo) && Get<SiloShards>(silo).Health.FollowsAll);
 
     private static GrainShard ShardSeenFrom(InProcessSiloHandle silo) =>
-        new(Get<IGrainFactory>(silo), Get<ShardLocations>(silo), Key, new ShardOptions());
+        new(Get<IGrainFactory>(silo), Get<ShardLocations>(silo), Key, new ShardOptions { SubmitTimeout = Timeout });
 
     private static Task FillDiskAsync(InProcessSiloHandle silo)
     {
