@@ -26,7 +26,7 @@ public sealed class ServiceAuditTests : IAsyncLifetime, IDisposable
     public async Task All_blocks_that_were_read_are_signed_though_the_shards_go_on()
     {
         // Between the reads of shards 0 and 1, shard 0 decides a transaction that shard 1 then names, and adds more blocks.
-        var handler = new BeforeCheckpoint("/shards/1/checkpoint", async () =>
+        var handler = new BeforeRequest("/shards/1/checkpoint", async () =>
         {
             await DoAsync($"transfer --debit {Ada} --credit {Bob} --amount 1 --id across");
             await DoAsync($"transfer --debit {Bob} --credit {Ada} --amount 1 --id back");
@@ -50,21 +50,4 @@ public sealed class ServiceAuditTests : IAsyncLifetime, IDisposable
 
     private static string On(int shard, string name) => Enumerable.Range(0, 100).Select(i => $"{name}{i}")
         .First(id => Placement.ShardOf(AccountId.Parse(id), 2) == shard);
-
-    /// <summary>Does something once, before the first request for a checkpoint is sent.</summary>
-    private sealed class BeforeCheckpoint(string path, Func<Task> work) : DelegatingHandler(new SocketsHttpHandler())
-    {
-        private Func<Task>? _work = work;
-
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            if (request.RequestUri!.AbsolutePath.EndsWith(path, StringComparison.Ordinal) && _work is { } now)
-            {
-                _work = null;
-                await now();
-            }
-
-            return await base.SendAsync(request, cancellationToken);
-        }
-    }
 }

@@ -38,6 +38,7 @@ public sealed class TimelineTests : IDisposable
             var mirror = TryAsync(_url, $"mirror --timeout 200 --to {_scratch[round + ".db"]}");
             var cursor = (await JsonAsync(Bank + "/events?wait=0&limit=1000")).GetProperty("next");
             await CaughtUpAsync(follower.Url, _url);
+            await server.StopAsync();
             await server.DisposeAsync();
 
             await RestoreAsync("backup-" + round, data = round, "--after-loss --force");
@@ -81,6 +82,29 @@ public sealed class TimelineTests : IDisposable
                 Assert.Equal(delivered[came.Id], Text(came.Json, "subject"));
             }
         }
+    }
+
+    [Fact]
+    [Trait("Tier", "Thorough")]
+    public async Task A_mirror_names_a_setback_that_happens_while_it_copies()
+    {
+        var mirror = $"mirror --once --to {_scratch["mirror.db"]} --ledger bank --server {_url}";
+        var server = await ServeAsync("data");
+        await OpenBankAsync(_url, shards: 1, _scratch["trust"]);
+        await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]}");
+        await PayAsync(_url, "mirrored", 5);
+        await RunAsync("", mirror);
+        await PayAsync(_url, "next", 1);
+
+        var run = await CliRun.Of(CliRun.Split(mirror + " --timeout 200"), () => new BeforeRequest("/blocks/", async () =>
+        {
+            await server.DisposeAsync();
+            await RestoreAsync("backup", "again", "--after-loss");
+            server = await ServeAsync("again");
+        }));
+        await server.DisposeAsync();
+
+        Assert.Contains("before its store was set back", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

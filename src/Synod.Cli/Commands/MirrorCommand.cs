@@ -59,7 +59,7 @@ internal static class MirrorCommand
         while (!once)
         {
             await Task.Delay(Pause, session.Host.Clock, session.Cancel);
-            feed.ReadTo(await session.Client.ReadLedgerAsync(session.Ledger, session.Cancel));
+            await feed.ExtendAsync();
             report = await CopyAsync(feed, database, report, new Progress<double>(), session.Cancel);
             metrics.NoteUpToDate();
         }

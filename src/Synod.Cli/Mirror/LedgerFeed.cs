@@ -12,6 +12,7 @@ internal sealed class LedgerFeed
     private const int Ahead = 32;
 
     private readonly ShardFeed[] _shards;
+    private readonly Func<Task<LedgerDetails>> _readLedger;
 
     /// <summary>A feed that begins after the mirror's last blocks.</summary>
     /// <exception cref="CliException">It is a mirror of another ledger.</exception>
@@ -24,12 +25,33 @@ internal sealed class LedgerFeed
 
         var reader = new ChainReader(client, cancellationToken, Math.Clamp(Ahead / ledger.Shards, 1, ChainReader.UsuallyAhead));
         _shards = [.. mirrored.Select(shard => new ShardFeed(reader, new(ledger.Name, shard.Number), shard))];
+        _readLedger = () => client.ReadLedgerAsync(ledger.Name, cancellationToken);
         ReadTo(ledger);
     }
 
     /// <summary>Extends the feed up to the newest blocks.</summary>
     /// <exception cref="CliException">The ledger was set back meanwhile, and has lost blocks of the mirror.</exception>
-    public void ReadTo(LedgerDetails ledger)
+    public async Task ExtendAsync() => ReadTo(await _readLedger());
+
+    /// <summary>The next blocks; none at the end.</summary>
+    public async Task<MirrorBatch> ReadAsync()
+    {
+        var batch = new MirrorBatch();
+        while (!batch.IsFull)
+        {
+            await ReadShardsAsync();
+            if (_shards.Where(IsReady).MinBy(shard => shard.Next!.Header.Timestamp) is not { } next)
+            {
+                break;
+            }
+
+            next.MoveInto(batch);
+        }
+
+        return batch;
+    }
+
+    private void ReadTo(LedgerDetails ledger)
     {
         // Without a timeline, a shorter chain may be that of a follower that is behind.
         if (ledger.Timelines is not null && !_shards.Zip(ledger.Heads).All(shard => shard.First.Mirrored.IsOf(shard.Second)))
@@ -43,22 +65,18 @@ internal sealed class LedgerFeed
         }
     }
 
-    /// <summary>The next blocks; none at the end.</summary>
-    public async Task<MirrorBatch> ReadAsync()
+    private async Task ReadShardsAsync()
     {
-        var batch = new MirrorBatch();
-        while (!batch.IsFull)
+        try
         {
             await Task.WhenAll(_shards.Select(shard => shard.ReadAsync()));
-            if (_shards.Where(IsReady).MinBy(shard => shard.Next!.Header.Timestamp) is not { } next)
-            {
-                break;
-            }
-
-            next.MoveInto(batch);
         }
-
-        return batch;
+        catch (SynodProblemException e) when (e.Problem.Code == "block-not-found")
+        {
+            // The ledger had the block before. If a setback has also taken blocks of the mirror, this reports the setback.
+            await ExtendAsync();
+            throw;
+        }
     }
 
     // A transaction across shards comes after the entries of other shards that it depends on, and so after its accounts were opened there.

@@ -1,0 +1,18 @@
+namespace Synod.Cli.Tests;
+
+/// <summary>Does something once, before the first request whose path has a given part.</summary>
+internal sealed class BeforeRequest(string path, Func<Task> work) : DelegatingHandler(new SocketsHttpHandler())
+{
+    private Func<Task>? _work = work;
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        if (request.RequestUri!.AbsolutePath.Contains(path, StringComparison.Ordinal) && _work is { } now)
+        {
+            _work = null;
+            await now();
+        }
+
+        return await base.SendAsync(request, cancellationToken);
+    }
+}
