@@ -55,6 +55,9 @@ public sealed class ReconcileTests : IAsyncLifetime, IDisposable
             "reconcile", 5, "2 matched, 1 proposed, 1 open line, 1 open posting (nothing was saved) books on 2025-11-30 830.00 "
             + "not yet at the bank -80.00 not yet in the books +88.10 unexplained 0.00 bank on 2025-11-30 838.10");
         await ExpectAsync($"reconcile {Settle}", 0, "(8 changes saved) books on 2025-11-30 818.10");
+
+        // A participant posts its leg after the answer. Sums wait for that.
+        await RunAsync("balances");
         var books = await RunAsync("ledger show bank --json");
 
         await ExpectAsync($"reconcile {Settle}", 0, "4 matched, 0 proposed, 0 open lines, 1 open posting (nothing was saved)");

@@ -93,7 +93,12 @@ internal sealed partial class Node : IAsyncDisposable
             "--", .. ImageVariable().Matches(dockerfile).Select(match => match.Value),
             .. variables.Select(variable => $"{variable.Key}={variable.Value}"),
             .. command.Select(word => Reference().Replace(word, name => variables[name.Groups[1].Value]))]);
+
+        // This build gets the runtime settings of the other test processes, which halve the processor time of a start.
+        var runtime = ServerProcess.Program("synod.dll", []).Environment
+            .Where(variable => SingleFile is null && variable.Key.StartsWith("DOTNET_", StringComparison.Ordinal)).ToList();
         start.Environment.Clear();
+        runtime.ForEach(start.Environment.Add);
         start.Environment["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin";
         start.Environment["DOTNET_ROOT"] = SingleFile is null ? Path.GetFullPath("../../..", RuntimeEnvironment.GetRuntimeDirectory()) : "";
         return start;

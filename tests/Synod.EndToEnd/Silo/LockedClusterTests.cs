@@ -155,7 +155,7 @@ public sealed class LockedClusterTests : IAsyncLifetime, IDisposable
     private Task<SiloProcess> StartSiloAsync() => SiloProcess.StartAsync(
         _azurite.ConnectionString, _scratch["signing.key"],
         [
-            "--silo-tls", "--gateway-tls", "--certificate", _scratch["tls.pem"],
+            "--silo-tls", "--gateway-tls", "--certificate", _scratch["tls.pem"], "--failover-after", "5",
             "--issuer", _provider.Issuer, "--audience", TokenProvider.Audience,
         ]);
 }

@@ -40,7 +40,9 @@ public sealed class MachinesProcessTests
         await machines.RecoverAsync();
         await PayAsync(machines, app, "wiped");
 
-        Assert.Contains("Acceptor 2 of 3 is lost", (await RunAsync(machines, "status")).Out, StringComparison.Ordinal);
+        // Shards move back to the machine that has joined, and the service is not ready while one does.
+        var status = await Eventually.ReadAsync(() => CliRun.Of(["status", "--server", machines.Server]), run => run.Code == ExitCode.Ok);
+        Assert.Contains("Acceptor 2 of 3 is lost", status.Out, StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, (await http.GetAsync("/health/whole")).StatusCode);
         app.EndInput();
         Assert.Equal(0, await app.EndAsync().WaitAsync(Timeout));

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Text.Json;
 using Azure.Data.Tables;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -39,9 +38,9 @@ public sealed class SiloProcessTests : IAsyncLifetime
 
         foreach (var silo in new[] { second, third })
         {
-            using var http = new HttpClient { BaseAddress = new Uri(silo.Url) };
-            var till = JsonDocument.Parse(await http.GetStringAsync("/v1/ledgers/bank/accounts/till")).RootElement;
-            Assert.Equal(Payments, till.GetProperty("balance").GetString());
+            var till = await CliRun.Of($"account show till --ledger bank --json --server {silo.Url}");
+            Assert.True(till.Code == ExitCode.Ok, $"{till}");
+            Assert.Equal(Payments, till.Json.GetProperty("balance").GetString());
             await CliRun.AssertAuditAsync(silo.Url);
         }
 
