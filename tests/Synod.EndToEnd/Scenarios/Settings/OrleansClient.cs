@@ -27,8 +27,10 @@ public sealed partial class OrleansClient : Machines
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls(AnyPort).ConfigureSynodKestrel();
-        builder.UseOrleansClient(client => client.AddOutgoingGrainCallFilter(new SynodKey(Key!)).UseSynodMachines(
-            [.. Cluster.Select(one => new SynodMachine(new Uri(one.Silo.Addresses.Single()), one.Options.GatewayPort))]));
+
+        // Fixed gateways, since scenarios repeat no call. UseSynodMachines leaves a machine that is a second late, and loses its answers.
+        builder.UseOrleansClient(client => client.AddOutgoingGrainCallFilter(new SynodKey(Key!))
+            .UseLocalhostClustering([.. Cluster.Select(one => one.Options.GatewayPort)], serviceId: "synod", clusterId: "synod"));
         builder.Services.AddSynodGateway().AddSingleton<ILedgerService>(
             services => new GrainLedgers(services.GetRequiredService<IClusterClient>(), Cluster[0].Silo.Ledgers));
         var app = builder.Build();
