@@ -51,7 +51,7 @@ jobs:
           path: |
             artifacts
             !artifacts/rabbitmq
-            !artifacts/kubernetes
+            !artifacts/tools
             !artifacts/client-tools
 
   # A report to read. No figure of it fails a build.

@@ -23,7 +23,8 @@ public class KillTests(ITestOutputHelper output)
     {
         // Two stores at once: while one starts, the other works.
         var seed = Random.Shared.Next();
-        await Task.WhenAll(LiveAsync(seed, kills: 32, acceptors: 1), LiveAsync(seed, kills: 18, acceptors: 3));
+        await Task.WhenAll(
+            LiveAsync(seed, kills: Effort.Of(3, 32), acceptors: 1), LiveAsync(seed, kills: Effort.Of(3, 18), acceptors: 3));
     }
 
     private async Task LiveAsync(int seed, int kills, int acceptors)

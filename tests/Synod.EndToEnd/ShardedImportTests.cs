@@ -15,6 +15,7 @@ public class ShardedImportTests
     public async Task The_excerpt_adds_up_on_eight_shards() => await ImportAsync(BankFile.Excerpt());
 
     [FactIf(Has.WholeBankFile)]
+    [Trait("Tier", "Long")]
     public async Task The_whole_file_adds_up_on_eight_shards_where_it_is_at_hand() => await ImportAsync(BankFile.Whole());
 
     private static async Task ImportAsync(BankFile file)

@@ -15,9 +15,9 @@ public class CrossShardKillTests(ITestOutputHelper output)
     private const int MostAnswersInALife = 60;
     private static readonly TimeSpan NoProgress = TimeSpan.FromMinutes(2);
 
-    // Fifty kills take minutes, so the default is ten. SYNOD_KILLS sets another number.
+    // SYNOD_KILLS sets another number.
     private static readonly int Kills =
-        int.Parse(Environment.GetEnvironmentVariable("SYNOD_KILLS") ?? "10", CultureInfo.InvariantCulture);
+        int.Parse(Environment.GetEnvironmentVariable("SYNOD_KILLS") ?? $"{Effort.Of(3, 10)}", CultureInfo.InvariantCulture);
 
     // Beginnings of the lines that a server prints while it starts. It is killed at one of them.
     private static readonly string[] Beginnings = ["Data in ", "Recovered "];

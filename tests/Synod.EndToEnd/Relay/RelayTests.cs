@@ -18,7 +18,7 @@ public sealed class RelayTests(ITestOutputHelper output) : IAsyncLifetime, IDisp
     private const string Target = "bank-events";
     private const int Batches = 10;
     private const int PerBatch = 50;
-    private static readonly int Kills = int.Parse(Environment.GetEnvironmentVariable("SYNOD_KILLS") ?? "5", null);
+    private static readonly int Kills = int.Parse(Environment.GetEnvironmentVariable("SYNOD_KILLS") ?? $"{Effort.Of(3, 5)}", null);
     private static readonly LedgerName Bank = LedgerName.Parse("bank");
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 

@@ -38,6 +38,7 @@ public abstract partial class Scenario(Setting setting)
 
 public sealed class OnAServer(Server setting) : Scenario(setting), IClassFixture<Server>;
 
+[Trait("Tier", "Thorough")]
 public sealed class OnFourShards(FourShards setting) : Scenario(setting), IClassFixture<FourShards>;
 
 [Trait("Tier", "Thorough")]
@@ -46,8 +47,10 @@ public sealed class AmongHundredsOfLedgers(ManyLedgers setting) : Scenario(setti
 [Trait("Tier", "Thorough")]
 public sealed class AfterASetback(SetBack setting) : Scenario(setting), IClassFixture<SetBack>;
 
+[Trait("Tier", "Thorough")]
 public sealed class InAnApplication(Application setting) : Scenario(setting), IClassFixture<Application>;
 
+[Trait("Tier", "Thorough")]
 public sealed class OnAMachineThatDoesNotLead(Machines setting) : Scenario(setting), IClassFixture<Machines>;
 
 [Trait("Tier", "Thorough")]

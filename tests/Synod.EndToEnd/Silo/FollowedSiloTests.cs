@@ -42,6 +42,7 @@ public sealed class FollowedSiloTests
     }
 
     [FactIf(Has.Linux)]
+    [Trait("Tier", "Long")]
     public async Task Machines_that_come_back_beside_their_promoted_follower_acknowledge_nothing()
     {
         using var scratch = new Scratch();

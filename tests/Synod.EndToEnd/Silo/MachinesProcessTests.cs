@@ -52,6 +52,7 @@ public sealed class MachinesProcessTests
     }
 
     [FactIf(Has.Linux)]
+    [Trait("Tier", "Long")]
     public async Task Ten_flipped_bytes_in_old_blocks_are_mended_and_told_without_a_restart()
     {
         using var scratch = new Scratch();
@@ -80,6 +81,7 @@ public sealed class MachinesProcessTests
     }
 
     [FactIf(Has.Linux)]
+    [Trait("Tier", "Long")]
     public async Task A_single_server_becomes_three_machines_whose_directories_each_stand_for_the_whole_store()
     {
         using var scratch = new Scratch();

@@ -63,6 +63,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task A_dead_machine_is_replaced_by_a_new_one_and_a_wiped_one_by_itself()
     {
         await using var machines = new ThreeMachines(_scratch);
@@ -92,6 +93,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task One_machine_becomes_three_and_one_again_under_load()
     {
         var hosts = Loopback.Draw(3).Select(address => $"{address}").ToArray();
@@ -136,6 +138,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task A_lost_account_is_replaced_under_two_silos_and_so_is_the_first_one()
     {
         var accounts = await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => AzuriteServer.StartAsync()));
@@ -176,6 +179,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task A_store_without_a_majority_is_restored_from_what_is_left()
     {
         await using var server = await ServerProcess.StartAsync(_scratch.Data, "--acceptors", "3");

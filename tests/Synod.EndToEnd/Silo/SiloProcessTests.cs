@@ -49,6 +49,7 @@ public sealed class SiloProcessTests : IAsyncLifetime
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task A_client_app_leaves_a_gateway_that_stands_still()
     {
         using var scratch = new Scratch();
@@ -179,6 +180,7 @@ public sealed class SiloProcessTests : IAsyncLifetime
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task A_killed_silo_of_another_version_keeps_no_silo_from_joining()
     {
         using var scratch = new Scratch();

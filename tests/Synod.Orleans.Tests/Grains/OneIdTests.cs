@@ -12,14 +12,14 @@ public class OneIdTests
     [Fact]
     public async Task Of_two_silos_that_get_one_id_at_the_same_moment_one_counts_a_thousand_times()
     {
-        const int Times = 1_000;
+        var times = Effort.Of(100, 1_000);
         await using var disks = new Disks(acceptors: 1);
         await using var cluster = await StartAsync(disks, silos: 2);
         await cluster.OpenBankAsync(shards: 4);
-        Assert.IsType<CommandResult.Done>(Assert.Single(await cluster.Ledger.SubmitAsync([Pay("fund", "world", "a", Times)], default)));
+        Assert.IsType<CommandResult.Done>(Assert.Single(await cluster.Ledger.SubmitAsync([Pay("fund", "world", "a", times)], default)));
         var silos = cluster.Silos.Select(silo => silo.ServiceProvider.GetRequiredService<ILedgerService>()).ToArray();
 
-        foreach (var some in Enumerable.Range(0, Times).Chunk(20))
+        foreach (var some in Enumerable.Range(0, times).Chunk(20))
         {
             await Task.WhenAll(some.Select(async i =>
             {
@@ -31,7 +31,7 @@ public class OneIdTests
             }));
         }
 
-        Assert.Equal(new Amount(Times), (await cluster.ReadBankAsync())["b"].Account.Totals.CreditsPosted);
+        Assert.Equal(new Amount(times), (await cluster.ReadBankAsync())["b"].Account.Totals.CreditsPosted);
         await AuditOfShards.AssertHoldsAsync(cluster, disks);
     }
 

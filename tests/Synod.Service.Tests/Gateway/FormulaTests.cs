@@ -14,18 +14,18 @@ public class FormulaTests
     [InlineData(4)]
     public async Task Two_clients_at_once_come_to_60_or_20_and_the_chain_says_who_was_first(int shards)
     {
-        const int Times = 1_000;
+        var times = Effort.Of(100, 1_000);
         var (ledgers, host) = await RealLedgers.StartWithBankAsync(shards);
         await using var disposed = ledgers;
         await using var stopped = host;
-        var scores = Enumerable.Range(0, Times).Select(i => string.Create(CultureInfo.InvariantCulture, $"score:{i}")).ToArray();
+        var scores = Enumerable.Range(0, times).Select(i => string.Create(CultureInfo.InvariantCulture, $"score:{i}")).ToArray();
         (await host.PostLinesAsync("/v1/ledgers/bank/accounts", string.Join('\n', scores.Select(
             score => $$"""{"id": "{{score}}", "asset": "USD/2"}""")))).EnsureSuccessStatusCode();
         (await host.PostLinesAsync(Transactions, string.Join('\n', scores.Select(score => Payment("begin:" + score, score, "\"2\"")))))
             .EnsureSuccessStatusCode();
 
-        var results = new (string? Balance, string? Amount)[Times];
-        await Parallel.ForAsync(0, Times, new ParallelOptions { MaxDegreeOfParallelism = 50 }, async (i, cancel) =>
+        var results = new (string? Balance, string? Amount)[times];
+        await Parallel.ForAsync(0, times, new ParallelOptions { MaxDegreeOfParallelism = 50 }, async (i, cancel) =>
         {
             var add = host.PostAsync(Transactions, Payment("add:" + scores[i], scores[i], "\"10\""));
             var formula = $$"""{"share": "4", "of": "{{scores[i]}}"}""";

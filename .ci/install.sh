@@ -1,0 +1,24 @@
+#!/usr/bin/env bash
+# Installs the programs that the tests need: Debian's on the machine, and conda-forge's under artifacts/.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+
+# conda NAME PACKAGE...: an environment in artifacts/NAME, which is made anew when its list changes.
+conda() {
+  local prefix=$PWD/artifacts/$1
+  if ! echo "$*" | cmp -s - "$prefix/packages"; then
+    micromamba create --yes --quiet --prefix "$prefix" --channel conda-forge "${@:2}"
+    echo "$*" >"$prefix/packages"
+  fi
+}
+
+debian=(iproute2 procps postgresql golang-go golang-golang-x-mod-dev fonts-dejavu-core)
+[ -n "${CHROMIUM:-}" ] || debian+=(chromium)
+if [ "$(dpkg-query --show --showformat '${db:Status-Status}\n' "${debian[@]}" 2>&1 | sort -u)" != installed ]; then
+  apt-get update -qq
+  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${debian[@]}"
+fi
+
+conda rabbitmq rabbitmq-server=4.2.5
+conda tools kubernetes-helm=4.2.0 kubernetes-client=1.34.3 kubernetes-server=1.34.3 etcd=3.4.16 shellcheck=0.11.0 actionlint=1.7.12
+npm ci --prefix clients --no-audit --no-fund

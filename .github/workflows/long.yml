@@ -1,0 +1,36 @@
+# All tiers of tests with their full counts, every night. A release needs this too.
+name: long
+
+on:
+  schedule:
+    - cron: '43 1 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  # In the container of the workflow "test", for the same reasons.
+  long:
+    runs-on: ubuntu-latest
+    container:
+      image: node:22-bookworm
+      options: --privileged
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: bash .ci/run --long
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: logs
+          path: |
+            artifacts/*.log
+            artifacts/results
