@@ -23,9 +23,9 @@ public class AccountTests(QuietHost quiet) : IClassFixture<QuietHost>
             $$$$"""
             {"id":"customers:42","asset":"USD/2","normalSide":"credit","overdraft":"0","status":"open","revision":0,
             "metadata":{"name":"Ada"},
-            "metadataSalt":"0xHlq1cge7g2gyl16MGVwDg25gbzYiPe6bWPLntM6dY=","openedAt":"2026-01-31T12:00:02.000000Z",
+            "metadataSalt":"{{{{WatchedLedgers.Salt}}}}","openedAt":"2026-01-31T12:00:00.000002Z",
             "debitsPosted":"0","creditsPosted":"0","debitsPending":"0","creditsPending":"0","balance":"0",
-            "held":{"debits":"0","credits":"0"},"seen":{"shard":0,"height":2,"hash":"{{{{FakeLedgers.Hash(2)}}}}"},"available":"0"}
+            "held":{"debits":"0","credits":"0"},"seen":{"shard":0,"height":2,"hash":"{{{{await host.Ledgers.HashAsync(2)}}}}"},"available":"0"}
             """.ReplaceLineEndings(""),
             await created.TextAsync());
         Assert.Equal(ReadConsistency.Local, host.Ledgers.LastConsistency);
@@ -106,7 +106,7 @@ public class AccountTests(QuietHost quiet) : IClassFixture<QuietHost>
         await host.OpenBankAsync();
         var response = await host.Client.GetAsync(Accounts + "/cash");
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
-        Assert.Equal($"\"0.4.{FakeLedgers.Hash(4)}\"", response.Headers.ETag?.ToString());
+        Assert.Equal($"\"0.4.{await host.Ledgers.HashAsync(4)}\"", response.Headers.ETag?.ToString());
         Assert.Equal(ReadConsistency.Strong, host.Ledgers.LastConsistency);
         Assert.Equal("nosniff", Assert.Single(response.Headers.GetValues("X-Content-Type-Options")));
 
@@ -128,9 +128,9 @@ public class AccountTests(QuietHost quiet) : IClassFixture<QuietHost>
     [InlineData("at=3", 200)]
     [InlineData("at=2", 404)]
     [InlineData("at=1", 404)]
-    [InlineData("at=2026-01-31T12:00:03Z", 200)]
-    [InlineData("at=2026-01-31T12:00:02.999999Z", 404)]
-    [InlineData("at=2026-01-31T12:00:03.0000001Z&consistency=local", 200)]
+    [InlineData("at=2026-01-31T12:00:00.000003Z", 200)]
+    [InlineData("at=2026-01-31T12:00:00.000002Z", 404)]
+    [InlineData("at=2026-01-31T12:00:00.0000031Z&consistency=local", 200)]
     [InlineData("at=1066-10-14T09:00:00Z", 404)]
     public async Task An_account_is_shown_as_it_was(string query, int status)
     {

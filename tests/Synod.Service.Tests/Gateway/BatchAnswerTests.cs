@@ -85,7 +85,7 @@ public class BatchAnswerTests
     private static CommandResult Result(Random random, bool isMixed)
     {
         var place = new EntryPlace(
-            random.Next(256), ulong.MaxValue >> random.Next(64), ulong.MaxValue >> random.Next(64), FakeLedgers.Time(5));
+            random.Next(256), ulong.MaxValue >> random.Next(64), ulong.MaxValue >> random.Next(64), WatchedLedgers.Time(5));
         return (isMixed ? random.Next(6) : 0) switch
         {
             1 => new CommandResult.Done(place, IsRepeat: true),
@@ -121,7 +121,7 @@ public class BatchAnswerTests
         {
             BulkResults.Write(bytes, item.Problem is { } problem
                 ? BulkResult.Not(item.Status, problem.Type.Split(':')[^1], problem.Detail)
-                : BulkResult.Done(item.Status == 200, item.Shard!.Value, item.Height!.Value, item.Index!.Value, FakeLedgers.Time(5)));
+                : BulkResult.Done(item.Status == 200, item.Shard!.Value, item.Height!.Value, item.Index!.Value, WatchedLedgers.Time(5)));
         }
 
         return bytes.WrittenSpan.ToArray();

@@ -26,7 +26,7 @@ public class BatchTests(QuietHost quiet) : IClassFixture<QuietHost>
         """{"id":"t-1","status":201,"shard":0,"height":5,"index":4}""",
         """
         {"id":"t-2","status":422,"problem":{"type":"urn:synod:problem:insufficient-funds",
-        "title":"An account would pass its overdraft.","detail":"The account 'customers:43' would pass its overdraft."}}
+        "title":"An account would pass its overdraft.","detail":"The account 'customers:43' would pass its overdraft of 0 USD/2."}}
         """.ReplaceLineEndings(""),
         """
         {"id":"t-3","status":400,"problem":{"type":"urn:synod:problem:malformed-request",
@@ -38,8 +38,8 @@ public class BatchTests(QuietHost quiet) : IClassFixture<QuietHost>
         """{"id":"t-1","status":200,"shard":0,"height":5,"index":4}""",
         """
         {"id":"t-1","status":409,"problem":{"type":"urn:synod:problem:transaction-conflict",
-        "title":"The transaction exists with other content.",
-        "detail":"The transaction 't-1' exists with other content."}}
+        "title":"The transaction exists with other transfers.",
+        "detail":"The transaction 't-1' exists with other transfers."}}
         """.ReplaceLineEndings(""),
         """
         {"id":null,"status":400,"problem":{"type":"urn:synod:problem:malformed-request",

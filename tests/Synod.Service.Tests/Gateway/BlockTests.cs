@@ -16,7 +16,7 @@ public class BlockTests
         await host.PutAsync("/v1/ledgers/bank");
         var response = await host.Client.GetAsync(Shard + "/checkpoint");
         Assert.Equal("text/plain; charset=utf-8", response.Content.Headers.ContentType?.ToString());
-        Assert.Equal("synod/test/bank/0\n1\nroot\n\n— signature\n", await response.TextAsync());
+        Assert.Equal(await host.Ledgers.PeekAsync(new Runtime.FindCheckpoint(0)), await response.TextAsync());
         await (await host.Client.GetAsync("/v1/ledgers/bank/shards/1/checkpoint")).ProblemAsync(404, "shard-not-found");
         await (await host.Client.GetAsync("/v1/ledgers/nobody/shards/0/checkpoint")).ProblemAsync(404, "ledger-not-found");
     }
@@ -65,9 +65,9 @@ public class BlockTests
         Assert.Equal(
             $$$$"""
             {"ledger":"bank","shard":0,"height":3,"hash":"{{{{block.Header.Hash()}}}}",
-            "previous":"{{{{FakeLedgers.Hash(2)}}}}",
-            "treeSize":17,"root":"{{{{FakeLedgers.Hash(5)}}}}","stateDigest":"{{{{FakeLedgers.Hash(6)}}}}",
-            "timestamp":"2026-01-31T12:00:03.000000Z","proposer":"0000000000000000000000000000002a","entries":[
+            "previous":"{{{{Hash(2)}}}}",
+            "treeSize":17,"root":"{{{{Hash(5)}}}}","stateDigest":"{{{{Hash(6)}}}}",
+            "timestamp":"2026-01-31T12:00:00.000003Z","proposer":"0000000000000000000000000000002a","entries":[
             {"kind":"shard-opened","index":9,"leafHash":"{{{{Leaf(0)}}}}","ledger":"bank","shard":0,"shards":1,
             "origin":"synod/test/bank/0","signerKey":"{{{{Convert.ToBase64String(SignerKey)}}}}"},
             {"kind":"account-opened","index":10,"leafHash":"{{{{Leaf(1)}}}}","id":"cash","asset":"USD/2",
@@ -81,7 +81,7 @@ public class BlockTests
             "metadataCommitment":null,"metadata":{},"metadataSalt":null,"agreement":null},
             {"kind":"transaction-reserved","index":13,"leafHash":"{{{{Leaf(4)}}}}","id":"t-2",
             "transfers":[{"debit":"cash","credit":"dues","amount":"5"}],"reference":"",
-            "expiresAt":"2026-01-31T12:00:09.000000Z","metadataCommitment":null,"metadata":{},"metadataSalt":null,
+            "expiresAt":"2026-01-31T12:00:00.000009Z","metadataCommitment":null,"metadata":{},"metadataSalt":null,
             "agreement":null},
             {"kind":"pending-posted","index":14,"leafHash":"{{{{Leaf(5)}}}}","id":"t-2","transfers":[{"debit":"cash",
             "credit":"dues","amount":"5"}]},
@@ -95,12 +95,12 @@ public class BlockTests
     public async Task The_entries_of_transactions_across_shards_name_each_other()
     {
         await using var host = await BankWithBlockAsync();
-        var (id, leaf) = (TransactionId.Parse("t-1"), FakeLedgers.Hash(7));
+        var (id, leaf) = (TransactionId.Parse("t-1"), Hash(7));
         var transfers = new TransferList([new Transfer(AccountId.Parse("cash"), AccountId.Parse("dues"), Amount.Parse("5"))]);
         var usd = new ValueList<Asset>([Asset.Parse("USD/2")]);
         var agreement = new Agreement(2, usd, new ValueList<LegVote>([new LegVote(3, new EntryReference(8, leaf))]));
         var decision = new EntryReference(9, leaf);
-        var time = FakeLedgers.Time(3);
+        var time = WatchedLedgers.Time(3);
         host.Ledgers.Block = MakeBlock(
             [],
             new TransactionPosted(time, id, transfers, default, null, null) { Agreement = agreement },
@@ -184,7 +184,7 @@ public class BlockTests
 
     private static byte[] MakeBlock()
     {
-        var time = FakeLedgers.Time(3);
+        var time = WatchedLedgers.Time(3);
         Assert.True(Metadata.TryCreate([new("a", "b")], out var metadata, out _));
         var salt = default(MetadataSalt);
         var commitment = MetadataCommitment.Of(metadata, salt);
@@ -197,7 +197,7 @@ public class BlockTests
             new AccountOpened(time, cash, usd, NormalSide.Debit, Overdraft.Unlimited, commitment),
             new AccountOpened(time, dues, usd, NormalSide.Credit, Overdraft.None, commitment),
             new TransactionPosted(time, TransactionId.Parse("t-1"), transfers, Reference.Parse("r"), null, TransactionId.Parse("t-0")),
-            new TransactionReserved(time, TransactionId.Parse("t-2"), transfers, default, null, FakeLedgers.Time(9)),
+            new TransactionReserved(time, TransactionId.Parse("t-2"), transfers, default, null, WatchedLedgers.Time(9)),
             new PendingPosted(time, TransactionId.Parse("t-2"), transfers),
             new PendingVoided(time, TransactionId.Parse("t-3")),
             new PendingExpired(time, TransactionId.Parse("t-4")));
@@ -206,8 +206,10 @@ public class BlockTests
     private static byte[] MakeBlock(IReadOnlyList<Attachment> attachments, params Entry[] entries)
     {
         var header = new BlockHeader(
-            BankShard, 3, FakeLedgers.Hash(2), 17, FakeLedgers.Hash(5), FakeLedgers.Hash(6), entries[0].Timestamp, 42);
+            BankShard, 3, Hash(2), 17, Hash(5), Hash(6), entries[0].Timestamp, 42);
         return BlockCodec.Encode(new Block(
             header, [.. entries.Select(entry => (ReadOnlyMemory<byte>)EntryCodec.Encode(entry))], entries, attachments));
     }
+
+    private static Proofs.Hash256 Hash(byte seed) => Proofs.Hash256.Of([seed]);
 }

@@ -27,10 +27,10 @@ public class BulkTests(QuietHost quiet) : IClassFixture<QuietHost>
         Assert.Equal(BulkResults.MediaType, response.Content.Headers.ContentType?.ToString());
         Assert.Equal(
             [
-                BulkResult.Done(isRepeat: false, 0, 5, 4, FakeLedgers.Time(5)),
-                BulkResult.Not(422, "insufficient-funds", "The account 'customers:43' would pass its overdraft."),
-                BulkResult.Done(isRepeat: true, 0, 5, 4, FakeLedgers.Time(5)),
-                BulkResult.Not(409, "transaction-conflict", "The transaction 't-1' exists with other content."),
+                BulkResult.Done(isRepeat: false, 0, 5, 4, WatchedLedgers.Time(5)),
+                BulkResult.Not(422, "insufficient-funds", "The account 'customers:43' would pass its overdraft of 0 USD/2."),
+                BulkResult.Done(isRepeat: true, 0, 5, 4, WatchedLedgers.Time(5)),
+                BulkResult.Not(409, "transaction-conflict", "The transaction 't-1' exists with other transfers."),
             ],
             BulkResults.Decode(await response.Content.ReadAsByteArrayAsync()));
     }
@@ -59,7 +59,7 @@ public class BulkTests(QuietHost quiet) : IClassFixture<QuietHost>
         request.Headers.Accept.ParseAdd(BulkResults.MediaType);
         var response = await host.Client.SendAsync(request);
         Assert.Equal(
-            [BulkResult.Done(isRepeat: false, 0, 5, 4, FakeLedgers.Time(5))],
+            [BulkResult.Done(isRepeat: false, 0, 5, 4, WatchedLedgers.Time(5))],
             BulkResults.Decode(await response.Content.ReadAsByteArrayAsync()));
     }
 

@@ -15,7 +15,7 @@ public class CsvTests
         await using var host = await StartAsync();
         await PayAsync(host, "t-1", "\"reference\":\"ORD-1\",\"metadata\":{\"order\":\"1\"}");
 
-        Assert.Equal(["name,shards,createdAt", "bank,1,2026-01-31T12:00:01.000000Z"], await LinesAsync(host, "/v1/ledgers"));
+        Assert.Equal(["name,shards,createdAt", "bank,1,2026-01-31T12:00:00.000002Z"], await LinesAsync(host, "/v1/ledgers"));
         Assert.Equal(
             [
                 "id,asset,normalSide,balance,debitsPosted,creditsPosted,debitsPending,creditsPending",
@@ -31,15 +31,15 @@ public class CsvTests
         Assert.Equal(
             [
                 "timestamp,id,status,debit,credit,asset,amount,reference,metadata,effectiveAt,effectiveDay",
-                "2026-01-31T12:00:05.000000Z,t-1,posted,cash,customers:42,USD/2,1.05,ORD-1,\"{\"\"order\"\":\"\"1\"\"}\","
-                    + "2026-01-31T12:00:05.000000Z,2026-01-31",
+                "2026-01-31T12:00:00.000005Z,t-1,posted,cash,customers:42,USD/2,1.05,ORD-1,\"{\"\"order\"\":\"\"1\"\"}\","
+                    + "2026-01-31T12:00:00.000005Z,2026-01-31",
             ],
             await LinesAsync(host, Bank + "/transactions"));
         Assert.Equal(
             [
                 "timestamp,kind,transaction,reference,otherSide,asset,"
                     + "debitPosted,creditPosted,debitPending,creditPending,balance,effectiveAt,effectiveDay",
-                "2026-01-31T12:00:05.000000Z,posted,t-1,ORD-1,cash,USD/2,0.00,1.05,0.00,0.00,1.05,2026-01-31T12:00:05.000000Z,"
+                "2026-01-31T12:00:00.000005Z,posted,t-1,ORD-1,cash,USD/2,0.00,1.05,0.00,0.00,1.05,2026-01-31T12:00:00.000005Z,"
                     + "2026-01-31",
             ],
             await LinesAsync(host, Bank + "/accounts/customers%3A42/entries"));

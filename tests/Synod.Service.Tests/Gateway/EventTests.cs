@@ -21,9 +21,9 @@ public class EventTests(QuietHost quiet) : IClassFixture<QuietHost>
         Assert.Equal(
             """
             {"specversion":"1.0","id":"0.4","source":"/v1/ledgers/bank","type":"synod.posted","subject":"t-1",
-            "time":"2026-01-31T12:00:05.000000Z","datacontenttype":"application/json","cursor":"CURSOR",
+            "time":"2026-01-31T12:00:00.000005Z","datacontenttype":"application/json","cursor":"CURSOR",
             "data":{"transaction":{"id":"t-1","transfers":[{"debit":"cash","credit":"customers:42","amount":"7"}],"reference":"",
-            "metadata":{},"reverses":null,"partOf":null}}}
+            "metadata":{},"reverses":null,"partOf":null,"assets":["USD/2"]}}}
             """.ReplaceLineEndings("").Replace("CURSOR", cursor, StringComparison.Ordinal),
             happened.GetRawText());
         Assert.Equal(cursor, page.GetProperty("next").GetString());
@@ -38,8 +38,8 @@ public class EventTests(QuietHost quiet) : IClassFixture<QuietHost>
 
         var page = await (await waiting).JsonAsync();
         Assert.StartsWith("t-", page.GetProperty("events")[0].GetProperty("subject").GetString(), StringComparison.Ordinal);
-        Assert.Equal(new EventFilter("cash", EventKinds.Posted | EventKinds.Reserved), host.Ledgers.LastEvents.Filter);
-        Assert.Equal(TimeSpan.FromSeconds(60), host.Ledgers.LastEvents.Wait);
+        Assert.Equal(new EventFilter("cash", EventKinds.Posted | EventKinds.Reserved), host.Ledgers.Last<ReadEvents>().Filter);
+        Assert.Equal(TimeSpan.FromSeconds(60), host.Ledgers.Last<AwaitEntries>().Wait);
     }
 
     [Fact]

@@ -95,7 +95,7 @@ public sealed partial class FastPathTests : IDisposable
     public async Task Its_requests_count_for_the_limit_of_concurrent_ones()
     {
         var gate = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var ledgers = new FakeLedgers { Gate = gate.Task };
+        await using var ledgers = new WatchedLedgers { Gate = gate.Task };
         var options = new GatewayOptions { MaxConcurrentRequests = 1, MaxQueuedRequests = 0 };
         await using var host = await TwoPathHost.StartAsync(ledgers, options);
 
@@ -144,7 +144,8 @@ public sealed partial class FastPathTests : IDisposable
                 $"{span.OperationName} {span.GetTagItem("synod.outcome")} {span.Status}"),
         };
         ActivitySource.AddActivityListener(tracer);
-        var ledgers = new FakeLedgers { Fault = new UnavailableException(UnavailableReason.NoQuorum, "No majority answers.") };
+        var fault = new UnavailableException(UnavailableReason.NoQuorum, "No majority answers.");
+        await using var ledgers = new WatchedLedgers { Fault = fault };
         await using var host = await TwoPathHost.StartAsync(ledgers);
 
         var answer = await host.SendAsync(Request(Payment("t-1"), path: "/v1/ledgers/failing/transactions"));

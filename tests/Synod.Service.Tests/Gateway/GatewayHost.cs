@@ -10,12 +10,12 @@ using Synod.Runtime;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>The gateway over <see cref="FakeLedgers"/>: in memory, or on a real server where its parsing matters.</summary>
+/// <summary>The gateway over <see cref="WatchedLedgers"/>: in memory, or on a real server where its parsing matters.</summary>
 internal sealed class GatewayHost : IAsyncDisposable
 {
     private readonly WebApplication _app;
 
-    private GatewayHost(WebApplication app, FakeLedgers ledgers, LogSink logs, HttpClient client)
+    private GatewayHost(WebApplication app, WatchedLedgers ledgers, LogSink logs, HttpClient client)
     {
         _app = app;
         Ledgers = ledgers;
@@ -23,7 +23,7 @@ internal sealed class GatewayHost : IAsyncDisposable
         Client = client;
     }
 
-    public FakeLedgers Ledgers { get; }
+    public WatchedLedgers Ledgers { get; }
 
     public LogSink Logs { get; }
 
@@ -52,14 +52,14 @@ internal sealed class GatewayHost : IAsyncDisposable
             builder.WebHost.UseTestServer();
         }
 
-        var ledgers = new FakeLedgers();
+        var ledgers = new WatchedLedgers();
         builder.Services.AddRoutingCore();
         builder.Services.AddSingleton(service ?? ledgers);
         builder.Services.AddSingleton(time ?? TimeProvider.System);
         builder.Services.AddSynodGateway(options);
         if (service is null || !sendsWebhooks)
         {
-            // The fake has no webhooks, and some tests count the timers that are started.
+            // Watched ledgers offer no webhooks, and some tests count the timers that are started.
             builder.Services.Remove(builder.Services.Single(added => added.ImplementationType == typeof(WebhookService)));
         }
 
@@ -95,11 +95,11 @@ internal sealed class GatewayHost : IAsyncDisposable
     public async Task OpenBankAsync(int shards = 1)
     {
         (await PutAsync("/v1/ledgers/bank", $$"""{"shards":{{shards}}}""")).EnsureSuccessStatusCode();
-        (await PostAsync("/v1/ledgers/bank/accounts", """
-            [{"id":"cash","asset":"USD/2","normalSide":"debit","overdraft":"unlimited"},
-             {"id":"customers:42","asset":"USD/2","metadata":{"name":"Ada"}},
-             {"id":"customers:43","asset":"USD/2"}]
-            """)).EnsureSuccessStatusCode();
+        await OpenAsync("""{"id":"cash","asset":"USD/2","normalSide":"debit","overdraft":"unlimited"}""");
+        await OpenAsync("""{"id":"customers:42","asset":"USD/2","metadata":{"name":"Ada"}}""");
+        await OpenAsync("""{"id":"customers:43","asset":"USD/2"}""");
+
+        async Task OpenAsync(string account) => (await PostAsync("/v1/ledgers/bank/accounts", account)).EnsureSuccessStatusCode();
     }
 
     /// <summary>Stops the host, after its requests have ended.</summary>
@@ -112,6 +112,7 @@ internal sealed class GatewayHost : IAsyncDisposable
         // Requests in flight must end before their services are disposed of.
         await _app.StopAsync();
         await _app.DisposeAsync();
+        await Ledgers.DisposeAsync();
     }
 
     private static StringContent Json(string json) => new(json, Encoding.UTF8, "application/json");

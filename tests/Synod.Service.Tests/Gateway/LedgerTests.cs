@@ -15,7 +15,7 @@ public class LedgerTests(QuietHost quiet) : IClassFixture<QuietHost>
         Assert.Equal("/v1/ledgers/bank", created.Headers.Location?.OriginalString);
         Assert.Equal("application/json; charset=utf-8", created.Content.Headers.ContentType?.ToString());
         Assert.Equal(
-            """{"name":"bank","shards":4,"createdAt":"2026-01-31T12:00:01.000000Z","timeZone":"UTC"}""", await created.TextAsync());
+            """{"name":"bank","shards":4,"createdAt":"2026-01-31T12:00:00.000002Z","timeZone":"UTC"}""", await created.TextAsync());
 
         var again = await host.PutAsync("/v1/ledgers/bank", """{"shards": 4}""");
         Assert.Equal(HttpStatusCode.OK, again.StatusCode);
@@ -24,7 +24,7 @@ public class LedgerTests(QuietHost quiet) : IClassFixture<QuietHost>
 
         var other = await host.PutAsync("/v1/ledgers/bank", """{"shards": 2}""");
         var problem = await other.ProblemAsync(409, "ledger-conflict");
-        Assert.Equal("The ledger 'bank' exists with 4 shards.", problem.GetProperty("detail").GetString());
+        Assert.Equal("The ledger 'bank' exists with 4 shards and the time zone UTC.", problem.GetProperty("detail").GetString());
     }
 
     [Theory]
@@ -98,8 +98,8 @@ public class LedgerTests(QuietHost quiet) : IClassFixture<QuietHost>
         await host.PutAsync("/v1/ledgers/bank");
         Assert.Equal(
             """
-            {"ledgers":[{"name":"bank","shards":1,"createdAt":"2026-01-31T12:00:02.000000Z","timeZone":"UTC"},
-            {"name":"shop","shards":2,"createdAt":"2026-01-31T12:00:01.000000Z","timeZone":"UTC"}]}
+            {"ledgers":[{"name":"bank","shards":1,"createdAt":"2026-01-31T12:00:00.000003Z","timeZone":"UTC"},
+            {"name":"shop","shards":2,"createdAt":"2026-01-31T12:00:00.000002Z","timeZone":"UTC"}]}
             """.ReplaceLineEndings(""),
             await (await host.Client.GetAsync("/v1/ledgers")).TextAsync());
     }
@@ -117,14 +117,15 @@ public class LedgerTests(QuietHost quiet) : IClassFixture<QuietHost>
     {
         await using var host = await GatewayHost.StartAsync();
         await host.OpenBankAsync();
+        var header = await host.Ledgers.HeaderAsync(4);
         var response = await host.Client.GetAsync("/v1/ledgers/bank");
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
         Assert.Equal(
             $$$$"""
-            {"name":"bank","shards":1,"createdAt":"2026-01-31T12:00:01.000000Z","timeZone":"UTC",
+            {"name":"bank","shards":1,"createdAt":"2026-01-31T12:00:00.000002Z","timeZone":"UTC",
             "closedBefore":null,"heads":[{"shard":0,"height":4,
-            "hash":"{{{{FakeLedgers.Hash(4)}}}}","entries":4,"root":"{{{{FakeLedgers.Hash(1000)}}}}",
-            "stateDigest":"{{{{FakeLedgers.Hash(2000)}}}}","timestamp":"2026-01-31T12:00:04.000000Z","accounts":3,
+            "hash":"{{{{header.Hash()}}}}","entries":4,"root":"{{{{header.TreeRoot}}}}",
+            "stateDigest":"{{{{header.StateDigest}}}}","timestamp":"2026-01-31T12:00:00.000004Z","accounts":3,
             "secondsAhead":0}]}
             """.ReplaceLineEndings(""),
             await response.TextAsync());
@@ -138,9 +139,9 @@ public class LedgerTests(QuietHost quiet) : IClassFixture<QuietHost>
         await host.PutAsync("/v1/ledgers/bank", """{"shards":2}""");
         var response = await host.Client.GetAsync("/v1/ledgers/bank/key");
         Assert.Equal("text/plain; charset=utf-8", response.Content.Headers.ContentType?.ToString());
-        Assert.Equal(
-            "synod/test/bank/0+01234567+AAAA\nsynod/test/bank/1+01234567+AAAA\n", await response.TextAsync());
-        Assert.Equal("synod/test/bank/0+01234567+AAAA\n", await (await host.Client.GetAsync("/v1/ledgers/bank/key/history")).TextAsync());
+        var keys = await host.Ledgers.PeekAsync(new Runtime.ListVerifierKeys());
+        Assert.Equal($"{keys[0]}\n{keys[1]}\n", await response.TextAsync());
+        Assert.Equal($"{keys[0]}\n{keys[1]}\n", await (await host.Client.GetAsync("/v1/ledgers/bank/key/history")).TextAsync());
         await (await host.Client.GetAsync("/v1/ledgers/nobody/key")).ProblemAsync(404, "ledger-not-found");
         await (await host.Client.GetAsync("/v1/ledgers/nobody/key/history")).ProblemAsync(404, "ledger-not-found");
     }

@@ -25,7 +25,7 @@ public class PendingTests(QuietHost quiet) : IClassFixture<QuietHost>
             $$$$"""
             {"kind":"posted","transfers":[{"debit":"cash","credit":"customers:42","amount":
             "{{{{amount}}}}"
-            }],"height":6,"index":5,"timestamp":"2026-01-31T12:00:06.000000Z"}
+            }],"height":6,"index":5,"timestamp":"2026-01-31T12:00:00.000006Z"}
             """.ReplaceLineEndings(""),
             transaction.GetProperty("resolution").GetRawText());
 
@@ -43,7 +43,7 @@ public class PendingTests(QuietHost quiet) : IClassFixture<QuietHost>
         var transaction = await voided.JsonAsync();
         Assert.Equal("voided", transaction.GetProperty("status").GetString());
         Assert.Equal(
-            """{"kind":"voided","transfers":[],"height":6,"index":5,"timestamp":"2026-01-31T12:00:06.000000Z"}""",
+            """{"kind":"voided","transfers":[],"height":6,"index":5,"timestamp":"2026-01-31T12:00:00.000006Z"}""",
             transaction.GetProperty("resolution").GetRawText());
         Assert.Equal(HttpStatusCode.OK, (await host.PostAsync(Transactions + "/t-1/void", "{}")).StatusCode);
         await (await host.PostAsync(Transactions + "/t-1/post")).ProblemAsync(422, "already-voided");

@@ -5,7 +5,7 @@ using Synod.Storage.Sqlite;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>Real ledgers in a temporary directory, for rules that <see cref="FakeLedgers"/> does not implement.</summary>
+/// <summary>Real ledgers in a temporary directory, with webhooks and a running clock.</summary>
 internal sealed class RealLedgers : IAsyncDisposable
 {
     // These limits run on the real clock, and are no test's subject.

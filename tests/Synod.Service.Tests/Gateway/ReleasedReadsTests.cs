@@ -10,20 +10,20 @@ public class ReleasedReadsTests
     private static readonly AccountId A = AccountId.Parse("a");
     private static readonly TransactionId T = TransactionId.Parse("t");
 
-    private readonly FakeLedgers _fake = new();
     private readonly StartingLedgers _ledgers = new();
 
     [Fact]
     public async Task Each_asks_its_record()
     {
         const ReadConsistency Local = ReadConsistency.Local;
-        await _fake.CreateLedgerAsync(new CreateLedger(Bank, 1), default);
-        _ledgers.Open(_fake);
+        await using var watched = new WatchedLedgers();
+        await watched.CreateLedgerAsync(new CreateLedger(Bank, 1), default);
+        _ledgers.Open(watched);
         var (now, dates, filter) = (new AsOf(1, null), new DateRange(null, new Timestamp(5)), new AccountFilter("a", null));
         var (past, sums, place) = (new Past(new Timestamp(5), []), new SumFilter("a", 1), new ChainPlace(default, 0, 7));
         var (transactions, events) = (new TransactionFilter { Account = A }, new EventFilter("a", EventKinds.Posted));
         AccountId[] accounts = [A];
-        ulong[] from = [7];
+        ulong[] from = [1];
 
         await AsksAsync(new FindAccount(A, now, Local), _ledgers.FindAccountAsync(Bank, A, now, Local, default));
         await AsksAsync(new ReadAccounts(accounts), _ledgers.ReadAccountsAsync(Bank, accounts, default));
@@ -44,11 +44,11 @@ public class ReleasedReadsTests
         await AsksAsync(new ListKeyChanges(), _ledgers.KeyChangesAsync(Bank, default));
         await AsksAsync(new FindCheckpoint(1), _ledgers.CheckpointAsync(Bank, 1, default));
         await AsksAsync(new FindBlock(1, 7), _ledgers.FindBlockAsync(Bank, 1, 7, default));
-    }
 
-    private async Task AsksAsync<T>(ILedgerQuestion<T> expected, ValueTask<T> answer)
-    {
-        await answer;
-        Assert.Equal((object)expected, _fake.LastQuestion);
+        async Task AsksAsync<T>(ILedgerQuestion<T> expected, ValueTask<T> answer)
+        {
+            await answer;
+            Assert.Equal(expected, watched.Questions[^1]);
+        }
     }
 }

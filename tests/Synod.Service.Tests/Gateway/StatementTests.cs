@@ -13,20 +13,20 @@ public class StatementTests(QuietHost quiet) : IClassFixture<QuietHost>
         await using var host = await BusyBankAsync();
         var response = await host.Client.GetAsync(Bank + "/accounts/customers:42/entries?consistency=local");
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
-        Assert.Equal($"\"0.7.{FakeLedgers.Hash(7)}\"", response.Headers.ETag?.ToString());
+        Assert.Equal($"\"0.7.{await host.Ledgers.HashAsync(7)}\"", response.Headers.ETag?.ToString());
         Assert.Equal(
             $$$$"""
             {"account":"customers:42","asset":"USD/2","entries":[
-            {"index":6,"height":7,"timestamp":"2026-01-31T12:00:07.000000Z",
-            "effectiveAt":"2026-01-31T12:00:07.000000Z","kind":"pending-posted","transaction":"t-2","reference":"",
+            {"index":6,"height":7,"timestamp":"2026-01-31T12:00:00.000007Z",
+            "effectiveAt":"2026-01-31T12:00:00.000007Z","kind":"pending-posted","transaction":"t-2","reference":"",
             "otherSide":["customers:43"],"debitPosted":"300","creditPosted":"0","debitPending":"-500","creditPending":"0","balance":"2200"},
-            {"index":5,"height":6,"timestamp":"2026-01-31T12:00:06.000000Z",
+            {"index":5,"height":6,"timestamp":"2026-01-31T12:00:00.000006Z",
             "effectiveAt":null,"kind":"reserved","transaction":"t-2","reference":"r-2","otherSide":["customers:43"],
             "debitPosted":"0","creditPosted":"0","debitPending":"500","creditPending":"0","balance":"2500"},
-            {"index":4,"height":5,"timestamp":"2026-01-31T12:00:05.000000Z",
-            "effectiveAt":"2026-01-31T12:00:05.000000Z","kind":"posted","transaction":"t-1","reference":"","otherSide":["cash"],
+            {"index":4,"height":5,"timestamp":"2026-01-31T12:00:00.000005Z",
+            "effectiveAt":"2026-01-31T12:00:00.000005Z","kind":"posted","transaction":"t-1","reference":"","otherSide":["cash"],
             "debitPosted":"0","creditPosted":"2500","debitPending":"0","creditPending":"0","balance":"2500"}],
-            "next":null,"seen":{"shard":0,"height":7,"hash":"{{{{FakeLedgers.Hash(7)}}}}"}}
+            "next":null,"seen":{"shard":0,"height":7,"hash":"{{{{await host.Ledgers.HashAsync(7)}}}}"}}
             """.ReplaceLineEndings(""),
             await response.TextAsync());
     }
@@ -76,8 +76,10 @@ public class StatementTests(QuietHost quiet) : IClassFixture<QuietHost>
         var host = await GatewayHost.StartAsync();
         await host.OpenBankAsync();
         (await host.PostAsync(Bank + "/transactions", """
-            [{"id":"t-1","transfers":[{"debit":"cash","credit":"customers:42","amount":"2500"}]},
-             {"id":"t-2","transfers":[{"debit":"customers:42","credit":"customers:43","amount":"500"}],"pending":{},"reference":"r-2"}]
+            {"id":"t-1","transfers":[{"debit":"cash","credit":"customers:42","amount":"2500"}]}
+            """)).EnsureSuccessStatusCode();
+        (await host.PostAsync(Bank + "/transactions", """
+            {"id":"t-2","transfers":[{"debit":"customers:42","credit":"customers:43","amount":"500"}],"pending":{},"reference":"r-2"}
             """)).EnsureSuccessStatusCode();
         (await host.PostAsync(Bank + "/transactions/t-2/post", """{"amounts":["300"]}""")).EnsureSuccessStatusCode();
         return host;

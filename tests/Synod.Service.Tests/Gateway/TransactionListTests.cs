@@ -9,12 +9,14 @@ public class TransactionListTests(QuietHost quiet) : IClassFixture<QuietHost>
     private const string Transactions = "/v1/ledgers/bank/transactions";
 
     [Fact]
-    public async Task A_transaction_in_a_list_is_as_it_is_alone()
+    public async Task A_transaction_in_a_list_is_as_it_is_alone_but_for_the_balances()
     {
         await using var host = await StartAsync(payments: 1);
         var list = await (await host.Client.GetAsync(Transactions)).JsonAsync();
         var alone = await (await host.Client.GetAsync(Transactions + "/t-1")).TextAsync();
-        Assert.Equal(alone, Assert.Single(list.GetProperty("transactions").EnumerateArray()).GetRawText());
+        Assert.Equal(
+            alone[..alone.IndexOf(",\"balances\":", StringComparison.Ordinal)] + "}",
+            Assert.Single(list.GetProperty("transactions").EnumerateArray()).GetRawText());
     }
 
     [Fact]
@@ -38,7 +40,7 @@ public class TransactionListTests(QuietHost quiet) : IClassFixture<QuietHost>
                 MaxAmount = new Amount(1),
                 Dates = new DateRange(At(1, 0), At(31, 12)),
             },
-            host.Ledgers.LastFilter);
+            host.Ledgers.Last<ListTransactions>().Filter);
     }
 
     [Fact]
@@ -46,7 +48,7 @@ public class TransactionListTests(QuietHost quiet) : IClassFixture<QuietHost>
     {
         await using var host = await StartAsync(payments: 0);
         (await host.Client.GetAsync(Transactions + "?order=effective")).EnsureSuccessStatusCode();
-        Assert.Equal(new TransactionFilter { Dates = default(DateRange) }, host.Ledgers.LastFilter);
+        Assert.Equal(new TransactionFilter { Dates = default(DateRange) }, host.Ledgers.Last<ListTransactions>().Filter);
     }
 
     [Fact]

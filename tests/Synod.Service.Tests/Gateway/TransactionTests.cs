@@ -28,11 +28,13 @@ public class TransactionTests(QuietHost quiet) : IClassFixture<QuietHost>
         Assert.Equal(
             $$$$"""
             {"id":"t-1","status":"posted","transfers":[{"debit":"cash","credit":"customers:42","amount":"2500"}],
-            "reference":"2026/0001","metadata":{"memo":"opening"},"metadataSalt":"Rum8NHbJLqJPsXraxs2c2s/3o0pcdTEAeH2lopmE+DY=",
-            "revision":0,"shard":0,"height":5,"index":4,"timestamp":"2026-01-31T12:00:05.000000Z",
-            "effectiveAt":"2026-01-31T12:00:05.000000Z","expiresAt":null,"reverses":null,"reversedBy":null,
+            "reference":"2026/0001","metadata":{"memo":"opening"},"metadataSalt":"{{{{WatchedLedgers.Salt}}}}",
+            "revision":0,"shard":0,"height":5,"index":4,"timestamp":"2026-01-31T12:00:00.000005Z",
+            "effectiveAt":"2026-01-31T12:00:00.000005Z","expiresAt":null,"reverses":null,"reversedBy":null,
             "reversals":[],"pastOverdraft":false,"partOf":null,"resolution":null,
-            "seen":{"shard":0,"height":5,"hash":"{{{{FakeLedgers.Hash(5)}}}}"},"assets":["USD/2"]}
+            "seen":{"shard":0,"height":5,"hash":"{{{{await host.Ledgers.HashAsync(5)}}}}"},"assets":["USD/2"],
+            "balances":[{"account":"cash","asset":"USD/2","balance":"2500","available":"2500"},
+            {"account":"customers:42","asset":"USD/2","balance":"2500","available":"2500"}]}
             """.ReplaceLineEndings(""),
             await created.TextAsync());
 
@@ -42,7 +44,7 @@ public class TransactionTests(QuietHost quiet) : IClassFixture<QuietHost>
 
         var read = await host.Client.GetAsync(Transactions + "/t-1");
         Assert.Equal(await created.TextAsync(), await read.TextAsync());
-        Assert.Equal($"\"0.5.{FakeLedgers.Hash(5)}\"", read.Headers.ETag?.ToString());
+        Assert.Equal($"\"0.5.{await host.Ledgers.HashAsync(5)}\"", read.Headers.ETag?.ToString());
         Assert.Equal(ReadConsistency.Strong, host.Ledgers.LastConsistency);
 
         var other = Opening.Replace("2500", "2501", StringComparison.Ordinal);
@@ -57,7 +59,7 @@ public class TransactionTests(QuietHost quiet) : IClassFixture<QuietHost>
         var body = Opening.Replace("\"metadata\"", "\"pending\": {\"timeout\": 3600}, \"metadata\"", StringComparison.Ordinal);
         var transaction = await (await host.PostAsync(Transactions, body)).JsonAsync();
         Assert.Equal("pending", transaction.GetProperty("status").GetString());
-        Assert.Equal("2026-01-31T13:00:05.000000Z", transaction.GetProperty("expiresAt").GetString());
+        Assert.Equal("2026-01-31T13:00:00.000005Z", transaction.GetProperty("expiresAt").GetString());
         Assert.Equal(new PendingTerms(3600), Assert.IsType<SubmitTransaction>(host.Ledgers.Commands[^1]).Pending);
     }
 
@@ -197,9 +199,11 @@ public class TransactionTests(QuietHost quiet) : IClassFixture<QuietHost>
         await host.PostAsync(Transactions, Opening);
         var response = await host.Client.GetAsync(Transactions + "/t-1/receipt");
         Assert.Equal("text/plain; charset=utf-8", response.Content.Headers.ContentType?.ToString());
-        Assert.Equal("c2sp.org/tlog-proof@v1\nextra Latest t-1\n", await response.TextAsync());
+        var latest = new FindReceipt(TransactionId.Parse("t-1"));
+        Assert.Equal(latest, host.Ledgers.Last<FindReceipt>());
+        Assert.Equal(await host.Ledgers.PeekAsync(latest), await response.TextAsync());
         var creation = await host.Client.GetAsync(Transactions + "/t-1/receipt?of=creation");
-        Assert.Contains("Creation", await creation.TextAsync(), StringComparison.Ordinal);
+        Assert.Equal((HttpStatusCode.OK, ReceiptOf.Creation), (creation.StatusCode, host.Ledgers.Last<FindReceipt>().Of));
         Assert.Equal(["query.of"], await (await host.Client.GetAsync(Transactions + "/t-1/receipt?of=all")).MalformedAsync());
         await (await host.Client.GetAsync(Transactions + "/t-2/receipt")).ProblemAsync(404, "transaction-not-found");
     }
@@ -209,9 +213,12 @@ public class TransactionTests(QuietHost quiet) : IClassFixture<QuietHost>
     {
         await using var host = await GatewayHost.StartAsync();
         await host.OpenBankAsync();
+        await host.PostAsync(Transactions, Opening);
         host.Ledgers.LocalReadsAreBehind = true;
-        var created = await host.PostAsync(Transactions, Opening);
-        Assert.Equal(HttpStatusCode.Created, created.StatusCode);
+
+        // A new transaction comes from its block. Only a repeat is read.
+        var repeated = await host.PostAsync(Transactions, Opening);
+        Assert.Equal(HttpStatusCode.OK, repeated.StatusCode);
         Assert.Equal(ReadConsistency.Strong, host.Ledgers.LastConsistency);
     }
 
@@ -220,6 +227,7 @@ public class TransactionTests(QuietHost quiet) : IClassFixture<QuietHost>
     {
         await using var host = await GatewayHost.StartAsync();
         await host.OpenBankAsync();
+        await host.PostAsync(Transactions, Opening);
         host.Ledgers.ReadFault = new UnavailableException(UnavailableReason.NoQuorum, "No majority.");
         await (await host.PostAsync(Transactions, Opening)).ProblemAsync(504, "outcome-unknown");
         Assert.IsType<SubmitTransaction>(host.Ledgers.Commands[^1]);

@@ -1,0 +1,196 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using Synod.Ledger;
+using Synod.Proofs;
+using Synod.Runtime;
+using Synod.Storage.Memory;
+
+namespace Synod.Gateway.Tests;
+
+/// <summary>The product's ledgers in memory, behind a decorator that records calls and injects faults.</summary>
+/// <remarks>The clock stands still, so no deadline expires, and each block is one microsecond after the one before it.</remarks>
+internal sealed class WatchedLedgers : ILedgerService, IAsyncDisposable
+{
+    /// <summary>The salt of all metadata.</summary>
+    public const string Salt = "BwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwc=";
+
+    private static readonly DateTimeOffset Epoch = new(2026, 1, 31, 12, 0, 0, TimeSpan.Zero);
+
+    private readonly TaskCompletionSource _arrived = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly MemoryStore _store = new(origin: "synod/test");
+    private readonly ConcurrentQueue<Command> _commands = [];
+    private readonly ConcurrentQueue<object> _questions = [];
+    private readonly EmbeddedLedgers _ledgers;
+    private readonly Task _started;
+    private int _calls;
+
+    public WatchedLedgers()
+    {
+        var ports = new EmbeddedPorts(
+            [.. _store.Acceptors.Select(StoredAcceptor.Over)], _store.Index, _store.Signer, new Sevens(),
+            new FakeTimeProvider(Epoch.AddMicroseconds(1)), _store.Origin);
+        _ledgers = new EmbeddedLedgers(ports, new ShardOptions(), NullLoggerFactory.Instance);
+        _started = Task.Run(() => _ledgers.StartAsync(default));
+    }
+
+    /// <summary>Every command that reached the service, in order.</summary>
+    public IReadOnlyList<Command> Commands => [.. _commands];
+
+    /// <summary>Every question that reached it, in order.</summary>
+    public IReadOnlyList<object> Questions => [.. _questions];
+
+    /// <summary>How many calls of any kind reached it.</summary>
+    public int Calls => Volatile.Read(ref _calls);
+
+    public ReadConsistency? LastConsistency => ConsistencyOf(Questions[^1]);
+
+    /// <summary>Thrown by every call when set.</summary>
+    public Exception? Fault { get; set; }
+
+    /// <summary>Thrown by reads when set.</summary>
+    public Exception? ReadFault { get; set; }
+
+    /// <summary>The result of every command when set.</summary>
+    public CommandResult? Answer { get; set; }
+
+    /// <summary>When set, writes wait for it: to fill the gateway.</summary>
+    public Task? Gate { get; set; }
+
+    /// <summary>Ends when a write waits at the gate.</summary>
+    public Task Arrived => _arrived.Task;
+
+    /// <summary>True to be behind: local reads see nothing.</summary>
+    public bool LocalReadsAreBehind { get; set; }
+
+    /// <summary>The sums of all accounts when set.</summary>
+    public IReadOnlyList<AccountSum>? Sums { get; set; }
+
+    /// <summary>The holds of the accounts when set.</summary>
+    public IReadOnlyList<Hold>? Holds { get; set; }
+
+    /// <summary>The bytes of block 1 of shard 0 when set.</summary>
+    public byte[]? Block { get; set; }
+
+    public UnavailableException? Unavailable { get; set; }
+
+    public TimeSpan AheadOfClock { get; set; }
+
+    public IReadOnlyList<string> Warnings { get; set; } = [];
+
+    /// <summary>The time of the block at a height.</summary>
+    public static Timestamp Time(ulong height) => Timestamp.From(Epoch.AddMicroseconds(height));
+
+    /// <summary>The last question of a kind.</summary>
+    public T Last<T>() => _questions.OfType<T>().Last();
+
+    /// <summary>Asks the ledger "bank" directly, without a record or a fault.</summary>
+    public ValueTask<T> PeekAsync<T>(ILedgerQuestion<T> question) => _ledgers.AskAsync(LedgerName.Parse("bank"), question, default);
+
+    public async Task<BlockHeader> HeaderAsync(ulong height) =>
+        BlockCodec.Decode((await PeekAsync(new FindBlock(0, height)))!.Value.ToArray()).Header;
+
+    public async Task<Hash256> HashAsync(ulong height) => (await HeaderAsync(height)).Hash();
+
+    public async ValueTask<LedgerCreation> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken)
+    {
+        await EnterAsync(Fault, ledger);
+        var creation = await _ledgers.CreateLedgerAsync(ledger, cancellationToken);
+        return creation with { Result = Answer ?? creation.Result };
+    }
+
+    public async ValueTask<IReadOnlyList<LedgerInfo>> ListLedgersAsync(CancellationToken cancellationToken)
+    {
+        await EnterAsync(Fault ?? ReadFault);
+        return await _ledgers.ListLedgersAsync(cancellationToken);
+    }
+
+    public async ValueTask<LedgerView?> FindLedgerAsync(LedgerName name, CancellationToken cancellationToken)
+    {
+        await EnterAsync(Fault ?? ReadFault);
+        return await _ledgers.FindLedgerAsync(name, cancellationToken);
+    }
+
+    public async ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken)
+    {
+        await EnterAsync(Fault);
+        return AheadOfClock;
+    }
+
+    public async ValueTask<CommandResult> CloseBooksAsync(LedgerName ledger, Timestamp before, CancellationToken cancellationToken)
+    {
+        await EnterAsync(Fault, new CloseBooks(before, IsSettled: true));
+        return Answer ?? await _ledgers.CloseBooksAsync(ledger, before, cancellationToken);
+    }
+
+    public async ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
+        LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken)
+    {
+        if (Gate is { } gate)
+        {
+            _arrived.TrySetResult();
+            await gate.WaitAsync(cancellationToken);
+        }
+
+        await EnterAsync(Fault, commands);
+        return Answer is { } answer ? [.. commands.Select(_ => answer)] : await _ledgers.SubmitAsync(ledger, commands, cancellationToken);
+    }
+
+    public async ValueTask<T> AskAsync<T>(LedgerName ledger, ILedgerQuestion<T> question, CancellationToken cancellationToken)
+    {
+        _questions.Enqueue(question);
+        await EnterAsync(Fault ?? ReadFault);
+        return (T)Altered(question, await _ledgers.AskAsync(ledger, question, cancellationToken))!;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _started;
+        await _ledgers.DisposeAsync();
+        _store.Dispose();
+    }
+
+    private static ReadConsistency? ConsistencyOf(object question) => question switch
+    {
+        FindAccount find => find.Consistency,
+        FindTransaction find => find.Consistency,
+        ReadStatement read => read.Consistency,
+        _ => null,
+    };
+
+    private object? Altered(object question, object? answer) => question switch
+    {
+        _ when LocalReadsAreBehind && ConsistencyOf(question) == ReadConsistency.Local => null,
+        SumAccounts => Sums ?? answer,
+        FindBlock { Shard: 0, Height: 1 } when Block is { } block => new ReadOnlyMemory<byte>(block),
+        FindAccount => WithHolds((AccountView?)answer),
+        ReadAccounts => ((IEnumerable<AccountView?>)answer!).Select(WithHolds).ToArray(),
+        _ => answer,
+    };
+
+    private AccountView? WithHolds(AccountView? view) => view is null || Holds is null ? view : view with
+    {
+        Holds = [.. Holds.Where(hold => hold.Transfers.Any(one => one.Debit == view.Account.Id || one.Credit == view.Account.Id))],
+    };
+
+    private Task EnterAsync(Exception? fault, params IEnumerable<Command> commands)
+    {
+        Interlocked.Increment(ref _calls);
+        if (fault is not null)
+        {
+            throw fault;
+        }
+
+        foreach (var command in commands)
+        {
+            _commands.Enqueue(command);
+        }
+
+        return _started;
+    }
+
+    private sealed class Sevens : IEntropy
+    {
+        public void Fill(Span<byte> buffer) => buffer.Fill(7);
+    }
+}
