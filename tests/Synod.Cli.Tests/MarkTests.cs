@@ -74,10 +74,10 @@ public sealed class MarkTests : IDisposable
         Assert.All([server.Data, copy], store => Assert.Contains(
             "\"format\": 3", File.ReadAllText(Path.Combine(store, "synod.json")), StringComparison.Ordinal));
 
-        // A running server holds its lock files.
+        // A running server holds locks on these files, which have no entries.
         static bool Has(string folder) => Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
-            .Where(file => !file.EndsWith(".lock", StringComparison.Ordinal))
-            .Any(file => File.ReadAllBytes(file).AsSpan().IndexOf("Lovelace"u8) >= 0);
+            .Where(file => Path.GetExtension(file) is not (".lock" or ".db-shm"))
+            .Any(file => LiveFile.Read(file).AsSpan().IndexOf("Lovelace"u8) >= 0);
     }
 
     private static async Task<CliRun> RunAsync(RunningServer server, string line)

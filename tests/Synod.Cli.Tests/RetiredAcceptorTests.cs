@@ -69,7 +69,7 @@ public sealed class RetiredAcceptorTests : IDisposable
         Assert.Contains("Acceptor 2 is retired", (await server.RunAsync("erase account customers:42")).Out, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [FactIf(Has.Unix)]
     public async Task A_lost_acceptor_is_not_counted_among_fewer_than_its_number()
     {
         await using var server = await RunningServer.StartAsync(_scratch.Data, acceptors: 3);

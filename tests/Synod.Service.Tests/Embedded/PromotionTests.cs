@@ -93,7 +93,7 @@ public sealed class PromotionTests : IDisposable
         {
             var target = Path.Combine(Copy, Path.GetRelativePath(Old, file));
             Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-            File.Copy(file, target);
+            LiveFile.Copy(file, target);
         }
 
         if (changesKey)

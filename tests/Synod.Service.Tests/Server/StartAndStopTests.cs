@@ -59,7 +59,7 @@ public sealed class StartAndStopTests : IDisposable
         var files = Directory.GetFiles(Options.Data!).Where(file => !file.Contains("index.db", StringComparison.Ordinal));
         foreach (var file in files)
         {
-            File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
+            LiveFile.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
         }
 
         await using var server = await StartAsync(Options with { Data = copy });

@@ -94,6 +94,6 @@ public sealed class ErasedTermTests : IDisposable
         var key = new TermRecords(index.Segments.Key).KeyOf(term, TermRecords.PartOf(entry));
         var record = new byte[FactRecord.Bytes];
         FactRecord.Write([FactRecord.Of(key, TransactionFactKind.Created, entry)], record);
-        return Directory.EnumerateFiles(_scratch["index"]).Any(path => File.ReadAllBytes(path).AsSpan().IndexOf(record) >= 0);
+        return Directory.EnumerateFiles(_scratch["index"]).Any(path => LiveFile.Read(path).AsSpan().IndexOf(record) >= 0);
     }
 }

@@ -270,7 +270,7 @@ public sealed class OutsideValueTests : IAsyncLifetime
 
     private void Change(int number, Action<byte[]> change)
     {
-        var bytes = File.ReadAllBytes(ValueFile(number));
+        var bytes = LiveFile.Read(ValueFile(number));
         change(bytes);
         File.WriteAllBytes(ValueFile(number), bytes);
     }

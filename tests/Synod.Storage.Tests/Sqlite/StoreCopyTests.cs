@@ -35,7 +35,7 @@ public sealed class StoreCopyTests : StoreDirectoryTest
     public async Task One_acceptor_that_was_restored_does_not_make_a_copy()
     {
         await Open(3).DisposeAsync();
-        File.Copy(In("acceptor-2.db"), Beside("backup"));
+        LiveFile.Copy(In("acceptor-2.db"), Beside("backup"));
         File.Move(Beside("backup"), In("acceptor-2.db"), overwrite: true);
         Assert.Empty(await WarningsAsync(Root));
     }
@@ -85,7 +85,7 @@ public sealed class StoreCopyTests : StoreDirectoryTest
         Directory.CreateDirectory(to);
         foreach (var file in Directory.GetFiles(from))
         {
-            File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
+            LiveFile.Copy(file, Path.Combine(to, Path.GetFileName(file)));
         }
 
         foreach (var directory in Directory.GetDirectories(from))
