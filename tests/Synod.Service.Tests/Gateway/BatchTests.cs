@@ -38,7 +38,7 @@ public class BatchTests(QuietHost quiet) : IClassFixture<QuietHost>
         """{"id":"t-1","status":200,"shard":0,"height":5,"index":4}""",
         """
         {"id":"t-1","status":409,"problem":{"type":"urn:synod:problem:transaction-conflict",
-        "title":"The transaction exists with other transfers.",
+        "title":"The transaction exists with other content.",
         "detail":"The transaction 't-1' exists with other transfers."}}
         """.ReplaceLineEndings(""),
         """
