@@ -13,12 +13,12 @@ public sealed class AcceptorCommandTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public async Task One_of_three_acceptors_is_deleted_fifty_times_while_clients_pay()
+    public async Task One_of_three_acceptors_is_deleted_again_and_again_while_clients_pay()
     {
         await using var server = await RunningServer.StartAsync(_scratch.Data, acceptors: 3);
         await using var payers = await Payers.StartAsync(server.Url, shards: 2, clients: 1);
         var (acceptors, random) = (new List<int> { 1, 2, 3 }, new Random(40));
-        for (var next = 4; next < 54; next++)
+        for (var next = 4; next < 4 + Effort.Of(3, 50); next++)
         {
             var lost = acceptors[random.Next(3)];
             File.Delete(Path.Combine(_scratch.Data, $"acceptor-{lost}.db"));

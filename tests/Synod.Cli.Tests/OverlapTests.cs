@@ -142,7 +142,7 @@ public sealed class OverlapTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Overlapping_downloads_in_any_layouts_and_any_order_come_to_the_balance_of_the_bank()
     {
-        for (var seed = 1; seed <= 25; seed++)
+        for (var seed = 1; seed <= Effort.Of(3, 25); seed++)
         {
             var random = new Random(seed);
             var lines = Enumerable.Range(1, 10).SelectMany(day => Enumerable.Range(0, random.Next(1, 5)).Select(

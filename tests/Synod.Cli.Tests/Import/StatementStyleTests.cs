@@ -7,7 +7,7 @@ namespace Synod.Import.Tests;
 [Trait("Tier", "Thorough")]
 public class StatementStyleTests
 {
-    private const int Tables = 300;
+    private static readonly int Tables = Effort.Of(30, 300);
 
     private static readonly string[] Texts =
         ["Rent", "Café Ana", "\"Tom\" & Co", "a;b,c\td|e", "two\nlines", "Müller: 50 % off", "#1", "-", "1,50 left", "O'Brien"];
