@@ -10,16 +10,38 @@ permissions:
   contents: read
 
 jobs:
+  list:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    outputs:
+      simulations: ${{ steps.list.outputs.simulations }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - run: dotnet build tests/Synod.Simulation
+      - id: list
+        run: |
+          simulations=$(dotnet run --no-build --project tests/Synod.Simulation -- --list)
+          echo "simulations=$simulations" >> "$GITHUB_OUTPUT"
+
   simulate:
+    needs: list
     strategy:
       fail-fast: false
       matrix:
-        options:
-          - --bug all
-          - --minutes 60 --quiet
-          - --minutes 60 --quiet --sets
-          - --minutes 60 --quiet --sets --machines
-          - --minutes 60 --quiet --followers
+        simulation: ${{ fromJSON(needs.list.outputs.simulations) }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - run: dotnet run -c Release --project tests/Synod.Simulation -- --minutes 60 --quiet ${{ matrix.simulation }}
+
+  seeded-bugs:
     runs-on: ubuntu-latest
     timeout-minutes: 300
     steps:
@@ -27,7 +49,7 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           global-json-file: global.json
-      - run: dotnet run -c Release --project tests/Synod.Simulation -- ${{ matrix.options }}
+      - run: dotnet run -c Release --project tests/Synod.Simulation -- --bug all
 
   properties:
     runs-on: ubuntu-latest

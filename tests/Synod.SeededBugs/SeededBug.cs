@@ -6,7 +6,7 @@ namespace Synod.SeededBugs;
 /// </summary>
 /// <remarks>
 /// Production code carries no switches for this: a patch is applied to a copy in memory (<see cref="BuggyWorld"/>). A patch
-/// that does not fit its file any more is an error, never a bug that is quietly left out.
+/// that does not fit its type any more is an error, never a bug that is quietly left out.
 /// </remarks>
 public sealed record SeededBug
 {
@@ -19,16 +19,8 @@ public sealed record SeededBug
     /// <summary>Within how many seeds it must be caught.</summary>
     public required int MaxSeeds { get; init; }
 
-    /// <summary>
-    /// The seed to try first, because it has caught the bug before. If it no longer does, seeds are tried from 1 on.
-    /// </summary>
-    public int FirstSeed { get; init; } = 1;
-
-    /// <summary>
-    /// True if the tests assert that it is caught: the classic mistakes. The others take as long again; the simulator runs
-    /// them by name, or all together.
-    /// </summary>
-    public bool IsForEveryBuild { get; init; }
+    /// <summary>True for the classic mistakes, which the long tier of tests hunts. The weekly workflow hunts all bugs.</summary>
+    public bool IsClassic { get; init; }
 
     /// <summary>
     /// True if the simulator does not catch it yet within so many seeds. It is kept so that the gap is known, and its patch
@@ -36,26 +28,8 @@ public sealed record SeededBug
     /// </summary>
     public bool IsBlindSpot { get; init; }
 
-    /// <summary>True if it is sought in the runs of three machines, not in those of a ledger.</summary>
-    public bool IsOfMachines { get; init; }
-
-    /// <summary>True if it is sought in the runs of a follower with two sources.</summary>
-    public bool IsOfFollowers { get; init; }
-
-    /// <summary>True for the world of restores and promotions.</summary>
-    public bool IsOfSetbacks { get; init; }
-
-    /// <summary>True if it shows only in runs with witnesses.</summary>
-    public bool IsOfWitnesses { get; init; }
-
-    /// <summary>True if it is sought in the runs of a ledger whose acceptors change.</summary>
-    public bool IsOfSets { get; init; }
-
-    /// <summary>True if it is sought in the runs of the rule that demotes silos.</summary>
-    public bool IsOfFailover { get; init; }
-
-    /// <summary>True if it is sought in the runs of whole members of a consortium.</summary>
-    public bool IsOfConsortium { get; init; }
+    /// <summary>The simulation that must catch it.</summary>
+    public SimulationKind Kind { get; init; }
 
     /// <summary>What goes wrong, a sentence.</summary>
     public required string Harm { get; init; }

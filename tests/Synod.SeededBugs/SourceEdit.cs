@@ -1,14 +1,18 @@
 namespace Synod.SeededBugs;
 
-/// <summary>
-/// One change of one file. The original text is compared line by line without its indentation, so that it reads well in a
-/// catalogue; everything else must be there to the letter.
-/// </summary>
-/// <param name="File">The file, from the root of the checkout, with / between folders: <c>src/project/…</c>.</param>
-/// <param name="Original">The text to replace, which occurs exactly once in the file.</param>
-/// <param name="Replacement">The new text.</param>
-public sealed record SourceEdit(string File, string Original, string Replacement)
+/// <summary>One change of one type. Code is compared token by token, so files, layout and comments do not matter.</summary>
+/// <param name="Place">
+/// The project and the type: <c>Synod.Runtime.Shard</c>. Where the type has the code twice, also the method:
+/// <c>Synod.Runtime.Shard.RunAsync</c>.
+/// </param>
+/// <param name="Original">The code to replace, which occurs exactly once in that place.</param>
+/// <param name="Replacement">The new code.</param>
+public sealed record SourceEdit(string Place, string Original, string Replacement)
 {
-    /// <summary>The assembly that the file belongs to.</summary>
-    public string Project => File.Split('/')[1];
+    /// <summary>The assembly that the type belongs to.</summary>
+    public string Project => string.Join('.', Place.Split('.').Take(2));
+
+    internal string? Type => Place.Split('.').ElementAtOrDefault(2);
+
+    internal string? Method => Place.Split('.').ElementAtOrDefault(3);
 }

@@ -5,7 +5,7 @@ namespace Synod.Simulation.Tests;
 /// <summary>Whole members that change their list under faults.</summary>
 public class ConsortiumTests
 {
-    private static readonly RunOptions First = new(1) { IsOfConsortium = true };
+    private static readonly RunOptions First = new(1, SimulationKind.Consortium);
 
     [Fact]
     public void The_first_seeds_find_nothing_and_are_the_same_each_time() =>
@@ -13,10 +13,10 @@ public class ConsortiumTests
 
     [Fact]
     [Trait("Tier", "Thorough")]
-    public Task The_rest_of_sixty_seeds_find_nothing() => Seeds.AssertFindNothingAsync(3, 60, "--consortium");
+    public Task More_seeds_find_nothing() => Seeds.AssertFindNothingAsync(SimulationKind.Consortium, 3, 60);
 
     [Theory]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     [InlineData("member-votes-after-the-last-block")]
     [InlineData("member-waits-for-a-quorum-of-reports")]
     public void A_seeded_bug_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);

@@ -6,17 +6,17 @@ namespace Synod.Simulation.Tests;
 public class FailoverTests
 {
     [Fact]
-    public void The_first_seeds_find_nothing() => Seeds.AssertFindNothing(new RunOptions(1) { IsOfFailover = true }, last: 10);
+    public void The_first_seeds_find_nothing() => Seeds.AssertFindNothing(new RunOptions(1, SimulationKind.Failover), last: 10);
 
     [Fact]
     [Trait("Tier", "Thorough")]
-    public Task The_rest_of_two_hundred_seeds_find_nothing() => Seeds.AssertFindNothingAsync(11, 200, "--failover");
+    public Task More_seeds_find_nothing() => Seeds.AssertFindNothingAsync(SimulationKind.Failover, 11, 200);
 
     [Fact]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task The_seeded_bugs_are_caught()
     {
-        string[] names = [.. BugCatalog.All.Where(bug => bug.IsOfFailover).Select(bug => bug.Name)];
+        string[] names = [.. BugCatalog.All.Where(bug => bug.Kind == SimulationKind.Failover).Select(bug => bug.Name)];
 
         var said = await Seeds.AssertSucceedsAsync("--bug", string.Join(',', names));
 

@@ -6,23 +6,23 @@ namespace Synod.Simulation.Tests;
 public class FollowersTests
 {
     [Fact]
-    public void The_first_seeds_find_nothing() => Seeds.AssertFindNothing(new RunOptions(1) { IsOfFollowers = true }, last: 3);
+    public void The_first_seeds_find_nothing() => Seeds.AssertFindNothing(new RunOptions(1, SimulationKind.Followers), last: 3);
 
     [Fact]
     [Trait("Tier", "Thorough")]
-    public Task The_rest_of_fifty_seeds_find_nothing() => Seeds.AssertFindNothingAsync(4, 50, "--followers");
+    public Task More_seeds_find_nothing() => Seeds.AssertFindNothingAsync(SimulationKind.Followers, 4, 50);
 
     [Fact]
     [Trait("Tier", "Thorough")]
-    public void The_same_seed_is_the_same_run() => Assert.All(Enumerable.Range(1, 5), seed =>
+    public void The_same_seed_is_the_same_run() => Assert.All(Enumerable.Range(1, Effort.Of(3, 5)), seed =>
     {
-        var options = new RunOptions((ulong)seed) { IsOfFollowers = true };
+        var options = new RunOptions((ulong)seed, SimulationKind.Followers);
 
         Assert.Equal(Simulation.Run(options).Transcript.Hash, Simulation.Run(options).Transcript.Hash);
     });
 
     [Theory]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     [InlineData("follower-takes-a-block-early")]
     [InlineData("follower-misses-an-erasure")]
     public void A_seeded_bug_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);

@@ -5,7 +5,7 @@ namespace Synod.Simulation.Tests;
 /// <summary>Forked servers and their witnesses, under faults.</summary>
 public class ForksTests
 {
-    private static readonly RunOptions First = new(1) { IsOfWitnesses = true };
+    private static readonly RunOptions First = new(1, SimulationKind.Witnesses);
 
     [Fact]
     public void The_first_seeds_find_nothing() => Seeds.AssertFindNothing(First, last: 3);
@@ -16,10 +16,10 @@ public class ForksTests
 
     [Fact]
     [Trait("Tier", "Thorough")]
-    public Task The_rest_of_a_hundred_seeds_find_nothing() => Seeds.AssertFindNothingAsync(4, 100, "--witnesses");
+    public Task More_seeds_find_nothing() => Seeds.AssertFindNothingAsync(SimulationKind.Witnesses, 4, 100);
 
     [Theory]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     [InlineData("witness-counts-twice")]
     [InlineData("follower-cosigns-before-it-has-the-block")]
     public void A_seeded_bug_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);

@@ -6,23 +6,23 @@ namespace Synod.Simulation.Tests;
 public class MachinesTests
 {
     [Fact]
-    public void The_first_seeds_find_nothing() => Seeds.AssertFindNothing(new RunOptions(1) { IsOfMachines = true }, last: 50);
+    public void The_first_seeds_find_nothing() => Seeds.AssertFindNothing(new RunOptions(1, SimulationKind.Machines), last: 10);
 
     [Fact]
     [Trait("Tier", "Thorough")]
-    public Task The_rest_of_a_thousand_seeds_find_nothing() => Seeds.AssertFindNothingAsync(51, 1_000, "--machines");
+    public Task More_seeds_find_nothing() => Seeds.AssertFindNothingAsync(SimulationKind.Machines, 11, 1_000);
 
     [Fact]
     [Trait("Tier", "Thorough")]
-    public void The_same_seed_is_the_same_run() => Assert.All(Enumerable.Range(1, 20), seed =>
+    public void The_same_seed_is_the_same_run() => Assert.All(Enumerable.Range(1, Effort.Of(3, 20)), seed =>
     {
-        var options = new RunOptions((ulong)seed) { IsOfMachines = true };
+        var options = new RunOptions((ulong)seed, SimulationKind.Machines);
 
         Assert.Equal(Simulation.Run(options).Transcript.Hash, Simulation.Run(options).Transcript.Hash);
     });
 
     [Theory]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     [InlineData("equal-texts-both-win")]
     [InlineData("store-name-lacks-an-id")]
     [InlineData("mended-from-one-other")]

@@ -1,3 +1,6 @@
+using System.Text.Json;
+using Synod.SeededBugs;
+
 namespace Synod.Simulation.Tests;
 
 /// <summary>The production code under thousands of schedules.</summary>
@@ -5,11 +8,32 @@ public class SeedTests
 {
     [Fact]
     public void The_first_seeds_find_nothing_and_each_is_another_run() =>
-        Assert.Equal(50, Seeds.AssertFindNothing(new RunOptions(1), last: 50).Distinct().Count());
+        Assert.Equal(10, Seeds.AssertFindNothing(new RunOptions(1), last: 10).Distinct().Count());
 
     [Fact]
     [Trait("Tier", "Thorough")]
-    public Task The_rest_of_two_thousand_seeds_find_nothing() => Seeds.AssertFindNothingAsync(51, 2_000);
+    public Task More_seeds_find_nothing() => Seeds.AssertFindNothingAsync(SimulationKind.Ledger, 11, 2_000);
+
+    [Fact]
+    [Trait("Tier", "Thorough")]
+    public async Task The_list_for_the_weekly_workflow_has_every_simulation()
+    {
+        var listed = JsonSerializer.Deserialize<string[]>(await Seeds.AssertSucceedsAsync("--list"))!;
+
+        Assert.Distinct(listed);
+        Assert.All(Enum.GetValues<SimulationKind>(), kind => Assert.Contains(Simulations.Of(kind).Flag, listed));
+    }
+
+    [Fact]
+    public void Undecided_histories_are_counted_and_fail_the_campaign()
+    {
+        using var said = new StringWriter();
+
+        Assert.False(new Campaign(said) { First = new(1) { HistorySteps = 1 }, Runs = 2 }.Run());
+
+        Assert.Contains("2 runs, 0 failed", said.ToString(), StringComparison.Ordinal);
+        Assert.Matches("[1-4] of [2-4] histories undecided: FAILED", said.ToString());
+    }
 
     [Theory]
     [InlineData(3)]

@@ -6,20 +6,26 @@ namespace Synod.Simulation.Tests;
 /// <summary>Tests the checkers: every seeded bug is caught by its named checker, within its limit of seeds.</summary>
 public class SeededBugTests(ITestOutputHelper output)
 {
-    // They are in the smallest project, which compiles fastest.
-    private static readonly string[] Quick = ["lower-ballot-accepted", "half-is-a-majority", "ballots-ordered-by-round-only"];
+    // Most are in the smallest project, which compiles fastest.
+    private static readonly string[] Sample =
+    [
+        "lower-ballot-accepted", "half-is-a-majority", "ballots-ordered-by-round-only", "accept-does-not-raise-the-promise",
+        "acceptor-counted-twice", "reply-before-persist", "strong-read-without-confirmation", "commits-before-the-decision-is-durable",
+        "repeat-executed-again",
+    ];
 
-    public static TheoryData<string> QuickNames => [.. Quick];
+    public static TheoryData<string> SampleNames => [.. Sample];
 
     [Theory]
-    [MemberData(nameof(QuickNames))]
-    public void A_mistake_in_Paxos_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);
+    [Trait("Tier", "Thorough")]
+    [MemberData(nameof(SampleNames))]
+    public void A_mistake_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);
 
     [Fact]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task The_classic_mistakes_are_caught()
     {
-        string[] names = [.. BugCatalog.Caught.Where(bug => bug.IsForEveryBuild).Select(bug => bug.Name).Except(Quick)];
+        string[] names = [.. BugCatalog.Caught.Where(bug => bug.IsClassic).Select(bug => bug.Name).Except(Sample)];
 
         var said = await Seeds.AssertSucceedsAsync("--bug", string.Join(',', names));
 
@@ -29,6 +35,6 @@ public class SeededBugTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Tier", "Thorough")]
-    public void Code_without_a_bug_is_not_caught() =>
-        Assert.All(Enumerable.Range(1, 50), seed => Assert.Null(BuggyCampaign.CheckerOfTwo((ulong)seed)));
+    public void Code_without_a_bug_is_not_caught() => Assert.All(
+        Enumerable.Range(1, Effort.Of(5, 50)), seed => Assert.Null(BuggyCampaign.CheckerOfTwo((ulong)seed, (int)SimulationKind.Ledger)));
 }

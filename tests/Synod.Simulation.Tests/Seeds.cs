@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using Synod.SeededBugs;
 
 namespace Synod.Simulation.Tests;
 
@@ -16,13 +17,20 @@ internal static class Seeds
         return [.. Regex.Matches(said.ToString(), @"transcript (\w+):").Select(run => run.Groups[1].Value)];
     }
 
-    public static async Task AssertFindNothingAsync(int first, int last, params string[] options)
+    /// <summary>Runs the seeds up to <paramref name="last"/> in the long tier, and otherwise up to a tenth of it.</summary>
+    public static async Task AssertFindNothingAsync(SimulationKind kind, int first, int last)
     {
+        if (!Effort.IsLong)
+        {
+            Assert.NotEmpty(AssertFindNothing(new RunOptions((ulong)first, kind), last / 10));
+            return;
+        }
+
         var runs = last - first + 1;
 
-        var said = await AssertSucceedsAsync(["--seed", $"{first}", "--runs", $"{runs}", "--quiet", .. options]);
+        var said = await AssertSucceedsAsync("--seed", $"{first}", "--runs", $"{runs}", "--quiet", Simulations.Of(kind).Flag);
 
-        Assert.StartsWith($"{runs} runs, 0 failed", said, StringComparison.Ordinal);
+        Assert.Matches($"(?m)^{runs} runs, 0 failed", said);
     }
 
     /// <summary>

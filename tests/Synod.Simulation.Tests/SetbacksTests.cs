@@ -5,7 +5,7 @@ namespace Synod.Simulation.Tests;
 /// <summary>Restores and promotions under faults.</summary>
 public class SetbacksTests
 {
-    private static readonly RunOptions First = new(1) { IsOfSetbacks = true };
+    private static readonly RunOptions First = new(1, SimulationKind.Setbacks);
 
     [Fact]
     public void The_first_seeds_find_nothing() => Seeds.AssertFindNothing(First, last: 3);
@@ -16,10 +16,10 @@ public class SetbacksTests
 
     [Fact]
     [Trait("Tier", "Thorough")]
-    public Task The_rest_of_a_hundred_seeds_find_nothing() => Seeds.AssertFindNothingAsync(4, 100, "--setbacks");
+    public Task More_seeds_find_nothing() => Seeds.AssertFindNothingAsync(SimulationKind.Setbacks, 4, 100);
 
     [Theory]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     [InlineData("cursor-compares-only-sizes")]
     [InlineData("service-writes-before-it-asks")]
     public void A_seeded_bug_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);

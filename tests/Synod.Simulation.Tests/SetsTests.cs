@@ -6,29 +6,28 @@ namespace Synod.Simulation.Tests;
 public class SetsTests
 {
     [Theory]
-    [InlineData(false, 4)]
-    [InlineData(true, 2)]
-    public void The_first_seeds_find_nothing(bool isOfMachines, int last) =>
-        Seeds.AssertFindNothing(new RunOptions(1) { ChangesSets = true, IsOfMachines = isOfMachines }, last);
+    [InlineData(SimulationKind.Sets, 4)]
+    [InlineData(SimulationKind.MachineSets, 2)]
+    public void The_first_seeds_find_nothing(SimulationKind kind, int last) =>
+        Seeds.AssertFindNothing(new RunOptions(1, kind), last);
 
     [Theory]
     [Trait("Tier", "Thorough")]
-    [InlineData(5, 250, "--sets")]
-    [InlineData(3, 100, "--sets --machines")]
-    public Task The_rest_of_the_seeds_find_nothing(int first, int last, string options) =>
-        Seeds.AssertFindNothingAsync(first, last, options.Split(' '));
+    [InlineData(SimulationKind.Sets, 5, 250)]
+    [InlineData(SimulationKind.MachineSets, 3, 100)]
+    public Task More_seeds_find_nothing(SimulationKind kind, int first, int last) => Seeds.AssertFindNothingAsync(kind, first, last);
 
     [Fact]
     [Trait("Tier", "Thorough")]
-    public void The_same_seed_is_the_same_run() => Assert.All(Enumerable.Range(1, 12), seed =>
+    public void The_same_seed_is_the_same_run() => Assert.All(Enumerable.Range(1, Effort.Of(3, 12)), seed =>
     {
-        var options = new RunOptions((ulong)seed) { ChangesSets = true, IsOfMachines = seed % 3 == 0 };
+        var options = new RunOptions((ulong)seed, seed % 3 == 0 ? SimulationKind.MachineSets : SimulationKind.Sets);
 
         Assert.Equal(Simulation.Run(options).Transcript.Hash, Simulation.Run(options).Transcript.Hash);
     });
 
     [Theory]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     [InlineData("base-moves-before-settling")]
     [InlineData("settled-when-all-have-it")]
     public void A_seeded_bug_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);

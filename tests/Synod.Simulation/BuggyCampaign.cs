@@ -12,19 +12,12 @@ public static class BuggyCampaign
         ArgumentNullException.ThrowIfNull(bug);
         var found = new SortedDictionary<string, int>(StringComparer.Ordinal);
         var world = new BuggyWorld(bug);
-        foreach (var seed in Enumerable.Range(1, bug.MaxSeeds).OrderBy(seed => seed != bug.FirstSeed).Select(seed => (ulong)seed))
+        var hint = SeedHints.Read().GetValueOrDefault(bug.Name);
+        foreach (var seed in Enumerable.Range(1, bug.MaxSeeds).OrderBy(seed => seed != hint).Select(seed => (ulong)seed))
         {
             // Checking determinism takes two runs of a seed.
-            var check = bug.IsOfMachines ? nameof(CheckerOfMachines)
-                : bug.IsOfSetbacks ? nameof(CheckerOfSetbacks)
-                : bug.IsOfWitnesses ? nameof(CheckerOfWitnesses)
-                : bug.IsOfFollowers ? nameof(CheckerOfFollowers)
-                : bug.IsOfFailover ? nameof(CheckerOfFailover)
-                : bug.IsOfConsortium ? nameof(CheckerOfConsortium)
-                : bug.IsOfSets ? nameof(CheckerOfSets)
-                : bug.Checker == Checkers.Deterministic ? nameof(CheckerOfTwo)
-                : nameof(CheckerOf);
-            if (world.Call(typeof(BuggyCampaign).Assembly.GetName().Name!, typeof(BuggyCampaign).FullName!, check, seed)
+            var check = bug.Checker == Checkers.Deterministic ? nameof(CheckerOfTwo) : nameof(CheckerOf);
+            if (world.Call(typeof(BuggyCampaign).Assembly.GetName().Name!, typeof(BuggyCampaign).FullName!, check, seed, (int)bug.Kind)
                 is not string checker)
             {
                 continue;
@@ -42,40 +35,14 @@ public static class BuggyCampaign
 
     /// <summary>Runs a seed, and returns the checker that fails. Called in the bug's world.</summary>
     /// <returns>The checker; null for nothing.</returns>
-    public static string? CheckerOf(ulong seed) => Simulation.Run(new RunOptions(seed)).Failure?.Checker;
-
-    /// <summary>Runs a seed on three machines, and returns the checker that fails. Called in the bug's world.</summary>
-    /// <returns>The checker; null for nothing.</returns>
-    public static string? CheckerOfMachines(ulong seed) => Simulation.Run(new RunOptions(seed) { IsOfMachines = true }).Failure?.Checker;
-
-    /// <summary>Runs a seed with a follower, and returns the checker that fails. Called in the bug's world.</summary>
-    /// <returns>The checker; null for nothing.</returns>
-    public static string? CheckerOfFollowers(ulong seed) => Simulation.Run(new RunOptions(seed) { IsOfFollowers = true }).Failure?.Checker;
-
-    /// <summary>The same for restores and promotions.</summary>
-    public static string? CheckerOfSetbacks(ulong seed) => Simulation.Run(new RunOptions(seed) { IsOfSetbacks = true }).Failure?.Checker;
-
-    /// <summary>The same for forked servers and their witnesses.</summary>
-    public static string? CheckerOfWitnesses(ulong seed) => Simulation.Run(new RunOptions(seed) { IsOfWitnesses = true }).Failure?.Checker;
-
-    /// <summary>Runs a seed of the rule that demotes silos, and returns the checker that fails. Called in the bug's world.</summary>
-    /// <returns>The checker; null for nothing.</returns>
-    public static string? CheckerOfFailover(ulong seed) => Simulation.Run(new RunOptions(seed) { IsOfFailover = true }).Failure?.Checker;
-
-    /// <summary>Runs a seed with changing acceptors, and returns the checker that fails. Called in the bug's world.</summary>
-    /// <returns>The checker; null for nothing.</returns>
-    public static string? CheckerOfSets(ulong seed) => Simulation.Run(new RunOptions(seed) { ChangesSets = true }).Failure?.Checker;
-
-    /// <summary>The same for whole members of a consortium.</summary>
-    public static string? CheckerOfConsortium(ulong seed) =>
-        Simulation.Run(new RunOptions(seed) { IsOfConsortium = true }).Failure?.Checker;
+    public static string? CheckerOf(ulong seed, int kind) => Simulation.Run(new RunOptions(seed, (SimulationKind)kind)).Failure?.Checker;
 
     /// <summary>Runs a seed twice, and returns the checker that fails. Called in the bug's world.</summary>
     /// <returns>The checker; null for nothing.</returns>
-    public static string? CheckerOfTwo(ulong seed)
+    public static string? CheckerOfTwo(ulong seed, int kind)
     {
-        var first = Simulation.Run(new RunOptions(seed));
-        var second = Simulation.Run(new RunOptions(seed));
+        var first = Simulation.Run(new RunOptions(seed, (SimulationKind)kind));
+        var second = Simulation.Run(new RunOptions(seed, (SimulationKind)kind));
         return first.Transcript.Hash == second.Transcript.Hash ? first.Failure?.Checker : Checkers.Deterministic;
     }
 }

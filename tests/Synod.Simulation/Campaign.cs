@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
+using Synod.Histories;
 
 namespace Synod.Simulation;
 
@@ -11,11 +12,16 @@ public sealed class Campaign(TextWriter output)
     // The end of a failed run's transcript is the useful part.
     private const int LastLines = 200;
 
+    // An undecided history may hide a violation.
+    private const int MostUndecidedPercent = 1;
+
     private readonly Lock _lock = new();
     private readonly Stopwatch _watch = Stopwatch.StartNew();
     private long _runs;
     private long _steps;
     private int _failures;
+    private long _histories;
+    private long _undecided;
 
     /// <summary>The first run; the others differ in the seed, which is one more each time.</summary>
     public required RunOptions First { get; init; }
@@ -33,7 +39,7 @@ public sealed class Campaign(TextWriter output)
     public bool IsQuiet { get; init; }
 
     /// <summary>Runs them all.</summary>
-    /// <returns>True if none failed.</returns>
+    /// <returns>True if none failed, and nearly all histories were decided.</returns>
     public bool Run()
     {
         var seeds = Partitioner.Create(Seeds(), EnumerablePartitionerOptions.NoBuffering);
@@ -51,7 +57,14 @@ public sealed class Campaign(TextWriter output)
             CultureInfo.InvariantCulture,
             $"{_runs} runs, {_failures} failed, {_steps} steps in {_watch.Elapsed.TotalSeconds:0} s: " +
             $"{_steps / _watch.Elapsed.TotalMinutes:0} steps a minute"));
-        return _failures == 0;
+        var areDecided = 100 * _undecided <= MostUndecidedPercent * _histories;
+        if (_histories > 0)
+        {
+            var verdict = areDecided ? "" : $": FAILED, the limit is {MostUndecidedPercent}%";
+            output.WriteLine($"{_undecided} of {_histories} histories undecided{verdict}");
+        }
+
+        return _failures == 0 && areDecided;
     }
 
     private IEnumerable<ulong> Seeds()
@@ -69,6 +82,13 @@ public sealed class Campaign(TextWriter output)
 
     private void Report(RunResult result)
     {
+        _histories += result.Verdicts.Count;
+        if (result.Verdicts.Count(verdict => verdict == Verdict.Undecided) is > 0 and var undecided)
+        {
+            _undecided += undecided;
+            output.WriteLine($"seed {result.Options.Seed} has an undecided history");
+        }
+
         if (result.Options.KeepTranscript)
         {
             Print(result.Transcript.Lines);

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.CommandLine;
+using System.Diagnostics;
+using System.Text.Json;
 using Synod.Simulation;
 
 var seed = new Option<ulong?>("--seed") { Description = "The first seed; by default one that is drawn now." };
@@ -14,84 +16,92 @@ var without = new Option<string[]>("--without") { Description = "A class of faul
 without.AcceptOnlyFromAmong([.. FaultMix.Without.Keys]);
 var clients = new Option<int?>("--clients") { Description = "At most so many clients." };
 var operations = new Option<int?>("--operations") { Description = "At most so many operations a client." };
-var machines = new Option<bool>("--machines") { Description = "Three machines without a ledger: first starts, texts, lost disks." };
-var followers = new Option<bool>("--followers") { Description = "A follower of two sources, of which one is a fork of the other." };
-var setbacks = new Option<bool>("--setbacks") { Description = "Restores and promotions, with a follower and a reader of events." };
-var witnesses = new Option<bool>("--witnesses") { Description = "Forked servers with one key, and witnesses of which one lies." };
-var failover = new Option<bool>("--failover") { Description = "Three or five silos with nothing but the rule that demotes them." };
-var sets = new Option<bool>("--sets") { Description = "The acceptors change: those of a ledger, or of the three machines." };
+var kinds = Simulations.All.ToDictionary(one => one.Kind, one => new Option<bool>(one.Flag) { Description = one.Description });
 var members = new Option<bool>("--members") { Description = "The members of a consortium, with as many faulty as their protocol bears." };
 var tooManyFaulty = new Option<bool>("--too-many-faulty") { Description = "With --members: f + 1 are faulty. A fork must convict them." };
-var consortium = new Option<bool>("--consortium") { Description = "Whole members with a ledger, whose list changes." };
+var list = new Option<bool>("--list") { Description = "Prints the flags of each simulation, as a JSON array." };
 var transcript = new Option<bool>("--transcript") { Description = "Prints what happened." };
 var quiet = new Option<bool>("--quiet") { Description = "Prints failures and the sum only." };
 var bug = new Option<string?>("--bug")
 {
     Description = "Runs seeds from 1 on against code with this seeded bug, until it is caught; several with commas, or \"all\".",
 };
+var writeHints = new Option<bool>("--write-hints") { Description = "With --bug: records the seeds that caught the bugs." };
 
 var command = new RootCommand("Simulates whole deployments under faults, one seed a run.")
 {
-    seed, runs, minutes, threads, without, clients, operations, machines, followers, setbacks, witnesses,
-    failover, sets, members, tooManyFaulty, consortium, transcript,
-    quiet, bug,
+    seed, runs, minutes, threads, without, clients, operations, transcript, quiet, bug, writeHints, list, members, tooManyFaulty,
 };
+kinds.Values.ToList().ForEach(command.Add);
 command.SetAction(parsed =>
 {
-    if (parsed.GetValue(bug) is { } name)
+    if (parsed.GetValue(list))
     {
-        return RunBugs(name == "all" ? BugCatalog.Caught : [.. name.Split(',').Select(BugCatalog.Find)]) ? 0 : 1;
+        string[] flags = [.. Simulations.All.Select(one => one.Flag), members.Name, $"{members.Name} {tooManyFaulty.Name}"];
+        Console.WriteLine(JsonSerializer.Serialize(flags));
+        return 0;
     }
 
+    if (parsed.GetValue(bug) is { } name)
+    {
+        var bugs = name == "all" ? BugCatalog.Caught : [.. name.Split(',').Distinct().Select(BugCatalog.Find)];
+        return RunBugs(bugs, parsed.GetValue(writeHints)) ? 0 : 1;
+    }
+
+    var duration = parsed.GetValue(minutes) * TimeSpan.FromMinutes(1);
     if (parsed.GetValue(members))
     {
-        var found = Synod.Members.Simulation.Campaign.Run(
-            checked((int)(parsed.GetValue(seed) ?? 1)), parsed.GetValue(runs), parsed.GetValue(tooManyFaulty));
+        var (from, watch) = (checked((int?)parsed.GetValue(seed)) ?? Random.Shared.Next(1 << 30), Stopwatch.StartNew());
+        var seeds = duration is null
+            ? Enumerable.Range(from, parsed.GetValue(runs))
+            : Enumerable.InfiniteSequence(from, 1).TakeWhile(_ => watch.Elapsed < duration);
+        var found = Synod.Members.Simulation.Campaign.Run(seeds, parsed.GetValue(tooManyFaulty));
         Console.WriteLine(found);
         return found.Failures.Count == 0 ? 0 : 1;
+    }
+
+    var chosen = kinds.Keys.Where(kind => parsed.GetValue(kinds[kind])).ToArray();
+    chosen = chosen is [SimulationKind.Sets, SimulationKind.Machines] ? [SimulationKind.MachineSets] : chosen;
+    if (chosen.Length > 1)
+    {
+        Console.Error.WriteLine($"Choose one simulation: {string.Join(" or ", chosen.Select(kind => kinds[kind].Name))}.");
+        return 1;
     }
 
     var first = parsed.GetValue(seed) ?? (ulong)Random.Shared.NextInt64();
     var campaign = new Campaign(Console.Out)
     {
-        First = new RunOptions(first)
+        First = new RunOptions(first, chosen.SingleOrDefault())
         {
-            IsOfMachines = parsed.GetValue(machines),
-            IsOfSetbacks = parsed.GetValue(setbacks),
-            IsOfWitnesses = parsed.GetValue(witnesses),
-            IsOfFollowers = parsed.GetValue(followers),
-            IsOfFailover = parsed.GetValue(failover),
-            IsOfConsortium = parsed.GetValue(consortium),
-            ChangesSets = parsed.GetValue(sets),
             Without = parsed.GetValue(without) ?? [],
             MaxClients = parsed.GetValue(clients),
             MaxOperations = parsed.GetValue(operations),
             KeepTranscript = parsed.GetValue(transcript),
         },
-        Runs = parsed.GetValue(minutes) is null ? parsed.GetValue(runs) : null,
-        Duration = parsed.GetValue(minutes) is { } limit ? TimeSpan.FromMinutes(limit) : null,
+        Runs = duration is null ? parsed.GetValue(runs) : null,
+        Duration = duration,
         Threads = parsed.GetValue(threads),
         IsQuiet = parsed.GetValue(quiet),
     };
 
     // Compiling the patch pays only for many runs.
-    var isClean = campaign is { First: { IsOfConsortium: true, KeepTranscript: false }, Runs: >= 50 and { } count }
+    var isClean = campaign is { First: { Kind: SimulationKind.Consortium, KeepTranscript: false }, Runs: >= 50 and { } count }
         ? MemoizedProofs.Run(first, count, campaign.Threads, campaign.IsQuiet)
         : campaign.Run();
     return isClean ? 0 : 1;
 });
 return command.Parse(args).Invoke();
 
-static bool RunBugs(IReadOnlyList<SeededBug> bugs)
+static bool RunBugs(IReadOnlyList<SeededBug> bugs, bool writesHints)
 {
-    var areCaught = true;
+    var caught = new ConcurrentDictionary<string, int>();
     var oneByOne = Partitioner.Create(bugs, EnumerablePartitionerOptions.NoBuffering);
     Parallel.ForEach(oneByOne, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, bug =>
     {
         var (seed, found) = BuggyCampaign.Run(bug);
-        if (seed is null)
+        if (seed is not null)
         {
-            areCaught = false;
+            caught[bug.Name] = (int)seed;
         }
 
         var verdict = seed is null
@@ -100,5 +110,10 @@ static bool RunBugs(IReadOnlyList<SeededBug> bugs)
         Console.WriteLine($"{bug.Name}: {verdict} ({string.Join(", ", found.Select(f => $"{f.Key}: {f.Value}"))})");
     });
 
-    return areCaught;
+    if (writesHints)
+    {
+        SeedHints.Update(caught);
+    }
+
+    return caught.Count == bugs.Count;
 }

@@ -1,29 +1,17 @@
+using Synod.Histories;
+
 namespace Synod.Simulation;
 
 /// <summary>What a run is made of. The same options give the same run.</summary>
 /// <param name="Seed">Everything else is drawn from it.</param>
-public sealed record RunOptions(ulong Seed)
+/// <param name="Kind">Which simulation.</param>
+public sealed record RunOptions(ulong Seed, SimulationKind Kind = SimulationKind.Ledger)
 {
-    /// <summary>True for three machines without a ledger: their first start, a replicated value, and lost disks.</summary>
-    public bool IsOfMachines { get; init; }
-
-    /// <summary>True for a follower of two sources, of which one is a fork of the other.</summary>
-    public bool IsOfFollowers { get; init; }
-
-    /// <summary>True for the world of restores and promotions.</summary>
-    public bool IsOfSetbacks { get; init; }
-
-    /// <summary>True for forked servers that ask the same witnesses.</summary>
-    public bool IsOfWitnesses { get; init; }
-
-    /// <summary>True for silos that have nothing but the rule that demotes them.</summary>
-    public bool IsOfFailover { get; init; }
-
-    /// <summary>True for whole members of a consortium, whose list changes.</summary>
-    public bool IsOfConsortium { get; init; }
+    /// <summary>After how many steps the search for an order of a history is undecided.</summary>
+    public long HistorySteps { get; init; } = LedgerHistory.DefaultStepLimit;
 
     /// <summary>True if the acceptors change while the run goes on.</summary>
-    public bool ChangesSets { get; init; }
+    public bool ChangesSets => Kind is SimulationKind.Sets or SimulationKind.MachineSets;
 
     /// <summary>Classes of faults that are left out (<see cref="FaultMix.Without"/>).</summary>
     public IReadOnlyList<string> Without { get; init; } = [];
@@ -38,13 +26,7 @@ public sealed record RunOptions(ulong Seed)
     public string Command => string.Concat(
         "dotnet run -c Release --project tests/Synod.Simulation -- --seed ",
         Seed.ToString(System.Globalization.CultureInfo.InvariantCulture),
-        IsOfMachines ? " --machines" : "",
-        IsOfSetbacks ? " --setbacks" : "",
-        IsOfWitnesses ? " --witnesses" : "",
-        IsOfFollowers ? " --followers" : "",
-        IsOfFailover ? " --failover" : "",
-        IsOfConsortium ? " --consortium" : "",
-        ChangesSets ? " --sets" : "",
+        $" {Simulations.Of(Kind).Flag}",
         string.Concat(Without.Select(name => $" --without {name}")),
         MaxClients is { } clients ? $" --clients {clients}" : "",
         MaxOperations is { } operations ? $" --operations {operations}" : "",
@@ -66,4 +48,8 @@ public sealed record RunOptions(ulong Seed)
 /// <param name="Failure">What was found; null for nothing.</param>
 public sealed record RunResult(
     RunOptions Options, Topology Topology, FaultMix Faults, long Steps, TimeSpan Duration, int Blocks, int Answers,
-    Transcript Transcript, SimulationFailedException? Failure);
+    Transcript Transcript, SimulationFailedException? Failure)
+{
+    /// <summary>The verdict of the linearizability checker on each history of the run.</summary>
+    public IReadOnlyList<Verdict> Verdicts { get; init; } = [];
+}

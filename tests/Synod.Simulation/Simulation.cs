@@ -31,6 +31,7 @@ public sealed class Simulation : IDisposable
     private readonly Nemesis _nemesis;
     private readonly List<AccountGroup> _groups;
     private readonly List<RecordedCall> _calls = [];
+    private readonly List<Histories.Verdict> _verdicts = [];
     private readonly ReceiptChecker _receipts;
     private readonly HistoryChecker _history;
     private readonly PastChecker _past;
@@ -58,36 +59,11 @@ public sealed class Simulation : IDisposable
     public static RunResult Run(RunOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        if (options.IsOfMachines)
-        {
-            return MachinesSimulation.Run(options);
-        }
+        return Simulations.Of(options.Kind).Run(options);
+    }
 
-        if (options.IsOfWitnesses)
-        {
-            return ForksSimulation.Run(options);
-        }
-
-        if (options.IsOfSetbacks)
-        {
-            return SetbacksSimulation.Run(options);
-        }
-
-        if (options.IsOfFollowers)
-        {
-            return FollowersSimulation.Run(options);
-        }
-
-        if (options.IsOfConsortium)
-        {
-            return ConsortiumSimulation.Run(options);
-        }
-
-        if (options.IsOfFailover)
-        {
-            return FailoverSimulation.Run(options);
-        }
-
+    internal static RunResult RunLedger(RunOptions options)
+    {
         if (options.ChangesSets && OneSlotSimulation.Takes(options.Seed))
         {
             return OneSlotSimulation.Run(options);
@@ -136,7 +112,7 @@ public sealed class Simulation : IDisposable
             _receipts.Check();
             _past.Check();
             _history.CheckAcknowledgements();
-            _history.CheckLinearizability();
+            _verdicts.Add(_history.CheckLinearizability(_options.HistorySteps));
             RestartWithClockBehind();
 
             // These two phases are unrelated to changes of the acceptors. Skipping them keeps the runs of those seeds unchanged.
@@ -342,7 +318,7 @@ public sealed class Simulation : IDisposable
         Require(() => last.IsDone, "Payments or sums are not answered although all is well.");
         if (_world.Failure is null)
         {
-            new HistoryChecker(calls, _deployment).CheckLinearizability();
+            _verdicts.Add(new HistoryChecker(calls, _deployment).CheckLinearizability(_options.HistorySteps));
         }
 
         Client NewClientOfGroup() => new(_world, _deployment, ++_clients, [group], calls, _receipts);
@@ -429,5 +405,8 @@ public sealed class Simulation : IDisposable
 
     private RunResult Result() => new(
         _options, _topology, _faults, _world.Steps, _world.Now, _deployment.Chains.Sum(c => c.Blocks.Count),
-        _calls.Count(c => c.Answer is not null), _world.Transcript, _world.Failure);
+        _calls.Count(c => c.Answer is not null), _world.Transcript, _world.Failure)
+    {
+        Verdicts = _verdicts,
+    };
 }

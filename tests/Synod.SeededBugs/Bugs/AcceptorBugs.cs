@@ -5,8 +5,8 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Consensus: ballots and the rules of an acceptor.</summary>
 internal static class AcceptorBugs
 {
-    private const string Ballot = "src/Synod.Consensus/Ballot.cs";
-    private const string Acceptor = "src/Synod.Consensus/SlotAcceptor.cs";
+    private const string Ballot = "Synod.Consensus.Ballot";
+    private const string Acceptor = "Synod.Consensus.SlotAcceptor";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -15,7 +15,7 @@ internal static class AcceptorBugs
             Name = "ballots-ordered-by-round-only",
             Checker = VotesNeverGoBack,
             MaxSeeds = 20,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "An acceptor that promised a round to one proposer promises it to another one too, and both win.",
             Edits =
             [
@@ -42,14 +42,13 @@ internal static class AcceptorBugs
             [
                 new(
                     Ballot,
-                    """
-                    /// <summary>Round and the first digits of the proposer.</summary>
-                    """,
+                    "public override string ToString()",
                     """
                     public bool Equals(Ballot other) => Round == other.Round;
 
                     public override int GetHashCode() => (int)Round;
 
+                    public override string ToString()
                     """),
             ],
         },
@@ -58,7 +57,7 @@ internal static class AcceptorBugs
             Name = "lower-ballot-accepted",
             Checker = VotesNeverGoBack,
             MaxSeeds = 10,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "A vote is compared with the vote before it and not with the promise, so a promise is broken.",
             Edits = [new(Acceptor, "if (ballot < state.Promised)", "if (ballot < state.Vote?.Ballot)")],
         },
@@ -89,7 +88,7 @@ internal static class AcceptorBugs
             Name = "accept-does-not-raise-the-promise",
             Checker = VotesNeverGoBack,
             MaxSeeds = 5,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "After a vote without phase 1 a lower ballot still gathers promises and votes.",
             Edits = [new(Acceptor, "new SlotState(ballot, vote)", "state with { Vote = vote }")],
         },

@@ -9,13 +9,11 @@ namespace Synod.SeededBugs;
 /// </remarks>
 internal static class AnswerBugs
 {
-    private const string Loop = "src/Synod.Runtime/Shards/Shard.Loop.cs";
-    private const string Blocks = "src/Synod.Runtime/Shards/Shard.Blocks.cs";
-    private const string Reads = "src/Synod.Runtime/Shards/ShardReads.cs";
-    private const string Clock = "src/Synod.Runtime/Shards/Shard.Clock.cs";
-    private const string Mailbox = "src/Synod.Runtime/Shards/Mailbox.cs";
-    private const string Waiting = "src/Synod.Runtime/Chain/WaitingCommands.cs";
-    private const string Set = "src/Synod.Runtime/Acceptors/AcceptorSet.cs";
+    private const string Shard = "Synod.Runtime.Shard";
+    private const string Reads = "Synod.Runtime.ShardReads";
+    private const string Mailbox = "Synod.Runtime.Mailbox";
+    private const string Waiting = "Synod.Runtime.WaitingCommands";
+    private const string Set = "Synod.Runtime.AcceptorSet";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -24,12 +22,12 @@ internal static class AnswerBugs
             Name = "answered-before-chosen",
             Checker = NoCrash,
             MaxSeeds = 20,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "Commands are answered when their block is made, and the block can still lose.",
             Edits =
             [
                 new(
-                    Blocks,
+                    Shard,
                     "if (pending.Count < _options.ManyCommands && !_mailbox.HasMore)",
                     """
                     if (pending.Draft.EntryCount > 0)
@@ -53,7 +51,7 @@ internal static class AnswerBugs
             Harm = "After a recovery a block that was in doubt counts as chosen if its slot has a block, whosever it is.",
             Edits =
             [
-                new(Loop, "if (chosen?.Hash == pending.Draft.Block.Header.Hash())", "if (chosen is not null)"),
+                new(Shard, "if (chosen?.Hash == pending.Draft.Block.Header.Hash())", "if (chosen is not null)"),
             ],
         },
         new()
@@ -65,11 +63,12 @@ internal static class AnswerBugs
             Edits =
             [
                 new(
-                    Blocks,
-                    "// The reads wait for the next turn, or get the failure that prevents it.",
+                    Shard + ".LeadOnceAsync",
+                    "_mailbox.PutBack(confirmations);",
                     """
                     _inDoubt?.PutBack();
                     _inDoubt = null;
+                    _mailbox.PutBack(confirmations);
                     """),
             ],
         },
@@ -82,7 +81,7 @@ internal static class AnswerBugs
             Edits =
             [
                 new(
-                    Blocks,
+                    Shard,
                     "ahead.Prepared = prepared;",
                     """
                     ahead.Prepared = prepared;
@@ -91,7 +90,7 @@ internal static class AnswerBugs
                     _ = _acceptors.After(_chain.State).AskEachAsync(request, cancellationToken);
                     """),
                 new(
-                    "src/Synod.Ledger/Execution/BlockDraft.cs",
+                    "Synod.Ledger.BlockDraft",
                     "if (_before is not null)\n        {\n            throw", "if (false)\n        {\n            throw"),
             ],
         },
@@ -100,13 +99,12 @@ internal static class AnswerBugs
             Name = "prepared-on-a-block-that-failed",
             Checker = NoCrash,
             MaxSeeds = 100,
-            FirstSeed = 16,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "What was executed on top of a block is proposed though that block failed.",
             Edits =
             [
-                new(Blocks, "ahead.Prepared?.PutBack();", "_prepared = ahead.Prepared;"),
-                new(Loop, "_prepared?.PutBack();\n        _prepared = null;\n", ""),
+                new(Shard, "ahead.Prepared?.PutBack();", "_prepared = ahead.Prepared;"),
+                new(Shard, "_prepared?.PutBack();\n        _prepared = null;\n", ""),
             ],
         },
         new()
@@ -126,7 +124,7 @@ internal static class AnswerBugs
             Edits =
             [
                 new(
-                    Blocks,
+                    Shard + ".LeadOnceAsync",
                     "await _proposer.ConfirmAsync(cancellationToken);",
                     """
                     if (confirmations.Count > 0)
@@ -141,8 +139,7 @@ internal static class AnswerBugs
             Name = "strong-read-without-confirmation",
             Checker = Linearizable,
             MaxSeeds = 50,
-            FirstSeed = 2,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "A leader trusts its memory, and after another took over it answers strong reads with old balances.",
             Edits =
             [
@@ -184,7 +181,7 @@ internal static class AnswerBugs
             Edits =
             [
                 new(
-                    Blocks,
+                    Shard + ".LeadOnceAsync",
                     "confirmations.ForEach(c => c.Done.TrySetResult());",
                     """
                     confirmations.AddRange(_mailbox.TakeConfirmations());
@@ -197,12 +194,11 @@ internal static class AnswerBugs
             Name = "answer-as-of-an-open-time",
             Checker = PastIsFinal,
             MaxSeeds = 200,
-            FirstSeed = 62,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "A time counts as past by the leader's clock, and the next leader's, which is behind, puts a block into it.",
             Edits =
             [
-                new(Clock, "time <= s.HeadTimestamp", "time <= s.HeadTimestamp || time <= Now()"),
+                new(Shard, "time <= s.HeadTimestamp", "time <= s.HeadTimestamp || time <= Now()"),
             ],
         },
         new()
@@ -226,7 +222,7 @@ internal static class AnswerBugs
             Checker = Deterministic,
             MaxSeeds = 10,
             Harm = "The pause after a failure does not come from the injected entropy, and no run with a failure can be repeated.",
-            Edits = [new(Loop, "_ports.Entropy.Fill(random);", "Random.Shared.NextBytes(random);")],
+            Edits = [new(Shard + ".Backoff", "_ports.Entropy.Fill(random);", "Random.Shared.NextBytes(random);")],
         },
     ];
 }

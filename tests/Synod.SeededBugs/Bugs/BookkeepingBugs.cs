@@ -5,8 +5,8 @@ namespace Synod.SeededBugs;
 /// <summary>What accountants ask for: dates, changes of accounts, refunds and captures in part, formulas, proofs, and the clock.</summary>
 internal static class BookkeepingBugs
 {
-    private const string Decider = "src/Synod.Ledger/Execution/CommandDecider.cs";
-    private const string Clock = "src/Synod.Runtime/Shards/ShardClock.cs";
+    private const string Decider = "Synod.Ledger.CommandDecider";
+    private const string Clock = "Synod.Runtime.ShardClock";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -16,7 +16,7 @@ internal static class BookkeepingBugs
             Checker = BooksBalance,
             MaxSeeds = 500,
             Harm = "A refund in part counts the one before it, and none of those before that.",
-            Edits = [new("src/Synod.Ledger/Entries/Refund.cs", "new Amount(before.Value + now.Value)", "now")],
+            Edits = [new("Synod.Ledger.Refund", "new Amount(before.Value + now.Value)", "now")],
         },
         new()
         {
@@ -24,7 +24,7 @@ internal static class BookkeepingBugs
             Checker = ChainAudits,
             MaxSeeds = 300,
             Harm = "The end of a reserved refund makes all of it refundable again, also the part that it posted.",
-            Edits = [new("src/Synod.Ledger/Entries/Refund.cs", "new Amount(now.Value - posted.Value)", "now")],
+            Edits = [new("Synod.Ledger.Refund", "new Amount(now.Value - posted.Value)", "now")],
         },
         new()
         {
@@ -48,7 +48,7 @@ internal static class BookkeepingBugs
             Checker = VotesNeverGoBack,
             MaxSeeds = 500,
             Harm = "A change of metadata during its erasure copies the pairs into a version that the erasure does not know of.",
-            Edits = [new("src/Synod.Runtime/Shards/Shard.Erasure.cs", "owner.Transaction is null ? [] :", "erased.Count > 0 ? [] :")],
+            Edits = [new("Synod.Runtime.Shard", "owner.Transaction is null ? [] :", "erased.Count > 0 ? [] :")],
         },
         new()
         {
@@ -59,7 +59,7 @@ internal static class BookkeepingBugs
             Edits =
             [
                 new(
-                    "src/Synod.Ledger/Transactions/Formula.cs",
+                    "Synod.Ledger.Formula",
                     "* formula.Share / formula.Parts;",
                     "* formula.Share / formula.Parts + (formula.Parts > 1 ? 1 : 0);"),
             ],
@@ -81,7 +81,7 @@ internal static class BookkeepingBugs
             Edits =
             [
                 new(
-                    "src/Synod.Ledger/Execution/BlockOverlay.Transfers.cs",
+                    "Synod.Ledger.BlockOverlay",
                     "public Account Existing(",
                     "public ShardState Below => state;\npublic Account Existing("),
                 new(
@@ -96,15 +96,14 @@ internal static class BookkeepingBugs
             Checker = PastAddsUp,
             MaxSeeds = 1_000,
             Harm = "Of two transfers that one late posting takes from an account, the past gets the second only.",
-            Edits = [new("src/Synod.Runtime/Chain/CorrectedPast.cs", "(debits + amount.Value, credits)", "(amount.Value, credits)")],
+            Edits = [new("Synod.Runtime.CorrectedPast", "(debits + amount.Value, credits)", "(amount.Value, credits)")],
         },
         new()
         {
             Name = "clock-followed-at-every-step",
             Checker = HoldsEndInTime,
             MaxSeeds = 200,
-            FirstSeed = 70,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "A clock that jumps ahead for a moment ends reservations for good.",
             Edits = [new(Clock, "if (isPlausible)", "if (isPlausible || ahead > TimeSpan.Zero)")],
         },
@@ -125,7 +124,7 @@ internal static class BookkeepingBugs
             Edits =
             [
                 new(
-                    "src/Synod.Runtime/Shards/Shard.Loop.cs",
+                    "Synod.Runtime.Shard",
                     "expiry.ToDateTimeOffset() - now.ToDateTimeOffset();",
                     "expiry.ToDateTimeOffset() - _ports.Time.GetUtcNow();"),
             ],

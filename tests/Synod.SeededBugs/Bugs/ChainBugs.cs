@@ -9,11 +9,11 @@ namespace Synod.SeededBugs;
 /// </remarks>
 internal static class ChainBugs
 {
-    private const string Chain = "src/Synod.Runtime/Chain/ShardChain.cs";
-    private const string Known = "src/Synod.Runtime/Chain/EarlierTransactions.cs";
-    private const string Trailing = "src/Synod.Runtime/Chain/TrailingIndex.cs";
-    private const string Blocks = "src/Synod.Runtime/Chain/ChosenBlocks.cs";
-    private const string Proposer = "src/Synod.Runtime/Shards/ShardProposer.cs";
+    private const string Chain = "Synod.Runtime.ShardChain";
+    private const string Known = "Synod.Runtime.EarlierTransactions";
+    private const string Trailing = "Synod.Runtime.TrailingIndex";
+    private const string Blocks = "Synod.Runtime.ChosenBlocks";
+    private const string Proposer = "Synod.Runtime.ShardProposer";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -23,8 +23,7 @@ internal static class ChainBugs
             Name = "gap-in-the-votes-skipped",
             Checker = NoCrash,
             MaxSeeds = 200,
-            FirstSeed = 2,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "Catching up leaves out a slot that is not shown as chosen and goes on with the next.",
             Edits =
             [
@@ -41,8 +40,7 @@ internal static class ChainBugs
             Name = "snapshot-newer-than-the-chain",
             Checker = NoCrash,
             MaxSeeds = 50,
-            FirstSeed = 2,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "A snapshot is saved with the block in hand already in it, and the process ends before that is chosen.",
             Edits =
             [
@@ -89,7 +87,7 @@ internal static class ChainBugs
             Edits =
             [
                 new(
-                    "src/Synod.Runtime/Shards/Shard.Blocks.cs",
+                    "Synod.Runtime.Shard",
                     """
                     await ProposeAsync(pending, cancellationToken);
                     await _chain.CommitAsync(pending.Draft, pending.LookUp, cancellationToken);
@@ -106,7 +104,7 @@ internal static class ChainBugs
             Name = "failed-append-forgotten",
             Checker = NoCrash,
             MaxSeeds = 50,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "The state moves on before the index has the block, and what failed to be appended is never looked for again.",
             Edits =
             [
@@ -126,8 +124,7 @@ internal static class ChainBugs
             Name = "look-up-before-the-append",
             Checker = BooksBalance,
             MaxSeeds = 50,
-            FirstSeed = 14,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "An id is looked up while the block that made it is on its way to the index, and the transaction happens twice.",
             Edits = [new(Trailing, "return Array.Exists(drafts, matters) ? DrainAsync() : default;", "return default;")],
         },
@@ -136,13 +133,12 @@ internal static class ChainBugs
             Name = "taken-for-new",
             Checker = BooksBalance,
             MaxSeeds = 200,
-            FirstSeed = 21,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "Many transactions are executed as if they were new, and nobody waits for the index to say whether they are.",
             Edits =
             [
                 new(
-                    "src/Synod.Runtime/Shards/Shard.Blocks.cs",
+                    "Synod.Runtime.Shard",
                     "return _expectsNew = pending.LookUp is not null;",
                     "return _expectsNew = true;"),
             ],

@@ -5,7 +5,7 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Runtime: a follower's copy of another service.</summary>
 internal static class CopyBugs
 {
-    private const string Chain = "src/Synod.Runtime/Followers/FollowedChain.cs";
+    private const string Chain = "Synod.Runtime.FollowedChain";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -26,5 +26,5 @@ internal static class CopyBugs
     ];
 
     private static SeededBug OfFollowers(string name, string checker, string harm, params SourceEdit[] edits) =>
-        new() { Name = name, Checker = checker, MaxSeeds = 300, IsOfFollowers = true, Harm = harm, Edits = edits };
+        new() { Name = name, Checker = checker, MaxSeeds = 300, Kind = SimulationKind.Followers, Harm = harm, Edits = edits };
 }

@@ -5,17 +5,16 @@ namespace Synod.SeededBugs;
 /// <summary>Transactions across shards: votes, decisions, holds, and queries about them (docs/cross-shard.md).</summary>
 internal static class CrossShardBugs
 {
-    private const string Transaction = "src/Synod.Runtime/Ledgers/CrossShardTransaction.cs";
-    private const string Resolver = "src/Synod.Runtime/Ledgers/HoldResolver.cs";
-    private const string Keeper = "src/Synod.Runtime/Ledgers/HoldExpiry.cs";
-    private const string Across = "src/Synod.Runtime/Ledgers/CrossShardLedger.cs";
-    private const string Router = "src/Synod.Runtime/Ledgers/LedgerShards.CrossShard.cs";
-    private const string Changes = "src/Synod.Runtime/Ledgers/LedgerShards.Changes.cs";
-    private const string Past = "src/Synod.Runtime/Questions/ReadPast.cs";
-    private const string Home = "src/Synod.Runtime/Shards/Shard.CrossShard.cs";
-    private const string Decider = "src/Synod.Ledger/Execution/CommandDecider.CrossShard.cs";
-    private const string Legs = "src/Synod.Ledger/Commands/Legs.cs";
-    private const string Snapshot = "src/Synod.Ledger/Execution/SnapshotCodec.cs";
+    private const string Transaction = "Synod.Runtime.CrossShardTransaction";
+    private const string Resolver = "Synod.Runtime.HoldResolver";
+    private const string Keeper = "Synod.Runtime.HoldExpiry";
+    private const string Across = "Synod.Runtime.CrossShardLedger";
+    private const string LedgerShards = "Synod.Runtime.LedgerShards";
+    private const string Past = "Synod.Runtime.ReadPast";
+    private const string Shard = "Synod.Runtime.Shard";
+    private const string CommandDecider = "Synod.Ledger.CommandDecider";
+    private const string Legs = "Synod.Ledger.Legs";
+    private const string Snapshot = "Synod.Ledger.SnapshotCodec";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -24,8 +23,7 @@ internal static class CrossShardBugs
             Name = "decides-without-all-votes",
             Checker = ChainAudits,
             MaxSeeds = 200,
-            FirstSeed = 23,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "A participant that refuses counts as one that has nothing against it, if another has agreed.",
             Edits =
             [
@@ -42,7 +40,7 @@ internal static class CrossShardBugs
             Name = "commits-before-the-decision-is-durable",
             Checker = ChainAudits,
             MaxSeeds = 100,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "The participants are told to commit while the home is still asked to decide.",
             Edits =
             [
@@ -70,7 +68,7 @@ internal static class CrossShardBugs
             Edits =
             [
                 new(
-                    "src/Synod.Ledger/Execution/CommandDecider.Formulas.cs",
+                    "Synod.Ledger.CommandDecider",
                     "submit.Reserved?.Contains(hold.Position) != true",
                     "hold.Attempt < 0"),
             ],
@@ -81,7 +79,7 @@ internal static class CrossShardBugs
             Checker = BooksBalance,
             MaxSeeds = 200,
             Harm = "A home tells of the newest part of a reservation, and of none before it.",
-            Edits = [new(Home, "at = entry.Additions?.Capture?.Previous;", "at = null;")],
+            Edits = [new(Shard, "at = entry.Additions?.Capture?.Previous;", "at = null;")],
         },
         new()
         {
@@ -89,7 +87,7 @@ internal static class CrossShardBugs
             Checker = BooksBalance,
             MaxSeeds = 200,
             Harm = "The books are closed on all shards but the first.",
-            Edits = [new(Changes, "shards.Select(async shard", "shards.Skip(shards.Count > 1 ? 1 : 0).Select(async shard")],
+            Edits = [new(LedgerShards, "shards.Select(async shard", "shards.Skip(shards.Count > 1 ? 1 : 0).Select(async shard")],
         },
         new()
         {
@@ -97,7 +95,7 @@ internal static class CrossShardBugs
             Checker = BooksBalance,
             MaxSeeds = 200,
             Harm = "A transaction is dated into a period whose books are closed.",
-            Edits = [new("src/Synod.Ledger/Execution/BlockOverlay.cs", "date < Closing.Before ?", "date < default(Timestamp) ?")],
+            Edits = [new("Synod.Ledger.BlockOverlay.RefusalOfDate", "date < Closing.Before ?", "date < default(Timestamp) ?")],
         },
         new()
         {
@@ -130,7 +128,7 @@ internal static class CrossShardBugs
             Edits =
             [
                 new(
-                    "src/Synod.Runtime/Chain/CorrectedPast.cs",
+                    "Synod.Runtime.CorrectedPast",
                     "_corrections.Add(posted with { At = new(recordedAt, posted.At.Index), IsTakenBack = true });",
                     ""),
             ],
@@ -140,7 +138,7 @@ internal static class CrossShardBugs
             Name = "vote-forgotten-by-the-snapshot",
             Checker = NoCrash,
             MaxSeeds = 300,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "A participant's snapshot leaves its holds out, and after a start it knows nothing of its votes.",
             Edits =
             [
@@ -152,17 +150,16 @@ internal static class CrossShardBugs
             Name = "decided-for-after-decided-against",
             Checker = ChainAudits,
             MaxSeeds = 200,
-            FirstSeed = 89,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "The home does not look whether it has aborted the attempt that it is asked to decide for.",
             Edits =
             [
                 new(
-                    Decider,
+                    CommandDecider,
                     "if (overlay.FindAbort(entry.Id, history) is { } aborted && agreement.Attempt <= aborted.Attempt)",
                     "if (overlay.FindAbort(entry.Id, history) is { } aborted && agreement.Attempt < 0)"),
                 new(
-                    "src/Synod.Ledger/Execution/BlockOverlay.cs",
+                    "Synod.Ledger.BlockOverlay",
                     "if (entry.Agreement is { } agreement && agreement.Attempt <= (",
                     "if (entry.Agreement is { } agreement && -agreement.Attempt > ("),
             ],
@@ -172,8 +169,7 @@ internal static class CrossShardBugs
             Name = "hold-leaked",
             Checker = Progress,
             MaxSeeds = 300,
-            FirstSeed = 6,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "Nobody looks after what a lost process has left held.",
             Edits = [new(Keeper, "_watched[h.Position].IsDue()", "_watched[h.Position].IsDue() && h.Attempt < 0")],
         },
@@ -191,7 +187,7 @@ internal static class CrossShardBugs
             Checker = Linearizable,
             MaxSeeds = 1_000,
             Harm = "That the money is not there is said although a hold that would bring it is decided already.",
-            Edits = [new(Router, "await RetryAsync(shard, command, validity, refused),", "refused,")],
+            Edits = [new(LedgerShards, "await RetryAsync(shard, command, validity, refused),", "refused,")],
         },
 
         // Needs a process that leads the participant, has missed the home's newest block, and asks before the hold's outcome is recorded.
@@ -206,7 +202,7 @@ internal static class CrossShardBugs
             Edits =
             [
                 new(
-                    Home,
+                    Shard,
                     "await ConfirmAsync(cancellationToken);\n        var ids",
                     "await Task.CompletedTask;\n        var ids"),
             ],
@@ -225,7 +221,7 @@ internal static class CrossShardBugs
             Checker = BooksBalance,
             MaxSeeds = 200,
             Harm = "What is held of an account does not count against its funds.",
-            Edits = [new("src/Synod.Ledger/Execution/StagedAccount.cs", "lost: Against(_held), released: 0", "lost: 0, released: 0")],
+            Edits = [new("Synod.Ledger.StagedAccount", "lost: Against(_held), released: 0", "lost: 0, released: 0")],
         },
     ];
 }

@@ -5,7 +5,7 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Runtime: the rule that demotes silos.</summary>
 internal static class FailoverBugs
 {
-    private const string Rule = "src/Synod.Runtime/Failover/FailoverRule.cs";
+    private const string Rule = "Synod.Runtime.FailoverRule";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -17,7 +17,7 @@ internal static class FailoverBugs
             new(Rule, "else if (!HearsHalf)", "else if (!HearsHalf && _peers.Count == 0)")),
         Bug(
             "tied-lists-stay", FailsOver, "Each end of a cut link keeps the list that demotes the other.",
-            new("src/Synod.Runtime/Failover/Heartbeat.cs", "string.CompareOrdinal(Addresses, other.Addresses) > 0", "Addresses is null")),
+            new("Synod.Runtime.Demotions", "string.CompareOrdinal(Addresses, other.Addresses) > 0", "Addresses is null")),
         Bug(
             "silence-by-the-clock", DemotesFew, "A silo that stood still takes its own pause for the silence of another.",
             new(Rule, "peer.Missed += 1;", "peer.Missed += Math.Max(1, (int)gap);")),
@@ -33,5 +33,5 @@ internal static class FailoverBugs
     ];
 
     private static SeededBug Bug(string name, string checker, string harm, SourceEdit edit) =>
-        new() { Name = name, Checker = checker, MaxSeeds = 500, IsOfFailover = true, Harm = harm, Edits = [edit] };
+        new() { Name = name, Checker = checker, MaxSeeds = 500, Kind = SimulationKind.Failover, Harm = harm, Edits = [edit] };
 }

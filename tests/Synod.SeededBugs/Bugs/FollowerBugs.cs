@@ -5,9 +5,9 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Runtime: followers, and leaders that continue from a follower's state.</summary>
 internal static class FollowerBugs
 {
-    private const string Follower = "src/Synod.Runtime/Shards/ShardFollower.cs";
-    private const string Shard = "src/Synod.Runtime/Shards/Shard.cs";
-    private const string Chain = "src/Synod.Runtime/Chain/ShardChain.cs";
+    private const string Follower = "Synod.Runtime.ShardFollower";
+    private const string Shard = "Synod.Runtime.Shard";
+    private const string Chain = "Synod.Runtime.ShardChain";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -16,12 +16,12 @@ internal static class FollowerBugs
             Name = "follower-that-votes",
             Checker = AnswersAreDurable,
             MaxSeeds = 20,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "A leader keeps the acceptors that its follower has read, and they answer from what they have read without writing.",
             Edits =
             [
                 new(
-                    "src/Synod.Runtime/Acceptors/StoredAcceptor.cs",
+                    "Synod.Runtime.VoteReader",
                     """
                     public ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken) =>
                         throw new InvalidOperationException($"The votes of {shard} are open for reading only.");
@@ -57,8 +57,7 @@ internal static class FollowerBugs
             Name = "leader-trusts-a-follower-ahead-of-the-chain",
             Checker = IndexFollowsTheChain,
             MaxSeeds = 50,
-            FirstSeed = 20,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "A follower applies a block as soon as it hears of it, and the next leader goes on from there though the block lost.",
             Edits =
             [
@@ -88,12 +87,12 @@ internal static class FollowerBugs
             Name = "index-of-another-shard",
             Checker = BooksBalance,
             MaxSeeds = 200,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "A shard looks its transactions up in the index of the ledger's first shard, and what is repeated happens twice.",
             Edits =
             [
                 new(
-                    "src/Synod.Runtime/Chain/EarlierTransactions.cs",
+                    "Synod.Runtime.EarlierTransactions",
                     "var places = await index.FindTransactionsAsync(shard, ids, cancellationToken);",
                     "var places = await index.FindTransactionsAsync(shard with { Number = 0 }, ids, cancellationToken);"),
             ],

@@ -5,7 +5,7 @@ namespace Synod.SeededBugs;
 /// <summary>Calls that share a message (docs/cluster.md, "Gathered calls").</summary>
 internal static class GatheringBugs
 {
-    private const string Gathering = "src/Synod.Runtime/Shards/Gathering.cs";
+    private const string Gathering = "Synod.Runtime.Gathering";
     private const string Answer = "message[i].Answer.TrySetResult(answers[i]);";
 
     public static IReadOnlyList<SeededBug> All { get; } =
@@ -15,7 +15,6 @@ internal static class GatheringBugs
             Name = "call-answered-by-an-earlier-message",
             Checker = AcknowledgedOnce,
             MaxSeeds = 200,
-            FirstSeed = 6,
             Harm = "A call that was made while a message was under way gets an answer of that message.",
             Edits = [new(Gathering, Answer, Answer + " if (_waiting.TryDequeue(out var later)) later.Answer.TrySetResult(answers[i]);")],
         },
@@ -24,7 +23,6 @@ internal static class GatheringBugs
             Name = "results-of-two-callers-exchanged",
             Checker = AcknowledgedOnce,
             MaxSeeds = 200,
-            FirstSeed = 57,
             Harm = "The callers of a message get their answers in the reverse order.",
             Edits = [new(Gathering, Answer, "message[i].Answer.TrySetResult(answers[^(i + 1)]);")],
         },
@@ -33,7 +31,6 @@ internal static class GatheringBugs
             Name = "message-lost-for-one-caller-only",
             Checker = AcknowledgedOnce,
             MaxSeeds = 500,
-            FirstSeed = 45,
             Harm = "The other calls of a lost message are sent again, and their senders do not know of the first copies.",
             Edits =
             [

@@ -9,12 +9,12 @@ namespace Synod.SeededBugs;
 /// </remarks>
 internal static class LedgerBugs
 {
-    private const string Decider = "src/Synod.Ledger/Execution/CommandDecider.cs";
-    private const string Accounts = "src/Synod.Ledger/Execution/AccountOverlay.cs";
-    private const string Block = "src/Synod.Ledger/Execution/BlockDraft.Sealing.cs";
-    private const string Staged = "src/Synod.Ledger/Execution/StagedAccount.cs";
-    private const string State = "src/Synod.Ledger/Execution/ShardState.cs";
-    private const string Terms = "src/Synod.Ledger/Accounts/AccountTerms.cs";
+    private const string Decider = "Synod.Ledger.CommandDecider";
+    private const string Accounts = "Synod.Ledger.AccountOverlay";
+    private const string BlockDraft = "Synod.Ledger.BlockDraft";
+    private const string Staged = "Synod.Ledger.StagedAccount";
+    private const string State = "Synod.Ledger.ShardState";
+    private const string Terms = "Synod.Ledger.AccountTerms";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -35,7 +35,7 @@ internal static class LedgerBugs
             Edits =
             [
                 new(
-                    "src/Synod.Ledger/Execution/AccountOverlay.Posting.cs",
+                    "Synod.Ledger.AccountOverlay",
                     "Terms: { Status: AccountStatus.Open } terms }",
                     "Terms: { Status: not AccountStatus.Closed } terms }"),
             ],
@@ -45,7 +45,7 @@ internal static class LedgerBugs
             Name = "repeat-executed-again",
             Checker = BooksBalance,
             MaxSeeds = 100,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "A transaction's id is looked for in the block in hand only, so a repeat in a later block moves the amounts again.",
             Edits =
             [
@@ -74,8 +74,7 @@ internal static class LedgerBugs
             Name = "draft-writes-through",
             Checker = NoCrash,
             MaxSeeds = 20,
-            FirstSeed = 3,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "A draft changes the accounts as it goes, and when another block wins nobody undoes it.",
             Edits =
             [
@@ -94,8 +93,7 @@ internal static class LedgerBugs
             Name = "block-before-overlooked",
             Checker = ChainAudits,
             MaxSeeds = 100,
-            FirstSeed = 21,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "A block that is executed while the one before it is decided does not see what that one does to accounts.",
             Edits = [new(Accounts, "_before?.FindRow(place) is >= 0 and", "_before?.FindRow(place) is < -1 and")],
         },
@@ -105,7 +103,7 @@ internal static class LedgerBugs
             Checker = NoCrash,
             MaxSeeds = 200,
             Harm = "A draft's entries go into the tree of the state itself, and stay there when another block wins.",
-            Edits = [new(Block, "Frontier = _state.Frontier.Clone();", "Frontier = _state.Frontier;")],
+            Edits = [new(BlockDraft, "Frontier = _state.Frontier.Clone();", "Frontier = _state.Frontier;")],
         },
         new()
         {

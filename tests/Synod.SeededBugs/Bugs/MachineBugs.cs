@@ -5,9 +5,9 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Runtime: machines, their replicated values, and the gaps that an absent machine has in its votes.</summary>
 internal static class MachineBugs
 {
-    private const string Text = "src/Synod.Runtime/Machines/ReplicatedValue.cs";
-    private const string Node = "src/Synod.Runtime/Machines/MachineNode.cs";
-    private const string Start = "src/Synod.Runtime/Machines/FirstStart.cs";
+    private const string Text = "Synod.Runtime.ReplicatedValue";
+    private const string Node = "Synod.Runtime.MachineNode";
+    private const string Start = "Synod.Runtime.FirstStart";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -33,7 +33,7 @@ internal static class MachineBugs
         OfMachines(
             "mended-from-one-other", VotesNeverGoBack, "A damaged record is mended from one other acceptor instead of a majority.",
             new(
-                "src/Synod.Runtime/Mending/SlotMender.cs",
+                "Synod.Runtime.SlotMender",
                 "var states = await ValueSlots.StatesAsync(others, slot, cancellationToken);",
                 """
                 var states = await ValueSlots.StatesAsync(others, slot, cancellationToken);
@@ -44,7 +44,7 @@ internal static class MachineBugs
                 """)),
         OfMachines(
             "missed-votes-stay-missing", Progress, "A machine that comes back notices gaps only below its own votes.",
-            new("src/Synod.Runtime/Machines/MachineNode.Rounds.cs", "gaps.Heard(shard, mark);", "")),
+            new("Synod.Runtime.MachineNode", "gaps.Heard(shard, mark);", "")),
         new()
         {
             Name = "named-block-without-its-hash",
@@ -54,7 +54,7 @@ internal static class MachineBugs
             Edits =
             [
                 new(
-                    "src/Synod.Runtime/Chain/NamedBlock.cs",
+                    "Synod.Runtime.NamedBlock",
                     ".Where(vote => BlockCodec.TryReadHash(vote.Value, out var hash) && hash == named).MaxBy(vote => vote.Ballot);",
                     ".FirstOrDefault();"),
             ],
@@ -68,7 +68,7 @@ internal static class MachineBugs
             Edits =
             [
                 new(
-                    "src/Synod.Runtime/Chain/ShardChain.cs",
+                    "Synod.Runtime.ShardChain",
                     "return HighestOf(open ?? []);",
                     """
                     await TryApplyAsync(open?.Select(s => s?.Vote).MaxBy(vote => vote?.Ballot));
@@ -79,5 +79,5 @@ internal static class MachineBugs
     ];
 
     private static SeededBug OfMachines(string name, string checker, string harm, SourceEdit edit) =>
-        new() { Name = name, Checker = checker, MaxSeeds = 1_000, IsOfMachines = true, Harm = harm, Edits = [edit] };
+        new() { Name = name, Checker = checker, MaxSeeds = 1_000, Kind = SimulationKind.Machines, Harm = harm, Edits = [edit] };
 }

@@ -5,11 +5,12 @@ namespace Synod.SeededBugs;
 /// <summary>The change of a consortium's members.</summary>
 internal static class MemberBugs
 {
-    private const string Rules = "src/Synod.Consensus/Members/ListEnd.cs";
-    private const string Change = "src/Synod.Runtime/Shards/Members/ListChange.cs";
-    private const string Seat = "src/Synod.Runtime/Shards/Members/MemberSeat.cs";
+    private const string Rules = "Synod.Consensus.ListEnd";
+    private const string Change = "Synod.Runtime.ListChange";
+    private const string Seat = "Synod.Runtime.MemberSeat";
 
-    private static readonly SourceEdit StaysInSlot = new(Change, ": Rules.IsOpen ?", ": (Rules with { IsStopped = false }).IsOpen ?");
+    private static readonly SourceEdit StaysInSlot =
+        new(Change, ": Rules.IsOpen ? given", ": (Rules with { IsStopped = false }).IsOpen ? given");
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -22,7 +23,7 @@ internal static class MemberBugs
             [
                 StaysInSlot,
                 new(
-                    "src/Synod.Runtime/Shards/Members/MemberContext.cs", "var bytes = MemberCodec.Encode(message);",
+                    "Synod.Runtime.MemberContext", "var bytes = MemberCodec.Encode(message);",
                     "if (message is MemberMessage.Cast && Journal.Read(\"stopped\").AsSpan().SequenceEqual(List.Hash.ToArray())) return;"
                     + "var bytes = MemberCodec.Encode(message);"),
             ]),
@@ -37,12 +38,12 @@ internal static class MemberBugs
             ]),
         Of(
             "change-after-a-stop-keeps-keys", BallotsAgree, "A key has ballots for a lost block, and for the block that takes its slot.",
-            [new("src/Synod.Ledger/Entries/SignerHistory.cs", "isAfterStop || signer.Timeline", "signer.Timeline")]),
+            [new("Synod.Ledger.SignerHistory", "isAfterStop || signer.Timeline", "signer.Timeline")]),
         Of(
             "kept-key-founds-the-new-list", BallotsAgree, "A member with a new journal votes again in the first slot of a list.",
             [new(Seat, "!chain.State.Signers.Members!.HasKeyOf(context.List.Members[context.Self])", "true")]),
     ];
 
     private static SeededBug Of(string name, string checker, string harm, SourceEdit[] edits) =>
-        new() { Name = name, Checker = checker, MaxSeeds = 500, IsOfConsortium = true, Harm = harm, Edits = edits };
+        new() { Name = name, Checker = checker, MaxSeeds = 500, Kind = SimulationKind.Consortium, Harm = harm, Edits = edits };
 }

@@ -10,9 +10,9 @@ namespace Synod.SeededBugs;
 /// </remarks>
 internal static class ProposerBugs
 {
-    private const string Proposer = "src/Synod.Consensus/SlotProposer.cs";
-    private const string Quorum = "src/Synod.Consensus/Quorum.cs";
-    private const string Set = "src/Synod.Runtime/Acceptors/AcceptorSet.cs";
+    private const string Proposer = "Synod.Consensus.SlotProposer";
+    private const string Quorum = "Synod.Consensus.Quorum";
+    private const string Set = "Synod.Runtime.AcceptorSet";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -21,8 +21,7 @@ internal static class ProposerBugs
             Name = "first-value-adopted",
             Checker = OneValueASlot,
             MaxSeeds = 400,
-            FirstSeed = 50,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "Phase 1 adopts the value of whoever answers first, not of the highest ballot.",
             Edits =
             [
@@ -36,8 +35,7 @@ internal static class ProposerBugs
             Name = "most-frequent-value-adopted",
             Checker = OneValueASlot,
             MaxSeeds = 400,
-            FirstSeed = 50,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "Phase 1 adopts the value that most acceptors report, not that of the highest ballot.",
             Edits =
             [
@@ -77,8 +75,7 @@ internal static class ProposerBugs
             Name = "phase-1-stops-before-a-majority",
             Checker = NoCrash,
             MaxSeeds = 100,
-            FirstSeed = 17,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "A promise is missing that would have told of a chosen value.",
             Edits =
             [
@@ -98,7 +95,7 @@ internal static class ProposerBugs
             Name = "half-is-a-majority",
             Checker = IndexFollowsTheChain,
             MaxSeeds = 20,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "With three acceptors one is enough, and two of one share nobody.",
             Edits = [new(Quorum, "(acceptors / 2) + 1", "Math.Max(1, acceptors / 2)")],
         },
@@ -143,8 +140,7 @@ internal static class ProposerBugs
             Name = "earlier-answers-counted",
             Checker = OneValueASlot,
             MaxSeeds = 500,
-            FirstSeed = 113,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "Late answers to an earlier attempt count for the present one.",
             Edits =
             [
@@ -159,13 +155,12 @@ internal static class ProposerBugs
                     ""),
                 new(
                     Set,
-                    """
-                    /// <summary>How many acceptors there are, lost ones included.</summary>
-                    """,
+                    "public int Count",
                     """
                     private SlotProposer? _asked;
                     private List<Task<(int Number, SlotAnswer? Answer, Exception? Failure)>> _unanswered = [];
 
+                    public int Count
                     """),
                 new(
                     Set,
@@ -191,7 +186,7 @@ internal static class ProposerBugs
             Name = "acceptor-counted-twice",
             Checker = IndexFollowsTheChain,
             MaxSeeds = 20,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "Answers are counted, not acceptors, and one that is asked twice is a majority of three.",
             Edits =
             [
@@ -207,7 +202,7 @@ internal static class ProposerBugs
             Name = "round-zero-decided-by-one-vote",
             Checker = IndexFollowsTheChain,
             MaxSeeds = 20,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "Round 0 has one owner, so its first vote is taken for the decision: the next block rests on one merely accepted.",
             Edits =
             [

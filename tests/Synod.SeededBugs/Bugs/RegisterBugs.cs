@@ -5,13 +5,13 @@ namespace Synod.SeededBugs;
 /// <summary>The register of ids (docs/cross-shard.md), and commands that are sent twice (docs/cluster.md).</summary>
 internal static class RegisterBugs
 {
-    private const string Register = "src/Synod.Runtime/Ledgers/IdRegister.cs";
-    private const string Claims = "src/Synod.Runtime/Ledgers/TermClaims.cs";
-    private const string Claimed = "src/Synod.Runtime/Ledgers/ClaimedIds.cs";
-    private const string Router = "src/Synod.Runtime/Ledgers/TransactionRouter.cs";
-    private const string Sender = "src/Synod.Runtime/Shards/CommandSender.cs";
-    private const string Shard = "src/Synod.Runtime/Shards/Shard.cs";
-    private const string Waiting = "src/Synod.Runtime/Chain/WaitingCommands.cs";
+    private const string Register = "Synod.Runtime.IdRegister";
+    private const string Claims = "Synod.Runtime.TermClaims";
+    private const string Claimed = "Synod.Runtime.ClaimedIds";
+    private const string Router = "Synod.Runtime.TransactionRouter";
+    private const string Sender = "Synod.Runtime.CommandSender";
+    private const string Shard = "Synod.Runtime.Shard";
+    private const string Waiting = "Synod.Runtime.WaitingCommands";
     private const string LostCopy = "if (lost is null || ";
 
     public static IReadOnlyList<SeededBug> All { get; } =

@@ -5,9 +5,7 @@ namespace Synod.SeededBugs;
 /// <summary>Atomic batches, previews, totals, bounds, dates to post at, the chart, and closed balances.</summary>
 internal static class RuleBugs
 {
-    private const string Execution = "src/Synod.Ledger/Execution/";
-    private const string Runtime = "src/Synod.Runtime/";
-    private const string Proof = Runtime + "Questions/ProveClosedBalance.cs";
+    private const string Proof = "Synod.Runtime.ProveClosedBalance";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -16,29 +14,26 @@ internal static class RuleBugs
             Name = "refused-batch-keeps-its-first-entry",
             Checker = RulesHold,
             MaxSeeds = 500,
-            FirstSeed = 3,
             Harm = "An atomic batch is refused at its second item, and the first stays in the block.",
-            Edits = [new(Runtime + "Shards/PendingBlock.Batches.cs", "target != draft || draft.EntryCount == entries", "true")],
+            Edits = [new("Synod.Runtime.PendingBlock", "target != draft || draft.EntryCount == entries", "true")],
         },
         new()
         {
             Name = "mailbox-splits-an-atomic-batch",
             Checker = RulesHold,
             MaxSeeds = 500,
-            FirstSeed = 15,
             Harm = "The items of an atomic batch go into several blocks.",
-            Edits = [new(Runtime + "Chain/WaitingCommands.cs", "validity.IsIndivisible ? Count - _taken : ", "")],
+            Edits = [new("Synod.Runtime.WaitingCommands", "validity.IsIndivisible ? Count - _taken : ", "")],
         },
         new()
         {
             Name = "preview-loses-its-switch",
             Checker = RulesHold,
             MaxSeeds = 500,
-            FirstSeed = 6,
             Harm = "A preview that is sent to another silo takes effect.",
             Edits =
             [
-                new(Runtime + "Shards/CommandSender.cs", "NotAfter = copy.NotAfter }", "NotAfter = copy.NotAfter, IsPreview = false }"),
+                new("Synod.Runtime.CommandSender", "NotAfter = copy.NotAfter }", "NotAfter = copy.NotAfter, IsPreview = false }"),
             ],
         },
         new()
@@ -46,12 +41,11 @@ internal static class RuleBugs
             Name = "preview-raises-the-heights",
             Checker = Progress,
             MaxSeeds = 500,
-            FirstSeed = 48,
             Harm = "The register waits for the block of a preview, which is never made.",
             Edits =
             [
                 new(
-                    Runtime + "Ledgers/ClaimedIds.cs",
+                    "Synod.Runtime.ClaimedIds",
                     "areDone = false;",
                     "areDone = false; if (results[command] is CommandResult.Previewed { Accounts: [{ Shard: var home }, ..] })"
                     + " heights[home] = claim.Heights[home] + 1;"),
@@ -62,12 +56,11 @@ internal static class RuleBugs
             Name = "capture-by-total-begins-with-the-last",
             Checker = RulesHold,
             MaxSeeds = 500,
-            FirstSeed = 3,
             Harm = "Paid credit is taken while promotional credit is still reserved.",
             Edits =
             [
                 new(
-                    "src/Synod.Ledger/Transactions/Transfer.cs",
+                    "Synod.Ledger.TransferList",
                     "var i = 0; i < part.Length; i++",
                     "var i = part.Length - 1; i >= 0; i--"),
             ],
@@ -77,31 +70,28 @@ internal static class RuleBugs
             Name = "bound-ignores-a-decided-hold",
             Checker = RulesHold,
             MaxSeeds = 500,
-            FirstSeed = 3,
             Harm = "A bound is compared with a balance that lacks an acknowledged payment from another shard.",
-            Edits = [new(Execution + "CommandDecider.cs", "submit.ReadsBalances &&", "submit.Formulas is not null &&")],
+            Edits = [new("Synod.Ledger.CommandDecider", "submit.ReadsBalances &&", "submit.Formulas is not null &&")],
         },
         new()
         {
             Name = "post-at-expires",
             Checker = ChainAudits,
             MaxSeeds = 500,
-            FirstSeed = 3,
             Harm = "A reservation is released at the date at which it was to be posted.",
-            Edits = [new(Execution + "BlockOverlay.cs", "PostsWhenDue = postAt is not null", "PostsWhenDue = false")],
+            Edits = [new("Synod.Ledger.BlockOverlay", "PostsWhenDue = postAt is not null", "PostsWhenDue = false")],
         },
         new()
         {
             Name = "post-at-dated-into-closed-books",
             Checker = BooksBalance,
             MaxSeeds = 500,
-            FirstSeed = 3,
             Harm = "A due reservation that a closing has overtaken changes the closed period.",
             Edits =
             [
-                new(Execution + "BlockOverlay.Transfers.cs", "date < Closing.Before ? Closing.Before : date", "date"),
+                new("Synod.Ledger.BlockOverlay", "date < Closing.Before ? Closing.Before : date", "date"),
                 new(
-                    Execution + "BlockOverlay.cs",
+                    "Synod.Ledger.BlockOverlay",
                     "&& RefusalOfDate(entry, date)",
                     "&& !(entry is PendingPosted end && Pendings.TryGetOpen(end.Id, out var due) && due.PostsWhenDue)"
                     + " && RefusalOfDate(entry, date)"),
@@ -112,43 +102,38 @@ internal static class RuleBugs
             Name = "columns-skip-with",
             Checker = ChainAudits,
             MaxSeeds = 500,
-            FirstSeed = 18,
             Harm = "A posting in columns moves money between accounts that the chart keeps apart.",
-            Edits = [new(Execution + "BlockDraft.Transactions.cs", "Overlay.Chart.RestrictsTransfers &&", "number < 0 &&")],
+            Edits = [new("Synod.Ledger.BlockDraft", "Overlay.Chart.RestrictsTransfers &&", "number < 0 &&")],
         },
         new()
         {
             Name = "steps-skip-with",
             Checker = ChainAudits,
             MaxSeeds = 500,
-            FirstSeed = 3,
             Harm = "The same for a decision in columns.",
-            Edits = [new(Execution + "BlockDraft.Steps.cs", " || !Overlay.Chart.Allows(debit, credit)", "")],
+            Edits = [new("Synod.Ledger.BlockDraft", " || !Overlay.Chart.Allows(debit, credit)", "")],
         },
         new()
         {
             Name = "chart-reaches-only-shard-0",
             Checker = RulesHold,
             MaxSeeds = 500,
-            FirstSeed = 3,
             Harm = "The other shards keep the chart that they had.",
-            Edits = [new(Runtime + "Questions/ChangeChart.cs", "Skip(1).Select(SetAsync)", "Take(1).Select(SetAsync)")],
+            Edits = [new("Synod.Runtime.ChangeChart", "Skip(1).Select(SetAsync)", "Take(1).Select(SetAsync)")],
         },
         new()
         {
             Name = "mark-raises-the-format-to-4",
             Checker = RulesHold,
             MaxSeeds = 500,
-            FirstSeed = 32,
             Harm = "A store without any new entry is refused by the programs that could read it.",
-            Edits = [new("src/Synod.Ledger/Blocks/StoreFormats.cs", "AuthorsNamed => Third", "AuthorsNamed => Newest")],
+            Edits = [new("Synod.Ledger.StoreFormats", "AuthorsNamed => Third", "AuthorsNamed => Newest")],
         },
         new()
         {
             Name = "closed-balance-by-recording-time",
             Checker = ChainAudits,
             MaxSeeds = 500,
-            FirstSeed = 3,
             Harm = "A closed balance lacks the postings that were dated back into its period.",
             Edits =
             [
@@ -164,12 +149,11 @@ internal static class RuleBugs
             Name = "closed-balance-before-settling",
             Checker = BooksBalance,
             MaxSeeds = 500,
-            FirstSeed = 3,
             Harm = "A balance is stated while legs of its period may still arrive.",
             Edits =
             [
                 new(Proof, "Closing.SettledBefore", "Closing.Before"),
-                new(Execution + "BlockOverlay.cs", "stated.Before > Closing.SettledBefore", "stated.Before > Closing.Before"),
+                new("Synod.Ledger.BlockOverlay", "stated.Before > Closing.SettledBefore", "stated.Before > Closing.Before"),
             ],
         },
     ];

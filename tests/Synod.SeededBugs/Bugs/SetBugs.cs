@@ -3,8 +3,8 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Runtime: changes of the acceptors.</summary>
 internal static class SetBugs
 {
-    private const string Sets = "src/Synod.Runtime/Acceptors/ShardAcceptors.cs";
-    private const string Change = "src/Synod.Runtime/Changes/AcceptorChange.cs";
+    private const string Sets = "Synod.Runtime.ShardAcceptors";
+    private const string Change = "Synod.Runtime.AcceptorChange";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -19,7 +19,7 @@ internal static class SetBugs
         OfSets(
             "new-set-decides-its-change", "The new set decides the block that names it.",
             new(
-                "src/Synod.Runtime/Shards/ShardProposer.cs", "await RunAsync(slot, request, cancellationToken, isOwnBlock: true);",
+                "Synod.Runtime.ShardProposer", "await RunAsync(slot, request, cancellationToken, isOwnBlock: true);",
                 """
                 if (BlockCodec.FindChangeOfAcceptors(value) is { } change && acceptors.Of(change.Set.Number).Count == _set!.Count)
                 {
@@ -37,13 +37,13 @@ internal static class SetBugs
     ];
 
     private static SeededBug OfSets(string name, string harm, SourceEdit edit, int seeds = 1_000) =>
-        new() { Name = name, Checker = Checkers.OneValueASlot, MaxSeeds = seeds, IsOfSets = true, Harm = harm, Edits = [edit] };
+        new() { Name = name, Checker = Checkers.OneValueASlot, MaxSeeds = seeds, Kind = SimulationKind.Sets, Harm = harm, Edits = [edit] };
 
     // The new acceptor gets the chosen vote, and the rule then looks at the votes of those that stay. The first seeds are scripted.
     private static SeededBug SettledIf(string name, string harm, string rule) => OfSets(
         name, harm,
         new(
-            "src/Synod.Runtime/Changes/SlotSettler.cs", "var slot = new Slot(first + (ulong)i);",
+            "Synod.Runtime.SlotSettler", "var slot = new Slot(first + (ulong)i);",
             $$"""
             var slot = new Slot(first + (ulong)i);
             var each = await Task.WhenAll(_old.Select(n => store.Open(n, chain)!.ReadAsync(slot, 1, cancellationToken).AsTask()));

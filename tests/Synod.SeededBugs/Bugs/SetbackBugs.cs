@@ -5,35 +5,33 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Runtime: timelines and fencing.</summary>
 internal static class SetbackBugs
 {
-    private const string Runtime = "src/Synod.Runtime/";
-
     public static IReadOnlyList<SeededBug> All { get; } =
     [
         OfSetbacks(
             "shard-writes-before-its-timeline", OneHistory, "A restored shard goes on under the old origin.",
-            [new(Runtime + "Shards/Shard.Loop.cs", "while (IsTimelineDue || IsSignerDue)", "while (IsSignerDue)")]),
+            [new("Synod.Runtime.Shard", "while (IsTimelineDue || IsSignerDue)", "while (IsSignerDue)")]),
         OfSetbacks(
             "service-writes-before-it-asks", Fences, "A service takes commands before its first round of asking.",
-            [new(Runtime + "Ledgers/EmbeddedLedgers.cs", "_succession?.AskAsync(cancellationToken) ?? ", "")]),
+            [new("Synod.Runtime.EmbeddedLedgers", "_succession?.AskAsync(cancellationToken) ?? ", "")]),
         OfSetbacks(
             "cursor-compares-only-sizes", OneHistory, "A cursor of a lost history is taken once the chain is long enough.",
             [new(
-                Runtime + "Shards/ShardReads.Timelines.cs", "signers.TimelineOf(known.Entries) == known.Timeline",
+                "Synod.Runtime.ShardReads", "signers.TimelineOf(known.Entries) == known.Timeline",
                 "known.Entries <= size")]),
         OfSetbacks(
             "own-change-of-key-fences", Fences, "A service is fenced by its own change of key, which its follower has copied.",
             [
-                new(Runtime + "Ledgers/Succession.cs", "held is not null && ", "held is null && "),
-                new(Runtime + "Ledgers/Succession.cs", "state.Signers.Newest!", "state.Signers.First(one => one.Origin == state.Origin)"),
+                new("Synod.Runtime.Succession", "held is not null && ", "held is null && "),
+                new("Synod.Runtime.ConfirmKey", "state.Signers.Newest!", "state.Signers.First(one => one.Origin == state.Origin)"),
             ]),
         OfSetbacks(
             "follower-ignores-the-hash-of-a-link", ChainAudits, "A follower takes shards of two histories.",
-            [new(Runtime + "Followers/FollowedChain.cs", "LeafOfCopyAsync(position) != leaf", "LeafOfCopyAsync(position) == default")]),
+            [new("Synod.Runtime.FollowedChain", "LeafOfCopyAsync(position) != leaf", "LeafOfCopyAsync(position) == default")]),
         OfSetbacks(
             "timeline-begins-with-a-newer-key", ReceiptsVerify, "Lost receipts of a key that is newer than the backup still verify.",
-            [new(Runtime + "Shards/Shard.Signer.cs", "IsTimelineDue && signer is not null ?", "!IsSignerDue ?")]),
+            [new("Synod.Runtime.Shard", "IsTimelineDue && signer is not null ?", "!IsSignerDue ?")]),
     ];
 
     private static SeededBug OfSetbacks(string name, string checker, string harm, SourceEdit[] edits) =>
-        new() { Name = name, Checker = checker, MaxSeeds = 500, IsOfSetbacks = true, Harm = harm, Edits = edits };
+        new() { Name = name, Checker = checker, MaxSeeds = 500, Kind = SimulationKind.Setbacks, Harm = harm, Edits = edits };
 }

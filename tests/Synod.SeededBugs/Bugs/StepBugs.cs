@@ -5,8 +5,8 @@ namespace Synod.SeededBugs;
 /// <summary>The steps of plain transfers in columns, which bypass the ledger's rules (docs/cross-shard.md, "Batches").</summary>
 internal static class StepBugs
 {
-    private const string Steps = "src/Synod.Ledger/Execution/BlockDraft.Steps.cs";
-    private const string Lists = "src/Synod.Ledger/Execution/LinkedLists.cs";
+    private const string BlockDraft = "Synod.Ledger.BlockDraft";
+    private const string Lists = "Synod.Ledger.LinkedLists";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -16,7 +16,7 @@ internal static class StepBugs
             Checker = ChainAudits,
             MaxSeeds = 200,
             Harm = "A decision names the vote of the transfer before it.",
-            Edits = [new(Steps, "new LegVote(participant, steps.VoteOf(number))", "new LegVote(participant, steps.VoteOf(number / 2))")],
+            Edits = [new(BlockDraft, "LegVote(participant, steps.VoteOf(number))", "LegVote(participant, steps.VoteOf(number / 2))")],
         },
         new()
         {
@@ -24,7 +24,7 @@ internal static class StepBugs
             Checker = ChainAudits,
             MaxSeeds = 200,
             Harm = "A dated transfer counts from its recording at its home, and from its date on the other shard.",
-            Edits = [new(Steps, "attempt, asset, vote, date);", "attempt, asset, vote, null);")],
+            Edits = [new(BlockDraft, "attempt, asset, vote, date);", "attempt, asset, vote, null);")],
         },
 
         // It needs a late copy of the prepare after the commit, and then a late copy of the commit.
@@ -34,7 +34,7 @@ internal static class StepBugs
             Checker = BooksBalance,
             MaxSeeds = 1_000,
             Harm = "A late commit posts the second hold of a transaction whose first hold is posted already.",
-            Edits = [new(Steps, " || placed.Hold.Position != position", "")],
+            Edits = [new(BlockDraft, " || placed.Hold.Position != position", "")],
         },
         new()
         {
@@ -42,7 +42,7 @@ internal static class StepBugs
             Checker = BooksBalance,
             MaxSeeds = 1_000,
             Harm = "A transfer in columns spends money that is held for another shard.",
-            Edits = [new("src/Synod.Ledger/Execution/AccountOverlay.Posting.cs", "(held.Debits, held.NetDebits)", "(held.Debits, 0)")],
+            Edits = [new("Synod.Ledger.AccountOverlay", "(held.Debits, held.NetDebits)", "(held.Debits, 0)")],
         },
         new()
         {

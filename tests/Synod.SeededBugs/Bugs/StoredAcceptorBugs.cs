@@ -10,9 +10,9 @@ namespace Synod.SeededBugs;
 /// </remarks>
 internal static class StoredAcceptorBugs
 {
-    private const string Acceptor = "src/Synod.Runtime/Acceptors/StoredAcceptor.cs";
-    private const string Proposer = "src/Synod.Runtime/Shards/ShardProposer.cs";
-    private const string Blocks = "src/Synod.Runtime/Shards/Shard.Blocks.cs";
+    private const string Acceptor = "Synod.Runtime.StoredAcceptor";
+    private const string Proposer = "Synod.Runtime.ShardProposer";
+    private const string Shard = "Synod.Runtime.Shard";
 
     private const string WriteAndAnswer = """
         var write = await store.WriteAsync(shard, request.Slot, step.State, known.Version, cancellationToken);
@@ -32,7 +32,7 @@ internal static class StoredAcceptorBugs
             Name = "reply-before-persist",
             Checker = AnswersAreDurable,
             MaxSeeds = 5,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "To hide the flush, the answer leaves while the write is on its way: a crash takes the vote back.",
             Edits =
             [
@@ -68,8 +68,7 @@ internal static class StoredAcceptorBugs
             Name = "memory-kept-after-a-failed-write",
             Checker = AnswersAreDurable,
             MaxSeeds = 10,
-            FirstSeed = 2,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "A failed write is tried again on a memory that has moved on already, and so is taken for a repeat.",
             Edits =
             [
@@ -104,8 +103,7 @@ internal static class StoredAcceptorBugs
             Name = "own-write-taken-for-anothers",
             Checker = OneValueABallot,
             MaxSeeds = 100,
-            FirstSeed = 2,
-            IsForEveryBuild = true,
+            IsClassic = true,
             Harm = "An insert whose answer was lost is sent again and meets itself; the leader thinks that its block was not "
                 + "written and proposes another one on the same ballot.",
             Edits =
@@ -157,11 +155,10 @@ internal static class StoredAcceptorBugs
                     throw new DeposedException(blockCannotBeChosen: isOwnBlock && slot.IsRejectedByAll);
                     """),
                 new(
-                    Blocks,
+                    Shard + ".LeadOnceAsync",
                     """
                     catch
                     {
-                        // The reads wait for the next turn, or get the failure that prevents it.
                     """,
                     """
                     catch (DeposedException e) when (e.BlockCannotBeChosen && ++_failures < 4)

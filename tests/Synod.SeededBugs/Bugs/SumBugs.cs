@@ -5,9 +5,9 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Runtime: sums of one instant over several shards.</summary>
 internal static class SumBugs
 {
-    private const string Reader = "src/Synod.Runtime/Questions/SumAccounts.cs";
-    private const string Reads = "src/Synod.Runtime/Shards/ShardReads.Sums.cs";
-    private const string Pauses = "src/Synod.Runtime/Shards/ShardPauses.cs";
+    private const string Reader = "Synod.Runtime.SumAccounts";
+    private const string ShardReads = "Synod.Runtime.ShardReads";
+    private const string Pauses = "Synod.Runtime.ShardPauses";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -16,12 +16,11 @@ internal static class SumBugs
             Name = "sizes-not-compared",
             Checker = Linearizable,
             MaxSeeds = 200,
-            FirstSeed = 27,
             Harm = "A shard that has grown since step 1 is added up all the same, and a payment counts without the one before it.",
             Edits =
             [
-                new(Reads, "cut.Moment.Size == size.Entries", "cut.Moment.Size >= size.Entries"),
-                new(Reads, "expected.Entries == s.TreeSize", "expected.Entries <= s.TreeSize"),
+                new(ShardReads, "cut.Moment.Size == size.Entries", "cut.Moment.Size >= size.Entries"),
+                new(ShardReads, "expected.Entries == s.TreeSize", "expected.Entries <= s.TreeSize"),
             ],
         },
         new()
@@ -29,12 +28,11 @@ internal static class SumBugs
             Name = "second-step-not-confirmed",
             Checker = Linearizable,
             MaxSeeds = 500,
-            FirstSeed = 17,
             Harm = "A deposed leader finds its size unchanged, though its successor has made blocks.",
             Edits =
             [
                 new(
-                    Reads,
+                    ShardReads,
                     "await ReadyAsync(ReadConsistency.Strong, cancellationToken);\n        var cut",
                     "await ReadyAsync(ReadConsistency.Local, cancellationToken);\n        var cut"),
             ],
@@ -52,7 +50,6 @@ internal static class SumBugs
             Name = "pause-never-ends",
             Checker = Progress,
             MaxSeeds = 500,
-            FirstSeed = 27,
             Harm = "A reader fails between its two steps, and the shards that it has paused never make a block again.",
             Edits = [new(Pauses, "pause.Length - time.GetElapsedTime(pause.Start)", "pause.Length")],
         },

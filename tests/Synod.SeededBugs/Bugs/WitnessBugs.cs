@@ -5,8 +5,8 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Proofs and Synod.Runtime: witnesses.</summary>
 internal static class WitnessBugs
 {
-    private const string Policy = "src/Synod.Proofs/Witnesses/WitnessPolicy.cs";
-    private const string Follower = "src/Synod.Runtime/Followers/FollowerWitness.cs";
+    private const string Policy = "Synod.Proofs.WitnessPolicy";
+    private const string Follower = "Synod.Runtime.FollowerWitness";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -23,9 +23,9 @@ internal static class WitnessBugs
             new(Follower, "misfit ?? isCopied switch", "misfit ?? (bool?)(isCopied ?? true) switch")),
         OfWitnesses(
             "service-keeps-a-wrong-cosignature", ReceiptsVerify, "One lying witness spoils every receipt.",
-            new("src/Synod.Runtime/Shards/Witnesses/WitnessLink.cs", " && witness.Verify(text, line) is not null", "")),
+            new("Synod.Runtime.WitnessLink", " && witness.Verify(text, line) is not null", "")),
     ];
 
     private static SeededBug OfWitnesses(string name, string checker, string harm, SourceEdit edit) =>
-        new() { Name = name, Checker = checker, MaxSeeds = 500, IsOfWitnesses = true, Harm = harm, Edits = [edit] };
+        new() { Name = name, Checker = checker, MaxSeeds = 500, Kind = SimulationKind.Witnesses, Harm = harm, Edits = [edit] };
 }

@@ -29,12 +29,12 @@ internal sealed class PatchedProject
 
     private readonly ProjectFile _project;
     private readonly CSharpCompilation _unpatched;
-    private readonly Dictionary<string, SyntaxTree> _trees;
+    private readonly ConcurrentDictionary<SeededBug, byte[]> _images = new();
 
     private PatchedProject(ProjectFile project)
     {
         _project = project;
-        _trees = project.Files.ToDictionary(f => f, f => Parse(f, File.ReadAllText(Checkout.PathOf(f))));
+        var trees = project.Files.Select(f => Parse(f, File.ReadAllText(Checkout.PathOf(f))));
         var options = new CSharpCompilationOptions(
             OutputKind.DynamicallyLinkedLibrary,
             optimizationLevel: OptimizationLevel.Release,
@@ -47,20 +47,25 @@ internal sealed class PatchedProject
         var references = project.References.Select(name => MetadataReference.CreateFromFile(BuiltProject.PathOf(name)));
         _unpatched = CSharpCompilation.Create(
             project.Name,
-            [.. _trees.Values, Parse("GlobalUsings.cs", GlobalUsings(project)), Parse("AssemblyInfo.cs", AssemblyInfo(project))],
+            [.. trees, Parse("GlobalUsings.cs", GlobalUsings(project)), Parse("AssemblyInfo.cs", AssemblyInfo(project))],
             [.. Platform.Value, .. references],
             options);
     }
 
     /// <summary>The image of a project with a bug in it.</summary>
     /// <exception cref="BugDoesNotFitException">The patch does not apply, or the result does not compile.</exception>
-    public static byte[] Compile(SeededBug bug, string project)
+    public static byte[] Compile(SeededBug bug, string project) => Of(project)._images.GetOrAdd(bug, _ =>
     {
         using var image = new MemoryStream();
-        var result = Of(project).Apply(bug, out _).Emit(image);
+        var result = Of(project).Apply(bug, out var _).Emit(image);
         ThrowIfBroken(bug, result.Diagnostics);
         return image.ToArray();
-    }
+    });
+
+    /// <summary>The changed files of a project with their new texts. Nothing is compiled.</summary>
+    /// <exception cref="BugDoesNotFitException">The patch does not apply.</exception>
+    public static Dictionary<SyntaxTree, SourceText> Patch(SeededBug bug, string project) =>
+        SourcePatch.Apply(bug, project, Of(project)._unpatched.SyntaxTrees);
 
     /// <summary>
     /// Checks that the patch applies and that the changed files compile, in a tenth of the time of a full compilation. No bug changes
@@ -89,14 +94,9 @@ internal sealed class PatchedProject
     {
         changed = [];
         var compilation = _unpatched;
-        foreach (var file in bug.Edits.Where(e => e.Project == _project.Name).Select(e => e.File).Distinct())
+        foreach (var (tree, text) in Patch(bug, _project.Name))
         {
-            if (!_trees.TryGetValue(file, out var tree))
-            {
-                throw new BugDoesNotFitException(bug, $"There is no file {file}.");
-            }
-
-            var patched = Parse(file, SourcePatch.Apply(bug, file, tree.ToString()));
+            var patched = Parse(tree.FilePath, text.ToString());
             compilation = compilation.ReplaceSyntaxTree(tree, patched);
             changed.Add(patched);
         }

@@ -1,31 +1,51 @@
-using System.Text.RegularExpressions;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Text;
 
 namespace Synod.SeededBugs;
 
-/// <summary>Applies a bug's edits to the text of one file.</summary>
+/// <summary>Applies a bug's edits to the sources of a project.</summary>
 internal static class SourcePatch
 {
-    /// <summary>The file's text with the edits.</summary>
-    /// <exception cref="BugDoesNotFitException">An edit's original text does not occur exactly once.</exception>
-    public static string Apply(SeededBug bug, string file, string source)
+    /// <summary>Returns each changed file with its new text.</summary>
+    /// <exception cref="BugDoesNotFitException">An edit's original code does not occur exactly once.</exception>
+    public static Dictionary<SyntaxTree, SourceText> Apply(SeededBug bug, string project, IEnumerable<SyntaxTree> files)
     {
-        // All edits are located in the unpatched text, so that one edit cannot change the match of another.
-        var places = bug.Edits.Where(e => e.File == file).Select(e => (Edit: e, Place: Find(bug, e, source)));
-        foreach (var (edit, place) in places.OrderByDescending(p => p.Place.Index).ToArray())
-        {
-            source = source[..place.Index] + edit.Replacement + source[(place.Index + place.Length)..];
-        }
+        var types = files.SelectMany(file => file.GetRoot().DescendantNodes(node => node is not TypeDeclarationSyntax))
+            .OfType<TypeDeclarationSyntax>().ToArray();
 
-        return source;
+        // All edits are located in the unpatched text, so that one edit cannot change the match of another.
+        return bug.Edits.Where(edit => edit.Project == project).Select(edit => Locate(bug, edit, types))
+            .GroupBy(found => found.File, found => found.Change)
+            .ToDictionary(file => file.Key, file => file.Key.GetText().WithChanges(file.OrderBy(change => change.Span)));
     }
 
-    private static Match Find(SeededBug bug, SourceEdit edit, string source)
+    private static (SyntaxTree File, TextChange Change) Locate(SeededBug bug, SourceEdit edit, TypeDeclarationSyntax[] types)
     {
-        var lines = edit.Original.Split('\n').Select(line => Regex.Escape(line.Trim()));
-        var found = Regex.Matches(source, string.Join(@"\n\s*", lines));
+        var parts = types.Where(type => type.Identifier.Text == edit.Type);
+        SyntaxNode[] places = edit.Method is null
+            ? [.. parts]
+            : [.. parts.SelectMany(type => type.Members).OfType<MethodDeclarationSyntax>().Where(m => m.Identifier.Text == edit.Method)];
+        if (places.Length == 0)
+        {
+            throw new BugDoesNotFitException(bug, $"There is no {edit.Place}.");
+        }
+
+        var found = places.SelectMany(place => Find(edit.Original, place), (place, span) => (place.SyntaxTree, span)).ToArray();
         return found is [var only]
-            ? only
+            ? (only.SyntaxTree, new TextChange(only.span, edit.Replacement))
             : throw new BugDoesNotFitException(
-                bug, $"Its original text occurs {found.Count} times in {edit.File}, not once: {edit.Original}");
+                bug, $"Its original code occurs {found.Length} times in {edit.Place}, not once: {edit.Original}");
+    }
+
+    // Both sides go through the lexer alone: the parser joins and splits some tokens, and cannot read a fragment.
+    private static IEnumerable<TextSpan> Find(string code, SyntaxNode place)
+    {
+        var wanted = SyntaxFactory.ParseTokens(code).SkipLast(1).Select(token => token.Text).ToArray();
+        var tokens = SyntaxFactory.ParseTokens(place.ToString(), initialTokenPosition: place.SpanStart).ToArray();
+        var texts = Array.ConvertAll(tokens, token => token.Text);
+        return Enumerable.Range(0, tokens.Length).Where(i => texts.AsSpan(i).StartsWith(wanted))
+            .Select(i => TextSpan.FromBounds(tokens[i].SpanStart, tokens[i + wanted.Length - 1].Span.End));
     }
 }

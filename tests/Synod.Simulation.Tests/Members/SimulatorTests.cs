@@ -7,12 +7,12 @@ namespace Synod.Members.Tests;
 /// <summary>The protocol's simulator in a small size, and the bugs that it has to catch.</summary>
 public class SimulatorTests(ITestOutputHelper output)
 {
-    private const string Rules = "src/Synod.Consensus/Members/SlotMember.cs";
+    private const string Rules = "Synod.Consensus.SlotMember";
     private const int MaxSeeds = 1_000;
 
     private static readonly SeededBug[] Bugs =
     [
-        Bug("quorum-of-2f", Referee.OneBlockASlot, "src/Synod.Consensus/Members/Committee.cs", "(2 * MaxFaulty) + 1", "2 * MaxFaulty"),
+        Bug("quorum-of-2f", Referee.OneBlockASlot, "Synod.Consensus.Committee", "(2 * MaxFaulty) + 1", "2 * MaxFaulty"),
         Bug(
             "vote-made-anew", Referee.NoHonestMemberConvicted, Rules, "in said)",
             "in said.Where(say => say.Ballot.Kind != VoteKind.Vote))"),
@@ -29,7 +29,7 @@ public class SimulatorTests(ITestOutputHelper output)
             "decision-counted-ballot-by-ballot", Referee.Progress, Rules, "Decision ??= ballots;",
             "foreach (var one in ballots) { Receive(one); }"),
         Bug(
-            "round-left-out-of-a-pass", Referee.LaterVotesAgree, "src/Synod.Consensus/Members/RoundCertificate.cs",
+            "round-left-out-of-a-pass", Referee.LaterVotesAgree, "Synod.Consensus.RoundCertificate",
             "!demands && round > 0 :", "false :"),
         Bug("read-ignores-votes", Referee.FreshReads, Rules, "round.OwnVote != BlockId.None)", "false)"),
     ];
@@ -37,29 +37,31 @@ public class SimulatorTests(ITestOutputHelper output)
     private static readonly SeededBug[] BugsOfExecution =
     [
         Bug(
-            "new-block-without-earlier-ids", "each id once", "src/Synod.Ledger/Orders/MemberBlocks.cs",
+            "new-block-without-earlier-ids", "each id once", "Synod.Ledger.MemberBlocks",
             "Execute(draft, order, history));", "Execute(draft, order, History.Empty));"),
         Bug(
-            "owner-of-debit-not-compared", "no debit without its owner's order", "src/Synod.Ledger/Execution/MemberRules.cs",
+            "owner-of-debit-not-compared", "no debit without its owner's order", "Synod.Ledger.MemberRules",
             "Own(\"debited account\", transfer.Debit.AsSpan()) ?? ", ""),
     ];
 
-    public static TheoryData<string> Names => [.. Bugs.Select(bug => bug.Name)];
+    public static IEnumerable<SeededBug> AllBugs => Bugs.Concat(BugsOfExecution);
+
+    public static TheoryData<string> Names => [.. Bugs.Take(Effort.Of(1, Bugs.Length)).Select(bug => bug.Name)];
 
     public static TheoryData<string> NamesOfExecution => [.. BugsOfExecution.Select(bug => bug.Name)];
 
     [Fact]
-    public void Up_to_f_faulty_members_break_nothing_in_the_first_seeds() => AssertNothingBreaks(first: 1, last: 100);
+    public void Up_to_f_faulty_members_break_nothing_in_the_first_seeds() => AssertNothingBreaks(first: 1, last: 10);
 
     [Fact]
     [Trait("Tier", "Thorough")]
-    public void Up_to_f_faulty_members_break_nothing() => AssertNothingBreaks(first: 101, last: MaxSeeds);
+    public void Up_to_f_faulty_members_break_nothing() => AssertNothingBreaks(first: 11, last: Effort.Of(100, MaxSeeds));
 
     [Fact]
     [Trait("Tier", "Thorough")]
     public void One_faulty_member_more_makes_two_chains_and_the_signatures_convict()
     {
-        var campaign = Campaign.Run(1, 300, hasTooManyFaulty: true);
+        var campaign = Campaign.Run(Enumerable.Range(1, Effort.Of(30, 300)), hasTooManyFaulty: true);
 
         Assert.True(campaign is { Failures.Count: 0, Forks: > 0 }, campaign.ToString());
     }
@@ -79,7 +81,7 @@ public class SimulatorTests(ITestOutputHelper output)
     }
 
     [Theory]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     [MemberData(nameof(NamesOfExecution))]
     public void A_seeded_bug_of_the_execution_is_caught(string name)
     {
@@ -93,18 +95,18 @@ public class SimulatorTests(ITestOutputHelper output)
 
     private static void AssertNothingBreaks(int first, int last)
     {
-        var campaign = Campaign.Run(first, last - first + 1, hasTooManyFaulty: false);
+        var campaign = Campaign.Run(Enumerable.Range(first, last - first + 1), hasTooManyFaulty: false);
 
         Assert.True(campaign is { Failures.Count: 0, Accusations: > 0 }, campaign.ToString());
     }
 
-    private static SeededBug Bug(string name, string checker, string file, string original, string replacement) =>
+    private static SeededBug Bug(string name, string checker, string place, string original, string replacement) =>
         new()
         {
             Name = name,
             Checker = checker,
             MaxSeeds = MaxSeeds,
             Harm = $"It breaks: {checker}.",
-            Edits = [new(file, original, replacement)],
+            Edits = [new(place, original, replacement)],
         };
 }

@@ -29,16 +29,14 @@ internal sealed class HistoryChecker(IReadOnlyList<RecordedCall> calls, Deployme
     }
 
     /// <summary>The histories of all account groups whose reservations do not expire.</summary>
-    public void CheckLinearizability()
+    /// <returns>Linearizable, or undecided if the search ran out of steps. The campaign counts those.</returns>
+    public Verdict CheckLinearizability(long stepLimit)
     {
         var history = calls.Where(c => !c.Group.HasExpiries && !c.DidNotHappen).SelectMany(c => c.ToCalls()).ToArray();
-        var result = LedgerHistory.Check(history);
-
-        // An undecided result counts as a pass. Runs are so small that it is rare.
-        if (result.Verdict == Verdict.Violation)
-        {
-            throw new SimulationFailedException(Checkers.Linearizable, result.Text);
-        }
+        var result = LedgerHistory.Check(history, stepLimit);
+        return result.Verdict == Verdict.Violation
+            ? throw new SimulationFailedException(Checkers.Linearizable, result.Text)
+            : result.Verdict;
     }
 
     private static TransactionId? NewId(RecordedCall call) => call.Operation switch

@@ -31,13 +31,14 @@ public static class MemoizedProofs
 
     /// <summary>Called in the patched world.</summary>
     public static bool RunPatched(ulong first, int runs, int threads, bool isQuiet) =>
-        new Campaign(Console.Out) { First = new(first) { IsOfConsortium = true }, Runs = runs, Threads = threads, IsQuiet = isQuiet }.Run();
+        new Campaign(Console.Out) { First = new(first, SimulationKind.Consortium), Runs = runs, Threads = threads, IsQuiet = isQuiet }
+            .Run();
 
     private static SourceEdit Memoize(
         string type, string access, string result, string name, string parameters, string arguments, string key)
     {
         var head = $"{access} {result} {name}{parameters}";
-        return new($"src/Synod.Proofs/Members/{type}.cs", head, $$"""
+        return new($"Synod.Proofs.{type}", head, $$"""
             {{head}}
             {
                 var (key, known) = ({{key}}, Known = Known is { Count: < 1000 } ? Known : []);

@@ -11,11 +11,12 @@ public sealed record Campaign(int Seeds, int Forks, int Accusations, int Highest
     private static readonly string[] NeedFewFaulty = [Referee.OneBlockASlot, Referee.LaterVotesAgree, Referee.Progress, Referee.FreshReads];
 
     /// <summary>Runs seeds. With too many faulty members, forks and halts are no failures; a fork that convicts too few is one.</summary>
-    public static Campaign Run(int first, int seeds, bool hasTooManyFaulty)
+    public static Campaign Run(IEnumerable<int> seeds, bool hasTooManyFaulty)
     {
-        var (forks, accusations, highest, failures) = (0, 0, 0, new SortedDictionary<string, int>(StringComparer.Ordinal));
-        for (var seed = first; seed < first + seeds; seed++)
+        var (count, forks, accusations, highest, failures) = (0, 0, 0, 0, new SortedDictionary<string, int>(StringComparer.Ordinal));
+        foreach (var seed in seeds)
         {
+            count++;
             var referee = new World(seed, hasTooManyFaulty).Run();
             forks += referee.Failed.Contains(Referee.OneBlockASlot) ? 1 : 0;
             accusations += referee.HasAccused ? 1 : 0;
@@ -26,7 +27,7 @@ public sealed record Campaign(int Seeds, int Forks, int Accusations, int Highest
             }
         }
 
-        return new Campaign(seeds, forks, accusations, highest, failures);
+        return new Campaign(count, forks, accusations, highest, failures);
     }
 
     /// <summary>The first seed at which a checker fails; 0 for none. It is called in the world of a seeded bug.</summary>

@@ -1,0 +1,15 @@
+namespace Synod.SeededBugs;
+
+/// <summary>Names a simulation. <c>Simulations.All</c> of the simulator describes and runs each.</summary>
+public enum SimulationKind
+{
+    Ledger,
+    Sets,
+    Machines,
+    MachineSets,
+    Followers,
+    Setbacks,
+    Witnesses,
+    Consortium,
+    Failover,
+}

@@ -1,0 +1,43 @@
+namespace Synod.Simulation;
+
+/// <summary>The list of simulations. The command line and the weekly workflow are derived from it.</summary>
+public static class Simulations
+{
+    /// <summary>One entry for each kind.</summary>
+    public static IReadOnlyList<Entry> All { get; } =
+    [
+        new(
+            SimulationKind.Ledger, "--ledger", Simulation.RunLedger,
+            "A ledger with its servers, acceptors and clients. The default."),
+        new(
+            SimulationKind.Sets, "--sets", Simulation.RunLedger,
+            "A ledger whose acceptors change."),
+        new(
+            SimulationKind.Machines, "--machines", MachinesSimulation.Run,
+            "Three machines without a ledger: first starts, texts, lost disks."),
+        new(
+            SimulationKind.MachineSets, "--machine-sets", MachinesSimulation.Run,
+            "Three machines whose lost acceptors are replaced."),
+        new(
+            SimulationKind.Followers, "--followers", FollowersSimulation.Run,
+            "A follower of two sources, of which one is a fork of the other."),
+        new(
+            SimulationKind.Setbacks, "--setbacks", SetbacksSimulation.Run,
+            "Restores and promotions, with a follower and a reader of events."),
+        new(
+            SimulationKind.Witnesses, "--witnesses", ForksSimulation.Run,
+            "Forked servers with one key, and witnesses of which one lies."),
+        new(
+            SimulationKind.Consortium, "--consortium", ConsortiumSimulation.Run,
+            "Whole members with a ledger, whose list changes."),
+        new(
+            SimulationKind.Failover, "--failover", FailoverSimulation.Run,
+            "Three or five silos with nothing but the rule that demotes them."),
+    ];
+
+    /// <summary>The entry of a kind.</summary>
+    public static Entry Of(SimulationKind kind) => All.Single(entry => entry.Kind == kind);
+
+    /// <summary>A simulation, and the flag that selects it.</summary>
+    public sealed record Entry(SimulationKind Kind, string Flag, Func<RunOptions, RunResult> Run, string Description);
+}
