@@ -118,6 +118,25 @@ public sealed record SignedNote(string Text, IReadOnlyList<NoteSignature> Signat
         return [.. checks.Select(check => check.Key!)];
     }
 
+    /// <summary>True if a line has the key's name and id. Verifies nothing.</summary>
+    internal bool Names(VerifierKey key) => Signatures.Any(line => (line.Name, line.KeyId) == (key.Name, key.KeyId));
+
+    /// <exception cref="ProofException">A signature of one of these keys has the larger s, which no ledger writes.</exception>
+    internal void RequireLowSignatures(IReadOnlyList<VerifierKey> signers, int linesBefore)
+    {
+        for (var i = 0; i < Signatures.Count; i++)
+        {
+            var (name, keyId, signature) = Signatures[i];
+            if (signers.Any(key => key.Name == name && key.KeyId == keyId) && EcdsaSignature.Decode(signature.Span) is { IsLow: false })
+            {
+                throw new ProofException(
+                    ProofFault.BadSignature,
+                    SignatureLine(i) + linesBefore,
+                    "the signature was changed: its s is not the smaller of the two that verify.");
+            }
+        }
+    }
+
     /// <summary>The line of a signature, from 1.</summary>
     internal int SignatureLine(int position) => NoteSyntax.LineOf(Text, Text.Length) + 1 + position;
 

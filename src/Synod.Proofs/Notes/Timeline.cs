@@ -48,7 +48,8 @@ public readonly partial record struct Timeline(uint Value)
     /// <summary>The timeline in a sentence: "the first timeline", or "the timeline 7c41e0a9".</summary>
     public override string ToString() => IsFirst ? "the first timeline" : "the timeline " + Id;
 
-    private static string ShardOf(string origin) =>
+    /// <summary>An origin without its timeline.</summary>
+    internal static string ShardOf(string origin) =>
         OriginParts().Match(origin) is { Success: true, Groups: var parts } ? Cut(parts["prefix"].Value) + parts["shard"].Value : origin;
 
     private static string Cut(string prefix) => prefix[..Math.Min(prefix.Length, LongestPrefix)];

@@ -6,32 +6,26 @@ namespace Synod.Proofs;
 /// </summary>
 public static class TrustedKeys
 {
-    private const string SignaturePrefix = "— ";
-    private const string Neither = "It is neither a verifier key nor the beginning of a signed change of one.";
-
     /// <summary>Reads the keys of a file, and those that its notes lead to.</summary>
-    /// <param name="text">The file. Empty lines between its parts do not count.</param>
+    /// <param name="text">The file. Empty lines between its parts, and white space around lines, do not count.</param>
     /// <exception cref="FormatException">
     /// A line is neither a key nor a part of a note, a trusted key's signature does not match, or a key has two successors.
     /// </exception>
     public static IReadOnlyList<VerifierKey> Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        var lines = text.ReplaceLineEndings("\n").Split('\n');
-        var keys = new List<VerifierKey>();
-        for (var i = 0; i < lines.Length;)
-        {
-            if (lines[i].Contains('+', StringComparison.Ordinal))
-            {
-                AddNew(keys, ReadKey(lines[i], i + 1));
-                lines[i] = "";
-            }
+        var file = new KeyFile(text, mayHaveKeys: true);
+        return FollowAll(file.Keys.Distinct(), file.Changes);
+    }
 
-            // Skips whole notes: a change's note has a line with a key too, which must not be read as a trusted key.
-            i = lines[i].Length == 0 ? i + 1 : EndOfNote(lines, i);
-        }
-
-        return Follow(keys, string.Join('\n', lines));
+    /// <summary>Reads several files as one: a change in any of them applies to the keys of all, in any order of the files.</summary>
+    /// <param name="files">The text of each file, with a name for error messages.</param>
+    /// <exception cref="FormatException">As for <see cref="Parse"/>.</exception>
+    public static IReadOnlyList<VerifierKey> ParseAll(IEnumerable<(string Name, string Text)> files)
+    {
+        ArgumentNullException.ThrowIfNull(files);
+        var read = files.Select(file => new KeyFile(file.Text, mayHaveKeys: true, file.Name)).ToArray();
+        return FollowAll(read.SelectMany(file => file.Keys).Distinct(), read.SelectMany(file => file.Changes));
     }
 
     /// <summary>Adds the keys that signed changes lead to.</summary>
@@ -48,13 +42,7 @@ public static class TrustedKeys
     {
         ArgumentNullException.ThrowIfNull(trusted);
         ArgumentNullException.ThrowIfNull(changes);
-        var keys = trusted.ToList();
-        foreach (var (line, note) in NotesIn(changes))
-        {
-            Follow(keys, line, note);
-        }
-
-        return keys;
+        return FollowAll(trusted, new KeyFile(changes, mayHaveKeys: false).Changes);
     }
 
     /// <summary>The note with which a key has signed its own replacement; null if the changes have none, or do not hold.</summary>
@@ -66,9 +54,8 @@ public static class TrustedKeys
         try
         {
             // Only the first note that claims the key is verified, so that a long answer of a stranger costs little.
-            var note = NotesIn(changes).Select(one => SignedNote.Parse(one.Note))
-                .FirstOrDefault(one => one.Signatures.Any(signature => (signature.Name, signature.KeyId) == (key.Name, key.KeyId)));
-            return note is not null && Follow([key], note.ToString())[0].Replacement is not null ? note : null;
+            var found = new KeyFile(changes, mayHaveKeys: false).Changes.Find(one => one.Note.Names(key));
+            return found is not null && FollowAll([key], [found])[0].Replacement is not null ? found.Note : null;
         }
         catch (FormatException)
         {
@@ -87,80 +74,79 @@ public static class TrustedKeys
             return trusted;
         }
 
-        var ofShard = trusted.Where(key => key.Members is null && Timeline.AreOfOneShard(key.Name, origin)).ToArray();
-        var replaced = ofShard.Where(key => key.Replacement?.Next.IsSameKey(key) == false).ToArray();
-        return ofShard.Any(key => !key.IsInherited && !Timeline.Of(key.Name).IsFirst)
-            ? trusted
-            : [.. trusted.Union(ofShard.Where(key => !replaced.Any(key.IsSameKey)).Select(key => key.InheritedBy(origin)))];
+        var shared = SharedByTimelines(trusted, origin);
+        var replaced = Array.FindAll(shared, HasOtherSuccessor);
+        var inherited = shared.Where(key => !replaced.Any(key.IsSameKey)).Select(key => key.InheritedBy(origin));
+        return [.. trusted, .. inherited.Except(trusted)];
     }
 
-    private static VerifierKey ReadKey(string text, int line)
+    // The keys of an origin's shard; none if the user has chosen a timeline of it.
+    private static VerifierKey[] SharedByTimelines(IReadOnlyList<VerifierKey> trusted, string origin)
     {
-        try
-        {
-            return VerifierKey.Parse(text);
-        }
-        catch (FormatException e)
-        {
-            throw Fault(line, e.Message, e);
-        }
+        // Comparing the number first spares parsing the names of up to 255 other shards.
+        var (shard, number) = (Timeline.ShardOf(origin), origin.Split('/')[^1]);
+        var ofShard = trusted.Where(key => key.Name.EndsWith(number, StringComparison.Ordinal))
+            .Where(key => key.Members is null && Timeline.ShardOf(key.Name) == shard).ToArray();
+        return ofShard.Any(key => !key.IsInherited && !Timeline.Of(key.Name).IsFirst) ? [] : ofShard;
     }
 
-    private static IEnumerable<(int Line, string Note)> NotesIn(string changes)
+    private static bool HasOtherSuccessor(VerifierKey key) => key.Replacement?.Next.IsSameKey(key) == false;
+
+    // A shard's tree grows through all its timelines, so the sizes give the order of its changes, whatever their order in the files.
+    private static List<VerifierKey> FollowAll(IEnumerable<VerifierKey> trusted, IEnumerable<ChangeInFile> changes)
     {
-        var lines = changes.Split('\n');
-        for (var i = 0; i < lines.Length;)
+        var keys = trusted.ToList();
+        foreach (var ofShard in changes.GroupBy(one => Timeline.ShardOf(one.Change.Origin)))
         {
-            var end = lines[i].Length == 0 ? i + 1 : EndOfNote(lines, i);
-            if (lines[i].Length > 0)
+            foreach (var change in ofShard.OrderBy(one => one.Change.TreeSize).ThenBy(one => one.Note.ToString(), StringComparer.Ordinal))
             {
-                yield return (i + 1, string.Concat(lines[i..end].Select(line => line + "\n")));
+                FollowOne(keys, change);
             }
-
-            i = end;
         }
+
+        return keys;
     }
 
-    // After its text and an empty line, a note has one signature a line.
-    private static int EndOfNote(string[] lines, int start)
+    private static void FollowOne(List<VerifierKey> keys, ChangeInFile found)
     {
-        var end = Array.FindIndex(lines, start, line => line.StartsWith(SignaturePrefix, StringComparison.Ordinal));
-        while (end >= 0 && end < lines.Length && lines[end].StartsWith(SignaturePrefix, StringComparison.Ordinal))
-        {
-            end++;
-        }
+        var (change, note, file, line) = found;
 
-        return end >= 0 ? end : throw Fault(start + 1, Neither);
-    }
-
-    private static void Follow(List<VerifierKey> keys, int line, string source)
-    {
-        if (!SignedNote.TryParse(source, out var note) || !KeyChange.TryParse(note.Text, out var change))
-        {
-            throw Fault(line, Neither);
-        }
+        // Timelines that share a key share its successor too, so it may have only one in all of them.
+        var replacedElsewhere = SharedByTimelines(keys, change.Origin)
+            .Where(key => key.Name != change.Origin && HasOtherSuccessor(key) && !key.IsSameKey(change.Next))
+            .Select(key => key.InheritedBy(change.Origin)).ToArray();
 
         // The same public key may be trusted under the names of other logs too.
-        var known = WithInherited(keys, change.Origin).Where(key => key.Name == change.Origin).ToArray();
-        if (!note.Signatures.Any(signature => known.Any(key => (signature.Name, signature.KeyId) == (key.Name, key.KeyId))))
+        VerifierKey[] known = [.. WithInherited(keys, change.Origin).Where(key => key.Name == change.Origin), .. replacedElsewhere];
+        if (!known.Any(note.Names))
         {
             return;
         }
 
-        VerifierKey signer;
+        IReadOnlyList<VerifierKey> signers;
         try
         {
-            signer = note.Open(known)[0];
+            signers = note.Open(known);
+            note.RequireLowSignatures(signers, linesBefore: 0);
         }
         catch (ProofException e)
         {
-            throw Fault(line, "A change of key does not hold. " + e.Message, e);
+            throw file.Fault(line, "A change of key does not hold. " + e.Message, e);
         }
 
-        AddNew(keys, signer);
-        keys[keys.IndexOf(signer)] = signer.ReplacedBy(change) ?? throw Fault(
-            line, $"The key {signer.KeyId:x8} of {signer.Name} has two successors: one of the changes is forged, or of a copy of the log.");
-        AddNew(keys, change.Next with { IsInherited = signer.IsInherited });
+        foreach (var signer in signers)
+        {
+            if (replacedElsewhere.Contains(signer) || signer.ReplacedBy(change) is not { } replaced)
+            {
+                throw file.Fault(line, $"The key {signer.KeyId:x8} of {signer.Name} has two successors: "
+                    + "one of the changes is forged, or of a copy of the log.");
+            }
+
+            AddNew(keys, signer);
+            keys[keys.IndexOf(signer)] = replaced;
+        }
+
+        AddNew(keys, change.Next with { IsInherited = signers.All(signer => signer.IsInherited) });
     }
 
     private static void AddNew(List<VerifierKey> keys, VerifierKey key)
@@ -170,6 +156,4 @@ public static class TrustedKeys
             keys.Add(key);
         }
     }
-
-    private static FormatException Fault(int line, string message, Exception? inner = null) => new($"Line {line}: {message}", inner);
 }

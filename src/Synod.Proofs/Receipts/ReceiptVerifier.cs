@@ -127,7 +127,7 @@ public static class ReceiptVerifier
         var witnesses = policy?.Open(note, linesBefore, checkpoint.Origin) ?? [];
 
         // With a policy no timeline inherits keys: a setback needs the verifier's consent.
-        var keys = policy is null ? TrustedKeys.WithInherited(trusted, checkpoint.Origin) : trusted.Where(key => !key.IsInherited);
+        var keys = policy is null ? TrustedKeys.WithInherited(trusted, checkpoint.Origin) : [.. trusted.Where(key => !key.IsInherited)];
         return (checkpoint, FindSigner(note, linesBefore, checkpoint, keys, witnesses.Count > 0), witnesses);
     }
 
@@ -141,19 +141,24 @@ public static class ReceiptVerifier
     }
 
     private static VerifierKey FindSigner(
-        SignedNote note, int linesBefore, Checkpoint checkpoint, IEnumerable<VerifierKey> trusted, bool isWitnessed)
+        SignedNote note, int linesBefore, Checkpoint checkpoint, IReadOnlyList<VerifierKey> trusted, bool isWitnessed)
     {
         var signers = note.OpenInFile(trusted, linesBefore);
 
         // Neither a signature nor a key id of this type covers the key's name: a key that several shards share verifies under each of their
         // names. So the key's name must be compared with the origin.
-        var signer = signers.FirstOrDefault(key => key.Name == checkpoint.Origin)
-            ?? throw new ProofException(
+        var own = signers.Where(key => key.Name == checkpoint.Origin).ToList();
+        if (own.Count == 0)
+        {
+            throw new ProofException(
                 ProofFault.UnknownSigner,
                 note.SignatureLine(0) + linesBefore,
                 $"{signers[0].Name} has signed, and not the checkpoint's origin, {checkpoint.Origin}.");
+        }
 
-        if (signer.Replacement is { } change && checkpoint.TreeSize > change.TreeSize)
+        // A caller that joins lists may have a key twice, once without its limit.
+        var signer = trusted.FirstOrDefault(key => checkpoint.TreeSize > key.Replacement?.TreeSize && own.Contains(key));
+        if (signer?.Replacement is { } change)
         {
             throw new ProofException(
                 ProofFault.UnknownSigner,
@@ -163,20 +168,8 @@ public static class ReceiptVerifier
                 + (isWitnessed ? " Witnessed entries were given up." : ""));
         }
 
-        for (var i = 0; i < note.Signatures.Count; i++)
-        {
-            var (name, keyId, signature) = note.Signatures[i];
-            var isOrigins = signers.Any(key => key.Name == name && key.KeyId == keyId && name == checkpoint.Origin);
-            if (isOrigins && EcdsaSignature.Decode(signature.Span) is { IsLow: false })
-            {
-                throw new ProofException(
-                    ProofFault.BadSignature,
-                    note.SignatureLine(i) + linesBefore,
-                    "the signature was changed: its s is not the smaller of the two that verify.");
-            }
-        }
-
-        return signer;
+        note.RequireLowSignatures(own, linesBefore);
+        return own[0];
     }
 
     private static void CheckInclusion(Receipt receipt, Hash256 leafHash, Checkpoint checkpoint)

@@ -64,7 +64,7 @@ public sealed class KeyChangeTests : IDisposable
         AssertFault("Line 2: ", "neither a verifier key nor", $"{Key(0)}\n{Note(0, "hello\n")}");
         AssertFault("Line 1: ", "base64", Key(0) + "x");
         AssertFault("Line 2: ", "does not hold", $"{Key(0)}\n{change.Replace("after 5", "after 6", StringComparison.Ordinal)}");
-        AssertFault("Line 8: ", "two successors", $"{Key(0)}\n{change}\n{Change(0, 2, 5)}");
+        AssertFault("Line 8: ", "two successors", $"{Key(0)}\n{change}\n{Change(0, 2, 6)}");
     }
 
     [Fact]
@@ -80,6 +80,30 @@ public sealed class KeyChangeTests : IDisposable
         // A verifier that does not know of the change still accepts the old key.
         Assert.Equal(Key(0), ReceiptVerifier.Verify(Receipt(0, 6), [Key(0)]).Key);
     }
+
+    [Fact]
+    public void Files_count_together_in_any_order()
+    {
+        (string, string)[] files = [("first", $"{Key(0)}"), ("second", $"{Key(0)}\n{Change(0, 1, 5)}"), ("third", Change(1, 2, 9))];
+        Assert.All(
+            [TrustedKeys.ParseAll(files), TrustedKeys.ParseAll(Enumerable.Reverse(files))],
+            keys => Assert.Equal([5UL, 9UL, null], keys.Select(key => key.Replacement?.TreeSize)));
+
+        var fault = Assert.Throws<FormatException>(() => TrustedKeys.ParseAll([("forged", Change(0, 2, 6)), .. files]));
+        Assert.Matches("^forged .* Line 1: .* two successors", fault.Message);
+    }
+
+    [Fact]
+    public void A_key_that_a_list_has_twice_keeps_its_limit()
+    {
+        VerifierKey[] joined = [Key(0), .. TrustedKeys.Parse($"{Key(0)}\n{Change(0, 1, 5)}")];
+        Assert.Equal(Key(0), ReceiptVerifier.Verify(Receipt(0, 5), joined).Key);
+        Assert.Throws<ProofException>(() => ReceiptVerifier.Verify(Receipt(0, 6), joined));
+    }
+
+    [Fact]
+    public void Changes_bring_no_key_without_a_signature() =>
+        Assert.Throws<FormatException>(() => TrustedKeys.Follow([Key(0)], $"{Key(2)}\n{Change(0, 1, 5)}"));
 
     private static void AssertFault(string start, string part, string file)
     {
