@@ -1,3 +1,7 @@
+using System.Security.Cryptography;
+using System.Text;
+using Synod.Proofs;
+
 namespace Synod.Cli.Tests;
 
 public sealed class ReceiptTests : IAsyncLifetime, IDisposable
@@ -75,6 +79,22 @@ public sealed class ReceiptTests : IAsyncLifetime, IDisposable
         var run = await VerifyAsync(_receipt, _directory.Write("other.vkey", other));
 
         Assert.Equal(ExitCode.VerificationFailed, run.Code);
+    }
+
+    [Fact]
+    public async Task A_change_in_one_file_applies_to_the_key_of_another()
+    {
+        // Another key is trusted, and names the ledger's as its successor.
+        using var secret = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var next = VerifierKey.Parse(_key.TrimEnd());
+        var first = VerifierKey.For(next.Name, secret.ExportSubjectPublicKeyInfo());
+        var text = new KeyChange(next.Name, 1, next).ToText();
+        var signature = secret.SignData(Encoding.UTF8.GetBytes(text), HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence);
+        var changes = _directory.Write("changes", SignedNote.Compose(text, first, signature).ToString());
+
+        Assert.Equal(ExitCode.Ok, (await VerifyAsync(_receipt, changes, "--key", $"{first} ")).Code);
+        Assert.Equal(ExitCode.Ok, (await VerifyAsync(_receipt, _directory.Write("first", $"{first} \n  \n"), "--key", changes)).Code);
+        Assert.Equal(ExitCode.Usage, (await VerifyAsync(_receipt, changes)).Code);
     }
 
     [Fact]

@@ -70,15 +70,33 @@ internal static class KeyOption
         Arity = ArgumentArity.OneOrMore,
     };
 
-    /// <summary>The keys of all values; a ledger's <c>/key</c> saved to a file is one.</summary>
+    /// <summary>The keys of all values, read as one file; a ledger's <c>/key</c> saved to a file is one.</summary>
     /// <exception cref="CliException">A value is neither a key nor a file of keys.</exception>
-    public static IReadOnlyList<VerifierKey> Read(string[]? values) => [.. (values ?? []).SelectMany(Read)];
-
-    private static IEnumerable<VerifierKey> Read(string value)
+    public static IReadOnlyList<VerifierKey> Read(string[]? values)
     {
-        if (VerifierKey.TryParse(value, out var key))
+        if (values is null or [])
         {
-            return [key];
+            return [];
+        }
+
+        try
+        {
+            // Without a key the command would verify nothing, and succeed.
+            return TrustedKeys.ParseAll(values.Select(value => (value, TextOf(value)))) is { Count: > 0 } keys
+                ? keys
+                : throw CliException.Usage($"{values[0]} has no verifier key. Changes count only beside the key that they begin with.");
+        }
+        catch (FormatException exception)
+        {
+            throw CliException.Usage(exception.Message, exception);
+        }
+    }
+
+    private static string TextOf(string value)
+    {
+        if (VerifierKey.TryParse(value.Trim(), out _))
+        {
+            return value;
         }
 
         if (!File.Exists(value))
@@ -86,17 +104,8 @@ internal static class KeyOption
             throw CliException.Usage($"'{value}' is neither a verifier key (name+id+key) nor a file.");
         }
 
-        IReadOnlyList<VerifierKey> keys;
-        try
-        {
-            keys = TrustedKeys.Parse(InputFile.ReadAllText(value));
-        }
-        catch (FormatException exception)
-        {
-            throw CliException.Usage($"{value} is no file of verifier keys: {exception.Message}", exception);
-        }
-
-        // Without a key the command would verify nothing, and succeed.
-        return keys.Count > 0 ? keys : throw CliException.Usage($"{value} is empty: it has no verifier key.");
+        // An empty file may be a failed download of the changes that limit the other keys.
+        var text = InputFile.ReadAllText(value);
+        return string.IsNullOrWhiteSpace(text) ? throw CliException.Usage($"{value} is empty: it has no verifier key.") : text;
     }
 }
