@@ -32,7 +32,7 @@ export class Policy {
   static async read(text) {
     require(text.length <= MAX_LENGTH, `a policy has at most ${MAX_LENGTH} characters.`);
     const policy = new Policy();
-    for (const [i, line] of text.replace(/^\uFEFF/, '').split(/\r?\n/).entries()) {
+    for (const [i, line] of text.replace(/^\uFEFF+/, '').split(/\r?\n/).entries()) {
       await policy.#readLine(line).catch(error => {
         throw error instanceof ProofError ? new ProofError(`in the policy, line ${i + 1}: ${error.message}`) : error;
       });

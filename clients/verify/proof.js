@@ -1,23 +1,27 @@
 // @ts-check
 // One part of a receipt: an entry is in a tree (RFC 9162), and a trusted key has signed that tree's checkpoint (C2SP).
 
-import { ProofError, readChange, readCheckpointProof, readPart, splitKeys } from './text.js';
+import { ProofError, readChange, readCheckpointProof, readPart, require, splitKeys } from './text.js';
 
 /** @import { Bytes, Checkpoint, Key, Member, Part, Signed } from './types.js' */
 /** @import { Policy } from './policy.js' */
 
 const HALF_OF_ORDER = 0x7fffffff800000007fffffffffffffffde737d56d38bcf4279dce5617e3192a8n;
+const ECDSA = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
+
+// SPKI of an uncompressed point on P-256 (RFC 5480), in hex.
+const SPKI = /^3059301306072a8648ce3d020106082a8648ce3d03010703420004.{128}$/;
 
 /**
  * Verifies a part by itself.
- * @type {(text: string, keys: string[], policy?: Policy) => Promise<Omit<Part, 'entry'> & {bytes: Bytes}>}
+ * @type {(text: string, keys: Key[], policy?: Policy) => Promise<Omit<Part, 'entry'> & {bytes: Bytes}>}
  */
 export async function verifyPart(text, keys, policy) {
   const { bytes, index, path, note } = readPart(text);
   const witnesses = await policy?.open(note) ?? [];
 
   // With a policy no timeline inherits keys: a setback needs the verifier's consent.
-  const trusted = keysFor(note.origin, await readKeys(keys)).filter(key => !(policy && key.isInherited));
+  const trusted = withInherited(note.origin, keys).filter(key => !(policy && key.isInherited));
   const { keyId, signers } = await checkSignature(note, trusted, witnesses.length > 0);
   const steps = /** @type {Part['steps']} */ ([]);
   const leafHash = await sha256(Uint8Array.of(0), bytes);
@@ -38,7 +42,7 @@ export async function verifyPart(text, keys, policy) {
  */
 export async function verifyCheckpoint(file, keys) {
   const { oldSize, path, note } = readCheckpointProof(file);
-  const { keyId } = await checkSignature(note, keysFor(note.origin, await readKeys(keys)));
+  const { keyId } = await checkSignature(note, withInherited(note.origin, await readKeys(keys)));
   return { oldSize, path, keyId, origin: note.origin, treeSize: note.size, root: note.root, height: note.height };
 }
 
@@ -86,43 +90,84 @@ export async function continues({ oldSize, path, treeSize, root }, earlier) {
  */
 export async function readKeys(texts) {
   const parts = texts.flatMap(splitKeys);
-  const keys = parts.flatMap(part => part.key ?? []);
-  for (const change of parts.flatMap(part => part.change ?? [])) {
-    const note = readChange(change);
-    const signer = keysFor(note.origin, keys).find(key => note.signatures.some(one => one.name === key.name && one.id === key.id));
-    if (signer === undefined) {
-      continue;
-    }
+  const listed = parts.flatMap(part => part.key ?? []);
+  const changes = parts.flatMap(part => part.change ?? []).sort().map(readChange);
+  await checkKeys([...listed, ...changes.map(change => change.next)]);
+  const keys = /** @type {Key[]} */ ([]);
+  listed.forEach(key => addNew(keys, key));
 
-    await checkSignature(note, [{ ...signer, last: undefined }]);
-    if (signer.last !== undefined && (signer.last !== note.size || !equal(signer.next?.spki ?? null, note.next.spki))) {
-      throw new ProofError(`a key of ${note.origin} has two successors: one of the changes is forged, or of a copy of the log.`);
-    }
-
-    Object.assign(signer, { last: note.size, next: note.next });
-    for (const added of [signer, signer.isInherited ? { ...note.next, isInherited: true } : note.next]) {
-      if (!keys.some(key => key.name === added.name && equal(key.spki, added.spki))) {
-        keys.push(added);
-      }
-    }
+  // A shard's tree grows through all its timelines, so the sizes give the order of its changes, whatever their order in the texts.
+  for (const change of changes.sort((one, other) => Number(one.size - other.size))) {
+    await follow(keys, change);
   }
 
   return keys;
 }
 
-// A key's name is not part of what it signs, so only keys with the name of the origin count. But keys that name no timeline of a shard
-// verify all its timelines, except one that a different key has replaced, which may be stolen.
-/** @type {(origin: string, keys: Key[]) => Key[]} */
-function keysFor(origin, keys) {
-  const [named, { shard, timeline }] = [keys.filter(key => key.name === origin), partsOf(origin)];
-  const ofShard = keys.filter(key => !key.members && partsOf(key.name).shard === shard);
-  if (!timeline || ofShard.some(key => !key.isInherited && partsOf(key.name).timeline)) {
-    return named;
+/** @type {(keys: Key[], change: Signed & {next: Key}) => Promise<void>} */
+async function follow(keys, change) {
+  const { origin, size, next, signatures } = change;
+
+  // Timelines that share a key share its successor too, so it may have only one in all of them.
+  const replacedElsewhere = sharedByTimelines(origin, keys)
+    .filter(key => key.name !== origin && hasOtherSuccessor(key) && !equal(key.spki, next.spki));
+  const signers = [...withInherited(origin, keys).filter(key => key.name === origin), ...replacedElsewhere]
+    .filter(key => signatures.some(one => one.name === origin && one.id === key.id));
+  if (signers.length === 0) {
+    return;
   }
 
-  const barred = [...named, ...ofShard.filter(key => key.next && !equal(key.next.spki, key.spki))];
-  const inherited = ofShard.filter(key => !barred.some(other => equal(other.spki, key.spki)));
-  return [...named, ...inherited.map(({ id, spki }) => ({ name: origin, id, spki, isInherited: true }))];
+  await checkSignature(change, signers.map(key => ({ ...key, name: origin, last: undefined })));
+  for (const signer of signers) {
+    require(!signer.next || (signer.name === origin && signer.last === size && equal(signer.next.spki, next.spki)),
+      `a key of ${origin} has two successors: one of the changes is forged, or of a copy of the log.`);
+    addNew(keys, Object.assign(signer, { last: size, next }));
+  }
+
+  addNew(keys, signers.every(key => key.isInherited) ? { ...next, isInherited: true } : next);
+}
+
+/** @type {(keys: Key[], added: Key) => void} */
+function addNew(keys, added) {
+  if (!keys.some(key => key.name === added.name && equal(key.spki, added.spki))) {
+    keys.push(added);
+  }
+}
+
+/** @param {Key[]} keys */
+async function checkKeys(keys) {
+  await Promise.all(keys.map(async ({ name, id, spki, members }) => {
+    const digest = await (members ? sha256(new TextEncoder().encode(`${name}\n`), Uint8Array.of(0xff), spki) : sha256(spki));
+    require(new DataView(digest.buffer).getUint32(0) === id, 'the id of a verifier key is not that of the key.');
+  }));
+
+  // Importing checks the point, and is slow. Shards share a key, so each is imported once.
+  const points = keys.flatMap(key => key.members?.map(member => member.spki) ?? [key.spki]);
+  for (const [text, spki] of new Map(points.map(bytes => [hex(bytes), bytes]))) {
+    require(SPKI.test(text) && await importKey(spki).then(() => true, () => false), 'a key is not of the curve P-256.');
+  }
+}
+
+// Keys that name no timeline of a shard verify all its timelines, except one that a different key has replaced, which may be stolen.
+/** @type {(origin: string, keys: Key[]) => Key[]} */
+function withInherited(origin, keys) {
+  const shared = partsOf(origin).timeline ? sharedByTimelines(origin, keys) : [];
+  const barred = shared.filter(key => key.name === origin || hasOtherSuccessor(key));
+  const inherited = shared.filter(key => !barred.some(other => equal(other.spki, key.spki)));
+  return [...keys, ...inherited.map(({ id, spki }) => ({ name: origin, id, spki, isInherited: true }))];
+}
+
+// The keys of an origin's shard; none if the user has chosen a timeline of it.
+/** @type {(origin: string, keys: Key[]) => Key[]} */
+function sharedByTimelines(origin, keys) {
+  const { shard } = partsOf(origin);
+  const ofShard = keys.filter(key => !key.members && partsOf(key.name).shard === shard);
+  return ofShard.some(key => !key.isInherited && partsOf(key.name).timeline) ? [] : ofShard;
+}
+
+/** @param {Key} key */
+function hasOtherSuccessor({ next, spki }) {
+  return next !== undefined && !equal(next.spki, spki);
 }
 
 // In a timeline, the store's prefix is cut to 169 characters.
@@ -167,44 +212,28 @@ function skipLoneLevels(fn, sn) {
   return fn !== 0n && (fn & 1n) === 0n ? skipLoneLevels(fn >> 1n, sn >> 1n) : [fn, sn];
 }
 
-// Signatures by keys that nobody trusts, such as those of witnesses, are ignored. Returns the id of a key that signed, and in a consortium
-// the members.
+// Every signature by a trusted key must hold; others are ignored. A key's name is not part of what it signs, so only a key with the name of
+// the origin counts as the signer. Returns the id of the first one, and in a consortium the members.
 /** @type {(note: Signed, trusted: Key[], isWitnessed?: boolean) => Promise<{keyId: number, signers: string[]}>} */
 async function checkSignature(note, trusted, isWitnessed) {
-  const signatures = note.signatures.filter(one => one.name === note.origin && trusted.some(key => key.id === one.id));
-  if (signatures.length === 0) {
-    throw new ProofError(`no key that you trust for ${note.origin} has signed.`);
-  }
-
   const message = new TextEncoder().encode(note.text);
-  let signers = /** @type {string[]} */ ([]);
-  for (const { id, der } of signatures) {
-    const checks = await Promise.all(trusted.filter(key => key.id === id).map(key => signersOf(key, der, message)));
-    const found = checks.find(names => names !== null);
-    if (found === undefined) {
-      throw new ProofError('the signature does not match: the signed text or the signature was changed.');
-    }
-
-    signers = found;
-    const last = trusted.find(key => key.id === id)?.last;
-    if (last !== undefined && note.size > last) {
-      const loss = isWitnessed ? ' Witnessed entries were given up.' : '';
-      throw new ProofError(`the key that signed was replaced: it signs trees of at most ${last} entries.${loss}`);
+  const found = [];
+  for (const { name, id, der } of note.signatures) {
+    const isOrigins = name === note.origin;
+    for (const { members, spki, last } of trusted.filter(key => key.name === name && key.id === id)) {
+      const signers = members ? await membersOf(members, spki, der, message) : [];
+      require(signers !== null && (members !== undefined || await verify(spki, readDer(der, isOrigins), message)),
+        'the signature does not match: the signed text or the signature was changed.');
+      if (isOrigins) {
+        const loss = isWitnessed ? ' Witnessed entries were given up.' : '';
+        require(note.size <= (last ?? note.size), `the key that signed was replaced: it signs trees of at most ${last} entries.${loss}`);
+        found.push({ keyId: id, signers });
+      }
     }
   }
 
-  return { keyId: signatures[0].id, signers };
-}
-
-// Null unless the signature holds.
-/** @type {(key: Key, signature: Bytes, message: Bytes) => Promise<string[] | null>} */
-async function signersOf({ name, id, spki, members }, signature, message) {
-  const digest = await (members ? sha256(new TextEncoder().encode(`${name}\n`), Uint8Array.of(0xff), spki) : sha256(spki));
-  if (new DataView(digest.buffer).getUint32(0) !== id) {
-    throw new ProofError('the id of a verifier key is not that of the key.');
-  }
-
-  return members ? membersOf(members, spki, signature, message) : await verify(spki, readDer(signature), message) ? [] : null;
+  require(found.length > 0, `no key that you trust for ${note.origin} has signed.`);
+  return found[0];
 }
 
 // The votes of all members, or the finals of more than two thirds: each a member's number, r and s. Since version 2 they name their list.
@@ -227,18 +256,21 @@ async function membersOf(members, list, signature, message) {
 
 /** @type {(spki: Bytes, numbers: Bytes, message: Bytes) => Promise<boolean>} */
 async function verify(spki, numbers, message) {
-  const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
-  const key = await crypto.subtle.importKey('spki', spki, algorithm, false, ['verify']);
-  return crypto.subtle.verify(algorithm, key, numbers, message);
+  return crypto.subtle.verify(ECDSA, await importKey(spki), numbers, message);
 }
 
-// DER of two numbers below 2^256, in its one form, and of the two signatures that verify the one with the smaller s.
-/** @type {(der: Bytes) => Bytes} */
-function readDer(der) {
+/** @param {Bytes} spki */
+function importKey(spki) {
+  return crypto.subtle.importKey('spki', spki, ECDSA, false, ['verify']);
+}
+
+// DER of two numbers below 2^256, in its one form. Of the two signatures that verify, a ledger writes the one with the smaller s.
+/** @type {(der: Bytes, needsLowS: boolean) => Bytes} */
+function readDer(der, needsLowS) {
   const [r, next] = readInteger(der, 2);
   const [s, end] = readInteger(der, next);
   const isWhole = der[0] === 0x30 && der[1] === der.length - 2 && end === der.length;
-  if (!isWhole || BigInt(`0x${hex(s)}`) > HALF_OF_ORDER) {
+  if (!isWhole || (needsLowS && BigInt(`0x${hex(s)}`) > HALF_OF_ORDER)) {
     throw new ProofError('the signature is not written as a ledger writes it.');
   }
 

@@ -5,6 +5,9 @@
 
 const MAGIC = 'c2sp.org/tlog-proof@v1';
 const BORDER = `\n${MAGIC}\n`;
+const [MAX_NOTE, MAX_PART, MAX_FILE, MAX_SIGNATURES, MAX_MEMBER_LIST] = [1 << 20, 1 << 22, 1 << 24, 64, 2800];
+const MEMBER_LIST =
+  /^synod members [12]\nledger ([^ \n]+) (\d{4}-\S{14})Z\n((?:member [a-z0-9-]{1,32} \S+\n)+)((?:issuer \P{White_Space}+ \S+\n)*)$/u;
 
 /** A file proves nothing. `part` is the number of the part at fault, from 1; undefined if there is only one. */
 export class ProofError extends Error {
@@ -22,6 +25,7 @@ export class ProofError extends Error {
  */
 export function splitParts(file) {
   const text = typeof file === 'string' ? file : decodeUtf8(file);
+  require(text.length <= MAX_FILE, `a receipt has at most ${MAX_FILE} characters.`);
   const parts = [];
   let start = 0;
   for (let end = text.indexOf(BORDER); end >= 0; end = text.indexOf(BORDER, start)) {
@@ -37,6 +41,7 @@ export function splitParts(file) {
  * @type {(text: string) => {bytes: Bytes, index: bigint, path: Bytes[], note: Note}}
  */
 export function readPart(text) {
+  require(text.length <= MAX_PART, `a part has at most ${MAX_PART} characters.`);
   const border = text.indexOf('\n\n');
   const lines = text.slice(0, border < 0 ? text.length : border).split('\n');
   require(lines[0] === MAGIC, `a receipt begins with '${MAGIC}'.`);
@@ -65,10 +70,10 @@ export function readCheckpointProof(file) {
  * @type {(text: string) => Key}
  */
 export function readKey(text) {
-  const [name, id, ...rest] = text.trim().split('+');
+  const [name, id, ...rest] = text.split('+');
   const material = readBase64(rest.join('+'));
   require(
-    name !== '' && /^[0-9a-f]{8}$/.test(id ?? '') && [2, 0xff].includes(material[0]),
+    isKeyName(name) && /^[0-9a-f]{8}$/.test(id ?? '') && [2, 0xff].includes(material[0]),
     'it is no verifier key of the type that a ledger has.');
   const key = { name, id: Number.parseInt(id, 16), spki: material.slice(1) };
   return material[0] === 2 ? key : { ...key, members: readMembers(name, key.spki) };
@@ -77,23 +82,32 @@ export function readKey(text) {
 // The key of a consortium ledger is its member list.
 /** @type {(origin: string, bytes: Bytes) => Member[]} */
 function readMembers(origin, bytes) {
-  const [first, ledger, ...lines] = decodeUtf8(bytes).split('\n');
-  const members = lines.map(line => line.split(' ')).filter(([word]) => word === 'member')
-    .map(([, name, spki]) => ({ name, spki: readBase64(spki) }));
+  const [, ledger, time, ...lines] = MEMBER_LIST.exec(decodeUtf8(bytes)) ?? [];
+  const [members = [], issuers = []] = lines.map(text => text.split('\n').slice(0, -1).map(line => line.split(' ').slice(1)));
+  const [names, founded] = [members.map(([name]) => name), new Date(`${time}Z`)];
+  const unique = [names, members.map(([, spki]) => spki), issuers.map(([asset]) => asset)];
   require(
-    /^synod members [12]$/.test(first) && ledger?.startsWith(`ledger ${origin} `) && [4, 7, 10].includes(members.length),
+    ledger === origin && founded.getTime() > 0 && founded.toISOString() === `${time}.000Z` && bytes.length <= MAX_MEMBER_LIST
+    && [4, 7, 10].includes(members.length) && unique.every(words => new Set(words).size === words.length)
+    && issuers.every(([, name]) => names.includes(name)),
     'the key is no member list of its ledger.');
-  return members;
+  return members.map(([name, spki]) => ({ name, spki: readBase64(spki) }));
+}
+
+// Without white space, '+', lone surrogates and control characters (C2SP signed-note).
+/** @param {string} text */
+function isKeyName(text) {
+  return text !== '' && !/[\p{White_Space}+\p{Surrogate}]|[^ -\u{10ffff}]/u.test(text);
 }
 
 /**
- * The parts of a text of trusted keys: keys, a line each, and the notes of changes.
+ * The parts of a text of trusted keys: keys, a line each, and the notes of changes. White space around a line does not count.
  * @type {(text: string) => {key?: Key, change?: string}[]}
  */
 export function splitKeys(text) {
   const parts = [];
   let note = /** @type {{change: string, isSigned: boolean} | null} */ (null);
-  for (const line of text.split(/\r?\n/)) {
+  for (const line of text.split(/\r\n|[\n\f\r\x85\u2028\u2029]/).map(padded => padded.trim())) {
     const isSignature = line.startsWith('\u2014 ');
     if (note?.isSigned && !isSignature) {
       note = null;
@@ -140,7 +154,7 @@ function readNote(source) {
   }
 
   const block = lines[3].split(' ');
-  require(lines.length === 5 && block.length === 3 && block[0] === 'block', 'it is no checkpoint.');
+  require(lines.length === 5 && block.length === 3 && block[0] === 'block' && block[1] !== '0', 'it is no checkpoint.');
   readHash(block[2]);
   return { ...tree, height: readNumber(block[1]) };
 }
@@ -149,14 +163,17 @@ function readNote(source) {
 function readSigned(source) {
   const border = source.lastIndexOf('\n\n');
   require(border >= 0 && source.endsWith('\n') && border + 2 < source.length, 'there is no signature.');
-  return { text: source.slice(0, border + 1), signatures: source.slice(border + 2, -1).split('\n').map(readSignature) };
+  require(source.length <= MAX_NOTE, `a note has at most ${MAX_NOTE} characters.`);
+  const lines = source.slice(border + 2, -1).split('\n');
+  require(lines.length <= MAX_SIGNATURES, `a note has at most ${MAX_SIGNATURES} signatures.`);
+  return { text: source.slice(0, border + 1), signatures: lines.map(readSignature) };
 }
 
 /** @type {(line: string) => Signature} */
 function readSignature(line) {
   const [dash, name, base64, ...rest] = line.split(' ');
   const bytes = readBase64(base64);
-  require(dash === '\u2014' && rest.length === 0 && bytes.length > 4, 'a line is no signature.');
+  require(dash === '\u2014' && isKeyName(name) && rest.length === 0 && bytes.length > 4, 'a line is no signature.');
   return { name, id: new DataView(bytes.buffer).getUint32(0), der: bytes.slice(4) };
 }
 

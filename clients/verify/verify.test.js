@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import test from 'node:test';
 import { witnessCases } from '../conformance/witnesses.js';
 import { decodeEntry } from './entry.js';
-import { sha256, verifyPart } from './proof.js';
+import { readKeys, sha256, verifyPart } from './proof.js';
 import { continues, ProofError, provesMetadata, verifyCheckpoint, verifyReceipt, verifyStatement } from './verify.js';
 
 const golden = name => readFile(new URL(`../../tests/Synod.Core.Tests/Ledger/golden/${name}`, import.meta.url));
@@ -27,7 +27,7 @@ test('charts, closed balances, totals, bounds and dates to post at are read', as
 
 test('every part is a receipt by itself', async () => {
   for (const [name, { origin, index, treeSize, leafHash }] of Object.entries(parts)) {
-    const proof = await verifyPart(textOf([name]), keys);
+    const proof = await verifyPart(textOf([name]), await readKeys(keys));
     assert.deepEqual(
       [proof.origin, Number(proof.index), Number(proof.treeSize), Buffer.from(proof.leafHash).toString('hex')],
       [origin, index, treeSize, leafHash], name);
@@ -121,7 +121,7 @@ test('each file of keys verifies exactly its timelines', async () => {
 
 test('the steps of a part lead from its leaf to its root', async () => {
   for (const name of Object.keys(parts)) {
-    const { steps, leafHash, root } = await verifyPart(textOf([name]), keys);
+    const { steps, leafHash, root } = await verifyPart(textOf([name]), await readKeys(keys));
     const above = await Promise.all(steps.map(({ hash, sibling, isRight }) =>
       sha256(Uint8Array.of(1), ...isRight ? [sibling, hash] : [hash, sibling])));
     assert.deepEqual([...steps.map(step => step.hash), root], [leafHash, ...above], name);

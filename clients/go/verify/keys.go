@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // Keys are the verifier keys that you trust. Goroutines may share them.
@@ -13,10 +14,16 @@ type Keys struct {
 	policy *policy
 }
 
+type change struct {
+	note
+	size uint64
+	next *key
+}
+
 // ParseKeys reads files of verifier keys, and follows their signed changes. Changes that no trusted key has signed are ignored.
 func ParseKeys(files ...[]byte) (*Keys, error) {
 	keys := &Keys{}
-	var changes []string
+	var changes []change
 	for _, file := range files {
 		lines := linesOf(file)
 		for len(lines) > 0 {
@@ -29,17 +36,35 @@ func ParseKeys(files ...[]byte) (*Keys, error) {
 				keys.add(k)
 			} else if lines[0] != "" {
 				used = linesOfNote(lines)
-				changes = append(changes, strings.Join(lines[:used], "\n")+"\n")
+				c, err := readChange(lines[:used])
+				if err != nil {
+					return nil, err
+				}
+				changes = append(changes, c)
 			}
 			lines = lines[used:]
 		}
 	}
-	for _, change := range changes {
-		if err := keys.follow(change); err != nil {
+
+	// A shard's tree grows through all its timelines, so the sizes give the order of its changes, whatever their order in the files.
+	slices.SortFunc(changes, func(a, b change) int { return cmp.Or(cmp.Compare(a.size, b.size), cmp.Compare(a.source, b.source)) })
+	for _, c := range changes {
+		if err := keys.follow(c); err != nil {
 			return nil, err
 		}
 	}
 	return keys, nil
+}
+
+var lineBreak = regexp.MustCompile("\r\n|[\n\f\r\u0085\u2028\u2029]")
+
+// linesOf drops white space and byte order marks around each line: editors and mail programs add them.
+func linesOf(file []byte) []string {
+	lines := lineBreak.Split(string(file), -1)
+	for i, line := range lines {
+		lines[i] = strings.TrimFunc(line, func(c rune) bool { return unicode.IsSpace(c) || c == '\ufeff' })
+	}
+	return lines
 }
 
 // A note ends with its last signature.
@@ -58,61 +83,86 @@ func (keys *Keys) add(added *key) {
 	}
 }
 
-func (keys *Keys) follow(change string) error {
-	n, err := readNote(change)
+func readChange(lines []string) (change, error) {
+	n, err := readNote(strings.Join(lines, "\n") + "\n")
 	if err != nil || len(n.lines) != 3 {
-		return fault("a file of keys has something else in it")
+		return change{}, fault("a file of keys has something else in it")
 	}
 	var p parser
-	origin, size := n.lines[0], p.number(p.after(n.lines[1], "next key after"))
+	size := p.number(p.after(n.lines[1], "next key after"))
 	next, err := readKey(n.lines[2])
-	p.require(err == nil && next.origin == origin, "a change of key is for another log than the key")
-	if p.err != nil {
-		return cmp.Or(err, p.err)
+	p.require(err == nil && next.origin == n.lines[0], "a change of key is for another log than the key")
+	return change{n, size, next}, cmp.Or(err, p.err)
+}
+
+func (keys *Keys) follow(c change) error {
+	origin := c.next.origin
+	known := keys.withInherited(origin)
+
+	// Timelines that share a key share its successor too, so it may have only one in all of them.
+	for _, k := range keys.sharedByTimelines(origin) {
+		if k.origin != origin && k.hasOtherSuccessor() && k.material != c.next.material {
+			known = append(known, &key{keyName: keyName{origin, k.id}, material: k.material, next: k.next})
+		}
 	}
-	known := keys.of(origin)
-	at := slices.IndexFunc(known, func(k *key) bool { return n.signatures[k.keyName] != nil })
-	if at < 0 {
+	signers := slices.DeleteFunc(known, func(k *key) bool { return k.origin != origin || c.signatures[k.keyName] == nil })
+	if len(signers) == 0 {
 		return nil
 	}
-	signer := known[at]
-	if _, err := n.check(0, []*key{signer}, false); err != nil {
+	if _, err := c.check(0, signers, false); err != nil {
 		return err
 	}
-	if signer.next != nil && (signer.last != size || signer.next.material != next.material) {
-		return fault("a key of %s has two successors: one of the changes is forged, or of a copy of the log", origin)
+	for _, signer := range signers {
+		if signer.next != nil && (signer.next.origin != origin || signer.last != c.size || signer.next.material != c.next.material) {
+			return fault("a key of %s has two successors: one of the changes is forged, or of a copy of the log", origin)
+		}
+		signer.last, signer.next = c.size, c.next
+		keys.add(signer)
 	}
-	signer.last, signer.next, next.isInherited = size, next, signer.isInherited
-	keys.add(signer)
-	keys.add(next)
+	c.next.isInherited = !slices.ContainsFunc(signers, func(k *key) bool { return !k.isInherited })
+	keys.add(c.next)
 	return nil
 }
 
-// A key's name is not part of what it signs, so only keys with the name of the origin count. But keys that name no timeline of a shard
-// verify all its timelines, except one that a different key has replaced, which may be stolen.
-func (keys *Keys) of(origin string) []*key {
-	named := slices.DeleteFunc(slices.Clone(keys.all), func(k *key) bool { return k.origin != origin })
-	shard, isTimeline := splitOrigin(origin)
-	if !isTimeline {
-		return named
+// Keys that name no timeline of a shard verify all its timelines, except one that a different key has replaced, which may be stolen.
+func (keys *Keys) withInherited(origin string) []*key {
+	all := slices.Clone(keys.all)
+	if _, isTimeline := splitOrigin(origin); !isTimeline {
+		return all
 	}
-	var inherited []*key
-	barred := map[string]bool{}
+	shared := keys.sharedByTimelines(origin)
+	for _, k := range shared {
+		bars := func(other *key) bool {
+			return other.material == k.material && (other.origin == origin || other.hasOtherSuccessor())
+		}
+		if !slices.ContainsFunc(shared, bars) {
+			all = append(all, &key{keyName: keyName{origin, k.id}, material: k.material, isInherited: true})
+		}
+	}
+	return all
+}
+
+// sharedByTimelines returns the keys of an origin's shard; none if the user has chosen a timeline of it.
+func (keys *Keys) sharedByTimelines(origin string) (shared []*key) {
+	shard, _ := splitOrigin(origin)
+	number := origin[strings.LastIndex(origin, "/")+1:] // It spares parsing the names of other shards.
 	for _, k := range keys.all {
+		if !strings.HasSuffix(k.origin, number) {
+			continue
+		}
 		itsShard, namesTimeline := splitOrigin(k.origin)
 		if k.members != nil || itsShard != shard {
 			continue
 		}
 		if namesTimeline && !k.isInherited {
-			return named
+			return nil
 		}
-		if k.origin == origin || (k.next != nil && k.next.material != k.material) {
-			barred[k.material] = true
-		}
-		inherited = append(inherited, &key{keyName: keyName{origin, k.id}, material: k.material, isInherited: true})
+		shared = append(shared, k)
 	}
-	return append(named, slices.DeleteFunc(inherited, func(k *key) bool { return barred[k.material] })...)
+	return shared
 }
+
+func (k *key) hasOtherSuccessor() bool { return k.next != nil && k.next.material != k.material }
 
 var originParts = regexp.MustCompile(`^(.+?)(/timeline-[0-9a-f]{8})?(/[^/]+/[0-9]+)$`)
 

@@ -9,6 +9,8 @@ import (
 
 const magic = "c2sp.org/tlog-proof@v1"
 
+const maxPartSize, maxFileSize = 1 << 22, 1 << 24
+
 // Checkpoint is a tree whose root a trusted key has signed.
 type Checkpoint struct {
 	Origin   string
@@ -40,8 +42,9 @@ func (keys *Keys) VerifyCheckpoint(file []byte) (Checkpoint, error) {
 		height, block, _ := strings.Cut(p.after(n.lines[3], "block"), " ")
 		p.hash(block)
 		tree.Height = p.number(height)
+		p.require(tree.Height > 0, "it is no checkpoint")
 	}
-	trusted := keys.of(tree.Origin)
+	trusted := keys.withInherited(tree.Origin)
 	if keys.policy != nil && p.err == nil {
 		// With a policy no timeline inherits keys: a setback needs the verifier's consent.
 		trusted = slices.DeleteFunc(trusted, func(k *key) bool { return k.isInherited })
@@ -55,7 +58,7 @@ func (keys *Keys) VerifyCheckpoint(file []byte) (Checkpoint, error) {
 }
 
 func (keys *Keys) verifyPart(text string) (Part, error) {
-	var p parser
+	p := parser{checkLength(text, maxPartSize, "a part")}
 	proof, signed, _ := strings.Cut(text, "\n\n")
 	lines := strings.Split(proof, "\n")
 	p.require(lines[0] != magic+"\r", "its line ends were changed to CRLF: keep a receipt as bytes")

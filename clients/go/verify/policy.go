@@ -13,7 +13,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode"
 )
 
 const (
@@ -49,12 +48,12 @@ type group struct {
 
 // WithPolicy returns keys that verify only checkpoints that satisfy a policy of witnesses. The receiver is not changed.
 func (keys *Keys) WithPolicy(file []byte) (*Keys, error) {
-	if len(file) > maxPolicySize {
-		return nil, fault("a policy has at most %d bytes", maxPolicySize)
+	if err := checkLength(string(file), maxPolicySize, "a policy"); err != nil {
+		return nil, err
 	}
 	p := policyParser{policy: policy{origins: map[string]bool{}}, isUngrouped: map[string]bool{"none": false}, keys: map[string]bool{}}
 	var refusal *Error
-	for i, line := range linesOf(file) {
+	for i, line := range strings.Split(strings.ReplaceAll(strings.TrimLeft(string(file), "\ufeff"), "\r\n", "\n"), "\n") {
 		if p.line(line); errors.As(p.err, &refusal) {
 			return nil, fault("in the policy, line %d: %s", i+1, refusal.Reason)
 		}
@@ -146,7 +145,7 @@ func (p *policyParser) key(text string, kind byte) (keyName, ed25519.PublicKey) 
 	id, encoded, _ := strings.Cut(rest, "+")
 	typed, err := base64.StdEncoding.DecodeString(encoded)
 	digest := sha256.Sum256(append([]byte(name+"\n"), typed...))
-	isNamed := name != "" && !strings.ContainsFunc(name, unicode.IsSpace) && fmt.Sprintf("%x", digest[:4]) == id
+	isNamed := isKeyName(name) && fmt.Sprintf("%x", digest[:4]) == id
 	if err != nil || !isNamed || len(typed) != 1+ed25519.PublicKeySize || typed[0] != kind {
 		p.require(false, fmt.Sprintf("the key is no Ed25519 key of type 0x%02x, or its name or id was changed", kind))
 		return keyName{}, nil

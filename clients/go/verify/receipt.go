@@ -20,6 +20,9 @@ type Expected struct{ Ledger, Transaction string }
 
 // VerifyReceipt verifies a receipt.
 func (keys *Keys) VerifyReceipt(file []byte, expected Expected) (Receipt, error) {
+	if err := checkLength(string(file), maxFileSize, "a receipt"); err != nil {
+		return Receipt{}, err
+	}
 	var parts []Part
 	texts := splitParts(string(file))
 	for i, text := range texts {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"unicode/utf16"
 )
 
 // Error says why a file proves nothing.
@@ -26,9 +27,15 @@ func faultAt(part int, format string, values ...any) error {
 	return &Error{part, fmt.Sprintf(format, values...)}
 }
 
-// linesOf splits a file that an editor may have saved with a byte order mark, or CRLF.
-func linesOf(file []byte) []string {
-	return strings.Split(strings.ReplaceAll(strings.TrimPrefix(string(file), "\ufeff"), "\r\n", "\n"), "\n")
+// checkLength refuses a text with too many characters. All verifiers count those of UTF-16.
+func checkLength(text string, most int, what string) error {
+	length := 0
+	for _, c := range text {
+		if length += utf16.RuneLen(c); length > most {
+			return fault("%s has at most %d characters", what, most)
+		}
+	}
+	return nil
 }
 
 // parser reads values, and keeps the first error. Each value has exactly one form, so that every changed character is refused.

@@ -5,12 +5,13 @@ from dataclasses import dataclass
 from hashlib import sha256
 
 from ._entry import Entry, read_entry
-from ._keys import keys_for, read_keys
+from ._keys import read_keys, with_inherited
 from ._note import Key, check_note, read_note
 from ._policy import Cosignature, Policy
-from ._text import after, read_base64, read_hash, read_number, read_text, require
+from ._text import after, limited, read_base64, read_hash, read_number, read_text, require
 
 MAGIC = "c2sp.org/tlog-proof@v1"
+_MAX_LENGTH = 1 << 22
 
 
 @dataclass(frozen=True)
@@ -43,7 +44,7 @@ def verify_checkpoint(note: bytes | str, keys: str | Sequence[str]) -> Checkpoin
 
 
 def verify_part(text: str, keys: list[Key], policy: Policy | None) -> Part:
-    proof, _, note = text.partition("\n\n")
+    proof, _, note = limited(text, _MAX_LENGTH, "a part").partition("\n\n")
     lines = proof.split("\n")
     require(lines[0] != MAGIC + "\r", "its line ends were changed to CRLF: keep a receipt as bytes.")
     require(lines[0] == MAGIC, f"a receipt begins with '{MAGIC}'.")
@@ -66,13 +67,14 @@ def _open_checkpoint(source: str, keys: list[Key], policy: Policy | None) -> Che
     witnesses = policy.open(note) if policy else []
 
     # With a policy no timeline inherits keys: a setback needs the verifier's consent.
-    trusted = [key for key in keys_for(origin, keys) if not (policy and key.is_inherited)]
+    trusted = [key for key in with_inherited(origin, keys) if not (policy and key.is_inherited)]
     return Checkpoint(origin, size, root, height, check_note(note, size, trusted, bool(witnesses)), witnesses)
 
 
 def _read_height(line: str) -> int:
     height, _, block = after(line, "block ").partition(" ")
     read_hash(block)
+    require(height != "0", "it is no checkpoint.")
     return read_number(height)
 
 

@@ -6,7 +6,7 @@ from hashlib import sha256
 from typing import NamedTuple
 
 from ._note import Key, Note, holds_ed25519
-from ._text import ProofError, read_base64, read_text, require
+from ._text import ProofError, limited, read_base64, read_text, require
 
 _LOG, _WITNESS = 1, 4
 _MAX_LENGTH, _MAX_WITNESSES = 1 << 22, 32
@@ -30,8 +30,8 @@ class Policy:
         self._names = {"none"}
         self._ungrouped: set[str] = set()
         self._keys: set[bytes] = set()
-        require(len(file) <= _MAX_LENGTH, f"a policy has at most {_MAX_LENGTH} characters.")
-        for number, line in enumerate(re.split(r"\r?\n", read_text(file).removeprefix("\ufeff")), 1):
+        text = limited(read_text(file), _MAX_LENGTH, "a policy")
+        for number, line in enumerate(re.split(r"\r?\n", text.lstrip("\ufeff")), 1):
             try:
                 self._read_line(line)
             except ProofError as error:

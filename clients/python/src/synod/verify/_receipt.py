@@ -11,11 +11,12 @@ from ._entry import Entry, Kind
 from ._keys import read_keys
 from ._part import MAGIC, Part, verify_part
 from ._policy import Policy
-from ._text import ProofError, read_text, require
+from ._text import ProofError, limited, read_text, require
 
 _CREATIONS = (Kind.POSTED, Kind.RESERVED, Kind.POSTED_ACROSS_SHARDS, Kind.RESERVED_ACROSS_SHARDS)
 _ENDS = (Kind.PENDING_POSTED, Kind.PENDING_VOIDED, Kind.PENDING_EXPIRED)
 _MAX_SHARDS = 256
+_MAX_LENGTH = 1 << 24
 
 
 @dataclass(frozen=True)
@@ -53,7 +54,7 @@ def verify_receipt(
     """
     trusted = read_keys(keys)
     witnesses = None if policy is None else Policy(policy)
-    texts = re.split(f"(?<=\n)(?={re.escape(MAGIC)}\n)", read_text(file))
+    texts = re.split(f"(?<=\n)(?={re.escape(MAGIC)}\n)", limited(read_text(file), _MAX_LENGTH, "a receipt"))
     parts = []
     for number, text in enumerate(texts, 1):
         try:

@@ -26,6 +26,12 @@ def read_text(file: bytes | str) -> str:
         raise ProofError("the bytes are not UTF-8.") from None
 
 
+def limited(text: str, most: int, what: str) -> str:
+    """The text, unless it has too many characters. All verifiers count those of UTF-16."""
+    require(len(text.encode("utf-16-le")) <= 2 * most, f"{what} has at most {most} characters.")
+    return text
+
+
 def after(line: str, prefix: str) -> str:
     require(line.startswith(prefix), f"there is no line '{prefix.strip()}'.")
     return line.removeprefix(prefix)
