@@ -19,8 +19,8 @@ const commands = {
   },
 };
 
-/** Starts all drivers, or those that the variable CLIENTS names. */
-export const startDrivers = () => (process.env.CLIENTS?.split(',') ?? Object.keys(commands)).map(name => {
+/** Starts these drivers. By default all, or those that the variable CLIENTS names. */
+export const startDrivers = (names = process.env.CLIENTS?.split(',') ?? Object.keys(commands)) => names.map(name => {
   const [program, ...words] = commands[name]();
   const env = { ...process.env, PYTHONPATH: inCheckout('clients/python/src') };
   const child = spawn(program, words, { env, stdio: ['pipe', 'pipe', 'inherit'] });

@@ -33,7 +33,7 @@ internal sealed class Calls(SynodClient client, LedgerName ledger)
             "keys" => await client.ReadKeyHistoryAsync(ledger),
             "keyChanges" => await client.ReadKeyChangesAsync(ledger),
             "verifyWebhook" => SynodWebhook.Verify(second.As<Dictionary<string, string>>(), first.As<string>(), third.As<string[]>()),
-            "verifyReceipt" => VerifyReceipt(Encoding.UTF8.GetBytes(first.As<string>()), TrustedKeys.Parse(second.As<string>()), third),
+            "verifyReceipt" => VerifyReceipt(Encoding.UTF8.GetBytes(first.As<string>()), KeysOf(second), third),
             "verifyCheckpoint" => VerifyCheckpoint(first.As<string>(), TrustedKeys.Parse(second.As<string>())),
             "pay" => await PayAsync(first.As<string>(), second.As<int>(), third.As<int>()),
             _ => throw new NotSupportedException(call),
@@ -54,6 +54,10 @@ internal sealed class Calls(SynodClient client, LedgerName ledger)
         Metadata = Commands.MetadataOf(json),
         Reversed = json.Get<bool?>("reversed"),
     };
+
+    private static IReadOnlyList<VerifierKey> KeysOf(JsonNode? files) => files is JsonArray
+        ? TrustedKeys.ParseAll(files.As<string[]>().Select((text, i) => ($"File {i + 1}", text)))
+        : TrustedKeys.Parse(files.As<string>());
 
     private static object VerifyReceipt(byte[] file, IReadOnlyList<VerifierKey> keys, JsonNode? expected)
     {

@@ -92,7 +92,7 @@ class Driver:
     def verify_checkpoint(self, note: str, keys: str) -> bool:
         return bool(verify.verify_checkpoint(note, keys))
 
-    def verify_receipt(self, file: str, keys: str, expected: dict[str, str] | None = None) -> object:
+    def verify_receipt(self, file: str, keys: str | list[str], expected: dict[str, str] | None = None) -> object:
         receipt = verify.verify_receipt(file, keys, **expected or {})
         part = receipt.subject
         entry = {name: getattr(part.entry, name) for name in ("id", "kind", "transfers", "bounds", "reverses", "asset")}

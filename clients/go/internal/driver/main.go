@@ -196,8 +196,23 @@ type expectation struct {
 	Policy *string
 }
 
-func prove(file, trusted string, expected expectation) (verify.Receipt, error) {
-	keys, err := verify.ParseKeys([]byte(trusted))
+// keyFiles is one text in JSON, or a list of them.
+type keyFiles [][]byte
+
+func (files *keyFiles) UnmarshalJSON(value []byte) error {
+	if value[0] != '[' {
+		value = []byte("[" + string(value) + "]")
+	}
+	var texts []string
+	err := json.Unmarshal(value, &texts)
+	for _, text := range texts {
+		*files = append(*files, []byte(text))
+	}
+	return err
+}
+
+func prove(file string, trusted keyFiles, expected expectation) (verify.Receipt, error) {
+	keys, err := verify.ParseKeys(trusted...)
 	if err == nil && expected.Policy != nil {
 		keys, err = keys.WithPolicy([]byte(*expected.Policy))
 	}
@@ -207,7 +222,7 @@ func prove(file, trusted string, expected expectation) (verify.Receipt, error) {
 	return keys.VerifyReceipt([]byte(file), expected.Expected)
 }
 
-func verifyReceipt(_ context.Context, file, trusted string, expected expectation) (object, error) {
+func verifyReceipt(_ context.Context, file string, trusted keyFiles, expected expectation) (object, error) {
 	receipt, err := prove(file, trusted, expected)
 	part, e := receipt.Subject, receipt.Subject.Entry
 	entry := object{
@@ -224,7 +239,7 @@ func verifyReceipt(_ context.Context, file, trusted string, expected expectation
 	}, err
 }
 
-func provesMetadata(_ context.Context, file, trusted string, metadata map[string]string, salt string) (proofs []bool, err error) {
+func provesMetadata(_ context.Context, file string, trusted keyFiles, metadata map[string]string, salt string) (proofs []bool, err error) {
 	receipt, err := prove(file, trusted, expectation{})
 	for _, part := range receipt.Versions {
 		proofs = append(proofs, part.Entry.ProvesMetadata(metadata, salt))

@@ -1,0 +1,56 @@
+// A differential test: the verifiers in .NET, JavaScript, Python and Go give one verdict, in any order of the files of keys.
+
+import assert from 'node:assert/strict';
+import test, { after } from 'node:test';
+import { startDrivers } from './drivers.js';
+import { generate } from './verifiers/generated.js';
+import { knownCases } from './verifiers/known.js';
+
+const COUNT = process.env.SYNOD_LONG_TESTS === '1' ? 20_000 : 600;
+const REFUSED = 'refused';
+
+const drivers = startDrivers(['.NET', 'TypeScript', 'Python', 'Go']);
+after(() => drivers.forEach(driver => driver.stop()));
+
+// A driver needs a client, though no request is sent.
+await Promise.all(drivers.map(driver => driver.connect({ servers: ['http://127.0.0.1:1'], ledger: 'bank' })));
+
+// The reasons of refusals are not compared: a file may have several faults.
+function verdictOf({ result, error }) {
+  return result ? JSON.stringify([result.origin, result.index, result.legs, result.signers ?? [], result.witnesses])
+    : error === 'proof' ? REFUSED : `crashed: ${error}`;
+}
+
+/** Returns whether the case holds. Fails unless all verifiers agree. */
+async function judge({ name, file, keys, reordered = keys.toReversed(), policy }) {
+  const orders = keys.length > 1 ? [keys, reordered] : [keys];
+  const answers = await Promise.all(drivers.flatMap(driver => orders.map(async files =>
+    ({ by: driver.name, ...await driver.call('verifyReceipt', file, files, { policy }) }))));
+  if (new Set(answers.map(verdictOf)).size > 1) {
+    const verdicts = answers.map(answer => `${answer.by}: ${verdictOf(answer)} ${answer.message ?? ''}`);
+    assert.fail([name, ...verdicts, JSON.stringify({ file, orders, policy }).slice(0, 20_000)].join('\n'));
+  }
+
+  assert.doesNotMatch(verdictOf(answers[0]), /^crashed/, name);
+  return verdictOf(answers[0]) !== REFUSED;
+}
+
+for (const known of knownCases) {
+  test(`${known.holds ? 'accepted' : 'refused'}: ${known.name}`, async () => assert.equal(await judge(known), known.holds));
+}
+
+test(`${COUNT} generated cases get one verdict each`, async t => {
+  const differences = [];
+  let accepted = 0;
+  for (let i = 0; i < COUNT; i++) {
+    try {
+      accepted += Number(await judge(generate(`${process.env.PROPERTY_SEED ?? 0}/${i}`)));
+    } catch (error) {
+      differences.push(error.message);
+    }
+  }
+
+  t.diagnostic(`${accepted} accepted, ${differences.length} with different verdicts`);
+  assert.equal(differences.length, 0, differences.slice(0, 5).join('\n\n'));
+  assert.ok(accepted > COUNT / 5 && accepted < COUNT * 4 / 5, 'The cases must test both verdicts.');
+});
