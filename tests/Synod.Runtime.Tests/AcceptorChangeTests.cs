@@ -1,4 +1,4 @@
-using System.Threading.Channels;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Ledger;
 using Synod.Storage.Memory;
@@ -57,7 +57,7 @@ public sealed class AcceptorChangeTests
     {
         await using var store = new ChangingStore(3);
         await StartWithBankAsync(store);
-        await Eventually.TrueAsync(() => store[1].Peek(BankShard, 2) is not null && store[3].Peek(BankShard, 2) is not null);
+        await Simulated.UntilAsync(() => store[1].Peek(BankShard, 2) is not null && store[3].Peek(BankShard, 2) is not null);
         store.Lose(2);
         store[1].FlipBit(BankShard, new(2), 40);
 
@@ -76,7 +76,7 @@ public sealed class AcceptorChangeTests
         store.Lose(3);
 
         await store.RequestChangeAsync([], 2);
-        await Eventually.TrueAsync(() => string.Concat(acceptors.Warnings).Contains("3 does not vote", StringComparison.Ordinal));
+        await Simulated.UntilAsync(() => string.Concat(acceptors.Warnings).Contains("3 does not vote", StringComparison.Ordinal));
         Assert.Equal(BackgroundWork.Change, Assert.Single(server.Troubles).Work);
         await PayAsync(server, "meanwhile");
         Assert.Equal([2, 3], (await store.Open().CancelAsync(default)).Select(place => place.Number));
@@ -91,23 +91,23 @@ public sealed class AcceptorChangeTests
     {
         await using var store = new ChangingStore(1);
         using var stop = new CancellationTokenSource();
-        var (stuck, waits) = (store.Open(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        var (stuck, waits) = (store.Open(), new TaskCompletionSource());
         await store.RequestChangeAsync([1], 1);
-        var loop = new AcceptorChange(stuck, ListNever, TimeSpan.FromMinutes(1), new SeededEntropy(9), TimeProvider.System)
+        var loop = new AcceptorChange(stuck, ListNever, TimeSpan.FromMinutes(1), new SeededEntropy(9), Simulated.Time)
             .RunAsync(() => true, NullLogger.Instance, stop.Token);
         await waits.Task;
 
         await store.StartAsync();
-        await Eventually.TrueAsync(() => stuck.Plan.Set == 1);
+        await Simulated.UntilAsync(() => stuck.Plan.Set == 1);
 
         Assert.Equal("2", AcceptorPlan.NumbersOf(stuck.Plan.Acceptors));
-        await stop.CancelAsync();
+        stop.Cancel();
         await loop;
 
-        IAsyncEnumerable<IMovingChain> ListNever(CancellationToken cancellationToken)
+        async IAsyncEnumerable<IMovingChain> ListNever([EnumeratorCancellation] CancellationToken cancellationToken)
         {
             waits.TrySetResult();
-            return Channel.CreateUnbounded<IMovingChain>().Reader.ReadAllAsync(cancellationToken);
+            yield return await new TaskCompletionSource<IMovingChain>().Task.WaitAsync(cancellationToken);
         }
     }
 
@@ -125,7 +125,7 @@ public sealed class AcceptorChangeTests
             }
         };
         await store.RequestChangeAsync([1], 1);
-        await Eventually.TrueAsync(() => isSettled);
+        await Simulated.UntilAsync(() => isSettled);
 
         store.Lose(1);
 
@@ -164,7 +164,7 @@ public sealed class AcceptorChangeTests
         Assert.True(await store.Open().TryReplaceAsync(plan, default));
         store.Lose(lost);
 
-        var copies = await new AcceptorCheck(store.Open(), TimeSpan.FromMinutes(1), TimeProvider.System).ReadAsync(default);
+        var copies = await new AcceptorCheck(store.Open(), TimeSpan.FromMinutes(1), Simulated.Time).ReadAsync(default);
 
         Assert.Equal(survives, copies.SurviveALoss);
         Assert.Contains(words, copies.Verdict, StringComparison.Ordinal);
@@ -174,7 +174,7 @@ public sealed class AcceptorChangeTests
     public async Task An_acceptor_that_answers_and_is_too_damaged_to_vote_is_no_copy()
     {
         await using var store = new ChangingStore(3);
-        var check = new AcceptorCheck(store.Open(), TimeSpan.FromMinutes(1), TimeProvider.System, number => number == 3 ? "Rot." : null);
+        var check = new AcceptorCheck(store.Open(), TimeSpan.FromMinutes(1), Simulated.Time, number => number == 3 ? "Rot." : null);
 
         var copies = await check.ReadAsync(default);
 

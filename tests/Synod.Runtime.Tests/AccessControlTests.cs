@@ -7,7 +7,7 @@ public class AccessControlTests
     [Fact]
     public async Task A_slow_refresh_does_not_bring_back_a_revoked_key()
     {
-        var (access, store) = (new AccessControl(new SeededEntropy(1), TimeProvider.System), new SlowStore());
+        var (access, store) = (new AccessControl(new SeededEntropy(1), Simulated.Time), new SlowStore());
         await access.OpenAsync(store, default);
         await access.CreateAsync("stays", [new Permission(Right.Administer, null, null)], default);
         await access.CreateAsync("goes", [new Permission(Right.Administer, null, null)], default);

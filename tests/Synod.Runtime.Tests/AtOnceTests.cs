@@ -6,13 +6,13 @@ namespace Synod.Runtime.Tests;
 /// <summary>Clients that compete for the same money at the same time, on one shard and across four.</summary>
 public class AtOnceTests
 {
-    [Theory]
+    [ThreadedTheory]
     [InlineData(1, 1)]
     [InlineData(4, 2)]
     public async Task Eight_clients_refund_no_more_than_there_was_and_who_spent_the_money_owes_it(int shards, int seed)
     {
         const ulong Price = 1_000, Fee = 50;
-        await using var machine = new Machine { Clock = TimeProvider.System, Options = Patient };
+        await using var machine = new Machine { Clock = RealThreads.Time, Options = Patient };
         var server = await machine.StartWithBankAsync(shards);
         Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(new SubmitTransaction(
             TransactionId.Parse("sale"), Transfer("world", "a", Price), Transfer("world", "b", Fee))));
@@ -20,7 +20,7 @@ public class AtOnceTests
         var kept = Assert.IsType<CommandResult.Refused>(await server.SubmitOneAsync(Refund("r", 1, 0) with { PastOverdraft = false }));
         Assert.Equal(RefusalCode.InsufficientFunds, kept.Why.Code);
 
-        var refunded = await Task.WhenAll(Enumerable.Range(0, 8).Select(client => Task.Run(async () =>
+        var refunded = await Task.WhenAll(Enumerable.Range(0, 8).Select(client => RealThreads.Run(async () =>
         {
             var (random, sum) = (new Random((seed * 100) + client), (Price: 0UL, Fee: 0UL));
             for (var i = 0; i < 12; i++)
@@ -57,13 +57,13 @@ public class AtOnceTests
         Assert.IsType<CommandResult.Refused>(await server.SubmitOneAsync(Refund("more", 1, 0)));
     }
 
-    [Theory]
+    [ThreadedTheory]
     [InlineData(1)]
     [InlineData(4)]
     public async Task Of_two_who_change_a_score_one_comes_first_and_the_chain_says_who(int shards)
     {
         const int Rounds = 50;
-        await using var machine = new Machine { Clock = TimeProvider.System, Options = Patient };
+        await using var machine = new Machine { Clock = RealThreads.Time, Options = Patient };
         var server = await machine.StartWithBankAsync(shards);
         for (var round = 0; round < Rounds; round++)
         {
@@ -78,8 +78,8 @@ public class AtOnceTests
                 Formulas = new ValueList<Formula>([new Formula(0, 4, 1, AccountId.Parse(score), null)]),
             };
             var results = await Task.WhenAll(
-                Task.Run(() => server.SubmitOneAsync(round % 2 == 0 ? add : multiply)),
-                Task.Run(() => server.SubmitOneAsync(round % 2 == 0 ? multiply : add)));
+                RealThreads.Run(() => server.SubmitOneAsync(round % 2 == 0 ? add : multiply)),
+                RealThreads.Run(() => server.SubmitOneAsync(round % 2 == 0 ? multiply : add)));
             Assert.All(results, result => Assert.IsType<CommandResult.Done>(result));
 
             var statement = await server.AskAsync(Bank, new ReadStatement(AccountId.Parse(score), null, 10), default);

@@ -38,7 +38,7 @@ public class AtomicBatchTests
     [Fact]
     public async Task One_shard_decides_alone_and_participants_learn_of_a_post()
     {
-        await using var bank = await StartAsync(TimeProvider.System);
+        await using var bank = await StartAsync(Simulated.Time);
         var (here, paid) = (Pay("here", null, (On(0, 0), On(0, 1), 1)), Pay("paid", null, (On(0, 0), On(1, 1), 2)));
         var held = Pay("held", new PendingTerms(null), (On(0, 0), On(1, 1), 4));
         await bank.Ledger.SubmitAsync([paid, held], default);
@@ -63,7 +63,7 @@ public class AtomicBatchTests
     [InlineData(3)]
     public async Task A_preview_tells_the_outcome_and_the_amounts_of_the_same_request_on_a_random_history(int seed)
     {
-        await using var bank = await StartAsync(TimeProvider.System);
+        await using var bank = await StartAsync(Simulated.Time);
         var (random, seen) = (new Random(seed), new HashSet<string>());
         for (var step = 0; step < 400; step++)
         {

@@ -11,7 +11,7 @@ public class BatchOrderTests
     [InlineData(true)]
     public async Task Money_that_an_earlier_line_brings_can_be_spent_by_a_later_one(bool isInColumns)
     {
-        await using var bank = await StartAsync(TimeProvider.System);
+        await using var bank = await StartAsync(Simulated.Time);
         AccountId[] path = [On(0, 0), On(1, 1), On(2, 1), On(0, 1), On(0, 2), On(1, 2), On(2, 2), On(1, 3), On(0, 3)];
         IReadOnlyList<SubmitTransaction> lines = [.. path.Skip(1).Select((credit, i) => Pay($"t{i}", null, (path[i], credit, 10)))];
 
@@ -26,7 +26,7 @@ public class BatchOrderTests
     [Fact]
     public async Task Accounts_are_opened_paid_into_and_a_reservation_is_posted_in_one_batch()
     {
-        await using var bank = await StartAsync(TimeProvider.System);
+        await using var bank = await StartAsync(Simulated.Time);
         var opened = On(1, 4);
 
         var results = await bank.Ledger.SubmitAsync(
@@ -45,7 +45,7 @@ public class BatchOrderTests
     [Fact]
     public async Task What_no_earlier_line_could_bring_is_refused_and_leaves_no_trace()
     {
-        await using var bank = await StartAsync(TimeProvider.System);
+        await using var bank = await StartAsync(Simulated.Time);
 
         var results = await bank.Ledger.SubmitAsync(
             [
@@ -67,7 +67,7 @@ public class BatchOrderTests
     [Fact]
     public async Task A_refusal_that_nobody_of_the_batch_has_to_do_with_is_not_tried_again()
     {
-        await using var bank = await StartAsync(TimeProvider.System);
+        await using var bank = await StartAsync(Simulated.Time);
         var asked = 0;
         bank.Shards[1].Before = command =>
         {
@@ -87,7 +87,7 @@ public class BatchOrderTests
     [Fact]
     public async Task What_was_done_is_told_though_the_others_cannot_be_tried_again()
     {
-        await using var bank = await StartAsync(TimeProvider.System);
+        await using var bank = await StartAsync(Simulated.Time);
         var refused = new TaskCompletionSource();
         bank.Shards[0].After = command => _ = command is PostPending && refused.TrySetResult();
         bank.Shards[2].Before = command => command is PrepareTransaction ? refused.Task : Task.CompletedTask;

@@ -48,7 +48,7 @@ public class ClockTests
         var mayStart = new TaskCompletionSource();
         machine.Stores[0].BeforeWrite = (shard, _, _) => shard == BankShard ? mayStart.Task : Task.CompletedTask;
         var creating = server.CreateLedgerAsync(Bank, 1, default).AsTask();
-        await Eventually.TrueAsync(() => server.Shards.Any(shard => shard.Key == BankShard));
+        await Simulated.UntilAsync(() => server.Shards.Any(shard => shard.Key == BankShard));
 
         var accepting = server.AcceptClockAsync(default).AsTask();
         mayStart.SetResult();

@@ -14,7 +14,11 @@ public class CrossShardBatchTests
         await bank.SubmitAsync(Pay("begins-the-term", null, (On(0, 0), On(0, 3), 1)));
         var (before, asked) = (await HeadsAsync(bank), new ConcurrentBag<object>());
         var committed = Observe(bank, command => command is CommitHold, times: 600);
-        Array.ForEach(bank.Shards, shard => shard.BeforeQuestion = question => Task.Run(() => asked.Add(question)));
+        Array.ForEach(bank.Shards, shard => shard.BeforeQuestion = async question =>
+        {
+            await Task.Yield();
+            asked.Add(question);
+        });
 
         var results = await SubmitAsync(
             bank, [.. Enumerable.Range(0, 600).Select(i => Pay($"t{i}", null, (On(i % 3, 0), On((i + 1 + (i / 3 % 2)) % 3, 1), 1)))]);
@@ -57,7 +61,7 @@ public class CrossShardBatchTests
     [Fact]
     public async Task A_leg_that_is_refused_releases_the_other_legs_of_its_payment_and_of_no_other()
     {
-        await using var bank = await StartAsync(TimeProvider.System);
+        await using var bank = await StartAsync(Simulated.Time);
 
         var results = await SubmitAsync(
             bank, Pay("poor", null, (On(0, 0), On(1, 1), 1), (On(2, 2), On(0, 1), 1)),
@@ -72,7 +76,7 @@ public class CrossShardBatchTests
     [Fact]
     public async Task Each_line_of_a_mixed_batch_is_answered_as_it_would_be_alone()
     {
-        await using var bank = await StartAsync(TimeProvider.System);
+        await using var bank = await StartAsync(Simulated.Time);
         await bank.SubmitAsync(Machine.Open(On(1, 4).Value, Overdraft.None) with { Asset = Asset.Parse("XAU/0") });
         await bank.SubmitAsync(new ChangeAccount(On(2, 3), null) { Status = AccountStatus.Closed });
         var earlier = Pay("earlier", null, (On(0, 0), On(1, 1), 1));
@@ -114,7 +118,7 @@ public class CrossShardBatchTests
     [Fact]
     public async Task A_refused_transfer_is_another_attempt_when_it_is_sent_again()
     {
-        await using var bank = await StartAsync(TimeProvider.System);
+        await using var bank = await StartAsync(Simulated.Time);
         var pay = Pay("t", null, (On(0, 1), On(1, 1), 5));
         Assert.Equal("InsufficientFunds", Say((await SubmitAsync(bank, pay))[0]));
         await bank.SubmitAsync(Pay("funds", null, (On(0, 0), On(0, 1), 5)));
@@ -126,7 +130,7 @@ public class CrossShardBatchTests
     [Fact]
     public async Task An_attempt_that_another_process_has_aborted_is_not_followed_by_a_new_one()
     {
-        await using var bank = await StartAsync(TimeProvider.System);
+        await using var bank = await StartAsync(Simulated.Time);
         var pay = Pay("t", null, (On(0, 0), On(1, 1), 5));
         bank.Shards[0].Before = command => command is DecideTransaction
             ? bank.Shards[0].SubmitAsync([new AbortTransaction(pay.Id, 1)], default, default).AsTask()
@@ -143,7 +147,7 @@ public class CrossShardBatchTests
     [InlineData(nameof(CommitHold), "new", "new")]
     public async Task After_a_lost_message_the_same_batch_again_completes_it(string lost, string toIt, string fromIt)
     {
-        await using var bank = await StartAsync(TimeProvider.System);
+        await using var bank = await StartAsync(Simulated.Time);
         var isCut = true;
         bank.Shards[1].Before = step => isCut && step.GetType().Name == lost
             ? throw new OutcomeUnknownException("It is lost.")
@@ -192,7 +196,7 @@ public class CrossShardBatchTests
     // Completes when so many commands of a kind were carried out.
     private static Task Observe(ShardedBank bank, Func<Command, bool> counts, int times)
     {
-        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var done = new TaskCompletionSource();
         Array.ForEach(bank.Shards, shard => shard.After = command =>
             _ = counts(command) && Interlocked.Decrement(ref times) == 0 && done.TrySetResult());
         return done.Task;

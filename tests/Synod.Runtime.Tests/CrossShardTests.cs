@@ -253,7 +253,7 @@ public class CrossShardTests
     [Fact]
     public async Task A_home_that_does_not_answer_keeps_nothing_of_another_home_back()
     {
-        await using var bank = await StartAsync(TimeProvider.System, new ShardOptions
+        await using var bank = await StartAsync(Simulated.Time, new ShardOptions
         {
             HoldTimeout = TimeSpan.Zero,
             HoldCheckPeriod = TimeSpan.FromMilliseconds(10),
@@ -272,7 +272,7 @@ public class CrossShardTests
         using var end = new CancellationTokenSource();
         var keeper = bank.Ledger.KeepHoldsAsync(bank.Shards[1], NullLogger.Instance, end.Token);
         await released.Task;
-        await end.CancelAsync();
+        end.Cancel();
         await keeper;
 
         Assert.Equal(TransactionId.Parse("t0"), Assert.Single(await bank.HoldsAsync()).Id);
@@ -340,7 +340,7 @@ public class CrossShardTests
     [Fact]
     public async Task Two_that_want_the_same_accounts_in_opposite_orders_both_end()
     {
-        await using var bank = await StartAsync(TimeProvider.System);
+        await using var bank = await StartAsync(Simulated.Time);
         for (var round = 0; round < 20; round++)
         {
             await bank.SubmitAsync(Pay($"f{round}", null, (On(0, 0), On(0, 1), 10)));

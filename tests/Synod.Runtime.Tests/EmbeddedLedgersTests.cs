@@ -99,8 +99,7 @@ public class EmbeddedLedgersTests
         var expired = new TaskCompletionSource();
         machine.Stores[0].AfterWrite = (_, _) => expired.TrySetResult();
 
-        // The loop sets its timer after it has answered; the clock is moved until it has.
-        await machine.AdvanceUntilAsync(TimeSpan.FromSeconds(61), () => expired.Task.IsCompleted);
+        await machine.Time.AdvanceUntilAsync(TimeSpan.FromSeconds(61), () => expired.Task.IsCompleted);
 
         var view = await server.AskAsync(Bank, new FindTransaction(TransactionId.Parse("p")), default);
         Assert.IsType<PendingExpired>(view!.Resolution);
@@ -251,7 +250,7 @@ public class EmbeddedLedgersTests
         var server = await machine.StartWithBankAsync();
 
         // The commands that opened the accounts count until the loop drops them, just after their answer.
-        await Eventually.TrueAsync(() => server.Shards.All(shard => shard.Waiting == 0));
+        await Simulated.UntilAsync(() => server.Shards.All(shard => shard.Waiting == 0));
         var gate = new TaskCompletionSource();
         machine.Stores[0].BeforeWrite = (_, _, _) => gate.Task;
 
@@ -307,13 +306,12 @@ public class EmbeddedLedgersTests
     {
         var abandoned = await AbandonAsync();
 
-        // A thread of the pool may still refer to the server: by what it ran last, or by work that it has not come to yet.
-        await Eventually.TrueAsync(() =>
-        {
-            GC.Collect();
-            GC.WaitForPendingFinalizers();
-            return !abandoned.IsAlive;
-        });
+        await Simulated.RunUntilIdleAsync();
+        GC.Collect();
+        GC.WaitForPendingFinalizers();
+        GC.Collect();
+
+        Assert.False(abandoned.IsAlive);
 
         // Abandons a server as a simulated crash does: its loops wait forever, and refer to the machine through their stores.
         static async Task<WeakReference> AbandonAsync()

@@ -88,13 +88,14 @@ public class ErasureTests
     [Fact]
     public async Task An_answer_that_was_given_meanwhile_does_not_stay_current()
     {
-        await using var machine = new Machine { Clock = TimeProvider.System };
+        await using var machine = new Machine();
         var server = await StartAsync(machine);
         AccountView? meanwhile = null;
         machine.Stores[0].BeforeWrite = async (shard, slot, _) =>
         {
             if (meanwhile is null && machine.Stores[0].Peek(shard, slot.Number)?.Vote is not null)
             {
+                machine.Time.Advance(TimeSpan.FromMilliseconds(1));
                 meanwhile = await server.AskAsync(Bank, new FindAccount(Ada.Account!.Value, Consistency: ReadConsistency.Local), default);
             }
         };

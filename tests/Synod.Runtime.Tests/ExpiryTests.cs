@@ -89,7 +89,7 @@ public class ExpiryTests
     // Without the hold, the loop could end all reservations before the test has submitted its commands.
     private static TaskCompletionSource MakeAllDueAndHoldDisk(Machine machine)
     {
-        var disk = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var disk = new TaskCompletionSource();
         machine.Stores[0].BeforeWrite = (_, _, _) => disk.Task;
         machine.Time.Advance(TimeSpan.FromMinutes(2));
         return disk;

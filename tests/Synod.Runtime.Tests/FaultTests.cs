@@ -39,7 +39,7 @@ public class FaultTests
         await using var machine = new Machine();
         FailOnce(machine.Stores[0], afterwards: false);
         var starting = machine.StartAsync();
-        await Eventually.RepeatAsync(() => machine.Time.Advance(TimeSpan.FromSeconds(1)), () => starting.IsCompleted);
+        await machine.Time.AdvanceUntilAsync(TimeSpan.FromSeconds(1), () => starting.IsCompleted);
         var server = await starting;
         FailOnce(machine.Stores[0], afterwards: false);
 
@@ -92,7 +92,7 @@ public class FaultTests
     {
         await using var machine = new Machine();
         var server = await machine.StartWithBankAsync();
-        var failed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var failed = new TaskCompletionSource();
         machine.Index.BeforeAppend = () =>
             failed.TrySetResult() ? throw new StoreException("the index is full") : Task.CompletedTask;
 
@@ -233,7 +233,7 @@ public class FaultTests
 
         var result = server.SubmitOneAsync(Pay("t", "world", "a", 1));
         await asked.Task;
-        await Eventually.RepeatAsync(() => machine.Time.Advance(TimeSpan.FromSeconds(6)), () => result.IsCompleted);
+        await machine.Time.AdvanceUntilAsync(TimeSpan.FromSeconds(6), () => result.IsCompleted);
 
         Assert.IsType<OutcomeUnknownException>(Assert.IsType<CommandResult.Failed>(await result).Why);
     }
@@ -266,5 +266,5 @@ public class FaultTests
     }
 
     private static Task UntilAvailableAsync(Machine machine, EmbeddedLedgers server) =>
-        Eventually.RepeatAsync(() => machine.Time.Advance(TimeSpan.FromSeconds(5)), () => server.Unavailable is null);
+        machine.Time.AdvanceUntilAsync(TimeSpan.FromSeconds(5), () => server.Unavailable is null);
 }

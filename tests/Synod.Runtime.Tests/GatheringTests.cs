@@ -52,7 +52,7 @@ public class GatheringTests
         var underWay = await NextAsync();
         var (cancelled, other) = (_gathering.CallAsync('b', cancel.Token), CallAsync("c"));
 
-        await cancel.CancelAsync();
+        cancel.Cancel();
         underWay.Answer();
 
         Assert.Equal("c", (await NextAsync()).Answer());
@@ -66,7 +66,7 @@ public class GatheringTests
         using var cancel = new CancellationTokenSource();
         var (shared, calls) = await ShareAsync("bc", cancel.Token);
 
-        await cancel.CancelAsync();
+        cancel.Cancel();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => calls[0]);
         shared.Answer();
 
@@ -80,11 +80,7 @@ public class GatheringTests
         var slow = await NextAsync();
         var later = CallAsync("b");
 
-        await Eventually.TrueAsync(() =>
-        {
-            _time.Advance(Gathering.Patience);
-            return _sent.Reader.Count > 0;
-        });
+        await _time.AdvanceAsync(Gathering.Patience);
 
         Assert.Equal("b", (await NextAsync()).Answer());
         Assert.Equal("B", await later);
@@ -114,7 +110,7 @@ public class GatheringTests
         return (await NextAsync(), tasks);
     }
 
-    private Task<Message> NextAsync() => _sent.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(30));
+    private ValueTask<Message> NextAsync() => _sent.Reader.ReadAsync();
 
     private Task<char[]> SendAsync(char[] calls)
     {

@@ -58,7 +58,7 @@ public class IdRegisterTests
     public async Task A_batch_whose_term_is_over_goes_through_in_the_next_and_in_its_order()
     {
         // The second line may meet the hold of the first, and then pauses: the clock must run.
-        await using var bank = await StartAsync(TimeProvider.System);
+        await using var bank = await StartAsync(Simulated.Time);
         await bank.SubmitAsync(Local("first", 0));
 
         // Only the first line's home has a newer term. So at the first try that line does not pay, and the second lacks the money.

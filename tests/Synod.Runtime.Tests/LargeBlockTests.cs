@@ -12,7 +12,7 @@ public class LargeBlockTests
     [Fact]
     public async Task Transactions_that_are_far_apart_are_read_in_parts_and_a_damaged_part_is_not_believed()
     {
-        await using var machine = new Machine { Clock = TimeProvider.System };
+        await using var machine = new Machine { Clock = Simulated.Time };
         var server = await machine.StartWithBankAsync();
         for (var block = 0; block < Blocks; block++)
         {

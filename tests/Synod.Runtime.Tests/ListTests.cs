@@ -210,33 +210,35 @@ public class ListTests
     public async Task A_reader_that_waited_in_vain_leaves_nothing_in_an_idle_shard()
     {
         const int Readers = 40;
-        await using var bank = await ShardedBank.StartAsync(TimeProvider.System);
+        await using var bank = await ShardedBank.StartAsync(Simulated.Time);
         var (request, requests) = (new AsyncLocal<object>(), new List<WeakReference>());
         for (var i = 0; i < Readers; i++)
         {
             // A task that still waits keeps the context of its request alive.
-            await Task.Run(async () =>
+            var read = async () =>
             {
                 requests.Add(new WeakReference(request.Value = new object()));
                 var events = new ReadEvents(new EventFilter("", EventKinds.Posted), null, 10, TimeSpan.FromMilliseconds(10));
                 Assert.Empty((await bank.Ledger.AskAsync(events, default)).Events);
-            });
+            };
+            await read();
         }
 
+        await Simulated.RunUntilIdleAsync();
         GC.Collect();
 
         // The last ones may still be on a thread's stack.
         Assert.InRange(requests.Count(reference => reference.IsAlive), 0, Readers / 4);
     }
 
-    [Fact]
+    [ThreadedFact]
     public async Task All_accounts_come_to_zero_while_money_moves_between_shards()
     {
         const int Payers = 4;
         const int Payments = 30;
-        await using var bank = await ShardedBank.StartAsync(TimeProvider.System);
-        var start = Timestamp.From(TimeProvider.System.GetUtcNow());
-        var paying = Task.WhenAll(Enumerable.Range(0, Payers).Select(payer => Task.Run(async () =>
+        await using var bank = await ShardedBank.StartAsync(RealThreads.Time);
+        var start = Timestamp.From(RealThreads.Time.GetUtcNow());
+        var paying = Task.WhenAll(Enumerable.Range(0, Payers).Select(payer => RealThreads.Run(async () =>
         {
             var random = new Random(payer);
             for (var i = 0; i < Payments; i++)
@@ -252,7 +254,7 @@ public class ListTests
         for (var i = 1; !paying.IsCompleted || i < 3; i++)
         {
             Assert.Equal(0, Assert.Single(await bank.Ledger.AskAsync(new SumAccounts(new SumFilter()), default)).Balance);
-            var since = Timestamp.From(TimeProvider.System.GetUtcNow()).Microseconds - start.Microseconds;
+            var since = Timestamp.From(RealThreads.Time.GetUtcNow()).Microseconds - start.Microseconds;
             var then = new Timestamp(start.Microseconds + (since * (i % 10) / 10));
             Assert.Equal(0, Assert.Single(await bank.Ledger.AskAsync(new SumAccounts(new SumFilter(At: then)), default)).Balance);
         }

@@ -203,5 +203,5 @@ public sealed class LookAheadTests : IAsyncDisposable
         return Task.CompletedTask;
     }
 
-    private static TaskCompletionSource NewGate() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private static TaskCompletionSource NewGate() => new();
 }

@@ -92,12 +92,12 @@ public sealed class LyingSourceTests : IAsyncDisposable
         var notes = new Notes();
         var follower = new Follower(
             new FollowerPorts(
-                [source], new MemorySlotStore(), new MemoryShardIndex(), notes, own, new SeededEntropy(1), TimeProvider.System),
+                [source], new MemorySlotStore(), new MemoryShardIndex(), notes, own, new SeededEntropy(1), Simulated.Time),
             trusted, new ShardOptions(), NullLogger.Instance);
         await follower.LoadAsync();
         var running = follower.RunAsync(stop.Token);
-        var evidence = await notes.First.Task.WaitAsync(TimeSpan.FromMinutes(1));
-        await stop.CancelAsync();
+        var evidence = await notes.First.Task;
+        stop.Cancel();
         await running;
         Assert.Contains(evidence.ToString(), follower.Warnings);
         return (evidence, follower.Heads.ToDictionary(head => head.Shard, head => head.Height));
@@ -119,7 +119,7 @@ public sealed class LyingSourceTests : IAsyncDisposable
 
     private sealed class Notes : IFollowerNotes
     {
-        public TaskCompletionSource<Discrepancy> First { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource<Discrepancy> First { get; } = new();
 
         public IReadOnlyList<Discrepancy> Evidence => First.Task.IsCompleted ? [First.Task.Result] : [];
 

@@ -66,7 +66,7 @@ public sealed class ManyNewTransactionsTests : IAsyncDisposable
     {
         var server = await _machine.StartWithBankAsync();
         var (first, disk) = await WriteFirstAsync(server);
-        var asked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var asked = new TaskCompletionSource();
         _machine.Index.BeforeFind = _ =>
         {
             asked.TrySetResult();
@@ -98,7 +98,7 @@ public sealed class ManyNewTransactionsTests : IAsyncDisposable
             late = server.SubmitOneAsync(Open("e", Overdraft.None));
         };
         var next = SubmitAsync(server, Pay("v", "b", "c", 7), Pay("w", "world", "c", 1));
-        await Eventually.TrueAsync(() => late is not null);
+        await Simulated.UntilAsync(() => late is not null);
 
         disk.SetResult();
         Assert.All([.. await first, .. await next, await late!], result => Assert.IsType<CommandResult.Done>(result));
@@ -112,8 +112,8 @@ public sealed class ManyNewTransactionsTests : IAsyncDisposable
     // A first block is being written until the test lets the disk go on, or fail.
     private async Task<(Task<IReadOnlyList<CommandResult>> First, TaskCompletionSource Disk)> WriteFirstAsync(EmbeddedLedgers server)
     {
-        var writing = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var disk = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var writing = new TaskCompletionSource();
+        var disk = new TaskCompletionSource();
         _machine.Stores[0].BeforeWrite = (_, _, _) =>
         {
             _machine.Stores[0].BeforeWrite = (_, _, _) => Task.CompletedTask;

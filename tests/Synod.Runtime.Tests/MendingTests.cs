@@ -213,8 +213,7 @@ public sealed class MendingTests
         }
 
         /// <summary>Makes rounds of the mending, which is started if it does not run.</summary>
-        /// <remarks>The stores never wait, and a thread of the pool has no context. So each move of the clock runs a whole round.</remarks>
-        public Task RoundsAsync(int count, TimeSpan? step = null) => Task.Run(() =>
+        public async Task RoundsAsync(int count, TimeSpan? step = null)
         {
             if (_stop is null)
             {
@@ -226,9 +225,9 @@ public sealed class MendingTests
 
             for (var i = 0; i < count; i++)
             {
-                Time.Advance(step ?? TimeSpan.FromSeconds(2));
+                await Time.AdvanceAsync(step ?? TimeSpan.FromSeconds(2));
             }
-        });
+        }
 
         public async Task PayAsync(int count)
         {
@@ -267,7 +266,7 @@ public sealed class MendingTests
 
         public async Task StopAsync()
         {
-            await _stop!.CancelAsync();
+            _stop!.Cancel();
             await _run;
             _stop.Dispose();
             _stop = null;

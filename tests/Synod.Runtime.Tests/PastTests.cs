@@ -58,15 +58,15 @@ public class PastTests
         }
     }
 
-    [Fact]
+    [ThreadedFact]
     [Trait("Tier", "Thorough")]
     public async Task Sums_over_all_shards_come_to_zero_at_any_moment_under_load()
     {
         const int Moments = 100;
-        await using var bank = await StartAsync(TimeProvider.System);
-        var start = DateTimeOffset.UtcNow;
+        await using var bank = await StartAsync(RealThreads.Time);
+        var start = RealThreads.Time.GetUtcNow();
         using var end = new CancellationTokenSource();
-        var clients = Enumerable.Range(0, 6).Select(client => Task.Run(async () =>
+        var clients = Enumerable.Range(0, 6).Select(client => RealThreads.Run(async () =>
         {
             var random = new Random(client);
             for (var i = 0; !end.IsCancellationRequested; i++)
@@ -80,7 +80,7 @@ public class PastTests
         var moments = new Random(7);
         for (var i = 0; i < Moments; i++)
         {
-            var before = Timestamp.From(start + ((DateTimeOffset.UtcNow - start) * moments.NextDouble()));
+            var before = Timestamp.From(start + ((RealThreads.Time.GetUtcNow() - start) * moments.NextDouble()));
             var views = (await bank.Ledger.AskAsync(new ReadPast(Accounts, new Past(before, [])), default)).Accounts;
             Assert.Equal(0, Assert.Single(await bank.Ledger.AskAsync(
                 new SumAccounts(new SumFilter(EffectiveBefore: before)), default)).Balance);
@@ -89,7 +89,7 @@ public class PastTests
                 views.Aggregate(UInt128.Zero, (sum, view) => sum + view!.Account.Totals.CreditsPosted.Value));
         }
 
-        await end.CancelAsync();
+        end.Cancel();
         await Task.WhenAll(clients);
     }
 

@@ -88,11 +88,11 @@ public class PeriodTests
         Assert.Equal(2, lookUps);
     }
 
-    [Fact]
+    [ThreadedFact]
     public async Task Opening_and_turnover_come_to_zero_while_money_moves_between_shards()
     {
-        await using var bank = await ShardedBank.StartAsync(TimeProvider.System);
-        var paying = Task.WhenAll(Enumerable.Range(0, 4).Select(payer => Task.Run(async () =>
+        await using var bank = await ShardedBank.StartAsync(RealThreads.Time);
+        var paying = Task.WhenAll(Enumerable.Range(0, 4).Select(payer => RealThreads.Run(async () =>
         {
             var random = new Random(payer);
             for (var i = 0; i < 60; i++)

@@ -67,12 +67,12 @@ public class QuorumCheckTests
 
         disk.SetResult();
         _acceptors[0].Answer = Task.CompletedTask;
-        await Eventually.TrueAsync(async () => await check.FindProblemAsync(default) is null);
+        await Simulated.RepeatAsync(async () => await check.FindProblemAsync(default) is null);
     }
 
     private sealed class Acceptor : IAcceptor
     {
-        private readonly TaskCompletionSource _asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly TaskCompletionSource _asked = new();
 
         public Task Answer { get; set; } = Task.CompletedTask;
 

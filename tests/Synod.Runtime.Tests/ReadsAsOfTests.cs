@@ -63,8 +63,7 @@ public class ReadsAsOfTests
         Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay("t", "world", "a", 10)));
         Assert.False(reading.IsCompleted);
 
-        // The reader may set its timer after the clock has moved. Nothing else gives up in the meantime.
-        await machine.AdvanceUntilAsync(TimeSpan.FromSeconds(10), () => reading.IsCompleted);
+        await machine.Time.AdvanceUntilAsync(TimeSpan.FromSeconds(10), () => reading.IsCompleted);
 
         Assert.Equal((UInt128)10, (await reading)!.Account.Totals.CreditsPosted.Value);
     }

@@ -44,7 +44,7 @@ public class RecoveryTests
         }
 
         // The end of a server cancels a snapshot that it is still writing.
-        await Eventually.TrueAsync(async () => await machine.Index.SnapshotAsync(BankShard, default) is not null);
+        await Simulated.RepeatAsync(async () => await machine.Index.SnapshotAsync(BankShard, default) is not null);
         await server.DisposeAsync();
         var restarted = machine.NewServer();
         var recovery = (await restarted.StartAsync(default)).Single(r => r.Key == BankShard).Value;
@@ -245,7 +245,7 @@ public class RecoveryTests
         while (true)
         {
             var result = server.SubmitOneAsync(command);
-            await machine.AdvanceUntilAsync(TimeSpan.FromSeconds(5), () => result.IsCompleted);
+            await machine.Time.AdvanceUntilAsync(TimeSpan.FromSeconds(5), () => result.IsCompleted);
 
             if (await result is CommandResult.Done)
             {

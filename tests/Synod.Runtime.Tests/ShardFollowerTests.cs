@@ -97,7 +97,7 @@ public class ShardFollowerTests
         var recovery = await next.Recovered;
         var again = await next.SubmitAsync([Pay("t1", "world", "a", 1), Pay("t3", "world", "a", 4)], default);
         var account = await next.AskAsync(new FindAccount(AccountId.Parse("a")), default);
-        await end.CancelAsync();
+        end.Cancel();
         await loop;
 
         Assert.Equal((read, read + 1), (recovery.SnapshotHeight, recovery.Height));
@@ -158,9 +158,9 @@ public class ShardFollowerTests
         var reads = votes.Reads;
         using var stop = new CancellationTokenSource();
         var running = follower.RunAsync(stop.Token);
-        await Eventually.TrueAsync(() => follower.Height >= first + Blocks - 2);
+        await Simulated.UntilAsync(() => follower.Height >= first + Blocks - 2);
 
-        await stop.CancelAsync();
+        stop.Cancel();
         await running;
         Assert.Equal(reads, votes.Reads);
     }
@@ -186,12 +186,12 @@ public class ShardFollowerTests
         follower.Hear(height + 1, votes.Peek(BankShard, height + 1)!.Vote!.Value);
         await PassPausesUntilAsync(_ => follower.Height > height);
         Assert.False(follower.IsBehind);
-        await stop.CancelAsync();
+        stop.Cancel();
         await running;
 
         async Task PassPausesUntilAsync(Func<TimeSpan, bool> isReached)
         {
-            while (await timers.Reader.ReadAsync().AsTask().WaitAsync(0.5 * minute) is var pause && !isReached(pause))
+            while (await timers.Reader.ReadAsync() is var pause && !isReached(pause))
             {
                 // Longer timers are the time-outs of its reads.
                 time.Advance(pause <= TimeSpan.FromSeconds(2) ? pause : TimeSpan.Zero);
@@ -225,7 +225,7 @@ public class ShardFollowerTests
         var follower = Follow(machine, [.. machine.Stores]);
         using var stop = new CancellationTokenSource();
         var running = follower.RunAsync(stop.Token);
-        await stop.CancelAsync();
+        stop.Cancel();
         await running;
 
         using var end = new CancellationTokenSource();
@@ -234,7 +234,7 @@ public class ShardFollowerTests
         await next.Recovered;
         Assert.True(Assert.IsType<CommandResult.Done>(Assert.Single(
             await next.SubmitAsync([Pay("t1", "world", "a", 1)], default))).IsRepeat);
-        await end.CancelAsync();
+        end.Cancel();
         await loop;
     }
 

@@ -28,7 +28,7 @@ public class SnapshotTests
         await PayAsync(server, 0, 40);
 
         // Only one snapshot is written at a time, however far it falls behind.
-        await Eventually.TrueAsync(() => !heights.IsEmpty);
+        await Simulated.UntilAsync(() => !heights.IsEmpty);
         var begun = Assert.Single(heights);
         var newest = (await server.FindLedgerAsync(Bank, default))!.Heads[0].Seen.Height;
         Assert.InRange(newest - begun, 10ul, 40ul);

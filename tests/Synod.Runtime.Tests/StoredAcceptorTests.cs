@@ -27,7 +27,7 @@ public class StoredAcceptorTests
         await Assert.ThrowsAsync<StoreException>(() => asked[65]);
         Assert.DoesNotContain(asked[..65], answer => answer.IsCompleted);
 
-        await givesUp.CancelAsync();
+        givesUp.Cancel();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(asked[..65]));
         goesOn.SetResult();
         Assert.IsType<Accepted>(await AcceptAsync(67, default));

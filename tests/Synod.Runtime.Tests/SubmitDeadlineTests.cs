@@ -12,8 +12,8 @@ public class SubmitDeadlineTests
     {
         await using var machine = new Machine { Options = new ShardOptions { AcceptorTimeout = TimeSpan.FromHours(1) } };
         var server = await machine.StartWithBankAsync();
-        var disk = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var disk = new TaskCompletionSource();
+        var begun = new TaskCompletionSource();
         machine.Stores[0].BeforeWrite = (_, _, _) =>
         {
             begun.TrySetResult();

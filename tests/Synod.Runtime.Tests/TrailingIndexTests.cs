@@ -61,7 +61,7 @@ public class TrailingIndexTests
             Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay($"t{i}", "world", "a", 7)));
         }
 
-        var voted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var voted = new TaskCompletionSource();
         machine.Stores[0].AfterWrite = (_, _) => voted.TrySetResult();
 
         var next = server.SubmitOneAsync(Pay("u", "world", "a", 1));
@@ -151,7 +151,7 @@ public class TrailingIndexTests
     {
         // The read waits until the accounts' block is in the index, so that the gate does not hold that block.
         await server.BalanceAsync("a");
-        var gate = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var gate = new TaskCompletionSource();
         machine.Index.BeforeAppend = () => gate.Task;
         return gate;
     }

@@ -43,16 +43,16 @@ public sealed class TroubleTests
     public async Task Keys_that_cannot_be_reloaded_are_a_trouble_until_they_can()
     {
         using var stop = new CancellationTokenSource();
-        var (access, store) = (new AccessControl(new SeededEntropy(1), TimeProvider.System), new FailingStore { Fails = false });
+        var (access, store) = (new AccessControl(new SeededEntropy(1), Simulated.Time), new FailingStore { Fails = false });
         await access.OpenAsync(store, default);
-        var refreshing = access.KeepRefreshingAsync(TimeProvider.System, NullLogger.Instance, stop.Token);
+        var refreshing = access.KeepRefreshingAsync(Simulated.Time, NullLogger.Instance, stop.Token);
 
         store.Fails = true;
-        await Eventually.TrueAsync(() => access.Trouble is not null);
+        await Simulated.UntilAsync(() => access.Trouble is not null);
         store.Fails = false;
-        await Eventually.TrueAsync(() => access.Trouble is null);
+        await Simulated.UntilAsync(() => access.Trouble is null);
 
-        await stop.CancelAsync();
+        stop.Cancel();
         await refreshing;
     }
 

@@ -83,7 +83,7 @@ public sealed class SimProcess
         }
         catch (Exception e)
         {
-            _world.Fail(new SimulationFailedException(Checkers.NoCrash, $"{this}: {e}", e));
+            _world.Fail(new SimulationFailedException(WorldCheckers.NoCrash, $"{this}: {e}", e));
         }
     }
 

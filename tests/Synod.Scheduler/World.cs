@@ -38,6 +38,9 @@ public sealed class World
     /// <summary>How many things have happened.</summary>
     public long Steps { get; private set; }
 
+    /// <summary>True if nothing can happen before time passes.</summary>
+    public bool IsIdle => !_queue.TryPeek(out _, out var next) || next.At > Now.Ticks;
+
     /// <summary>What ended the run early; null if nothing did.</summary>
     public SimulationFailedException? Failure { get; private set; }
 
@@ -52,7 +55,7 @@ public sealed class World
         Transcript.Add(Now, line);
         if (Transcript.HasStackTrace(line))
         {
-            Fail(new SimulationFailedException(Checkers.Deterministic, $"There is a stack trace in the transcript: {line}"));
+            Fail(new SimulationFailedException(WorldCheckers.Deterministic, $"There is a stack trace in the transcript: {line}"));
         }
     }
 
@@ -140,7 +143,7 @@ public sealed class World
         }
         catch (Exception e)
         {
-            Fail(new SimulationFailedException(Checkers.NoCrash, e.ToString(), e));
+            Fail(new SimulationFailedException(WorldCheckers.NoCrash, e.ToString(), e));
         }
         finally
         {
@@ -149,7 +152,7 @@ public sealed class World
 
         if (_escape is { } escape)
         {
-            Fail(new SimulationFailedException(Checkers.Deterministic, $"The code left the thread that it was given:\n{escape}"));
+            Fail(new SimulationFailedException(WorldCheckers.Deterministic, $"The code left the thread that it was given:\n{escape}"));
         }
 
         return true;
@@ -163,7 +166,7 @@ public sealed class World
         {
             if (Steps > MostSteps)
             {
-                Fail(new SimulationFailedException(Checkers.Progress, "It turns in circles."));
+                Fail(new SimulationFailedException(WorldCheckers.Progress, "It turns in circles."));
             }
 
             if (Now > limit || !Step())

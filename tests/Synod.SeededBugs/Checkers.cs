@@ -1,3 +1,5 @@
+using Synod.Simulation;
+
 namespace Synod.SeededBugs;
 
 /// <summary>The simulator's checkers by name, so that a bug cannot ask for one that does not exist.</summary>
@@ -55,7 +57,7 @@ public static class Checkers
     public const string MemoryEqualsDisk = "memory equals disk";
 
     /// <summary>Once faults have ended, commands are answered.</summary>
-    public const string Progress = "progress";
+    public const string Progress = WorldCheckers.Progress;
 
     /// <summary>Soon after one fault, all silos agree on one demoted silo, and all leaders hear each other.</summary>
     public const string FailsOver = "fails over";
@@ -76,7 +78,7 @@ public static class Checkers
     public const string CosignedIsStored = "cosigned is stored";
 
     /// <summary>The code throws no unexpected exception, and no shard stops.</summary>
-    public const string NoCrash = "no crash of the code";
+    public const string NoCrash = WorldCheckers.NoCrash;
 
     /// <summary>No honest member gives a ballot under a list after its last block, or after the member's stop.</summary>
     public const string ListsEnd = "lists end";
@@ -91,7 +93,7 @@ public static class Checkers
     public const string BallotsAgree = "ballots agree";
 
     /// <summary>The same seed leads to the same run.</summary>
-    public const string Deterministic = "deterministic";
+    public const string Deterministic = WorldCheckers.Deterministic;
 
     /// <summary>All of them.</summary>
     public static IReadOnlyList<string> All { get; } =

@@ -26,9 +26,9 @@ internal sealed class ChangingStore(int acceptors) : IAsyncDisposable
     public async Task<EmbeddedLedgers> StartAsync(StoreAcceptors? store = null)
     {
         var ports = new EmbeddedPorts(
-            store ?? Open(), new FaultyShardIndex(), _signer, new SeededEntropy(_servers.Count + 1), TimeProvider.System, "test.example");
+            store ?? Open(), new FaultyShardIndex(), _signer, new SeededEntropy(_servers.Count + 1), Simulated.Time, "test.example");
         _servers.Add(new EmbeddedLedgers(ports, new ShardOptions(), NullLoggerFactory.Instance));
-        await _servers[^1].StartAsync(default).WaitAsync(TimeSpan.FromMinutes(1));
+        await _servers[^1].StartAsync(default);
         return _servers[^1];
     }
 
@@ -41,7 +41,7 @@ internal sealed class ChangingStore(int acceptors) : IAsyncDisposable
     public Task RequestChangeAsync(int[] removed, int added) =>
         Open().RequestChangeAsync(removed, [.. Enumerable.Repeat("", added)], default);
 
-    public Task UntilDoneAsync() => Eventually.TrueAsync(() => Plan.Stage == ChangeStage.None);
+    public Task UntilDoneAsync() => Simulated.UntilAsync(() => Plan.Stage == ChangeStage.None);
 
     public async ValueTask DisposeAsync()
     {

@@ -13,9 +13,9 @@ internal sealed class Machine(int acceptors = 1) : IAsyncDisposable
     /// <summary>For the real clock: no time-out ends a transaction because the processors are busy.</summary>
     public static readonly ShardOptions Patient = new()
     {
-        AcceptorTimeout = TimeSpan.FromMinutes(2),
-        SubmitTimeout = TimeSpan.FromMinutes(2),
-        HoldTimeout = TimeSpan.FromMinutes(2),
+        AcceptorTimeout = TimeSpan.FromDays(1),
+        SubmitTimeout = TimeSpan.FromDays(1),
+        HoldTimeout = TimeSpan.FromDays(1),
     };
 
     private readonly List<EmbeddedLedgers> _servers = [];
@@ -83,20 +83,10 @@ internal sealed class Machine(int acceptors = 1) : IAsyncDisposable
     public async Task SubmitAsync(EmbeddedLedgers server, IReadOnlyList<Command> commands)
     {
         var submitting = server.SubmitAsync(Bank, commands, default).AsTask();
-        await Eventually.RepeatAsync(() => Time.Advance(TimeSpan.FromMilliseconds(1)), () => submitting.IsCompleted);
+        await Time.AdvanceUntilAsync(TimeSpan.FromMilliseconds(1), () => submitting.IsCompleted);
 
         await submitting;
     }
-
-    /// <summary>
-    /// Moves the clock at least once, and until a condition holds. It pauses between the steps: a thread that is held up for a moment
-    /// would otherwise miss days.
-    /// </summary>
-    public Task AdvanceUntilAsync(TimeSpan step, Func<bool> condition) => Eventually.TrueAsync(() =>
-    {
-        Time.Advance(step);
-        return condition();
-    });
 
     /// <summary>Ends all servers as a power cut does.</summary>
     public async Task CrashAsync()

@@ -14,6 +14,26 @@ internal sealed class ManualTime() : FakeTimeProvider(new DateTimeOffset(2026, 1
     /// <summary>How far the time of day is ahead of what it should be. The steady clock is never wrong.</summary>
     public TimeSpan Ahead { get; set; }
 
+    /// <summary>Moves the clock when nothing is runnable, and runs all work that becomes due.</summary>
+    public async Task AdvanceAsync(TimeSpan duration)
+    {
+        await Simulated.RunUntilIdleAsync();
+        Advance(duration);
+        await Simulated.RunUntilIdleAsync();
+    }
+
+    /// <summary>Moves the clock at least once, and until a condition holds.</summary>
+    public async Task AdvanceUntilAsync(TimeSpan step, Func<bool> condition)
+    {
+        var steps = 0;
+        do
+        {
+            Assert.True(steps++ < 100_000, "The condition stays false.");
+            await AdvanceAsync(step);
+        }
+        while (!condition());
+    }
+
     public override DateTimeOffset GetUtcNow()
     {
         WhenAsked();

@@ -102,7 +102,7 @@ internal sealed class ShardedBank : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _end.CancelAsync();
+        _end.Cancel();
         await Task.WhenAll(_loops);
         _end.Dispose();
         _signer.Dispose();
