@@ -1,11 +1,12 @@
 using Synod.Runtime;
+using Synod.Simulation;
 
 namespace Synod.Gateway.Tests;
 
 /// <content>The answers that Standard Webhooks asks a sender to heed.</content>
 public sealed partial class FailingWebhookTests
 {
-    [Theory]
+    [SimulatedTheory]
     [InlineData(429, "30", 30)]
     [InlineData(503, "Sat, 31 Jan 2026 12:02:00 GMT", 120)]
     [InlineData(503, "Thu, 01 Jan 2026 00:00:00 GMT", 1)]
@@ -22,7 +23,7 @@ public sealed partial class FailingWebhookTests
         Assert.InRange(SecondAttemptAfter().TotalSeconds, seconds, seconds + 1);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task A_pause_lasts_a_day_at_most()
     {
         _address.Refusal = (429, "2000000000");
@@ -34,7 +35,7 @@ public sealed partial class FailingWebhookTests
         Assert.Equal(TimeSpan.FromDays(1), _address.Sender.PaceOf("https://shop.example").Pause?.Left);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task A_refused_event_waits_for_the_pause_too()
     {
         _address.Refusal = (503, "20");
@@ -46,11 +47,11 @@ public sealed partial class FailingWebhookTests
         Assert.InRange(SecondAttemptAfter().TotalSeconds, 20, 21);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task A_replay_ends_a_pause()
     {
         _address.Refusal = (503, "50");
-        _address.Takes = _ => !_address.Attempts.IsEmpty || ReplayAtOnce() is null;
+        _address.WhenAsked = async _ => !_address.Attempts.IsEmpty || await Webhooks.ReplayAsync(Bank, "orders", null, default) is null;
         await PayAsync("t-1");
 
         _ = Send(await FindAsync());
@@ -59,7 +60,7 @@ public sealed partial class FailingWebhookTests
         Assert.InRange(SecondAttemptAfter(), default, Soon);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task A_receiver_that_limits_its_rate_gets_all_events_slowly_and_is_not_failing()
     {
         _address.Refusal = (429, null);
@@ -80,7 +81,7 @@ public sealed partial class FailingWebhookTests
         Assert.InRange(_address.Attempts.Count(one => !one.IsTaken), 1, ids.Length);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task An_event_that_alone_is_postponed_again_and_again_is_set_aside()
     {
         _address.Refusal = (503, "30");
@@ -93,22 +94,21 @@ public sealed partial class FailingWebhookTests
         Assert.Equal(["t-0"], (await FindAsync()).Failed.Select(failed => failed.Subject));
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task A_refused_event_is_not_given_up_for_an_answer_that_postpones_it()
     {
         _address.Refusal = (429, null);
         _address.Takes = _ => false;
         await RefuseAsync("t-1", _time.GetUtcNow().AddDays(-4));
 
-        var retries = RetryAsync();
-        _sending.Add(retries);
-        await Eventually.TrueAsync(
-            () => retries.IsCompleted || (_address.Attempts.TryPeek(out var first) && _time.GetUtcNow() > first.Time + Timeout));
+        _sending.Add(RetryAsync());
+        await Simulated.AdvanceAsync(TimeSpan.FromMinutes(1));
 
+        Assert.NotEmpty(_address.Attempts);
         Assert.False(Assert.Single((await FindAsync()).Failed).IsGivenUp);
     }
 
-    [Theory]
+    [SimulatedTheory]
     [InlineData(502)]
     [InlineData(504)]
     public async Task An_overloaded_receiver_gets_a_second_of_rest_and_an_event_that_always_fails_so_is_set_aside(int status)
@@ -124,7 +124,7 @@ public sealed partial class FailingWebhookTests
         Assert.Equal(("t-2", TimeSpan.FromSeconds(1)), (state.Failed[0].Subject, times[1] - times[0]));
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task A_410_for_a_refused_event_ends_the_whole_webhook()
     {
         _address.Refusal = (410, null);
@@ -138,9 +138,6 @@ public sealed partial class FailingWebhookTests
 
         Assert.Equal(("It answered with status 410.", 1), (dead.Progress.Problem, _address.Attempts.Count));
     }
-
-    // Blocks, since the clock leaps for as long as an answer is awaited.
-    private WebhookState? ReplayAtOnce() => Task.Run(() => Webhooks.ReplayAsync(Bank, "orders", null, default).AsTask()).Result;
 
     private TimeSpan SecondAttemptAfter() => _address.Attempts.ElementAt(1).Time - _address.Attempts.First().Time;
 }

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Synod.Ledger;
 using Synod.Runtime;
+using Synod.Simulation;
 
 namespace Synod.Gateway.Tests;
 
@@ -72,18 +73,18 @@ public sealed partial class FailingWebhookTests
         Assert.DoesNotContain("whsec_", await _host.Client.GetStringAsync(Orders), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task A_webhook_of_an_older_version_keeps_its_secret_and_its_status()
     {
         const string old = """{"url":"https://old.example","prefix":"","kinds":null,"receipts":false,"from":[0]}""";
         var created = await EntriesAsync();
         var progress = $$"""{"created":{{created}},"next":[2],"failingSince":"2026-01-01T00:00:00Z","problem":"No.","isDead":true}""";
-        await _ledgers.ShardOf(Bank).SubmitAsync(
+        await Shard.SubmitAsync(
             [new ChangeSetting("webhooks/old", old, null), new ChangeSetting("webhooks/old/progress", progress, null)], default);
 
         var state = (await Webhooks.FindAsync(Bank, "old", default))!;
 
-        Assert.Equal([_ledgers.Signer.SecretFor($"webhook bank old {created}")], Webhooks.SecretsAt(Bank, state, _time.GetUtcNow()));
+        Assert.Equal([_store.Signer.SecretFor($"webhook bank old {created}")], Webhooks.SecretsAt(Bank, state, _time.GetUtcNow()));
         Assert.True(state.Progress.IsDead);
     }
 

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Synod.Ledger;
 using Synod.Runtime;
+using Synod.Simulation;
 
 namespace Synod.Gateway.Tests;
 
@@ -14,7 +15,7 @@ public sealed partial class FailingWebhookTests
         Assert.Equal(["failing 0", "dead 0"], Measure());
         await KillAsync(await FindAsync());
 
-        await using var host = await GatewayHost.StartAsync(service: _ledgers.Service);
+        await using var host = await GatewayHost.StartAsync(service: _ledgers);
         await UntilAsync(_ => host.Logs.Lines.Any(line => line.Level == LogLevel.Error));
         var status = await (await host.Client.GetAsync("/v1/status")).JsonAsync();
 
@@ -24,26 +25,26 @@ public sealed partial class FailingWebhookTests
         Assert.Equal(["failing 0", "dead 1"], Measure());
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task A_webhook_that_fails_for_all_or_some_events_has_a_warning_until_it_is_mended()
     {
         await NoteAsync(_time.GetUtcNow());
-        Assert.Contains("failing since 2026-01-31T12:00:00", Assert.Single(_ledgers.Service.Warnings), StringComparison.Ordinal);
+        Assert.Contains("failing since 2026-01-31T12:00:00", Assert.Single(_ledgers.Warnings), StringComparison.Ordinal);
         Assert.Equal(["failing 1", "dead 0"], Measure());
 
         await NoteAsync(null);
-        Assert.Empty(_ledgers.Service.Warnings);
+        Assert.Empty(_ledgers.Warnings);
 
         await RefuseAsync("t-1", _time.GetUtcNow().AddDays(-4));
-        Assert.Contains("that its receiver refuses", Assert.Single(_ledgers.Service.Warnings), StringComparison.Ordinal);
+        Assert.Contains("that its receiver refuses", Assert.Single(_ledgers.Warnings), StringComparison.Ordinal);
 
         _address.Takes = _ => false;
         await RetryAsync();
-        Assert.Contains("has given up events", Assert.Single(_ledgers.Service.Warnings), StringComparison.Ordinal);
+        Assert.Contains("has given up events", Assert.Single(_ledgers.Warnings), StringComparison.Ordinal);
         Assert.Equal(["failing 1", "dead 0"], Measure());
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task Of_many_webhooks_in_trouble_the_dead_come_first_and_the_rest_is_counted()
     {
         await NoteAsync(_time.GetUtcNow());
@@ -53,7 +54,7 @@ public sealed partial class FailingWebhookTests
             await KillAsync((await Webhooks.CreateAsync(Bank, webhook with { Name = $"w-{i}" }, default)).State!);
         }
 
-        var warnings = _ledgers.Service.Warnings;
+        var warnings = _ledgers.Warnings;
 
         Assert.Equal("Further webhooks in trouble: 2.", warnings[^1]);
         Assert.All(warnings.SkipLast(1), warning => Assert.Contains("is dead", warning, StringComparison.Ordinal));
@@ -77,7 +78,7 @@ public sealed partial class FailingWebhookTests
         listener.SetMeasurementEventCallback<double>((_, value, tags, _) => measured.Add($"{tags[0].Value} {value}"));
         listener.Start();
         thread = Environment.CurrentManagedThreadId;
-        using var gauges = new ShardGauges(() => [(Shard)_ledgers.ShardOf(Bank)], () => []);
+        using var gauges = new ShardGauges(() => [Shard], () => []);
         listener.RecordObservableInstruments();
         return measured;
     }

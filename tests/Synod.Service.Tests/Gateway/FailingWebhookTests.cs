@@ -2,25 +2,29 @@ using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Text.Json;
+using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Ledger;
 using Synod.Runtime;
+using Synod.Simulation;
+using Synod.Storage.Memory;
 
 namespace Synod.Gateway.Tests;
 
 /// <summary>docs/api.md, "Webhooks": what becomes of events that an address does not take. Days pass in no time here.</summary>
+/// <remarks>Tests that call the HTTP API need real threads, and assert no durations. All others are simulated.</remarks>
 [SuppressMessage("Reliability", "CA1001", Justification = "The asynchronous end disposes of them.")]
 public sealed partial class FailingWebhookTests : IAsyncLifetime
 {
     private const string Failed = "/v1/ledgers/bank/webhooks/orders/failed";
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(8);
     private static readonly LedgerName Bank = LedgerName.Parse("bank");
 
-    private readonly LeapingTime _time = new();
+    private readonly TimeProvider _time = Simulated.IsRunning ? Simulated.Time : new LeapingTime();
+    private readonly MemoryStore _store = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly List<Task> _sending = [];
     private readonly Address _address;
-    private RealLedgers _ledgers = null!;
+    private EmbeddedLedgers _ledgers = null!;
     private GatewayHost _host = null!;
     private SharedLedgers _shared = null!;
 
@@ -28,28 +32,41 @@ public sealed partial class FailingWebhookTests : IAsyncLifetime
 
     private Webhooks Webhooks => _shared.Webhooks;
 
+    private Shard Shard => _ledgers.Shards.Single(shard => shard.Key.Ledger == Bank);
+
     public async Task InitializeAsync()
     {
-        (_ledgers, var sending) = await RealLedgers.StartWithBankAsync(1);
-        await sending.DisposeAsync();
-        _shared = _ledgers.Share();
+        var clock = Simulated.IsRunning ? _time : TimeProvider.System;
+        var ports = new EmbeddedPorts(
+            [.. _store.Acceptors.Select(StoredAcceptor.Over)], _store.Index, _store.Signer, new SeededEntropy(1), clock, _store.Origin);
+        _ledgers = new EmbeddedLedgers(ports, new ShardOptions(), NullLoggerFactory.Instance);
+        _shared = new SharedLedgers(_ledgers, _store.Signer) { Time = clock };
+        await _ledgers.StartAsync(default);
+        await _ledgers.CreateLedgerAsync(Bank, 1, default);
+        await DoAsync([Open("cash"), Open("customers:42"), Open("customers:43")]);
+        await Webhooks.CreateAsync(Bank, new("orders", "https://shop.example", new EventFilter("", EventKinds.All), false), default);
+        if (!Simulated.IsRunning)
+        {
+            // Without the background sender, so that each test controls the sending itself.
+            _host = await GatewayHost.StartAsync(service: _shared, sendsWebhooks: false);
+        }
 
-        // Without the background sender, so that each test controls the sending itself.
-        _host = await GatewayHost.StartAsync(service: _shared, sendsWebhooks: false);
-        await _host.PutAsync("/v1/ledgers/bank/webhooks/orders", """{"url":"https://shop.example"}""");
+        static OpenAccount Open(string id) =>
+            new(AccountId.Parse(id), Asset.Parse("USD/2"), NormalSide.Credit, Overdraft.Unlimited, Metadata.None);
     }
 
     public async Task DisposeAsync()
     {
-        await _stop.CancelAsync();
-        await Task.WhenAll(_sending).ContinueWith(_ => { }, TaskScheduler.Default);
+        _stop.Cancel();
+        await Task.WhenAny(Task.WhenAll(_sending));
         _stop.Dispose();
         _address.Dispose();
-        await _host.DisposeAsync();
+        await (_host?.DisposeAsync() ?? default);
         await _ledgers.DisposeAsync();
+        _store.Dispose();
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task An_event_that_is_refused_does_not_hold_up_others_nor_does_another_process_repeat_them()
     {
         var (asked, answer) = (new TaskCompletionSource(), new TaskCompletionSource());
@@ -66,7 +83,7 @@ public sealed partial class FailingWebhookTests : IAsyncLifetime
         await PayAsync("t-0");
         using var end = new CancellationTokenSource();
         var sending = Send(await FindAsync(), end.Token);
-        await asked.Task.WaitAsync(Timeout);
+        await asked.Task;
         await PayAsync([.. Enumerable.Range(1, 40).Select(n => $"t-{n}")]);
         await _address.UntilTakenAsync("t-40");
         answer.SetResult();
@@ -75,7 +92,7 @@ public sealed partial class FailingWebhookTests : IAsyncLifetime
         // The ledger shows the refusal before the sender learns that it is saved. It has learned it when it sends again.
         await PayAsync("t-41");
         await _address.UntilTakenAsync("t-41");
-        await end.CancelAsync();
+        end.Cancel();
         await Task.WhenAny(sending);
 
         _address.Attempts.Clear();
@@ -88,7 +105,7 @@ public sealed partial class FailingWebhookTests : IAsyncLifetime
         Assert.Equal(Enumerable.Range(1, 42).Select(n => $"t-{n}").Order(), _address.Taken.Order());
     }
 
-    [Theory]
+    [SimulatedTheory]
     [InlineData(17)]
     [InlineData(7_200)]
     public async Task Deliveries_resume_within_8_seconds_after_an_outage_which_takes_few_entries(int seconds)
@@ -106,7 +123,7 @@ public sealed partial class FailingWebhookTests : IAsyncLifetime
         Assert.InRange(await EntriesAsync() - before, 4ul, 6ul);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task A_refused_event_is_sent_twice_as_late_each_time_and_leaves_the_list_when_it_is_taken()
     {
         _address.Takes = _ => _address.Attempts.Count == 5;
@@ -142,7 +159,7 @@ public sealed partial class FailingWebhookTests : IAsyncLifetime
         Assert.Equal(["t-1"], _address.Taken);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task After_an_outage_refused_events_do_not_wait_for_their_time()
     {
         await NoteAsync(_time.GetUtcNow());
@@ -159,7 +176,7 @@ public sealed partial class FailingWebhookTests : IAsyncLifetime
         Assert.InRange(times[1] - times[0], default, Soon);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task An_address_that_refuses_more_than_there_is_room_for_is_in_trouble_as_a_whole()
     {
         await PayAsync([.. Enumerable.Range(0, 102).Select(n => $"t-{n}")]);
@@ -188,7 +205,7 @@ public sealed partial class FailingWebhookTests : IAsyncLifetime
         Assert.Equal((4, 100), (attempts, after.Failed.Count));
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task An_address_that_takes_nothing_for_three_days_is_dead()
     {
         var start = _time.GetUtcNow();
@@ -203,11 +220,11 @@ public sealed partial class FailingWebhookTests : IAsyncLifetime
         Assert.InRange(_address.Attempts.Last().Time - start, TimeSpan.FromHours(1), TimeSpan.FromHours(1) + Soon);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task New_webhooks_send_cloud_events_and_old_ones_what_their_receivers_know()
     {
         const string old = """{"url":"https://old.example","prefix":"","kinds":null,"receipts":false,"from":[0]}""";
-        await _ledgers.ShardOf(Bank).SubmitAsync([new ChangeSetting("webhooks/old", old, null)], default);
+        await Shard.SubmitAsync([new ChangeSetting("webhooks/old", old, null)], default);
 
         _ = Send((await Webhooks.ReplayAsync(Bank, "orders", [], default))!);
         _ = Send((await Webhooks.FindAsync(Bank, "old", default))!);
@@ -239,10 +256,14 @@ public sealed partial class FailingWebhookTests : IAsyncLifetime
 
     private async Task<WebhookState> FindAsync() => (await Webhooks.FindAsync(Bank, "orders", default))!;
 
-    private async Task<WebhookState> UntilAsync(Func<WebhookState, bool> isSo) =>
-        (await Eventually.ReadAsync(
-            async () => await Webhooks.FindAsync(Bank, "orders", default),
-            state => state is not null && isSo(state), "a webhook state"))!;
+    private async Task<WebhookState> UntilAsync(Func<WebhookState, bool> isSo)
+    {
+        WebhookState state = null!;
+        await (Simulated.IsRunning ? Simulated.RepeatAsync(IsSoAsync) : Eventually.TrueAsync(IsSoAsync));
+        return state;
+
+        async Task<bool> IsSoAsync() => isSo(state = await FindAsync());
+    }
 
     private async Task<ulong> EntriesAsync() => (await _shared.FindLedgerAsync(Bank, default))!.Heads[0].Entries;
 
@@ -254,11 +275,13 @@ public sealed partial class FailingWebhookTests : IAsyncLifetime
     }
 
     private async Task RetryAsync() => await new WebhookRetries(_shared, Webhooks, Bank, await FindAsync(), _address.Sender, _time)
-        .RunAsync(_stop.Token).WaitAsync(Timeout);
+        .RunAsync(_stop.Token);
 
-    private async Task PayAsync(params string[] ids) => (await _host.PostAsync("/v1/ledgers/bank/transactions", "[" + string.Join(
-        ',', ids.Select(id => $$"""{"id":"{{id}}","transfers":[{"debit":"cash","credit":"customers:43","amount":"7"}]}""")) + "]"))
-        .EnsureSuccessStatusCode();
+    private Task PayAsync(params string[] ids) => DoAsync([.. ids.Select(id => new SubmitTransaction(
+        TransactionId.Parse(id), new Transfer(AccountId.Parse("cash"), AccountId.Parse("customers:43"), new Amount(7))))]);
+
+    private async Task DoAsync(Command[] commands) =>
+        Assert.All(await _ledgers.SubmitAsync(Bank, commands, default), result => Assert.IsType<CommandResult.Done>(result));
 
     private sealed record Attempt(
         string Subject, string Host, string? ContentType, string Body, DateTimeOffset Time, bool IsTaken, string[] Signatures);
@@ -294,7 +317,7 @@ public sealed partial class FailingWebhookTests : IAsyncLifetime
 
         public ConcurrentQueue<string> Taken { get; } = new();
 
-        public async Task UntilTakenAsync(string subject) => Assert.True(await TakenOf(subject).WaitAsync(Timeout));
+        public Task UntilTakenAsync(string subject) => TakenOf(subject).WaitAsync();
 
         protected override void Dispose(bool disposing)
         {

@@ -17,6 +17,8 @@ internal sealed class SharedLedgers(EmbeddedLedgers ledgers, ICheckpointSigner s
     /// <summary>Why it does not answer.</summary>
     public UnavailableReason Reason { get; set; } = UnavailableReason.NoQuorum;
 
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     public override UnavailableException? Unavailable => null;
 
     protected override ICheckpointSigner Signer => signer;
@@ -30,8 +32,7 @@ internal sealed class SharedLedgers(EmbeddedLedgers ledgers, ICheckpointSigner s
     protected override LedgerShards? FindOpen(LedgerName name) => name == Silent
         ? throw new UnavailableException(Reason, $"{name} does not answer.")
         : new LedgerShards(
-            new LedgerInfo(name, 1, default), [ledgers.Shards.Single(shard => shard.Key.Ledger == name)], new ShardOptions(),
-            TimeProvider.System);
+            new LedgerInfo(name, 1, default), [ledgers.Shards.Single(shard => shard.Key.Ledger == name)], new ShardOptions(), Time);
 
     protected override Task<LedgerShards> OpenAsync(LedgerInfo info) => throw new NotSupportedException();
 

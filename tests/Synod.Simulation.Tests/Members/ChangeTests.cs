@@ -1,8 +1,9 @@
+using Synod.Simulation;
 using static Synod.Members.Tests.Trade;
 
 namespace Synod.Members.Tests;
 
-/// <summary>Whole members change their list, with real files and in real time.</summary>
+/// <summary>Whole members change their list, with real files.</summary>
 [Trait("Tier", "Thorough")]
 public sealed class ChangeTests : IDisposable
 {
@@ -10,7 +11,7 @@ public sealed class ChangeTests : IDisposable
 
     public void Dispose() => _fresh.Dispose();
 
-    [Fact]
+    [SimulatedFact]
     public async Task Four_become_seven_and_then_four_without_a_convicted_one_while_payments_go_on()
     {
         await using var all = await Consortium.FoundAsync();
@@ -22,7 +23,7 @@ public sealed class ChangeTests : IDisposable
         var (before, history) = (await ReceiptAsync(all[0], "acme:fund-bolt"), await all[0].AskAsync(new ReadKeyHistory()));
 
         await ChangeAsync(all.Nodes, seven);
-        await Eventually.TrueAsync(() => all[0].View.Next is { Agreed: [], Missing: ["echo", "fox", "golf"] });
+        await Simulated.UntilAsync(() => all[0].View.Next is { Agreed: [], Missing: ["echo", "fox", "golf"] });
         for (var i = 4; i < 7; i++)
         {
             await JoinAsync(all.Add(i), seven, history);
@@ -45,13 +46,13 @@ public sealed class ChangeTests : IDisposable
         await all.AuditAsync(all[0], all[1], all[4]);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task A_change_that_cannot_work_is_refused_and_a_planned_one_can_be_cancelled()
     {
         await using var all = await Consortium.FoundAsync();
         var next = Keys.ListOf([.. Enumerable.Range(0, 4).Select(all.Keys.LineOf)], issuer: "bolt");
         var joining = new Membership("acme", next) { Trust = all.Keys.Verifier.ToString() };
-        await Eventually.TrueAsync(() => all[0].View.Spare == 1);
+        await Simulated.UntilAsync(() => all[0].View.Spare == 1);
 
         await AssertRefusedAsync("'ledger' line", AskAsync(next.ToString().Replace(" 2020-", " 2021-", StringComparison.Ordinal)));
         await AssertRefusedAsync("'synod members 2'", AskAsync(all.Keys.Text + "issuer EUR/2 bolt"));
@@ -63,14 +64,14 @@ public sealed class ChangeTests : IDisposable
 
         // delta would leave, and so asks without waiting for anybody.
         await ChangeAsync([all[3]], Keys.ListOf([.. Enumerable.Range(0, 3).Select(all.Keys.LineOf), _fresh.LineOf(4)]));
-        await Eventually.TrueAsync(() => all[0].View.Next is { Agreed: ["delta"] });
+        await Simulated.UntilAsync(() => all[0].View.Next is { Agreed: ["delta"] });
         await all[3].AskAsync(new ChangeMembers(null));
-        await Eventually.TrueAsync(() => all[0].View.Next is null);
+        await Simulated.UntilAsync(() => all[0].View.Next is null);
 
         Task AskAsync(string list) => all[0].AskAsync(new ChangeMembers(list));
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task Two_new_journals_stop_the_ledger_until_the_members_do_what_the_warning_says()
     {
         await using var all = await Consortium.FoundAsync();
@@ -88,7 +89,7 @@ public sealed class ChangeTests : IDisposable
         await all[0].CrashAsync();
         await all[0].StartAsync();
         await AssertRefusedAsync("cannot be cancelled", all[0].AskAsync(new ChangeMembers(null)));
-        await Eventually.TrueAsync(() => all[0].View.Next is { Missing: ["delta"] });
+        await Simulated.UntilAsync(() => all[0].View.Next is { Missing: ["delta"] });
         await ChangeAsync([all[3]], next, isAfterStop: true);
 
         await PayUntilAsync(all, all.Nodes, next);
@@ -97,7 +98,7 @@ public sealed class ChangeTests : IDisposable
         await all.AuditAsync(all.Nodes);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task A_newcomer_without_the_key_history_is_told_so_and_the_others_wait_for_it()
     {
         await using var all = await Consortium.FoundAsync();
@@ -107,14 +108,14 @@ public sealed class ChangeTests : IDisposable
         await JoinAsync(all.Add(4), next, history: null);
 
         await UntilWarnsAsync(all[4], "--trust");
-        await Eventually.TrueAsync(() => all[0].View.Next is { Agreed: ["delta"], Missing: ["echo"] });
+        await Simulated.UntilAsync(() => all[0].View.Next is { Agreed: ["delta"], Missing: ["echo"] });
     }
 
     private static Task<ConsortiumView?[]> ChangeAsync(Node[] nodes, MemberList next, bool isAfterStop = false) =>
         Task.WhenAll(nodes.Select(node => node.AskAsync(new ChangeMembers(next.ToString(), isAfterStop))));
 
     private static Task UntilWarnsAsync(Node node, string words) =>
-        Eventually.TrueAsync(() => node.Ledgers.Warnings.Any(warning => warning.Contains(words, StringComparison.Ordinal)));
+        Simulated.UntilAsync(() => node.Ledgers.Warnings.Any(warning => warning.Contains(words, StringComparison.Ordinal)));
 
     private static async Task AssertRefusedAsync(string words, Task request) =>
         Assert.Contains(words, (await Assert.ThrowsAsync<RefusedException>(() => request)).Message);
@@ -122,7 +123,7 @@ public sealed class ChangeTests : IDisposable
     private static async Task<string> ReceiptAsync(Node node, string id) =>
         (await node.AskAsync(new FindReceipt(TransactionId.Parse(id))))!;
 
-    private static Task PayUntilAsync(Consortium all, Node[] members, MemberList list) => Eventually.TrueAsync(async () =>
+    private static Task PayUntilAsync(Consortium all, Node[] members, MemberList list) => Simulated.RepeatAsync(async () =>
     {
         await all.PayAsync(all.Nodes[..3], each: 2);
         return members.All(node => node.View is { Next: null } view && view.List.Hash == list.Hash && view.Members.All(m => m.TakesPart));

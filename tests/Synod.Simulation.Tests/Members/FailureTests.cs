@@ -1,4 +1,5 @@
 using Synod.Consensus;
+using Synod.Simulation;
 using static Synod.Members.Tests.Trade;
 
 namespace Synod.Members.Tests;
@@ -7,7 +8,7 @@ namespace Synod.Members.Tests;
 [Trait("Tier", "Thorough")]
 public class FailureTests
 {
-    [Fact]
+    [SimulatedFact]
     public async Task Payments_go_on_while_one_member_after_the_other_crashes_and_comes_back()
     {
         await using var all = await Consortium.FoundAsync();
@@ -15,7 +16,7 @@ public class FailureTests
         {
             var height = node.Shard.Status.Height;
             var paying = all.PayAsync([.. all.Nodes.Except([node])], each: 12);
-            await Eventually.TrueAsync(() => node.Shard.Status.Height > height + 1);
+            await Simulated.UntilAsync(() => node.Shard.Status.Height > height + 1);
             await node.CrashAsync();
             await paying;
             await node.StartAsync();
@@ -25,14 +26,12 @@ public class FailureTests
         await all.AuditAsync(all.Nodes);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task A_member_that_is_cut_off_answers_nothing_and_catches_up()
     {
         await using var all = await Consortium.FoundAsync();
         await all[3].CrashAsync();
         (all[3].Options, all[3].Reaches) = (new() { SubmitTimeout = TimeSpan.FromSeconds(1) }, _ => false);
-
-        // It has joined already. On a busy machine, a repeat would not be answered within that second.
         await all[3].StartAsync(joins: false);
         var pay = Pay("delta:1", "delta:cash", "bolt:cash");
 
@@ -47,7 +46,7 @@ public class FailureTests
         await all.AuditAsync(all.Nodes);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task After_all_crash_in_a_slot_they_keep_their_votes_and_the_metadata_of_its_order()
     {
         await using var all = await Consortium.FoundAsync();
@@ -65,18 +64,18 @@ public class FailureTests
         }
 
         var paying = all[1].Ledgers.SubmitAsync(Name, [Pay("bolt:1", "bolt:cash", "cargo:cash") with { Metadata = secret }], default);
-        await Eventually.TrueAsync(() => voters != 0);
+        await Simulated.UntilAsync(() => voters != 0);
         await Task.WhenAll(all.Nodes.Select(node => node.CrashAsync()));
         Array.ForEach(all.Nodes, node => node.Tamper = null);
         await Task.WhenAll(all.Nodes.Select(node => node.StartAsync()));
 
         Assert.IsType<OutcomeUnknownException>(((CommandResult.Failed)(await paying)[0]).Why);
-        await Eventually.TrueAsync(async () => await all[1].BalanceAsync("bolt:cash") < Consortium.Funds);
+        await Simulated.RepeatAsync(async () => await all[1].BalanceAsync("bolt:cash") < Consortium.Funds);
         Assert.Equal(secret, await all[1].MetadataAsync("bolt:1"));
         await all.AuditAsync(all.Nodes);
     }
 
-    [Theory]
+    [SimulatedTheory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_member_that_lost_its_disk_or_its_journal_abstains_and_then_counts_again(bool isAllLost)
@@ -105,7 +104,7 @@ public class FailureTests
         await all.AuditAsync(all.Nodes[1..]);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task Three_of_four_can_begin_and_the_fourth_joins_later()
     {
         await using var all = new Consortium(4);
@@ -118,16 +117,16 @@ public class FailureTests
         await all.AuditAsync(all.Nodes);
     }
 
-    [Theory]
+    [SimulatedTheory]
     [InlineData(1)]
     [InlineData(-1)]
     public async Task A_clock_that_is_an_hour_wrong_is_named_stops_no_payment_and_dates_no_block(int hours)
     {
         await using var all = await Consortium.FoundAsync();
-        var start = DateTimeOffset.UtcNow;
+        var start = Simulated.Time.GetUtcNow();
         all[2].ClockError = TimeSpan.FromHours(hours);
 
-        await Eventually.TrueAsync(async () =>
+        await Simulated.RepeatAsync(async () =>
         {
             await all.PayAsync(all.Nodes);
             return all[0].Ledgers.Warnings.Any(warning => warning.StartsWith("The clock of the member cargo", StringComparison.Ordinal))
@@ -135,7 +134,7 @@ public class FailureTests
         });
 
         Assert.Equal(hours, all[0].View.Members[2].ClockAhead!.Value.TotalHours, precision: 1);
-        Assert.InRange(all[0].Shard.Status.Timestamp.ToDateTimeOffset(), start, DateTimeOffset.UtcNow.AddMinutes(1));
+        Assert.InRange(all[0].Shard.Status.Timestamp.ToDateTimeOffset(), start, Simulated.Time.GetUtcNow().AddMinutes(1));
         await all.AuditAsync(all.Nodes);
     }
 }

@@ -1,4 +1,5 @@
 using Synod.Consensus;
+using Synod.Simulation;
 using static Synod.Members.Tests.Trade;
 
 namespace Synod.Members.Tests;
@@ -8,7 +9,7 @@ public class FaultyMemberTests
 {
     private const int Faulty = 3;
 
-    [Theory]
+    [SimulatedTheory]
     [Trait("Tier", "Thorough")]
     [InlineData(VoteKind.Vote, VoteKind.Vote, "two votes")]
     [InlineData(VoteKind.Final, VoteKind.Final, "two finals")]
@@ -25,13 +26,13 @@ public class FaultyMemberTests
             _ => [MemberCodec.Encode(message)],
         };
 
-        await Eventually.TrueAsync(async () =>
+        await Simulated.RepeatAsync(async () =>
         {
             await all.PayAsync(all.Nodes[..Faulty], each: 2);
             return all[0].View.Members[Faulty].Evidence is not null;
         });
 
-        await Eventually.TrueAsync(() => all[1].View.Members[Faulty].Evidence is not null);
+        await Simulated.UntilAsync(() => all[1].View.Members[Faulty].Evidence is not null);
         await all[1].CrashAsync();
         all[1].Reaches = _ => false;
         await all[1].StartAsync();
@@ -43,7 +44,7 @@ public class FaultyMemberTests
         await all.AuditAsync(all.Nodes[..Faulty]);
     }
 
-    [Theory]
+    [SimulatedTheory]
     [Trait("Tier", "Thorough")]
     [InlineData("silent")]
     [InlineData("withholds")]
@@ -79,7 +80,7 @@ public class FaultyMemberTests
         await own;
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task Twins_with_one_key_cannot_spend_the_same_money_twice()
     {
         await using var all = await Consortium.FoundAsync();
@@ -92,7 +93,7 @@ public class FaultyMemberTests
             nodes[3].Ledgers.SubmitAsync(Name, [Pay("delta:a", "delta:cash", "bolt:cash", Consortium.Funds)], default).AsTask(),
             nodes[4].Ledgers.SubmitAsync(Name, [Pay("delta:b", "delta:cash", "cargo:cash", Consortium.Funds)], default).AsTask());
         await all.PayAsync(nodes[..Faulty]);
-        await Eventually.TrueAsync(async () => await nodes[0].BalanceAsync("delta:cash") <= 0);
+        await Simulated.RepeatAsync(async () => await nodes[0].BalanceAsync("delta:cash") <= 0);
         await Task.WhenAll(nodes[Faulty..].Select(node => node.CrashAsync()));
 
         Assert.InRange((await spending).Count(results => results[0] is CommandResult.Done), 0, 1);
@@ -100,7 +101,7 @@ public class FaultyMemberTests
         await all.AuditAsync(nodes[..Faulty]);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task An_order_that_a_faulty_member_replaces_once_it_is_proposed_can_still_be_fetched_from_the_leader()
     {
         await using var all = await Consortium.FoundAsync();
@@ -133,7 +134,7 @@ public class FaultyMemberTests
         }
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task A_block_with_other_entries_under_the_decided_header_is_not_taken()
     {
         await using var all = await Consortium.FoundAsync();
@@ -148,14 +149,14 @@ public class FaultyMemberTests
         };
         all[0].Reaches = node => node.Number == Faulty;
         await all[0].StartAsync();
-        await Eventually.TrueAsync(() => served > 0);
+        await Simulated.UntilAsync(() => served > 0);
 
         all[0].Reaches = _ => true;
 
         await all.AuditAsync(all.Nodes[..Faulty]);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task Two_faulty_members_can_make_two_chains_and_the_honest_members_stop_when_they_meet()
     {
         await using var all = new Consortium(4);
@@ -167,26 +168,31 @@ public class FaultyMemberTests
 
         (nodes[0].Reaches, nodes[3].Reaches) = (node => node == nodes[3], node => node == nodes[0]);
 
-        await Eventually.TrueAsync(() => nodes.Any(node => node.Shard.Unavailable is not null));
+        await Simulated.UntilAsync(() => nodes.Any(node => node.Shard.Unavailable is not null));
         Assert.Contains("More than 1 of them lie", nodes.Select(node => node.Shard.Unavailable).First(why => why is not null)!.Message);
     }
 
     /// <summary>Finds out whether an id counts once and a thief gets nothing. It is called in the worlds of seeded bugs too.</summary>
     /// <returns>The rule that is broken; null for none.</returns>
-    public static string? FindBrokenRule() => Task.Run(async () =>
+    public static string? FindBrokenRule()
     {
-        await using var all = await Consortium.FoundAsync();
-        await all[Faulty].SubmitAsync([Pay("delta:1", "delta:cash", "bolt:cash")]);
-        await all[Faulty].SubmitAsync([Pay("delta:1", "delta:cash", "bolt:cash"), Pay("delta:2", "cargo:cash", "bolt:cash")]);
-        return await all[0].BalanceAsync("delta:cash") != Consortium.Funds - 1 ? "each id once"
-            : await all[0].BalanceAsync("cargo:cash") != Consortium.Funds ? "no debit without its owner's order"
-            : null;
-    }).Result;
+        string? broken = null;
+        Simulated.Run(async () =>
+        {
+            await using var all = await Consortium.FoundAsync();
+            await all[Faulty].SubmitAsync([Pay("delta:1", "delta:cash", "bolt:cash")]);
+            await all[Faulty].SubmitAsync([Pay("delta:1", "delta:cash", "bolt:cash"), Pay("delta:2", "cargo:cash", "bolt:cash")]);
+            broken = await all[0].BalanceAsync("delta:cash") != Consortium.Funds - 1 ? "each id once"
+                : await all[0].BalanceAsync("cargo:cash") != Consortium.Funds ? "no debit without its owner's order"
+                : null;
+        });
+        return broken;
+    }
 
     [Fact]
     public void An_id_counts_once_and_a_thief_gets_nothing() => Assert.Null(FindBrokenRule());
 
-    private static NewBlock EmptyBlock() => new(Timestamp.From(DateTimeOffset.UtcNow), []);
+    private static NewBlock EmptyBlock() => new(Timestamp.From(Simulated.Time.GetUtcNow()), []);
 
     private static byte[] Damage(byte[] message, Random random)
     {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
+using Synod.Simulation;
 using static Synod.Members.Tests.Trade;
 
 namespace Synod.Members.Tests;
@@ -7,7 +8,7 @@ namespace Synod.Members.Tests;
 /// <summary>What the clients of honest members see.</summary>
 public class LedgerTests
 {
-    [Theory]
+    [SimulatedTheory]
     [InlineData(4)]
     [InlineData(7)]
     [InlineData(10)]
@@ -26,7 +27,7 @@ public class LedgerTests
         await all.AuditAsync(all.Nodes);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task A_repeat_is_answered_as_before_and_other_content_is_a_conflict()
     {
         await using var all = await Consortium.FoundAsync();
@@ -40,7 +41,7 @@ public class LedgerTests
         await all.AuditAsync(all.Nodes);
     }
 
-    [Fact]
+    [SimulatedFact]
     [Trait("Tier", "Thorough")]
     public async Task Batches_of_all_members_at_once_that_overflow_a_block_are_done_whole_and_in_order()
     {
@@ -55,7 +56,7 @@ public class LedgerTests
         Assert.Equal(36_000 - (4 * Consortium.Funds), await all[2].BalanceAsync("acme:mint"));
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task Metadata_never_leaves_its_member_and_is_erased_there()
     {
         await using var all = await Consortium.FoundAsync();
@@ -78,7 +79,7 @@ public class LedgerTests
         await all.AuditAsync(all.Nodes);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task Changes_of_metadata_are_merged_and_compared_by_the_member_that_has_it()
     {
         await using var all = await Consortium.FoundAsync();
@@ -98,28 +99,28 @@ public class LedgerTests
         await all.AuditAsync(all.Nodes);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task A_reservation_expires_although_nobody_orders_anything()
     {
         await using var all = await Consortium.FoundAsync();
         await all[1].DoAsync(Pay("bolt:1", "bolt:cash", "cargo:cash") with { Pending = new PendingTerms(1) });
 
-        await Eventually.TrueAsync(
+        await Simulated.RepeatAsync(
             async () => (await all[2].AskAsync(new FindTransaction(TransactionId.Parse("bolt:1"))))!.Resolution is PendingExpired);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task A_read_of_a_time_after_the_newest_block_makes_a_block()
     {
         await using var all = await Consortium.FoundAsync();
-        var now = Timestamp.From(DateTimeOffset.UtcNow);
+        var now = Timestamp.From(Simulated.Time.GetUtcNow());
 
         await all[2].AskAsync(new FindAccount(AccountId.Parse("bolt:cash"), new AsOf(null, now)));
 
         Assert.True(all[2].Shard.Status.Timestamp >= now);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task Closings_webhooks_and_statements_of_other_members_are_refused()
     {
         await using var all = await Consortium.FoundAsync();
@@ -138,7 +139,7 @@ public class LedgerTests
         Assert.Single(LedgerStatement.Verify(Encoding.UTF8.GetBytes(own!.File!), [all.Keys.Verifier]).Postings);
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task A_ledger_is_joined_with_one_list_and_as_one_member()
     {
         await using var all = await Consortium.FoundAsync();
@@ -161,7 +162,7 @@ public class LedgerTests
             ledgers.JoinAsync(new(member, MemberList.Parse(all.Keys.Text.Replace(old, text, StringComparison.Ordinal))), default).AsTask();
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task A_process_that_is_no_member_reads_the_ledger_and_writes_nothing()
     {
         await using var all = await Consortium.FoundAsync();

@@ -1,3 +1,5 @@
+using Synod.Simulation;
+
 namespace Synod.Members.Tests;
 
 /// <summary>Members in one process. Each has an account <c>NAME:cash</c> with a million in it.</summary>
@@ -8,6 +10,8 @@ internal sealed class Consortium(int members) : IAsyncDisposable
     private int _payments;
 
     public Keys Keys { get; } = new(members);
+
+    public IEntropy Entropy { get; } = new SimEntropy(new SimRandom(1));
 
     public Node[] Nodes { get; private set; } = [];
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
-using Synod.Hosting;
+using Synod.Simulation;
 using Synod.Storage.Memory;
 using Synod.Storage.Sqlite;
 
@@ -12,6 +12,7 @@ namespace Synod.Members.Tests;
 internal sealed class Node(Consortium consortium, int number, string data) : TimeProvider, IMemberNetwork, IDisposable
 {
     private readonly ConcurrentDictionary<Hash256, Action<int, byte[]>> _receivers = new();
+    private readonly TimeProvider _time = Simulated.Time;
     private MemberFiles? _files;
 
     public int Number => number;
@@ -42,7 +43,14 @@ internal sealed class Node(Consortium consortium, int number, string data) : Tim
     /// </summary>
     public Func<int, MemberMessage, IEnumerable<byte[]>>? Tamper { get; set; }
 
-    public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + ClockError;
+    public override long TimestampFrequency => _time.TimestampFrequency;
+
+    public override DateTimeOffset GetUtcNow() => _time.GetUtcNow() + ClockError;
+
+    public override long GetTimestamp() => _time.GetTimestamp();
+
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+        _time.CreateTimer(callback, state, dueTime, period);
 
     public async Task StartAsync(bool isMember = true, bool joins = true)
     {
@@ -54,7 +62,7 @@ internal sealed class Node(Consortium consortium, int number, string data) : Tim
         _files = new MemberFiles(data, this);
         Ledgers = new EmbeddedLedgers(
             new EmbeddedPorts(
-                [.. Store.Acceptors.Select(StoredAcceptor.Over)], Store.Index, Store.Signer, new CryptographicEntropy(), this, Store.Origin)
+                [.. Store.Acceptors.Select(StoredAcceptor.Over)], Store.Index, Store.Signer, consortium.Entropy, this, Store.Origin)
             {
                 Memberships = isMember ? _files : null,
             },
@@ -66,7 +74,7 @@ internal sealed class Node(Consortium consortium, int number, string data) : Tim
         }
     }
 
-    public Task UntilItTakesPartAsync() => Eventually.TrueAsync(() => View is { Self: { } self } view && view.Members[self].TakesPart);
+    public Task UntilItTakesPartAsync() => Simulated.UntilAsync(() => View is { Self: { } self } view && view.Members[self].TakesPart);
 
     public async Task CrashAsync()
     {
@@ -86,7 +94,7 @@ internal sealed class Node(Consortium consortium, int number, string data) : Tim
     public async Task<IReadOnlyList<CommandResult>> SubmitAsync(IReadOnlyList<Command> commands)
     {
         IReadOnlyList<CommandResult> results = [];
-        await Eventually.TrueAsync(async () =>
+        await Simulated.RepeatAsync(async () =>
             !(results = await Ledgers.SubmitAsync(Trade.Name, commands, default)).Any(result => result is CommandResult.Failed));
         return results;
     }
@@ -97,7 +105,7 @@ internal sealed class Node(Consortium consortium, int number, string data) : Tim
     public async Task<T> AskAsync<T>(ILedgerQuestion<T> question)
     {
         T answer = default!;
-        await Eventually.TrueAsync(async () =>
+        await Simulated.RepeatAsync(async () =>
         {
             try
             {
