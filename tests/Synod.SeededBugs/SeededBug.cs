@@ -23,8 +23,7 @@ public sealed record SeededBug
     public bool IsClassic { get; init; }
 
     /// <summary>
-    /// True if the simulator does not catch it yet within so many seeds. It is kept so that the gap is known, and its patch
-    /// goes on fitting the code.
+    /// True if the simulator does not catch it yet within so many seeds. A script in <c>BlindSpotTests</c> catches it instead.
     /// </summary>
     public bool IsBlindSpot { get; init; }
 
