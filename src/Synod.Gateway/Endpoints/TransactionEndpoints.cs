@@ -134,6 +134,9 @@ internal static class TransactionEndpoints
         if (!caller.May(Right.Read, ledger))
         {
             body = body with { Assets = null, Balances = null };
+
+            // Only the first version of the metadata is the caller's own.
+            body = body.Revision == 0 ? body : body with { Metadata = null, MetadataSalt = null };
         }
 
         return Answers.Written(httpContext, done, body, $"/v1/ledgers/{ledger}/transactions/{Answers.Segment(body.Id.Value)}");

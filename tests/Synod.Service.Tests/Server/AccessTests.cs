@@ -233,6 +233,20 @@ public sealed class AccessTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_repeated_payment_shows_its_marks_only_to_readers_of_the_ledger()
+    {
+        const string Route = "/v1/ledgers/bank/transactions";
+        var payment = Transfer("m-1", "sellers:1", "till");
+        await AssertAsync(HttpStatusCode.Created, "sellers", HttpMethod.Post, Route, payment);
+        await AssertAsync(HttpStatusCode.OK, "admin", HttpMethod.Patch, Route + "/m-1", """{"metadata":{"review":"suspect"}}""");
+
+        var repeat = await AssertAsync(HttpStatusCode.OK, "sellers", HttpMethod.Post, Route, payment);
+
+        Assert.Equal(("null", "null"), (repeat.GetProperty("metadata").GetRawText(), repeat.GetProperty("metadataSalt").GetRawText()));
+        Assert.Contains("suspect", await AnswerAsync("writer", HttpMethod.Post, Route, payment), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_caller_learns_its_permissions_and_anyone_where_to_sign_in()
     {
         _keys["ann"] = _provider.Token("ann", "bank/write");
