@@ -230,6 +230,32 @@ public sealed class TimelineTests : IDisposable
         Assert.StartsWith(origin + "/bank/0+", (await RunAsync(_url, "signing-key history")).Out, StringComparison.Ordinal);
     }
 
+    [Fact]
+    [Trait("Tier", "Thorough")]
+    public async Task The_receipt_of_an_earlier_timelines_entry_outlasts_the_next_setback()
+    {
+        await using (await ServeAsync("data"))
+        {
+            await OpenBankAsync(_url, shards: 1, _scratch["trust"]);
+            await PayAsync(_url, "kept", 1);
+        }
+
+        await RunAsync("", $"promote --data {_scratch.Data} --after-loss");
+        await using (await ServeAsync("data"))
+        {
+            await PayAsync(_url, "next", 1);
+            await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]}");
+            await PayAsync(_url, "lost", 1);
+            await RunAsync(_url, "receipt get kept-0 -o " + _scratch["kept"]);
+            await RunAsync(_url, "receipt get lost-0 -o " + _scratch["lost"]);
+        }
+
+        await RestoreAsync("backup", "restored", "--after-loss");
+        await using var restored = await ServeAsync("restored");
+        await RunAsync(_url, "signing-key history -o " + _scratch["keys"]);
+        Assert.Equal("kept", await VerifiedAsync("keys", "kept", "lost"));
+    }
+
     private static string Text(JsonElement value, string name) => value.GetProperty(name).ToString();
 
     private Task<RunningServer> ServeAsync(string data) =>

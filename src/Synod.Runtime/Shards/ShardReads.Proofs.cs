@@ -29,7 +29,12 @@ internal sealed partial class ShardReads
         // All parts of a file must have one origin, so entries of earlier timelines are proved in the present one. A consortium keeps
         // its origin.
         var isEarlier = _chain.Read(s => s.Signers.Members is null && s.Signers.TimelineOf(entry + 1) != s.Signers.Newest!.Timeline);
-        var signed = Signed(await (isEarlier ? NewestRowAsync(cancellationToken) : SignedFromAsync(block.Row, cancellationToken)));
+
+        // The present key's first checkpoint stands in for the block's own. A setback is more likely to lose a later one.
+        var proving = isEarlier || block.Row.Checkpoint.Length == 0
+            ? await _blocks.OfEntryAsync(Math.Max(entry, _chain.Read(s => s.Signers.Newest!.Position)), cancellationToken)
+            : block;
+        var signed = Signed(await SignedFromAsync(proving.Row, cancellationToken));
         return await ReceiptAsync(block, entry, EndOf(signed), SignedNote.Parse(signed.Checkpoint), cancellationToken);
     }
 
