@@ -284,6 +284,9 @@ type Chart struct {
 
 	// The first rule that fits an account counts. Without rules, everything is allowed.
 	Rules []ChartRule `json:"rules"`
+
+	// A message for each rule that no account can reach; absent if there is none. Left out if null.
+	Warnings []string `json:"warnings,omitzero"`
 }
 
 // Erasure: An erasure of metadata.

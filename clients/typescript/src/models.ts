@@ -297,6 +297,8 @@ export interface Chart {
   complete: boolean;
   /** The first rule that fits an account counts. Without rules, everything is allowed. */
   rules: ChartRule[];
+  /** A message for each rule that no account can reach; absent if there is none. Left out if null. */
+  warnings?: string[] | null;
 }
 
 /** An erasure of metadata. */

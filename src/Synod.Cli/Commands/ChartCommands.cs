@@ -1,6 +1,8 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Synod.Client;
+using Synod.Gateway;
 using Synod.Hosting;
 
 namespace Synod.Cli;
@@ -25,18 +27,29 @@ internal static class ChartCommands
 
     private static ChartFile Read(string path)
     {
+        var text = InputFile.ReadAllText(path);
         try
         {
-            return JsonSerializer.Deserialize(InputFile.ReadAllText(path), ChartJson.Default.ChartFile)
-                ?? throw new JsonException("It is null.");
+            return JsonSerializer.Deserialize(text, ChartJson.Default.ChartFile) ?? throw new JsonException("It is null.");
         }
         catch (JsonException exception)
         {
-            throw CliException.Usage($"{path} is no chart of accounts: {exception.Message}", exception);
+            var mistakes = MistakesIn(text).DefaultIfEmpty($"{exception.Path}: Leave this field out.");
+            throw CliException.Usage($"{path} is no chart of accounts:\n  {string.Join("\n  ", mistakes)}", exception);
         }
     }
 
-    private static void Show(CommandSession session, ChartDetails chart) =>
+    // In the words of the API. Unlike a request, a file may have all fields of an answer.
+    private static IEnumerable<string> MistakesIn(string text)
+    {
+        var errors = new InputErrors();
+        StrictJson.Read(Encoding.UTF8.GetBytes(text), errors, ChartInput.Read);
+        return errors.ToList().Where(error => error.Path is not ("$.complete" or "$.warnings"))
+            .Select(error => $"{error.Path}: {error.Message}");
+    }
+
+    private static void Show(CommandSession session, ChartDetails chart)
+    {
         session.Output.Result(chart, SynodJson.Default.ChartDetails, console =>
         {
             console.WriteFields(
@@ -51,9 +64,14 @@ internal static class ChartCommands
                 }));
             }
         });
+        foreach (var warning in chart.Warnings ?? [])
+        {
+            session.Output.Note("Warning: " + warning);
+        }
+    }
 }
 
-internal sealed record ChartFile(IReadOnlyList<ChartRule> Rules, int? Revision = null, bool? Complete = null);
+internal sealed record ChartFile(IReadOnlyList<ChartRule> Rules, int? Revision = null, bool? Complete = null, string[]? Warnings = null);
 
 // Strict, since a misspelt field would allow more than was meant.
 [JsonSourceGenerationOptions(

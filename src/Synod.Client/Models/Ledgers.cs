@@ -97,4 +97,9 @@ public sealed record ErasureDetails(int Entries, IReadOnlyList<int> MissingAccep
 /// <param name="Revision">Rises with each change, from 0.</param>
 /// <param name="Complete">False while the shards have different charts. Setting the same rules again completes the change.</param>
 /// <param name="Rules">The first rule that fits an account counts. Without rules, everything is allowed.</param>
-public sealed record ChartDetails(int Revision, bool Complete, IReadOnlyList<ChartRule> Rules);
+public sealed record ChartDetails(int Revision, bool Complete, IReadOnlyList<ChartRule> Rules)
+{
+    /// <summary>A message for each rule that no account can reach; absent if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Warnings { get; init; }
+}

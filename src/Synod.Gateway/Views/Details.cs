@@ -33,7 +33,10 @@ internal static partial class Details
         Next = view.Next is { } next ? new NextMembersDetails(next.List.ToString(), next.Agreed, next.Missing) : null,
     };
 
-    public static ChartDetails Of(ChartView view) => new(view.Chart.Revision, view.IsComplete, view.Chart.Rules);
+    public static ChartDetails Of(ChartView view) => new(view.Chart.Revision, view.IsComplete, view.Chart.Rules)
+    {
+        Warnings = view.Chart.Warnings() is [_, ..] warnings ? warnings : null,
+    };
 
     public static ErasureDetails Of(MetadataErasure erasure) =>
         new(erasure.Entries, erasure.MissingAcceptors) { RetiredAcceptors = erasure.RetiredAcceptors };

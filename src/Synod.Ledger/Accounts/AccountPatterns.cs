@@ -38,8 +38,19 @@ internal sealed class AccountPatterns
     public static bool IsValid(string? pattern) =>
         pattern is not null && IdSyntax.IsValid(string.Join(':', pattern.Split(':').Select(part => part == Any ? "x" : part)));
 
+    /// <summary>True if a wildcard of a pattern stands for an empty part of an id that fits it.</summary>
+    public static bool HasEmptyWildcard(string pattern, AccountId id)
+    {
+        var parts = pattern.Split(':');
+        return id.Value.Split(':').Where((part, i) => part.Length == 0 && parts[Math.Min(i, parts.Length - 1)] == Any).Any();
+    }
+
     /// <summary>The number of the first pattern that fits; -1 for none.</summary>
     public int Find(AccountId id) => First(id.AsSpan()) is not None and var number ? number : -1;
+
+    /// <summary>The number of the first pattern that fits all ids of one of the patterns, which may be that one itself.</summary>
+    /// <remarks>Read as an id, the pattern stands for all of its ids: only a wildcard fits its wildcards.</remarks>
+    public int FindCover(string pattern) => First(Encoding.ASCII.GetBytes(pattern));
 
     private int First(ReadOnlySpan<byte> id)
     {

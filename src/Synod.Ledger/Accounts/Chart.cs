@@ -66,6 +66,20 @@ public sealed class Chart : IEquatable<Chart>
     public Account? NewAccount(AccountId id) =>
         RuleOf(id) is { Asset: { } asset, NormalSide: { } side, Overdraft: { } limit } ? new(id, asset, side, limit, 0, default) : null;
 
+    /// <summary>True if the rules allow an account with these terms.</summary>
+    public bool Allows(AccountId id, Asset asset, NormalSide side) =>
+        RuleOf(id) is { } rule ? rule.Asset is null || (rule.Asset == asset && rule.NormalSide == side) : Rules.Count == 0;
+
+    /// <summary>A message for each rule that no account can reach.</summary>
+    public IReadOnlyList<string> Warnings() =>
+    [
+        .. from number in Enumerable.Range(0, Rules.Count)
+           let first = _accounts.FindCover(Rules[number].Accounts)
+           where first < number
+           select $"rules[{number}] '{Rules[number].Accounts}' never counts: rules[{first}] '{Rules[first].Accounts}' comes first, "
+               + "and fits all of its accounts.",
+    ];
+
     /// <inheritdoc/>
     public bool Equals(Chart? other) => Text == other?.Text;
 

@@ -286,9 +286,9 @@ public sealed partial class BlockDraft
     }
 
     private Refusal? RefusalOfOpening(Account[] missing) =>
-        missing is [.., var last] && Overlay.Accounts.Count + missing.Length > _state.MaxAccounts
-            ? Refusals.ShardFull(last.Id, _state.Key, _state.MaxAccounts)
-            : null;
+        missing is not [.., var last] ? null
+        : Overlay.Accounts.Count + missing.Length > _state.MaxAccounts ? Refusals.ShardFull(last.Id, _state.Key, _state.MaxAccounts)
+        : missing.Select(account => Overlay.RefusalOfEmptyPart(account.Id)).FirstOrDefault(refusal => refusal is not null);
 
     /// <summary>Opens an accepted entry's accounts, and stages it again. Returns false, and opens none, unless all fit with it.</summary>
     private bool TryOpenFor(Entry entry, Metadata metadata, Account[] missing)

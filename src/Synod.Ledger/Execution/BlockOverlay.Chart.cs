@@ -17,6 +17,11 @@ internal sealed partial class BlockOverlay
         return null;
     }
 
+    /// <summary>The refusal of a new account such as <c>customers:</c> under the rule <c>customers:*</c>; null for any other.</summary>
+    /// <remarks>For commands only. Chains may have such accounts, so entries are not checked.</remarks>
+    public Refusal? RefusalOfEmptyPart(AccountId id) =>
+        Chart.RuleOf(id) is { } rule && AccountPatterns.HasEmptyWildcard(rule.Accounts, id) ? Refusals.EmptyPart(id) : null;
+
     /// <summary>The missing accounts of this shard that a command opens by the chart, if it is accepted.</summary>
     public Account[] OpenedBy(Command command) => Chart.Rules.Count == 0 ? [] : command switch
     {
@@ -32,11 +37,6 @@ internal sealed partial class BlockOverlay
             .Where(id => Accounts.FindNumber(id) < 0 && Elsewhere(id) is null).Distinct().Select(Chart.NewAccount).OfType<Account>(),
     ];
 
-    private Refusal? RefusalOfChart(AccountOpened opened) => Chart.RuleOf(opened.Id) switch
-    {
-        null when Chart.Rules.Count > 0 => Refusals.AgainstChart(opened.Id, null),
-        { Asset: { } asset } rule when (asset, rule.NormalSide) != (opened.Asset, opened.NormalSide) =>
-            Refusals.AgainstChart(opened.Id, rule),
-        _ => null,
-    };
+    private Refusal? RefusalOfChart(AccountOpened opened) =>
+        Chart.Allows(opened.Id, opened.Asset, opened.NormalSide) ? null : Refusals.AgainstChart(opened.Id, Chart.RuleOf(opened.Id));
 }

@@ -255,7 +255,7 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
 
         var entry = new AccountOpened(
             Time, open.Id, open.Asset, open.NormalSide, open.Overdraft, Commit(open.Metadata));
-        return Decision.Try(entry, open.Metadata);
+        return overlay.RefusalOfEmptyPart(open.Id) is { } refusal ? Decision.Refused(refusal) : Decision.Try(entry, open.Metadata);
     }
 
     private Decision Decide(ChangeAccount change)

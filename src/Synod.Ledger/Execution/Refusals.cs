@@ -92,6 +92,9 @@ internal static class Refusals
     public static Refusal AgainstChart(Transfer transfer) =>
         new(RefusalCode.AgainstChart, $"The chart allows no transfer between '{transfer.Debit}' and '{transfer.Credit}'.");
 
+    public static Refusal EmptyPart(AccountId id) =>
+        new(RefusalCode.AgainstChart, $"The account '{id}' cannot be opened: its id has an empty part where the chart expects a name.");
+
     public static Refusal ChartChanged(Chart chart) =>
         new(RefusalCode.ChartChanged, $"The chart was changed: its revision is {chart.Revision}.");
 

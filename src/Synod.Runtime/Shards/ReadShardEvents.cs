@@ -70,7 +70,7 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
             // Each transfer of a leg has an account on this shard. Only the home has the metadata.
             { Entry: HoldCommitted leg } => happened with
             {
-                Assets = new([.. leg.Transfers.Select(one => shard.Read(s => s.AssetOf(one.Debit) ?? s.AssetOf(one.Credit))!.Value)]),
+                Assets = new([.. leg.Transfers.Select(one => (shard.AssetOf(one.Debit) ?? shard.AssetOf(one.Credit))!.Value)]),
                 Metadata = null,
             },
             _ => happened,

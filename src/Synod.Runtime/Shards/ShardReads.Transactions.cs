@@ -39,7 +39,8 @@ internal sealed partial class ShardReads
         return accounts;
     });
 
-    private Asset? AssetOf(AccountId id) => _chain.Read(s => s.TryGetAccount(id, out var account) ? account.Asset : (Asset?)null);
+    /// <summary>The asset of an account of this shard; null for any other, whatever the chart says of it.</summary>
+    public Asset? AssetOf(AccountId id) => _chain.Read(s => s.TryGetAccount(id, out var account) ? account.Asset : (Asset?)null);
 
     /// <summary>A transaction's state after the newest block.</summary>
     /// <param name="place">Where its entries are.</param>

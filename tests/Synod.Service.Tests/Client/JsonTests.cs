@@ -129,7 +129,8 @@ public class JsonTests
         [typeof(AuthorDetails)] = """{"author":"5f","name":"shop"}""",
         [typeof(CallerDetails)] = """{"kind":"key","name":"shop","may":["bank/write"]}""",
         [typeof(ChartDetails)] = """
-            {"revision":1,"complete":true,"rules":[{"accounts":"a:*","asset":"USD/2","normalSide":"debit","overdraft":"5","with":["b"]}]}
+            {"revision":1,"complete":true,"rules":[{"accounts":"a:*","asset":"USD/2","normalSide":"debit","overdraft":"5","with":["b"]}],
+            "warnings":["w"]}
             """,
         [typeof(ProviderDetails)] = """{"issuer":"https://id.example","audience":"ledger"}""",
         [typeof(MetadataHistory)] = $$"""{"versions":[{{Version}}]}""",

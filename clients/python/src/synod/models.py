@@ -361,6 +361,8 @@ class Chart:
     """False while the shards have different charts. Setting the same rules again completes the change."""
     rules: list[ChartRule]
     """The first rule that fits an account counts. Without rules, everything is allowed."""
+    warnings: list[str] | None = None
+    """A message for each rule that no account can reach; absent if there is none. Left out if null."""
 
 
 @dataclass(kw_only=True, slots=True)

@@ -46,6 +46,38 @@ public class ChartTests
     }
 
     [Fact]
+    public void A_rule_has_a_warning_exactly_if_no_account_reaches_it()
+    {
+        var (random, patterns, ids) = (new Random(1), Joined("ab*", 3), Joined("abc", 4).Select(AccountId.Parse).ToArray());
+        for (var i = 0; i < 300; i++)
+        {
+            var chart = Chart.Create(1, [.. random.GetItems(patterns, 8).Select(pattern => new ChartRule(pattern))])!;
+            var unreached = Enumerable.Range(0, 8).Where(n => !ids.Any(id => ReferenceEquals(chart.RuleOf(id), chart.Rules[n])));
+            Assert.Equal(unreached.Select(n => $"rules[{n}]"), chart.Warnings().Select(warning => warning.Split(' ')[0]));
+        }
+
+        static string[] Joined(string parts, int most) =>
+            most == 0 ? [] : [.. parts.SelectMany(part => Joined(parts, most - 1).Select(rest => $"{part}:{rest}").Append($"{part}"))];
+    }
+
+    [Theory]
+    [InlineData("a:")]
+    [InlineData("a::b")]
+    [InlineData("a:b:")]
+    [InlineData("spelt::")]
+    public void No_account_is_opened_with_an_empty_part_for_a_wildcard(string id)
+    {
+        ChartRule[] rules = [new("a:*") { Asset = Usd }, new("spelt::*") { Asset = Usd }];
+        var shard = new TestShard().Have(Open("a::old", "unlimited"), Set(1, rules)).Next(2);
+
+        Assert.Equal(RefusalCode.AgainstChart, shard.Refusal(Open(id)));
+        Assert.Equal(RefusalCode.AgainstChart, shard.Refusal(Post("t", Move("a::old", id, 5))));
+        Assert.True(shard.Draft.IsEmpty);
+        Assert.IsType<Outcome.Repeated>(shard.Do(Open("a::old", "unlimited")));
+        shard.Have(Post("t", Move("a::old", "spelt::out", 5))).Commit();
+    }
+
+    [Fact]
     public void Only_an_accepted_posting_opens_accounts()
     {
         var batch = BulkTransactions.ToBatch(
