@@ -12,7 +12,7 @@ public static class ServerCommand
     private static readonly OptionMaker Make = new(variables: null);
     private static readonly ServiceArguments Service = new(Make);
 
-    private static readonly Option<string?> Data = Make.Text(
+    private static readonly Option<string?> Data = Make.Path(
         "--data", "The directory that holds the ledgers, ./data by default; made if it is missing. With --store it holds only the index, "
             + "and is a scratch place by default.");
 
@@ -30,7 +30,7 @@ public static class ServerCommand
         "--store", "Azure tables instead of a directory: a connection string, UseDevelopmentStorage=true, or an https address. Once for "
             + "all acceptors, or once for each.");
 
-    private static readonly Option<string?> Key = Make.Text(
+    private static readonly Option<string?> Key = Make.Path(
         "--key", "The signing key, a PEM file; made for a new store. By default signing.key in the data directory.");
 
     private static readonly Option<string?> ServiceId = Make.Text(
@@ -43,7 +43,7 @@ public static class ServerCommand
         "--follow", "Keep a verified copy of the service at this URL, and answer reads from it. Further ones are compared, and stand in "
             + "for the first. Their keys are in SYNOD_API_KEY, SYNOD_API_KEY_2 and so on.");
 
-    private static readonly Option<string?> Trust = Make.Text("--trust", "With --follow: the file of the service's trusted keys.");
+    private static readonly Option<string?> Trust = Make.Path("--trust", "With --follow: the file of the service's trusted keys.");
 
     private static readonly Option<string?> Cosign = Make.Text(
         "--cosign", "With --follow: be a witness of this name, such as audit.example, and cosign checkpoints that the copy has.");

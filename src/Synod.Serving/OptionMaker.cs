@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Synod.Hosting;
 using Synod.Telemetry;
 
 namespace Synod.Serving;
@@ -13,6 +14,24 @@ internal sealed class OptionMaker(Func<string, string?>? variables)
 
     public Option<string?> Text(string name, string description, string? otherwise = null) =>
         Make(name, description, otherwise, (text, _) => text);
+
+    /// <summary>An option that names a file or a directory.</summary>
+    public Option<string?> Path(string name, string description)
+    {
+        var option = Make<string?>(name, description, null, Check);
+        option.CustomParser = result => Check(result.Tokens[0].Value, result);
+        return option;
+
+        string Check(string text, ArgumentResult result)
+        {
+            if (LocalPath.ProblemOf(text) is { } problem)
+            {
+                result.AddError($"{name}: {problem}");
+            }
+
+            return text;
+        }
+    }
 
     /// <summary>An option that may be repeated. In a variable its values have blanks between them.</summary>
     public Option<string[]> Texts(string name, string description) =>

@@ -10,10 +10,10 @@ internal sealed class ServiceArguments(OptionMaker make)
     private readonly Option<string?> _publicUrl = make.Text(
         "--public-url", "The address at which callers reach this process, if a proxy is in front of it: https://ledger.example.com.");
 
-    private readonly Option<string?> _certificate = make.Text(
+    private readonly Option<string?> _certificate = make.Path(
         "--certificate", "The certificate of https addresses in --urls, a PEM file. It is read again when it changes.");
 
-    private readonly Option<string?> _certificateKey = make.Text(
+    private readonly Option<string?> _certificateKey = make.Path(
         "--certificate-key", "The certificate's private key, a PEM file; by default it is in the file of --certificate.");
 
     private readonly Option<bool> _privateWebhooks = make.Flag(
@@ -43,7 +43,7 @@ internal sealed class ServiceArguments(OptionMaker make)
     private readonly Option<int?> _rateLimit = make.Number(
         "--rate-limit", "How many requests a caller may send to this process in a second; any number by default.");
 
-    private readonly Option<string?> _witnesses = make.Text(
+    private readonly Option<string?> _witnesses = make.Path(
         "--witnesses", "The policy file that names witnesses, and the logs that they cosign. It is read again when it changes.");
 
     private readonly Option<LogFormat> _log = make.Format("--log", "How the log is written: as text, or in JSON.");

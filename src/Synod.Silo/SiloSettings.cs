@@ -25,9 +25,9 @@ public static class SiloSettings
     private static readonly Option<int?> MachinePort = Make.Number(
         "--machine-port", "The port on which this machine listens for votes. By default that of the list, which is 5081 by default.");
 
-    private static readonly Option<string?> Key = Make.Text("--key", "The signing key, a PEM file; made for a new store.");
+    private static readonly Option<string?> Key = Make.Path("--key", "The signing key, a PEM file; made for a new store.");
 
-    private static readonly Option<string?> Data = Make.Text(
+    private static readonly Option<string?> Data = Make.Path(
         "--data", "The directory of this silo's index, which it shares with no other; made if it is missing. A scratch place by "
             + "default: a lost index is rebuilt from the votes. With machines it has votes too, and is ./data by default.");
 

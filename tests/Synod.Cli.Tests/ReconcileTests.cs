@@ -132,6 +132,16 @@ public sealed class ReconcileTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_chart_does_not_keep_booked_lines_from_being_undone()
+    {
+        await ExpectAsync($"reconcile {Settle}", 0);
+        _directory.Write("chart", """{"rules": [{"accounts": "bank"}]}""");
+        await RunAsync("chart set " + _directory["chart"]);
+
+        await ExpectAsync("reconcile --unmatch 4,5 --save", 5, "2 open lines", "books on 2025-11-30 830.00");
+    }
+
+    [Fact]
     public async Task The_import_warns_of_proposals_until_a_match_is_saved_and_then_refuses()
     {
         await ExpectAsync("import", 5, "2 new, 0 already there, 2 refused", "Warning: 1 of the new lines");

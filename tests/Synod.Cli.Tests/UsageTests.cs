@@ -70,6 +70,25 @@ public class UsageTests
         Assert.Contains("A file has a name.", run.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("backup --data data -o s3://127.0.0.1/b")]
+    [InlineData("backup --data data -o AccountName=a;AccountKey=b")]
+    [InlineData("restore backup --data gs://127.0.0.1/b")]
+    [InlineData("restore s3://127.0.0.1/b --data data")]
+    [InlineData("mend --data data --from s3://127.0.0.1/b")]
+    [InlineData("export --ledger bank -o s3://127.0.0.1/b")]
+    [InlineData("key create ops --may read --data s3://127.0.0.1/b")]
+    [InlineData("serve --data s3://127.0.0.1/b")]
+    [InlineData("serve --key s3://127.0.0.1/b")]
+    [InlineData("silo --data s3://127.0.0.1/b")]
+    public async Task An_address_is_no_path(string line)
+    {
+        var run = await CliRun.Of(CliRun.Split(line), CliRun.NoNetwork, until: "Listening on");
+
+        Assert.Equal(ExitCode.Usage, run.Code);
+        Assert.Contains("a path on this machine is expected", run.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Arguments_may_stand_in_a_file_that_does_not_name_itself()
     {

@@ -45,10 +45,12 @@ export async function undoImport(ledger, shown) {
       const items = undos.map(({ id, reverses, effectiveAt }) => ({ reverse: { transaction: reverses, id, effectiveAt } }));
       const writes = chunks(items, AT_ONCE).map(some => batch(ledger, some, false));
       const results = await resultsOf(writes[0]).catch(unlessApart) ?? [];
+      const marker = batch(ledger, [{ open: UNDO_MARKER }]);
+      const opening = (await resultsOf(marker))[0].problem ? [] : [marker];
       const own = undos.find(one => one.reverses === shown.id) ?? undos[0];
       return {
         label: `Reverse ${counted(left.length, 'transaction')}`, isGrave: true, to: path(ledger, 'transactions', own.id), expected: [own],
-        writes: [batch(ledger, [{ open: UNDO_MARKER }]), ...writes], goesOn: true, inPart: 'These were refused. Any others are reversed.',
+        writes: [...opening, ...writes], goesOn: true, inPart: 'These were refused. Any others are reversed.',
         shown: [
           h('p', 'Each transaction of the file is reversed, in open months on its own date. The file can then be imported again.'),
           refused(results.flatMap(one => one.problem ?? [])),

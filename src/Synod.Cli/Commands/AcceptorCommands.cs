@@ -25,7 +25,7 @@ internal sealed class AcceptorCommands
 
     private readonly TablesOption _tables = new();
     private readonly Option<string> _data = Parsed.Option(
-        "--data", "DIR", "The data directory of the service; ./data by default. Of several machines, that of any.", text => text);
+        "--data", "DIR", "The data directory of the service; ./data by default. Of several machines, that of any.", Parsed.Path);
 
     private readonly Option<bool> _noWait = new("--no-wait") { Description = "End as soon as the requested plan is written." };
 

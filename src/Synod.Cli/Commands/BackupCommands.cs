@@ -19,11 +19,11 @@ internal static class BackupCommands
 
     public static Command BuildBackup(CommonOptions options)
     {
-        var data = Parsed.Option("--data", "DIR", "A data directory, on which a server may run.", text => text);
-        var folder = Parsed.Required("-o", "FOLDER", "The backup's folder. Blocks that it already has are not copied again.", text => text);
+        var data = Parsed.Option("--data", "DIR", "A data directory, on which a server may run.", Parsed.Path);
+        var folder = Parsed.Required("-o", "FOLDER", "The backup's folder. Blocks that it already has are not copied again.", Parsed.Path);
         var withKey = Parsed.Option(
-            "--with-key", "FILE", "Copy the signing key too, encrypted with the passphrase that this file has.", text => text);
-        var key = Parsed.Option("--key", "FILE", "For --with-key: the signing key, if it is not in the directory.", text => text);
+            "--with-key", "FILE", "Copy the signing key too, encrypted with the passphrase that this file has.", Parsed.Path);
+        var key = Parsed.Option("--key", "FILE", "For --with-key: the signing key, if it is not in the directory.", Parsed.Path);
         var tables = new TablesOption();
         var command = new Command("backup", "Copy all ledgers of a store to a folder, and audit the new blocks, while servers run.")
         {
@@ -72,14 +72,14 @@ internal static class BackupCommands
     /// </summary>
     public static Command BuildRestore(CommonOptions options)
     {
-        var folder = Parsed.Argument("FOLDER", "The backup.", text => text);
-        var data = Parsed.Option("--data", "DIR", "A new data directory.", text => text);
+        var folder = Parsed.Argument("FOLDER", "The backup.", Parsed.Path);
+        var data = Parsed.Option("--data", "DIR", "A new data directory.", Parsed.Path);
         var tables = new TablesOption();
         var acceptors = Parsed.Count(
             "--acceptors", "Files or tables of votes: 1, 3, 5 or 7.", StoreOptions.DefaultAcceptors, StoreOptions.MaxAcceptors);
-        var key = Parsed.Option("--key", "FILE", "With --replace, the original's signing key; with --store, the store's.", text => text);
+        var key = Parsed.Option("--key", "FILE", "With --replace, the original's signing key; with --store, the store's.", Parsed.Path);
         var withKey = Parsed.Option(
-            "--with-key", "FILE", "With --replace: take the signing key from the backup; this file has its passphrase.", text => text);
+            "--with-key", "FILE", "With --replace: take the signing key from the backup; this file has its passphrase.", Parsed.Path);
         var replace = new Option<bool>("--replace")
         {
             Description = "Go on as the original itself, with its origin and key. It is gone, or never serves again. Say --after-loss "

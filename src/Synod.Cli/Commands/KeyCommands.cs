@@ -13,7 +13,7 @@ internal sealed class KeyCommands
 {
     private readonly Option<string> _data = Parsed.Option(
         "--data", "DIR",
-        "The data directory of a service on this machine, whether it runs or not. Of several machines, a majority must run.", text => text);
+        "The data directory of a service on this machine, whether it runs or not. Of several machines, a majority must run.", Parsed.Path);
 
     private readonly TablesOption _tables = new();
 

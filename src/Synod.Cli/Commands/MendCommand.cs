@@ -8,8 +8,10 @@ internal static class MendCommand
 {
     public static Command Build(CommonOptions options)
     {
-        var data = Parsed.Required("--data", "DIR", "A data directory, on which a server or a follower may run.", text => text);
-        var from = Parsed.Required("--from", "FOLDER|URL", "A backup, or the address of a follower or its source.", text => text);
+        var data = Parsed.Required("--data", "DIR", "A data directory, on which a server or a follower may run.", Parsed.Path);
+        var from = Parsed.Required(
+            "--from", "FOLDER|URL", "A backup, or the address of a follower or its source.",
+            text => Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https" ? text : Parsed.Path(text));
         var command = new Command("mend", "Write the damaged blocks of a data directory anew, from a backup or a follower.")
         {
             data, from, options.ApiKey, options.Timeout,

@@ -11,7 +11,8 @@ internal static class MirrorCommand
     public static Command Build(CommonOptions options)
     {
         var to = Parsed.Required(
-            "--to", "DATABASE", "A connection string of PostgreSQL (\"Host=...;Database=...\"), or a file of SQLite.", Parsed.FileName);
+            "--to", "DATABASE", "A connection string of PostgreSQL (\"Host=...;Database=...\"), or a file of SQLite.",
+            text => text.Length > 0 ? text : throw new FormatException("A database has a name."));
         var once = new Option<bool>("--once") { Description = "End when it is up to date." };
         var metricsFile = Parsed.Option(
             "--metrics-file", "FILE", "A file for Prometheus that says when the mirror was last up to date.", Parsed.FileName);

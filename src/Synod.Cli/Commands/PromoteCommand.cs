@@ -15,8 +15,8 @@ internal static class PromoteCommand
 {
     public static Command Build(CommonOptions options)
     {
-        var data = Parsed.Required("--data", "DIR", "The follower's directory, or the copy of a server's. Stop it first.", text => text);
-        var key = Parsed.Option("--key", "FILE", "The original's signing key, which signs the change to a new one.", text => text);
+        var data = Parsed.Required("--data", "DIR", "The follower's directory, or the copy of a server's. Stop it first.", Parsed.Path);
+        var key = Parsed.Option("--key", "FILE", "The original's signing key, which signs the change to a new one.", Parsed.Path);
         var lost = new Option<bool>("--lost")
         {
             Description = "The original's key is lost. Verifiers that trust it refuse the new one until people give it to them.",

@@ -10,10 +10,10 @@ namespace Synod.Cli;
 internal sealed class SigningKeyCommands
 {
     private readonly Option<string> _data = Parsed.Option(
-        "--data", "DIR", "The data directory that has the key, whether a server runs on it or not.", text => text);
+        "--data", "DIR", "The data directory that has the key, whether a server runs on it or not.", Parsed.Path);
 
     private readonly Option<string> _key = Parsed.Option(
-        "--key", "FILE", "The key's file, as the server or silo is given it.", text => text);
+        "--key", "FILE", "The key's file, as the server or silo is given it.", Parsed.Path);
 
     private readonly TablesOption _tables = new();
 
@@ -31,7 +31,7 @@ internal sealed class SigningKeyCommands
 
     private static Command BuildCreate(CommonOptions options)
     {
-        var file = Parsed.Argument("FILE", "The new file, for --key.", text => text);
+        var file = Parsed.Argument("FILE", "The new file, for --key.", Parsed.Path);
         return new Command("create", "Make the key of a store that does not exist yet.") { file }.Does(options, session =>
         {
             var editor = new SigningKeyEditor(session.Get(file));

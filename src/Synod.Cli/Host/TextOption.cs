@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Numerics;
+using Synod.Hosting;
 
 namespace Synod.Cli;
 
@@ -112,7 +113,10 @@ internal static class Parsed
         T.TryParse(text, NumberStyles.None, null, out var number) ? number : throw new FormatException("This is a whole number from 0 on.");
 
     /// <summary>Reads a file's name: an empty one is usually a script's variable that is not set.</summary>
-    public static string FileName(string text) => text.Length > 0 ? text : throw new FormatException("A file has a name.");
+    public static string FileName(string text) => text.Length > 0 ? Path(text) : throw new FormatException("A file has a name.");
+
+    /// <summary>Reads the path of a file or a directory.</summary>
+    public static string Path(string text) => LocalPath.ProblemOf(text) is { } problem ? throw new FormatException(problem) : text;
 
     public static T Read<T>(ArgumentResult result, Func<string, T> parse) => Read(result, result.Tokens[0].Value, parse);
 

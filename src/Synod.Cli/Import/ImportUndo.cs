@@ -56,7 +56,10 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
             throw CliException.Usage("No transaction has the id of this file. To undo an import of an older version, add its --map.");
         }
 
-        await client.OpenAccountAsync(ledger.Name, ImportedLine.Marker, cancellationToken);
+        if (await new LedgerLines(client, ledger.Name, cancellationToken).AllowsMarkerAsync())
+        {
+            await client.OpenAccountAsync(ledger.Name, ImportedLine.Marker, cancellationToken);
+        }
 
         // The entries of a journal cannot be read backwards.
         if (map is { Journal: null })

@@ -18,7 +18,6 @@ internal sealed class LedgerTarget(
     private const string Conflict = "transaction-conflict";
 
     private bool _isMissing = isMissing;
-    private bool? _hasUndone;
 
     // The file that brought the last line that was looked up; null for an import that is older than the ids of files.
     private string? _earlierFile;
@@ -102,8 +101,10 @@ internal sealed class LedgerTarget(
     private async Task<bool[]> LookUpAsync(IReadOnlyList<MappedRow> rows, SubmitTransaction[] sent, ItemResult[] results)
     {
         var isUndone = new bool[sent.Length];
-        var mayBeUndone = results.Any(result => result.Status == 200) && (_hasUndone ??= await HasUndoneAsync());
-        var asked = Enumerable.Range(0, sent.Length).Where(i => IsConflict(results[i]) || (mayBeUndone && results[i].Status == 200));
+        var undos = await new LedgerLines(client, ledger.Name, cancellationToken)
+            .FindAsync(sent.Where((_, i) => results[i].Status == 200).Select(line => ImportedLine.UndoOf(line.Id)));
+        var asked = Enumerable.Range(0, sent.Length)
+            .Where(i => IsConflict(results[i]) || (undos.Count > 0 && undos.ContainsKey(ImportedLine.UndoOf(sent[i].Id))));
         await Parallel.ForEachAsync(asked.ToArray(), BookedLines.Reads, async (i, _) =>
         {
             if (await client.FindTransactionAsync(ledger.Name, sent[i].Id, local: true, cancellationToken) is { } known)
@@ -115,9 +116,6 @@ internal sealed class LedgerTarget(
         });
         return isUndone;
     }
-
-    private async Task<bool> HasUndoneAsync() =>
-        await client.FindAccountAsync(ledger.Name, ImportedLine.Marker.Id, local: true, cancellationToken: cancellationToken) is not null;
 
     private void Tell(IReadOnlyList<(MappedRow Row, ItemResult Result)> lines, ImportTally tally)
     {

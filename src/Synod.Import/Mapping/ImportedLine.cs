@@ -14,7 +14,8 @@ internal static class ImportedLine
     public const string DayKey = "lineDate";
 
     /// <summary>
-    /// The account that the first undo opens in a ledger. It never has money. Without it, imports need not look for undone lines.
+    /// The account that the first undo opens where the ledger allows it. It never has money. Imports of versions up to 1.3 look for undone
+    /// lines only if it exists.
     /// </summary>
     public static OpenAccount Marker { get; } = new(
         AccountId.Parse("undone-imports"), Asset.Parse("NONE/0"), NormalSide.Credit, Overdraft.None, Metadata.None);

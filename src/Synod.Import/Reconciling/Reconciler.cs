@@ -76,7 +76,8 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
     // An account that the mapping has no terms for is left to the ledger's chart.
     private async Task<List<Command>> AccountsToOpenAsync(List<Command> bookings, ImportMap map, Asset asset)
     {
-        List<Command> missing = bookings.OfType<ReverseTransaction>().Any() ? [ImportedLine.Marker] : [];
+        var undoes = bookings.OfType<ReverseTransaction>().Any();
+        List<Command> missing = undoes && await source.AllowsMarkerAsync() ? [ImportedLine.Marker] : [];
         var transfers = bookings.OfType<SubmitTransaction>().SelectMany(booking => booking.Transfers);
         foreach (var id in transfers.SelectMany(transfer => new[] { transfer.Debit, transfer.Credit }).Distinct())
         {

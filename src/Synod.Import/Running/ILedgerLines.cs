@@ -20,6 +20,9 @@ internal interface ILedgerLines
     /// <summary>An account's terms; null if there is no such account.</summary>
     Task<(Asset Asset, NormalSide Side)?> FindAccountAsync(AccountId account);
 
+    /// <summary>False if the ledger would refuse <see cref="ImportedLine.Marker"/>: by its chart, or as a consortium.</summary>
+    Task<bool> AllowsMarkerAsync();
+
     /// <summary>An account's debits less its credits, of all postings that are effective before a time.</summary>
     Task<BigInteger> ReadDebitAsync(AccountId account, Timestamp before);
 }

@@ -142,7 +142,6 @@ public sealed partial class Shard
     private CommandResult? RefusalOfConsortium(IReadOnlyList<Command> commands, Validity validity) =>
         !IsMember ? new CommandResult.Failed(OnlyReads)
         : validity.IsIndivisible ? new CommandResult.Refused(NotInConsortium("atomic batches or previews") with { Item = 0 })
-        : ExtendedOptions.AreIn(commands) ? new CommandResult.Refused(NotInConsortium("totals, bounds or dates to post at"))
         : commands is not TransactionBatch and [SetChart] ? new CommandResult.Refused(NotInConsortium("chart of accounts"))
         : commands is not TransactionBatch && commands.Any(command => command is CrossShardCommand)
             ? new CommandResult.Refused(new Refusal(RefusalCode.LedgerConflict, "The books of a consortium ledger cannot be closed."))
@@ -154,7 +153,10 @@ public sealed partial class Shard
     private static bool MayDateRefund(Command command) =>
         command is ReverseTransaction { EffectiveAt: not null } or PostPending { EffectiveAt: not null };
 
-    /// <summary>Checks <see cref="RefundDates"/> before ordering: members of all versions must execute an order alike.</summary>
+    private static bool NeedsCheck(IReadOnlyList<Command> commands) =>
+        ExtendedOptions.AreIn(commands) || (commands is not TransactionBatch && commands.Any(MayDateRefund));
+
+    /// <summary>Refuses single commands before the others are ordered: members of all versions must execute an order alike.</summary>
     private async ValueTask<IReadOnlyList<CommandResult>> CheckAndEnqueueAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
@@ -162,10 +164,16 @@ public sealed partial class Shard
         try
         {
             // The original may have been answered by another member a moment ago.
-            await ConfirmAsync(cancellationToken);
+            if (commands.Any(MayDateRefund))
+            {
+                await ConfirmAsync(cancellationToken);
+            }
+
             for (var i = 0; i < commands.Count; i++)
             {
-                refusals[i] = MayDateRefund(commands[i]) ? await RefusalOfRefundDateAsync(commands[i], cancellationToken) : null;
+                refusals[i] = ExtendedOptions.AreIn([commands[i]]) ? NotInConsortium("totals, bounds or dates to post at")
+                    : MayDateRefund(commands[i]) ? await RefusalOfRefundDateAsync(commands[i], cancellationToken)
+                    : null;
             }
         }
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)

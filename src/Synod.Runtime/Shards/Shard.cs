@@ -144,7 +144,7 @@ public sealed partial class Shard : IShard, ILeadership
             return new([.. commands.Select(_ => result)]);
         }
 
-        return IsOfConsortium && commands is not TransactionBatch && commands.Any(MayDateRefund)
+        return IsOfConsortium && NeedsCheck(commands)
             ? CheckAndEnqueueAsync(commands, validity, cancellationToken)
             : EnqueueAsync(commands, validity, cancellationToken);
     }

@@ -59,6 +59,25 @@ internal sealed class LedgerLines(ISynodClient client, LedgerName ledger, Cancel
             ? (known.Asset, known.NormalSide)
             : null;
 
+    public async Task<bool> AllowsMarkerAsync()
+    {
+        if (await client.ReadKeysAsync(ledger, cancellationToken) is [{ Members: not null }, ..])
+        {
+            return false;
+        }
+
+        try
+        {
+            var (chart, marker) = (await client.ReadChartAsync(ledger, cancellationToken), ImportedLine.Marker);
+            return Chart.Create(chart.Revision, chart.Rules)!.Allows(marker.Id, marker.Asset, marker.NormalSide);
+        }
+        catch (SynodProblemException problem) when (problem.Status == 404)
+        {
+            // The service is older than charts.
+            return true;
+        }
+    }
+
     public async Task<BigInteger> ReadDebitAsync(AccountId account, Timestamp before)
     {
         var period = await client.ReadPeriodStatementAsync(ledger, account, new(default, before), 1, cancellationToken: cancellationToken);

@@ -160,6 +160,7 @@ public sealed class DirectoryAcceptors : StoreAcceptors, IAsyncDisposable
     /// <inheritdoc/>
     protected override string ReadPlace(string typed) => string.IsNullOrWhiteSpace(typed)
         ? throw new AcceptorChangeException("--at is empty: name a directory.")
+        : LocalPath.ProblemOf(typed) is { } problem ? throw new AcceptorChangeException("--at: " + problem)
         : StoreFiles.In(typed).Root is var path && path == _files.Root ? "" : path;
 
     /// <inheritdoc/>

@@ -111,6 +111,31 @@ public sealed class ChangeTests : IDisposable
         await Simulated.UntilAsync(() => all[0].View.Next is { Agreed: ["delta"], Missing: ["echo"] });
     }
 
+    [Fact]
+    public async Task A_former_issuer_posts_no_reserved_new_money_and_each_refusal_is_of_one_item()
+    {
+        await using var all = await Consortium.FoundAsync();
+        var next = Keys.ListOf([.. Enumerable.Range(0, 4).Select(all.Keys.LineOf)], issuer: "bolt");
+        var (made, owned) = (Reserve("acme:made", "acme:mint"), Reserve("acme:owned", "acme:cash"));
+        var (post, part) = (new PostPending(made.Id, null), new CapturePending(TransactionId.Parse("acme:part"), made.Id, [new Amount(1)]));
+        var dated = Pay("acme:dated", "acme:cash", "bolt:cash") with { Pending = new PendingTerms { PostAt = new Timestamp(1) } };
+        await all[0].DoAsync(made, owned, part);
+        await ChangeAsync(all.Nodes, next);
+        await PayUntilAsync(all, all.Nodes, next);
+
+        Assert.Equal(
+            "NotYours done NotYours LedgerConflict done", await AnswersAsync(post, post with { Id = owned.Id }, post, dated, part));
+        await all[0].DoAsync(new ChangeAccount(Mint.Id, null) { Overdraft = Overdraft.None });
+        Assert.Equal("NotYours NotYours", await AnswersAsync(post, part with { Id = TransactionId.Parse("acme:more") }));
+        await all[0].DoAsync(new VoidPending(made.Id));
+        await all.AuditAsync(all.Nodes);
+
+        static SubmitTransaction Reserve(string id, string debit) => Pay(id, debit, "bolt:cash", 5) with { Pending = new(null) };
+
+        async Task<string> AnswersAsync(params Command[] commands) => string.Join(
+            ' ', (await all[0].SubmitAsync(commands)).Select(result => (result as CommandResult.Refused)?.Why.Code.ToString() ?? "done"));
+    }
+
     private static Task<ConsortiumView?[]> ChangeAsync(Node[] nodes, MemberList next, bool isAfterStop = false) =>
         Task.WhenAll(nodes.Select(node => node.AskAsync(new ChangeMembers(next.ToString(), isAfterStop))));
 

@@ -55,6 +55,7 @@ public sealed class ServerTests : IAsyncLifetime, IDisposable
         Assert.Contains("3.00", await AskAsync(3, "account show bolt:cash --ledger trade"));
         await AskAsync(3, $"receipt get acme:1 --ledger trade --key {key}");
 
+        await CheckUndoAsync();
         await RunAsync($"audit {_servers[3]!.Url} --ledger trade --key {key}");
         await CheckFollowerAsync(key);
         await CheckBackupAsync(list);
@@ -145,6 +146,19 @@ public sealed class ServerTests : IAsyncLifetime, IDisposable
     }
 
     // An erasure reaches the backup, and the restored copy reads the ledger. A copy from before it erases when it has joined.
+    private async Task CheckUndoAsync()
+    {
+        var map = _scratch.Write("map.json", """
+            {"version": 2, "assets": ["USD/2"], "rules": [{"from": "acme:sales"}],
+             "transaction": {"id": "acme:line-{id}", "account": "acme:bank", "amount": {"column": "amount", "decimal": "."}},
+             "accounts": [{"match": "acme:*", "normalSide": "credit", "overdraft": "unlimited"}]}
+            """);
+        var file = $"{_scratch.Write("lines.csv", "id,amount\n1,2.50\n")} --map {map} --ledger trade";
+        await AskAsync(0, "import " + file);
+        Assert.StartsWith("1 undone", await AskAsync(0, "import undo " + file));
+        Assert.StartsWith("1 new", await AskAsync(0, "import " + file));
+    }
+
     private async Task CheckBackupAsync(string list)
     {
         var (backup, blocks) = ($"backup --data {_scratch["acme"]} -o {_scratch["backup"]}", _scratch["backup"]);

@@ -55,11 +55,12 @@ internal sealed class OwnOrders(
     public async ValueTask PlaceAsync(MemberContext context, Command? own, CancellationToken cancellationToken)
     {
         var waiting = own is null ? mailbox.Take(Order.MaxCommands) : [new WaitingCommands([own]).Take(1)];
+        var self = context.List.Members[context.Self];
         var compared = waiting.FindAll(piece => !piece.Source.AreColumns
-            && Enumerable.Range(piece.First, piece.Count).Any(i => piece.Source[i] is ChangeAccount or ChangeMetadata));
+            && Enumerable.Range(piece.First, piece.Count).Any(i => piece.Source[i] is ChangeAccount or ChangeMetadata or CapturePending));
         var history = compared.Count == 0 ? History.Empty : await chain.HistoryAsync(compared, cancellationToken);
-        var writer = new OrderWriter(context.Self, MemberBlocks.NextOrder(chain.State, context.List.Members[context.Self]), newSalt);
-        var taken = waiting.ConvertAll(piece => Add(writer, piece, history));
+        var writer = new OrderWriter(context.Self, MemberBlocks.NextOrder(chain.State, self), newSalt);
+        var taken = waiting.ConvertAll(piece => Add(writer, piece, self, history));
         var signature = await context.Key.SignAsync(OrderTaken.TextOf(context.List, Hash256.Of(writer.Written)), cancellationToken);
         var order = Order.Read((byte[])[.. writer.Written, .. Member.SignatureOf(signature)], context.List);
         if (!writer.Metadata.IsEmpty)
@@ -135,21 +136,27 @@ internal sealed class OwnOrders(
     }
 
     /// <summary>Adds the leading commands of a caller, and puts back those that must wait for the next order.</summary>
-    private TakenCommands Add(OrderWriter writer, TakenCommands piece, History history)
+    /// <remarks>A refused command is answered once it is the first, since the ordered commands of a caller are consecutive.</remarks>
+    private TakenCommands Add(OrderWriter writer, TakenCommands piece, Member self, History history)
     {
-        var (source, first, count) = piece;
-        for (var i = first; i < first + count; i++)
+        var (source, first, end) = (piece.Source, piece.First, piece.First + piece.Count);
+        for (var i = first; i < end; i++)
         {
-            if (!(source.Transactions is { } batch
+            var refusal = source.AreColumns ? null : FormerIssuers.RefusalOf(chain.State, self.Name, source[i], history);
+            if (refusal is not null && i == first)
+            {
+                source.Answer(first++, [new Answer(new CommandResult.Refused(refusal))]);
+            }
+            else if (refusal is not null || !(source.Transactions is { } batch
                 ? writer.TryAdd(batch, i, source.Author)
                 : writer.TryAdd(source[i], source.Author, chain.State, history)))
             {
                 source.PutBack(i);
-                return piece with { Count = i - first };
+                return new(source, first, i - first);
             }
         }
 
-        return piece;
+        return new(source, first, end - first);
     }
 
     private sealed record Placed(Order Order, MemberList List, OrderMetadata Metadata, IReadOnlyList<TakenCommands> Taken);
