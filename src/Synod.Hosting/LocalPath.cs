@@ -1,0 +1,15 @@
+using System.Text.RegularExpressions;
+
+namespace Synod.Hosting;
+
+/// <summary>Checks typed paths. The file system would take <c>s3://bucket</c> for a folder <c>s3:</c> on this disk.</summary>
+public static partial class LocalPath
+{
+    /// <summary>An error message if the text is a URL, or a connection string of Azure Storage; otherwise null.</summary>
+    public static string? ProblemOf(string text) =>
+        Address().IsMatch(text) ? "This is an address, and a path on this machine is expected." : null;
+
+    // A scheme of one letter is a drive of Windows.
+    [GeneratedRegex(@"^\s*[A-Za-z][A-Za-z0-9+.-]+://|(^|;)(AccountName|SharedAccessSignature|UseDevelopmentStorage)=")]
+    private static partial Regex Address();
+}
