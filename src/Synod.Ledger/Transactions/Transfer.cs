@@ -36,7 +36,7 @@ public sealed class TransferList(IReadOnlyList<Transfer> items) : ValueList<Tran
     }
 
     /// <summary>The same transfers less a part of each.</summary>
-    internal TransferList Less(TransferList part) => new([.. this.Zip(
+    public TransferList Less(TransferList part) => new([.. this.Zip(
         part, (transfer, less) => transfer with { Amount = new Amount(checked(transfer.Amount.Value - less.Amount.Value)) })]);
 
     /// <summary>

@@ -97,9 +97,12 @@ public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry
     {
         PendingPosted posted => posted.Transfers,
         HoldCommitted leg => leg.Transfers,
-        TransactionEntry or ResolutionEntry => Creation!.Transfers,
+        TransactionEntry or ResolutionEntry => Rest ?? Creation!.Transfers,
         _ => new TransferList([]),
     };
+
+    /// <summary>For a void or an expiry after captures, the amounts that they left; else null, as from a silo of 1.3.</summary>
+    public TransferList? Rest { get; init; }
 
     /// <summary>The asset of each of the <see cref="Transfers"/>; null if there are none, and from a silo of an older version.</summary>
     public ValueList<Asset>? Assets { get; init; }

@@ -63,6 +63,9 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
         {
             { Creation: { } creation } => happened with
             {
+                Rest = happened.Entry is (PendingVoided or PendingExpired) and { Additions.Capture.Previous: { } last }
+                    ? await RestAsync(creation.Transfers, last, shard, cancellationToken)
+                    : null,
                 Assets = happened.Transfers.Count == 0 ? null : await shard.AssetsOfAsync(creation, cancellationToken),
                 OriginalReference = creation.Parent is null ? null : await originals.OfAsync(creation, cancellationToken),
             },
@@ -75,6 +78,19 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
             },
             _ => happened,
         };
+
+    // A void or an expiry has no amounts. It names the last capture, and each capture names the one before it.
+    private static async ValueTask<TransferList> RestAsync(
+        TransferList reserved, ulong? capture, ShardReads shard, CancellationToken cancellationToken)
+    {
+        while (capture is { } index)
+        {
+            var part = (TransactionPosted)(await shard.Blocks.OfEntryAsync(index, cancellationToken)).Entry(index);
+            (reserved, capture) = (reserved.Less(part.Transfers), part.Additions!.Capture!.Previous);
+        }
+
+        return reserved;
+    }
 
     private static async ValueTask<IEnumerable<LedgerEvent>> EventsOfAsync(
         List<EntryInBlock> entries, ShardReads shard, CancellationToken cancellationToken)

@@ -65,7 +65,7 @@ public class SurrogateTests
         new BalanceChange(Account.Id, Account.Asset, UInt128.MaxValue, 0, -1), new TransactionFilter { Reversed = false },
         new LedgerEvent(Place, Posted, Posted, null) { Balances = new([new BalanceChange(Account.Id, Account.Asset, 3, 2, 1)]) },
         new EventFilter("a:", EventKinds.Posted | EventKinds.PendingExpired), new LedgerEvent(Place, Resolved, Posted, Pairs),
-        new LedgerEvent(Place, Resolved, Posted, Pairs) { Assets = Agreement.Assets },
+        new LedgerEvent(Place, Resolved, Posted, Pairs) { Assets = Agreement.Assets, Rest = Posted.Transfers },
         new TransactionFilter(), new ChainPlace(Noon, 255, ulong.MaxValue),
         new TransactionFilter
         {
