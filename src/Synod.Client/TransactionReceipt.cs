@@ -41,6 +41,8 @@ public sealed record TransactionReceipt(ReadOnlyMemory<byte> File, LedgerReceipt
 
         var found = receipt.Entry switch
         {
+            // The capture that takes all that is left ends its reservation.
+            TransactionPosted { Additions.Capture: { IsLast: true } last } when of == ReceiptSubject.Latest && last.Reservation == id => id,
             TransactionEntry creation => creation.Id,
             ResolutionEntry resolution when of == ReceiptSubject.Latest => resolution.Id,
             MetadataChanged change when of == ReceiptSubject.Metadata => change.Id,
@@ -86,7 +88,7 @@ public sealed record TransactionReceipt(ReadOnlyMemory<byte> File, LedgerReceipt
 /// <summary>Which of a transaction's entries a receipt is for.</summary>
 public enum ReceiptSubject
 {
-    /// <summary>The entry that gave it its current status: the end of its reservation, or else its creation.</summary>
+    /// <summary>The entry that gave it its current status: the end of its reservation, maybe a capture, or else its creation.</summary>
     Latest,
 
     /// <summary>The entry that gave it its id.</summary>

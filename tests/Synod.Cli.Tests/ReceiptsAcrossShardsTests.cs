@@ -11,6 +11,7 @@ public sealed class ReceiptsAcrossShardsTests : IDisposable
     [
         ("paid", "transaction paid was posted"), ("posted", "the reservation posted was posted"),
         ("voided", "the reservation voided was voided: nothing moved"), ("reversal", "transaction reversal was posted; it undoes paid"),
+        ("rest", "the reservation rest was voided: nothing moved"),
     ];
 
     private readonly Scratch _directory = new();
@@ -80,6 +81,9 @@ public sealed class ReceiptsAcrossShardsTests : IDisposable
                 "transaction post posted --amounts 20",
                 "transfer --debit cash --credit customers:ada --amount 27 --id voided --pending 3600",
                 "transaction void voided",
+                "transfer --debit cash --credit customers:ada --amount 28 --id rest --pending never",
+                "transaction post rest --amounts 20 --id part",
+                "transaction void rest",
                 "transaction reverse paid --id reversal",
             })
             {
@@ -107,6 +111,9 @@ public sealed class ReceiptsAcrossShardsTests : IDisposable
             Assert.Equal("1", leg.GetProperty("shard").GetString());
             Assert.Equal(says.StartsWith("the reservation", StringComparison.Ordinal), report.TryGetProperty("reservation", out _));
         }
+
+        var text = (await OfflineAsync(_directory["rest"], _directory["served.vkey"])).Out;
+        Assert.Contains("the rest of the reservation rest was voided; its captures stay posted", text, StringComparison.Ordinal);
     }
 
     private Task<CliRun> VerifyAsync(string[] parts, params string[] more) => VerifyTextAsync(TextOf(parts), more);

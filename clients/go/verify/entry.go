@@ -50,6 +50,7 @@ type Entry struct {
 	Reference, Reverses, PartOf    string
 	EffectiveAt, ExpiresAt, PostAt time.Time
 	PastOverdraft                  bool
+	IsLastPart                     bool // It posts all that was left of the reservation PartOf.
 	Total                          *synod.Amount
 	Bounds                         []synod.Bound
 	Revision                       uint64
@@ -176,7 +177,7 @@ func (e *Entry) readAdditions(in *input) {
 		in.optional(8)
 	}
 	if bits&8 != 0 {
-		e.PartOf, _, _ = in.text(1), in.flag(), in.optional(8)
+		e.PartOf, e.IsLastPart, _ = in.text(1), in.flag(), in.optional(8)
 	}
 	e.PastOverdraft = bits&16 != 0
 	if later&1 != 0 {

@@ -41,7 +41,8 @@ func (keys *Keys) VerifyReceipt(file []byte, expected Expected) (Receipt, error)
 		return Receipt{}, fault("the receipt is of %s, not of the ledger %q", parts[0].Origin, expected.Ledger)
 	}
 	isTransaction := entry.Kind.isCreation() || entry.Kind.isEnd() || entry.Kind == MetadataChanged
-	if expected.Transaction != "" && (!isTransaction || entry.ID != expected.Transaction) {
+	isIt := entry.ID == expected.Transaction || (entry.IsLastPart && entry.PartOf == expected.Transaction)
+	if expected.Transaction != "" && (!isTransaction || !isIt) {
 		return Receipt{}, fault("the receipt is not of the transaction %q", expected.Transaction)
 	}
 	return tie(parts)

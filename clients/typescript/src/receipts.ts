@@ -24,7 +24,9 @@ export async function verifyReceipt(
     throw new ProofError(`the receipt is of ${origin}, not of the ledger '${ledger}'.`);
   }
 
-  if (transaction !== undefined && !(OF_TRANSACTIONS.includes(entry.kind) && entry.id === transaction)) {
+  // The capture that takes all that is left ends its reservation.
+  const ids = entry.capture?.isLast ? [entry.id, entry.capture.reservation] : [entry.id];
+  if (transaction !== undefined && !(OF_TRANSACTIONS.includes(entry.kind) && ids.includes(transaction))) {
     throw new ProofError(`the receipt is not of the transaction '${transaction}'.`);
   }
 

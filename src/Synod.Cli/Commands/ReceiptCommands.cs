@@ -84,8 +84,8 @@ internal static class ReceiptCommands
                 var policy = WitnessOptions.Read(session.Get(witnesses));
                 var receipt = ProofFiles.Verify(session, path, keys, (file, trusted) => LedgerReceipt.Verify(file, trusted, policy));
                 var report = ReceiptText.Describe(receipt, session.Get(metadata) is { } versions ? ProvenBy(receipt, versions) : null);
-                session.Output.Result(
-                    report, CliJson.Default.ReceiptReport, console => console.WriteFields(ReceiptText.Fields(report)));
+                var fields = ReceiptText.Fields(report, receipt.Subject.Entry);
+                session.Output.Result(report, CliJson.Default.ReceiptReport, console => console.WriteFields(fields));
                 return Task.FromResult(ExitCode.Ok);
             });
     }
@@ -149,13 +149,13 @@ internal static class ReceiptText
     }
 
     /// <summary>The report's fields, for a person.</summary>
-    public static (string Name, string? Value)[] Fields(ReceiptReport report) =>
+    public static (string Name, string? Value)[] Fields(ReceiptReport report, Entry subject) =>
     [
         ("verified", "yes"),
         ("ledger", $"{report.Ledger}, shard {report.Shard}"),
         ("timeline", report.Timeline),
         ("entry", $"index {report.Index} of {report.TreeSize}, block time {report.Timestamp}"),
-        ("says", report.Says),
+        ("says", WithCaptures(report.Says, subject)),
         .. Fields(report.Transfers),
         ("reference", report.Reference),
         ("signed by", report.SignedBy),
@@ -165,6 +165,17 @@ internal static class ReceiptText
         .. report.Reservation is { } reservation ? Fields("reserved", reservation) : [],
         .. (report.Legs ?? []).SelectMany(leg => Fields("leg", leg)),
     ];
+
+    // Programs may compare the sentence in the JSON, so only the text for people speaks of captures.
+    private static string WithCaptures(string says, Entry entry) => entry switch
+    {
+        PendingVoided { Additions.Capture: not null } end => $"the rest of the reservation {end.Id} was voided; its captures stay posted",
+        PendingExpired { Additions.Capture: not null } end => $"the rest of the reservation {end.Id} expired; its captures stay posted",
+        PendingPosted { Additions.Capture: not null } => $"{says}; these amounts are in addition to its captures",
+        TransactionPosted { Additions.Capture.IsLast: true } => $"{says}; it ends that reservation",
+        HoldReleased leg => $"the leg of transaction {leg.Id} was given back; any captures stay posted",
+        _ => says,
+    };
 
     private static IEnumerable<VersionReport> VersionsOf(LedgerReceipt receipt, IReadOnlyList<MetadataVersionDetails> proven) =>
         receipt.MetadataVersions.Select((version, revision) => new VersionReport(

@@ -54,6 +54,8 @@ class Entry:
     reference: str = ""
     reverses: str = ""
     part_of: str = ""
+    is_last_part: bool = field(default=False, kw_only=True)
+    """It posts all that was left of the reservation `part_of`."""
     effective_at: datetime | None = None
     expires_at: datetime | None = None
     post_at: datetime | None = None
@@ -196,7 +198,7 @@ def _read_additions(entry: Entry, read: _Input) -> None:
             read.amount()
         read.optional(8)
     if bits & 8:
-        entry.part_of, _, _ = read.text(), read.flag(), read.optional(8)
+        entry.part_of, entry.is_last_part, _ = read.text(), read.flag(), read.optional(8)
     entry.past_overdraft = bool(bits & 16)
     if later & 1:
         entry.reverses = read.text()

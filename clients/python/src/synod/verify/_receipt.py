@@ -63,7 +63,8 @@ def verify_receipt(
             raise ProofError(str(error), number if len(texts) > 1 else None) from None
     origin, entry = parts[0].origin, parts[0].entry
     require(ledger is None or origin.split("/")[-2:-1] == [ledger], f"the receipt is of {origin}, not of the ledger '{ledger}'.")
-    is_it = entry.kind in (*_CREATIONS, *_ENDS, Kind.METADATA_CHANGED) and entry.id == transaction
+    ids = [entry.id, entry.part_of] if entry.is_last_part else [entry.id]
+    is_it = entry.kind in (*_CREATIONS, *_ENDS, Kind.METADATA_CHANGED) and transaction in ids
     require(transaction is None or is_it, f"the receipt is not of the transaction '{transaction}'.")
     return _tie(parts)
 
