@@ -22,7 +22,9 @@ export class Problem extends Error {
   constructor(status, { type, title, detail, errors }) {
     super(errors?.map(error => error.message).join(' ') || detail || `The service answered with status ${status}.`);
     this.status = status;
-    this.type = type;
+
+    // A proxy may send problem details of its own, which say nothing about the outcome of a write.
+    this.type = String(type).startsWith('urn:synod:problem:') ? type : undefined;
     this.title = title;
     this.paths = errors?.map(error => error.path) ?? [];
   }

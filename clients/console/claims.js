@@ -28,7 +28,7 @@ export async function compareTransaction(id, shown, versions, latest, assets) {
   const isEnded = latest.index !== index;
 
   // The last part of a reservation ends it, and is a transaction with its own id and amounts.
-  const endsByPart = isEnded && end.capture?.isLast === true;
+  const endsByPart = isEnded && end.kind === Kind.posted && end.capture?.isLast === true;
   const endsIt = !isEnded || (STATUS[entry.kind] === 'pending' && latest.index > index);
   const posted = endsByPart ? entry.transfers?.map(one => ({ ...one, amount: 0n })) : isEnded ? end.transfers : [];
   const hasMetadata = shown.metadata === null || await provesMetadata(versions[versions.length - 1], shown.metadata, shown.metadataSalt);

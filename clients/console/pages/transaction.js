@@ -219,6 +219,7 @@ function receipt(ledger, shown, { subject, legs }, file) {
         legs.length > 0 && h('li', `The accounts on ${counted(legs.length, 'other shard')} have agreed to it.`),
         h('li', `It is entry ${count(subject.index)} of a tree of ${count(subject.treeSize)}, whose root the ledger’s key has signed.`),
         h('li', 'That tree is part of the chain that this browser follows.')),
+      captures(subject.entry),
       h('p.quiet', `It does not prove ${new Intl.ListFormat('en', { type: 'disjunction' }).format(unsigned)}.`),
       signature(subject),
       h('p.actions', saving('Keep the receipt', `${shown.id}.tlog-proof`, file)),
@@ -226,6 +227,14 @@ function receipt(ledger, shown, { subject, legs }, file) {
         h('code', 'synod receipt verify'), '.')),
     way(subject));
 }
+
+/**
+ * A note on an entry that has only a part of its reservation's amounts.
+ * @param {Entry} entry
+ */
+export const captures = ({ id, capture: link }) => link && h('p', link.reservation === id
+  ? 'This entry ends only the rest of the reservation. Its earlier captures stay posted, and have receipts of their own.'
+  : `${id} is ${link.isLast ? 'the last' : 'a'} capture of the reservation ${link.reservation}.`);
 
 /**
  * The facts of a transaction's total, its bounds, and the date at which it is posted.

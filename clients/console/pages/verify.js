@@ -12,7 +12,7 @@ import { table } from '../table.js';
 import { canVerify, keysOf, policyOf, removePolicy, requirePolicy, sentence, trustKeys } from '../trust.js';
 import { provenance, verified, verifying } from '../verdict.js';
 import { way } from '../way.js';
-import { signature, terms } from './transaction.js';
+import { captures, signature, terms } from './transaction.js';
 
 const MAGIC = 'c2sp.org/tlog-proof';
 const MOST_BYTES = 17 << 20;
@@ -137,6 +137,7 @@ function receipt({ subject, decision, versions }) {
         : isBalance ? `The balance of ${id} in closed books`
           : chart ? 'The chart of accounts was set' : `An entry of kind ${kind}, which moves no money`),
       chart && h('pre', chart),
+      captures(subject.entry),
       kind in EVENTS && transfers.length > 0 && table('table.transfers', [
         ['Debit', 'name', i => transfers[i].debit], ['Credit', '', i => transfers[i].credit],
         ['Amount', 'number', i => amount(transfers[i].amount, assets?.[i])],

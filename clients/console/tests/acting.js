@@ -194,6 +194,18 @@ promise('a refund offers what is left of equal transfers, and is found by the pa
   assert.deepEqual(await page.locator('tbody th a').allInnerTexts(), ['two']);
 });
 
+promise('a reservation that ends after a capture is verified, and its receipt speaks of the capture', async ({ visit }) => {
+  const [shop, page] = [await newShop('parts'), await visit(open)];
+  const user = plain(page);
+  await shop.send('POST', '/transactions/preorder/post', { id: 'first', amounts: ['5000'] });
+  has(await read(page, `${shop.at}/transactions/first`), 'first is a capture of the reservation preorder');
+  await read(page, `${shop.at}/transactions/preorder`);
+  await user.press('Void');
+  await page.route('**/batches', route => route.fulfill({ status: 503, json: { type: 'about:blank' } }), { times: 1 });
+  has(await user.press('Release 10.00 EUR'), 'The outcome is not known');
+  has(await user.confirm('Check again'), 'as you confirmed it', 'Its earlier captures stay posted');
+});
+
 promise('a service that signs another amount than was confirmed is named', async ({ visit }) => {
   const [shop, page] = [await newShop('other'), await visit(open)];
   const user = plain(page);
