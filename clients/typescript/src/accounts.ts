@@ -1,6 +1,7 @@
 import { submitBatch } from './batch.js';
 import type * as api from './models.js';
 import type { Route, Written } from './route.js';
+import { plain } from './wire.js';
 
 export class Accounts {
   private readonly route: Route;
@@ -16,7 +17,7 @@ export class Accounts {
 
   /** Opens up to 8,192 accounts independently. Throws `ItemsFailed` unless all succeed. */
   async openMany(accounts: readonly api.AccountRequest[]): Promise<api.ItemResult[]> {
-    return submitBatch(this.ledger, { items: accounts.map(open => ({ open })) });
+    return submitBatch(this.ledger, { items: [...accounts].map(open => ({ open })) });
   }
 
   /** An account, now or `at` a block or a time. */
@@ -26,7 +27,7 @@ export class Accounts {
 
   /** 1 to 100 accounts, as of one moment. */
   async getMany(ids: readonly string[], query: api.AccountSetQuery = {}): Promise<api.AccountSet> {
-    return this.route.get('AccountSet', { ...query, id: ids });
+    return this.route.get('AccountSet', { ...plain('query', query), id: ids });
   }
 
   /** Accounts in the order of their ids. */
@@ -76,6 +77,6 @@ export class Accounts {
 
   /** A file for `verifyStatement`. `from` is the index of the entry with which the last statement ended. */
   async proveStatement(id: string, from?: bigint | number, query: api.ProofQuery = {}): Promise<string> {
-    return this.route.at(id, 'statement').text({ ...query, from });
+    return this.route.at(id, 'statement').text({ ...plain('query', query), from });
   }
 }

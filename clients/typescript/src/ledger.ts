@@ -6,6 +6,7 @@ import { MAX_PAGE, Route, type Written } from './route.js';
 import { Transactions } from './transactions.js';
 import { type Options, Transport } from './transport.js';
 import { Webhooks } from './webhooks.js';
+import { plain } from './wire.js';
 
 /** A client of one service. Make one, and share it. */
 export class Synod {
@@ -89,7 +90,7 @@ export class Ledger {
    * @throws {ItemsFailed} Some independent items failed. An atomic batch is `Refused` as a whole, with `problem.item`.
    */
   async batch(batch: api.BatchRequest): Promise<api.ItemResult[]> {
-    return submitBatch(this.route, batch);
+    return submitBatch(this.route, { ...batch, items: [...batch.items] });
   }
 
   /** Sums of accounts, by asset and group. */
@@ -104,6 +105,8 @@ export class Ledger {
 
   /** Events, without an end. Store the `cursor` of the last one that you handled, and start `after` it: none is lost or repeated. */
   async *events(filter: api.EventFilter = {}): AsyncGenerator<api.LedgerEvent, void> {
+    filter = plain('filter', filter);
+
     // The first request does not wait: its repeat would move `now`, and skip events.
     for (let after = filter.after, wait = 0; ;) {
       const page = await this.route.at('events').get('EventPage', { limit: MAX_PAGE, ...filter, after, wait });

@@ -1,6 +1,6 @@
 import type { Answers } from './shapes.js';
 import type { Answer, Transport } from './transport.js';
-import { decode, encode, queryOf, segmentOf } from './wire.js';
+import { decode, encode, plain, queryOf, segmentOf } from './wire.js';
 
 /** The answer to a write. `isNew` is false for a repeat, which may be this client's own after a lost answer. */
 export type Written<T> = T & { isNew: boolean };
@@ -44,10 +44,11 @@ export class Route {
 
   /** A page may be empty and still have a next one. */
   async *list<Name extends Paged, T>(name: Name, query: object, itemsOf: (page: Answers[Name]) => T[]): AsyncGenerator<T, void> {
-    let page = await this.get(name, { limit: MAX_PAGE, ...query });
+    const first = { limit: MAX_PAGE, ...plain('filter', query) };
+    let page = await this.get(name, first);
     yield* itemsOf(page);
     while (page.next) {
-      page = await this.get(name, { limit: MAX_PAGE, ...query, cursor: page.next });
+      page = await this.get(name, { ...first, cursor: page.next });
       yield* itemsOf(page);
     }
   }

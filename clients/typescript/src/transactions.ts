@@ -15,14 +15,18 @@ export class Transactions {
   }
 
   /** Reserves amounts, for `timeout` seconds or until `postAt`. A repeat succeeds even after the reservation has ended: check `status`. */
-  async reserve(reservation: Omit<api.TransactionRequest, 'pending'> & api.Pending): Promise<Written<api.Transaction>> {
-    const { timeout, postAt, ...transaction } = reservation;
-    return this.submit({ ...transaction, pending: { timeout, postAt } });
+  async reserve(reservation: api.TransactionRequest & api.Pending): Promise<Written<api.Transaction>> {
+    const { timeout, postAt, pending, ...transaction } = reservation;
+    if (pending && (timeout ?? postAt) !== undefined) {
+      throw new RangeError('A reservation has its terms either in the field pending or beside it.');
+    }
+
+    return this.submit({ ...transaction, pending: pending ?? { timeout, postAt } });
   }
 
   /** Submits up to 8,192 independent transactions. Throws `ItemsFailed` unless all succeed. */
   async submitMany(transactions: readonly api.TransactionRequest[]): Promise<api.ItemResult[]> {
-    return submitBatch(this.ledger, { items: transactions.map(submit => ({ submit })) });
+    return submitBatch(this.ledger, { items: [...transactions].map(submit => ({ submit })) });
   }
 
   /** Posts a reservation or a part of it. The rest is released, unless the part has an `id` of its own. */

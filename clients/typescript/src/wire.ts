@@ -6,13 +6,38 @@ import { type Answers, shapes } from './shapes.js';
 /** JSON with amounts as strings. */
 export function encode(body: object): string {
   return JSON.stringify(body, function (this: Record<string, unknown>, key, value: unknown) {
+    // `value` has been through `toJSON`, which an application may have given to BigInt.
+    if (typeof this[key] === 'bigint') {
+      return String(this[key]);
+    }
+
     // JSON has null for NaN and for an invalid Date, which the service would take for an absent field.
     if (typeof value === 'number' ? !Number.isFinite(value) : value === null && this[key] !== null) {
       throw new RangeError(`'${key}' is ${String(this[key])}.`);
     }
 
-    return typeof value === 'bigint' ? value.toString() : value;
+    return typeof value === 'bigint' ? value.toString() : plain(key, value);
   });
+}
+
+/** A Map as an object, and a Set as an array. Other built-ins without fields, such as a Promise, would pass for `{}`, and are refused. */
+export function plain<T>(name: string, value: T): T {
+  if (typeof value !== 'object' || value === null || !(Symbol.toStringTag in value)) {
+    return value;
+  }
+
+  // Unlike `instanceof`, the tag also works on values of another realm.
+  const kind = String(value[Symbol.toStringTag]);
+  if (kind === 'Map' || kind === 'Set') {
+    const items = [...value as unknown as Iterable<[string, unknown]>];
+    return (kind === 'Map' ? Object.fromEntries(items) : items) as T;
+  }
+
+  if (Object.keys(value).length === 0) {
+    throw new RangeError(`'${name || 'request'}' is of the type ${kind}, which cannot be sent.`);
+  }
+
+  return value;
 }
 
 /** Reads an answer, with amounts as bigints. Unknown fields stay as they are. */
@@ -46,11 +71,13 @@ function convert(type: string, value: unknown): unknown {
 
 /** A query with its `?`, or nothing. */
 export function queryOf(parameters: object): string {
-  const query = new URLSearchParams(Object.entries(parameters).flatMap(([name, value]) => pairsOf(name, value))).toString();
+  const pairs = Object.entries(plain('query', parameters)).flatMap(([name, value]) => pairsOf(name, value));
+  const query = new URLSearchParams(pairs).toString();
   return query && `?${query}`;
 }
 
-function pairsOf(name: string, value: unknown): string[][] {
+function pairsOf(name: string, given: unknown): string[][] {
+  const value = plain(name, given);
   if (value === undefined || value === null) {
     return [];
   }

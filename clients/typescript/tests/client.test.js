@@ -24,6 +24,49 @@ test('values that JSON would turn into null are not sent', async t => {
   assert.equal(fetch.mock.callCount(), 0);
 });
 
+// The query and the body of a call's request.
+async function sentBy(call) {
+  let sent;
+  await assert.rejects(call(ledgerOn(async (url, { body }) => {
+    sent = body ? JSON.parse(body) : new URL(url).search;
+    return Response.json({ type: 'urn:synod:problem:forbidden' }, { status: 403 });
+  })), { name: 'Refused' });
+  return sent;
+}
+
+test('amounts stay exact if the application gives BigInt a toJSON', async t => {
+  t.after(() => delete BigInt.prototype.toJSON);
+  BigInt.prototype.toJSON = function () {
+    return Number(this);
+  };
+  assert.deepEqual(await sentBy(books => books.transactions.post('a', { amounts: [2n ** 53n + 1n] })), { amounts: ['9007199254740993'] });
+});
+
+test('a Map and a Set are sent with their content', async () => {
+  const metadata = new Map([['order', '7']]);
+  assert.deepEqual(await sentBy(books => books.transactions.mark('a', { metadata })), { metadata: { order: '7' } });
+  assert.equal(await sentBy(books => books.accounts.getMany(new Set(['a', 'b']))), '?id=a&id=b');
+  assert.equal(await sentBy(books => books.transactions.list({ id: new Set(), metadata }).next()), '?limit=1000&id=&metadata.order=7');
+  assert.equal(await sentBy(books => books.accounts.list(new Map([['prefix', 'a']])).next()), '?limit=1000&prefix=a');
+});
+
+test('values that would pass for an empty object are not sent', async t => {
+  const fetch = t.mock.fn();
+  const { transactions } = ledgerOn(fetch);
+
+  // The amount `{}` is the whole balance.
+  await assert.rejects(transactions.submit({ id: 'a', transfers: [{ amount: Promise.resolve(1n) }] }), /'amount' is of the type Promise/);
+  await assert.rejects(transactions.list({ id: new Set(['a']).values() }).next(), RangeError);
+  await assert.rejects(transactions.list(new URLSearchParams('id=a')).next(), RangeError);
+  assert.equal(fetch.mock.callCount(), 0);
+});
+
+test('a reservation takes its terms also as the API writes them', async t => {
+  const reservation = { id: 'a', pending: { timeout: 60 } };
+  assert.deepEqual(await sentBy(books => books.transactions.reserve(reservation)), reservation);
+  await assert.rejects(ledgerOn(t.mock.fn()).transactions.reserve({ ...reservation, timeout: 1 }), RangeError);
+});
+
 test('a server may be below a path, and the key is sent but not printed', async () => {
   const books = ledgerOn(async (url, { headers }) => new Response(`${url} ${headers.Authorization}`));
   assert.equal(await books.keys(), 'http://a.invalid/below/v1/ledgers/x/key/history Bearer secret');
