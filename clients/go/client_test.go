@@ -78,7 +78,7 @@ func TestACancelledWriteIsUnknownOnceItWasSent(t *testing.T) {
 
 func TestARedirectIsNotFollowed(t *testing.T) {
 	servers := serve(t, func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, "/", http.StatusFound) })
-	if _, err := synod.New(synod.Config{Servers: servers}).Ledger("x").Void(t.Context(), "a"); !errors.Is(err, synod.ErrRefused) {
+	if _, err := synod.New(synod.Config{Servers: servers}).Ledger("x").Void(t.Context(), "a"); !errors.Is(err, synod.ErrOutcomeUnknown) {
 		t.Error(err)
 	}
 }

@@ -64,21 +64,24 @@ type attempt struct {
 	status         int
 	body           []byte
 	retryAfter     string
+	isForeign      bool // A failure without one of Synod's problems. A proxy may send it after it has passed the request on.
 	failure        error
 	followsUnknown bool // An earlier attempt of the write may have happened.
 }
 
 func (a attempt) is(statuses ...int) bool { return slices.Contains(statuses, a.status) }
 
-func (a attempt) isFaultOfMachine() bool { return a.is(0, 502, 503, 504) }
+func (a attempt) isFaultOfMachine() bool { return a.is(0, 502, 503, 504) || a.isFaultOfProxy() }
+
+func (a attempt) isFaultOfProxy() bool { return a.isForeign && a.status >= 500 }
 
 func (a attempt) isWorthRepeating() bool {
-	return a.is(0, 408, 429, 502, 504) || (a.is(503) && a.retryAfter != "")
+	return a.is(0, 408, 429, 502, 504) || (a.is(503) && a.retryAfter != "") || a.isFaultOfProxy()
 }
 
 func (a attempt) mayHaveHappened() bool {
 	if a.status != 0 {
-		return a.status >= 500 && !a.is(503)
+		return a.isForeign || (a.status >= 500 && !a.is(503))
 	}
 	var network *net.OpError
 	var certificate *tls.CertificateVerificationError
@@ -98,7 +101,7 @@ func (a attempt) delay() time.Duration {
 func (a attempt) kind(isUnknown bool) error {
 	isRefusal := !a.is(0, 408, 429) && a.status < 500
 	switch {
-	case isUnknown && (!isRefusal || a.is(401, 403)):
+	case isUnknown && (!isRefusal || a.isForeign || a.is(401, 403)):
 		return ErrOutcomeUnknown
 	case isRefusal:
 		return ErrRefused

@@ -125,5 +125,10 @@ func (t *transport) exchange(ctx context.Context, server string, r request, limi
 	if err := errors.Join(err, response.Body.Close()); err != nil {
 		return attempt{failure: err}
 	}
-	return attempt{status: response.StatusCode, body: body, retryAfter: response.Header.Get("Retry-After")}
+	a := attempt{status: response.StatusCode, body: body, retryAfter: response.Header.Get("Retry-After")}
+	a.isForeign = a.status >= 300 && a.problem().Type == ""
+	if location := response.Header.Get("Location"); a.status/100 == 3 && location != "" {
+		a.failure = fmt.Errorf("the answer redirects to %s: use the service's final address", location)
+	}
+	return a
 }

@@ -67,6 +67,6 @@ func (l *Ledger) RetryFailedEvents(ctx context.Context, webhook, event string) (
 
 // ForgetFailedEvent takes a failed event off the list.
 func (l *Ledger) ForgetFailedEvent(ctx context.Context, webhook, event string) error {
-	_, err := l.at("webhooks", webhook, "failed", event).send(ctx, http.MethodDelete, nil, true)
+	_, err := call[FailedEvents](ctx, http.MethodDelete, l.at("webhooks", webhook, "failed", event), nil)
 	return err
 }

@@ -56,7 +56,11 @@ public sealed class SynodUnavailableException(string message, Exception? inner =
 public sealed class SynodOutcomeUnknownException(string message, Exception? inner = null) : SynodException(message, inner);
 
 /// <summary>The answer does not conform to this API. It may come from another service, another version or a proxy.</summary>
-public sealed class SynodProtocolException(string message, Exception? inner = null) : SynodException(message, inner);
+public sealed class SynodProtocolException(string message, Exception? inner = null) : SynodException(message, inner)
+{
+    /// <summary>True if it was the answer to a write, which may have happened. Repeat the write with the same id.</summary>
+    public bool IsOutcomeUnknown { get; internal init; }
+}
 
 /// <summary>A receipt is valid, but is not the one requested: the service or an intermediary returned another one.</summary>
 public sealed class WrongReceiptException(string message) : SynodException(message);

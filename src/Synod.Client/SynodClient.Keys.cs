@@ -52,5 +52,5 @@ public sealed partial class SynodClient
 
     /// <summary>Permanently erases the name of a revoked key. The entries submitted with the key are unchanged.</summary>
     public async Task EraseAuthorAsync(string name, CancellationToken cancellationToken = default) =>
-        await _sender.SendAsync(ApiRequest.Delete(ApiPath.Author(name)), cancellationToken);
+        await _sender.AskAsync(ApiRequest.Delete(ApiPath.Author(name)), WireJson.Default.KeyList, cancellationToken);
 }

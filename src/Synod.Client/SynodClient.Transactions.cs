@@ -229,7 +229,7 @@ public sealed partial class SynodClient
         }
         catch (FormatException exception)
         {
-            throw new SynodProtocolException("The answer is not one of this API: " + exception.Message, exception);
+            throw answer.Unreadable(exception);
         }
 
         // The caller checks that the number of results matches.

@@ -21,6 +21,7 @@ public sealed partial class SynodClient : ISynodClient
     private readonly RetryingSender _sender;
 
     /// <summary>A client of the service at <see cref="SynodClientOptions.Addresses"/>, or else at the HTTP client's base address.</summary>
+    /// <remarks>Turn <c>AllowAutoRedirect</c> off in the HTTP client's handler: a redirect drops the access key.</remarks>
     /// <exception cref="ArgumentException">There is no address, or one is no URL.</exception>
     public SynodClient(HttpClient http, SynodClientOptions? options = null)
         : this(http, options, ServiceAddresses.Of(http, options))

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Http;
 using Synod.Client;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -31,6 +32,10 @@ public static class SynodClientServices
             ? new ServiceAddresses(several)
             : null;
         services.AddTransient<ISynodClient>(provider => provider.GetRequiredService<SynodClient>());
+
+        // After all other configuration, since the application may replace the primary handler.
+        services.PostConfigure<HttpClientFactoryOptions>(
+            nameof(SynodClient), factory => factory.HttpMessageHandlerBuilderActions.Add(made => StopRedirects(made.PrimaryHandler)));
         return services
             .AddHttpClient(nameof(SynodClient), http =>
             {
@@ -49,6 +54,20 @@ public static class SynodClientServices
     public static IHealthChecksBuilder AddSynod(
         this IHealthChecksBuilder checks, string name = "synod", HealthStatus? failureStatus = null, IEnumerable<string>? tags = null) =>
         checks.AddCheck<HealthCheck>(name, failureStatus, tags ?? []);
+
+    // A redirect drops the access key, and may turn a write into a read.
+    private static void StopRedirects(HttpMessageHandler primary)
+    {
+        try
+        {
+            (primary as SocketsHttpHandler)?.AllowAutoRedirect = false;
+            (primary as HttpClientHandler)?.AllowAutoRedirect = false;
+        }
+        catch (InvalidOperationException)
+        {
+            // The application shares a handler that is in use, and whose settings are therefore fixed.
+        }
+    }
 
     // Resilience handlers hide their retries from the client. A delivered write whose retry could not connect would look unsent.
     private static void RemoveResilience(IList<DelegatingHandler> handlers)

@@ -10,6 +10,8 @@ namespace Synod.EndToEnd;
 [Trait("Tier", "Thorough")]
 public class HistoryRecorderTests
 {
+    private const string AnyProblem = """{"type": "urn:synod:problem:scripted", "title": "Scripted"}""";
+
     private static readonly Operation.Do OpenWorld = new(
         new OpenAccount(AccountId.Parse("world"), Asset.Parse("P/0"), NormalSide.Credit, Overdraft.Unlimited, Metadata.None));
 
@@ -79,7 +81,7 @@ public class HistoryRecorderTests
     {
         var recorder = new HistoryRecorder();
 
-        var end = await recorder.CallAsync(1, SubmitT, Caller(new Scripted(status, "{}")));
+        var end = await recorder.CallAsync(1, SubmitT, Caller(new Scripted(status, AnyProblem)));
 
         Assert.Equal(expected, end);
         Assert.Equal(expected == CallEnd.Unknown ? [new Call(1, 1, null, SubmitT, null)] : [], recorder.Calls);
@@ -89,7 +91,7 @@ public class HistoryRecorderTests
     public async Task What_did_not_happen_and_is_seen_has_no_cause()
     {
         var recorder = new HistoryRecorder();
-        await recorder.CallAsync(1, SubmitT, Caller(new Scripted(HttpStatusCode.ServiceUnavailable, "{}")));
+        await recorder.CallAsync(1, SubmitT, Caller(new Scripted(HttpStatusCode.ServiceUnavailable, AnyProblem)));
         await recorder.CallAsync(1, SubmitT, Caller(new Scripted(
             HttpStatusCode.Conflict, """{"type": "urn:synod:problem:transaction-conflict", "title": "Conflict"}""")));
 
@@ -99,7 +101,7 @@ public class HistoryRecorderTests
 
     [Fact]
     public async Task An_answer_that_is_none_of_the_ledgers_is_no_refusal() => await Assert.ThrowsAsync<SynodProblemException>(
-        () => new HistoryRecorder().CallAsync(1, SubmitT, Caller(new Scripted(HttpStatusCode.NotFound, "{}"))));
+        () => new HistoryRecorder().CallAsync(1, SubmitT, Caller(new Scripted(HttpStatusCode.NotFound, AnyProblem))));
 
     private static async Task CallAsync(HistoryRecorder recorder, MortalServer server, params Operation[] operations)
     {

@@ -23,14 +23,17 @@ export interface Call { method: string; path: string; body?: string; isWrite?: b
 export interface Answer { status: number; text: string; followsUnknown: boolean }
 
 /** Status 0 stands for no answer, and then `text` says why. */
-interface Attempt { status: number; text: string; retryAfter?: number; isUnsent?: boolean; cause?: unknown }
+interface Attempt { status: number; text: string; retryAfter?: number; location?: string | null; isUnsent?: boolean; cause?: unknown }
 
 const BEFORE_SENDING = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT|UNABLE_TO_VERIFY_LEAF_SIGNATURE)$|CERT/;
 
-const isFaultOfMachine = ({ status }: Attempt) => [0, 502, 503, 504].includes(status);
-const mayHaveHappened = ({ status, isUnsent }: Attempt) => status === 0 ? !isUnsent : status >= 500 && status !== 503;
-const isWorthRepeating = ({ status, retryAfter }: Attempt) =>
-  [0, 408, 429, 502, 504].includes(status) || (status === 503 && retryAfter !== undefined);
+// A failure without one of Synod's problems may be a proxy's, sent after it has passed the request on.
+const isForeign = (text: string) => !codeOf(problemOf(text));
+const isFaultOfMachine = ({ status, text }: Attempt) => [0, 502, 503, 504].includes(status) || (status >= 500 && isForeign(text));
+const mayHaveHappened = ({ status, text, isUnsent }: Attempt) =>
+  status === 0 ? !isUnsent : isForeign(text) || (status >= 500 && status !== 503);
+const isWorthRepeating = ({ status, text, retryAfter }: Attempt) =>
+  [0, 408, 429, 502, 504].includes(status) || (status === 503 && retryAfter !== undefined) || (status >= 500 && isForeign(text));
 
 export class Transport {
   readonly policy: Required<RetryPolicy>;
@@ -105,7 +108,8 @@ export class Transport {
     try {
       // A redirect may turn a POST into a GET, whose 200 would pass for the write's.
       const response = await (this.#fetch ?? fetch)(server + path, { method, headers, body, signal, redirect: 'manual' });
-      return { status: response.status, text: await response.text(), retryAfter: delayOf(response.headers.get('Retry-After')) };
+      const [retryAfter, location] = [delayOf(response.headers.get('Retry-After')), response.headers.get('Location')];
+      return { status: response.status, text: await response.text(), retryAfter, location };
     } catch (cause) {
       const code = (cause as { cause?: { code?: string } }).cause?.code ?? '';
       return { status: 0, text: `${String(cause)} ${code}`.trim(), isUnsent: BEFORE_SENDING.test(code), cause };
@@ -118,13 +122,14 @@ function delayOf(retryAfter: string | null): number | undefined {
   return Number.isNaN(delay) ? undefined : delay;
 }
 
-function errorOf({ status, text, cause }: Attempt, isUnknown: boolean, where: string): RequestError {
+function errorOf({ status, text, location, cause }: Attempt, isUnknown: boolean, where: string): RequestError {
   const problem = problemOf(text);
-  const why = status === 0 ? text : describe(status, problem);
+  const redirect = status < 400 && location ? { detail: `The answer redirects to ${location}. Use the service's final address.` } : null;
+  const why = status === 0 ? text : describe(status, redirect ?? problem);
   const isRefusal = status !== 0 && status !== 408 && status !== 429 && status < 500;
 
   // A refusal by the ledger's rules is final for this id. A refusal of the caller says nothing about earlier attempts.
-  if (isUnknown && (!isRefusal || status === 401 || status === 403)) {
+  if (isUnknown && (!isRefusal || isForeign(text) || status === 401 || status === 403)) {
     return new OutcomeUnknown(`The outcome is unknown after ${where}: ${why}`, status, problem, { cause });
   }
 

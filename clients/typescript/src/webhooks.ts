@@ -58,6 +58,6 @@ export class Webhooks {
 
   /** Takes a failed event off the list. */
   async forget(id: string, event: string): Promise<void> {
-    await this.route.at(id, 'failed', event).send('DELETE');
+    await this.route.at(id, 'failed', event).change('DELETE', 'FailedEvents');
   }
 }

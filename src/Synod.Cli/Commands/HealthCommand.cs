@@ -30,8 +30,8 @@ internal static class HealthCommand
             using var answer = await http.GetAsync($"{server.AbsoluteUri.TrimEnd('/')}/health/{check}", cancellationToken);
             if (!answer.IsSuccessStatusCode)
             {
-                throw new CliException(
-                    ExitCode.Unavailable, $"{server} is not {check}: it answers {(int)answer.StatusCode}. 'synod status' says why.");
+                var hint = answer.Headers.Location is { } other ? $"It redirects to {other}." : "'synod status' says why.";
+                throw new CliException(ExitCode.Unavailable, $"{server} is not {check}: it answers {(int)answer.StatusCode}. {hint}");
             }
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)

@@ -27,7 +27,8 @@ public sealed record CliHost
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>Creates the HTTP handler, which is disposed of after the command.</summary>
-    public Func<HttpMessageHandler> Transport { get; init; } = () => new SocketsHttpHandler { MaxConnectionsPerServer = 64 };
+    public Func<HttpMessageHandler> Transport { get; init; } =
+        () => new SocketsHttpHandler { AllowAutoRedirect = false, MaxConnectionsPerServer = 64 };
 
     /// <summary>How often and how long requests are repeated; the option <c>--timeout</c> overrides the total time.</summary>
     public RetryPolicy Retry { get; init; } = new() { MaxAttempts = 100 };

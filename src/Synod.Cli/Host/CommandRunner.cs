@@ -53,7 +53,7 @@ internal static class CommandRunner
         {
             return output.Fail(CodeOf(exception.Status), exception.Message, exception.Problem);
         }
-        catch (SynodOutcomeUnknownException exception)
+        catch (Exception exception) when (exception is SynodOutcomeUnknownException or SynodProtocolException { IsOutcomeUnknown: true })
         {
             return output.Fail(ExitCode.OutcomeUnknown, exception.Message + " Repeat the command with the same id.");
         }

@@ -72,7 +72,16 @@ internal sealed record ApiAnswer(int Status, byte[] Body, TimeSpan? RetryAfter)
     /// <summary>True if an earlier attempt of the write may have happened.</summary>
     public bool FollowsUnknown { get; init; }
 
+    /// <summary>True if the request was a write.</summary>
+    public bool IsOfWrite { get; init; }
+
+    /// <summary>The <c>Location</c> header; null for none.</summary>
+    public Uri? Location { get; init; }
+
     public bool IsSuccess => Status is >= 200 and < 300;
+
+    /// <summary>True for a failure without one of Synod's problems. A proxy may send it after it has passed the request on.</summary>
+    public bool IsForeign => !IsSuccess && ReadProblem().Code.Length == 0;
 
     /// <summary>Reads the body.</summary>
     /// <exception cref="SynodProtocolException">The body does not conform to the API.</exception>
@@ -85,9 +94,13 @@ internal sealed record ApiAnswer(int Status, byte[] Body, TimeSpan? RetryAfter)
         }
         catch (JsonException exception)
         {
-            throw new SynodProtocolException("The answer is not one of this API: " + exception.Message, exception);
+            throw Unreadable(exception);
         }
     }
+
+    /// <summary>The error for a body that does not conform to the API.</summary>
+    public SynodProtocolException Unreadable(Exception why) =>
+        new("The answer is not one of this API: " + why.Message, why) { IsOutcomeUnknown = IsOfWrite };
 
     /// <summary>The body as problem details. For any other body, such as a proxy's page, a problem is made from the status.</summary>
     public Problem ReadProblem()
@@ -105,8 +118,11 @@ internal sealed record ApiAnswer(int Status, byte[] Body, TimeSpan? RetryAfter)
             // Not an answer of the service: only the status is used.
         }
 
-        return new Problem(null, null, Status, Status == UriTooLong
-            ? "The request's address is longer than the server, or a proxy before it, takes."
-            : "The answer has no problem details: it may come from a proxy or another service.");
+        return new Problem(null, null, Status, Status switch
+        {
+            >= 300 and < 400 when Location is not null => $"The answer redirects to {Location}. Use the service's final address.",
+            UriTooLong => "The request's address is longer than the server, or a proxy before it, takes.",
+            _ => "The answer has no problem details: it may come from a proxy or another service.",
+        });
     }
 }

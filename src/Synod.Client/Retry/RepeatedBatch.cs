@@ -63,7 +63,10 @@ internal static class RepeatedBatch
             var answered = await ask(asked);
             return answered.Count == asked.Count
                 ? answered
-                : throw new SynodProtocolException($"A batch of {asked.Count} was answered with {answered.Count} results.");
+                : throw new SynodProtocolException($"A batch of {asked.Count} was answered with {answered.Count} results.")
+                {
+                    IsOutcomeUnknown = true,
+                };
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Text.Json.Serialization.Metadata;
@@ -130,9 +131,20 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
             }
 
             using var response = await http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, either.Token);
+            if (message.Method != request.Method)
+            {
+                // The application's own HTTP client has followed a redirect with a GET, whose answer would pass for the write's.
+                return new Attempt(new ApiAnswer((int)HttpStatusCode.Redirect, [], null) { Location = message.RequestUri }, null);
+            }
+
             var body = await response.Content.ReadAsByteArrayAsync(either.Token);
-            return new Attempt(
-                new ApiAnswer((int)response.StatusCode, body, RetryAfter(response)) { NextPage = NextPage(response) }, null);
+            var answer = new ApiAnswer((int)response.StatusCode, body, RetryAfter(response))
+            {
+                NextPage = NextPage(response),
+                Location = response.IsSuccessStatusCode ? null : response.Headers.Location,
+                IsOfWrite = request.IsWrite,
+            };
+            return new Attempt(answer, null);
         }
         catch (Exception exception) when (IsOfTransport(exception))
         {
@@ -170,7 +182,7 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
             var problem = new SynodProblemException(answer.Status, answer.ReadProblem());
 
             // A refusal by the ledger's rules is final for this id. A refusal of the caller says nothing about earlier attempts.
-            return mayHaveHappened && answer.Status is 401 or 403 or 408 or >= 429
+            return mayHaveHappened && (answer.IsForeign || answer.Status is 401 or 403 or 408 or >= 429)
                 ? new SynodOutcomeUnknownException($"After {times} the outcome is unknown: {problem.Message}", problem)
                 : problem;
         }
@@ -188,15 +200,16 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
 internal sealed record Attempt(ApiAnswer? Answer, Exception? Failure)
 {
     /// <summary>True if the next attempt may go better.</summary>
-    public bool IsWorthRepeating => Answer is null || IsPassing(Answer.Status, Answer.RetryAfter is not null);
+    public bool IsWorthRepeating =>
+        Answer is null or { Status: >= 500, IsForeign: true } || IsPassing(Answer.Status, Answer.RetryAfter is not null);
 
     /// <summary>True if another machine of the service may answer better.</summary>
-    public bool IsFaultOfMachine => Answer is null or { Status: 502 or 503 or 504 };
+    public bool IsFaultOfMachine => Answer is null or { Status: 502 or 503 or 504 } or { Status: >= 500, IsForeign: true };
 
     /// <summary>True if a write may have reached the ledger without being confirmed.</summary>
     public bool MayHaveHappened => Answer is null
         ? Failure is not HttpRequestException { HttpRequestError: var error } || !IsBeforeSending(error)
-        : Answer.Status is 500 or 502 or 504;
+        : Answer.IsForeign || Answer.Status is >= 500 and not 503;
 
     // A 503 without Retry-After (fenced, stopped) needs an operator, so waiting does not help. After a 408 the request was incomplete.
     private static bool IsPassing(int status, bool hasRetryAfter) =>

@@ -55,6 +55,16 @@ public class ProblemTests
     }
 
     [Fact]
+    public async Task A_page_of_a_proxy_does_not_pass_for_an_erasure()
+    {
+        using var service = new ScriptedService().Answers(200, "<html>Sign in</html>");
+
+        var error = await Assert.ThrowsAsync<SynodProtocolException>(() => service.Client().EraseAuthorAsync("ann"));
+
+        Assert.True(error.IsOutcomeUnknown);
+    }
+
+    [Fact]
     public async Task An_address_that_is_too_long_is_called_that()
     {
         using var service = new ScriptedService().Answers(414, "");

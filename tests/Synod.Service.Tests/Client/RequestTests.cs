@@ -95,7 +95,7 @@ public class RequestTests
     [Fact]
     public async Task An_amount_is_sent_as_digits_or_as_a_formula()
     {
-        using var service = new ScriptedService().Answers(400, "{}");
+        using var service = new ScriptedService().Refuses(400, "malformed-request");
         Transfer[] transfers = [new(Customer, AccountId.Parse("b"), new Amount(5)), new(Customer, AccountId.Parse("c"), Amount.Zero)];
         var transaction = new SubmitTransaction(TransactionId.Parse("t"), transfers, null, Metadata.None, default)
         {

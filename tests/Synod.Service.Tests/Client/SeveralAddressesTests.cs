@@ -88,7 +88,8 @@ public sealed class SeveralAddressesTests : IDisposable
         var call = NewClient().SubmitAsync(LedgerName.Parse("shop"), payment);
         (await _machines.NextAsync("a/v1/ledgers/shop/transactions")).SetResult(Answer(504, "{}"));
         await PassAsync(TimeSpan.FromMilliseconds(100));
-        (await _machines.NextAsync("b/v1/ledgers/shop/transactions")).SetResult(Answer(422, "{}"));
+        (await _machines.NextAsync("b/v1/ledgers/shop/transactions"))
+            .SetResult(Answer(422, """{"type":"urn:synod:problem:insufficient-funds","title":"Insufficient funds"}"""));
 
         Assert.Equal(422, (await Assert.ThrowsAsync<SynodProblemException>(() => call)).Status);
         Assert.Contains("t-1", Assert.Single(_machines.Bodies.Distinct()), StringComparison.Ordinal);
