@@ -296,4 +296,4 @@ class AsyncWebhooks:
 
     async def forget(self, id: str, event: str) -> None:
         """Takes a failed event off the list."""
-        await self._route.at(id, "failed", event).send("DELETE")
+        await self._route.at(id, "failed", event).change("DELETE", api.FailedEvents)

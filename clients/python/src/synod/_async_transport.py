@@ -8,6 +8,7 @@ from typing import Protocol, Self, TypeVar
 
 import httpx
 
+from ._async_pool import AsyncPool
 from ._async_tasks import any_done, sleep, started
 from ._retry import Attempt, RetryPolicy, Schedule, as_unknown, delay_of, is_transient
 from ._servers import Servers
@@ -39,14 +40,12 @@ class AsyncTransport:
         self.policy = policy
         self._servers = Servers(servers)
         self._headers = {"Authorization": f"Bearer {key}"} if key else {}
-        self._owns_http = http is None
 
         # With a limit on connections, probes would queue behind the requests that they watch.
-        self._http = http or httpx.AsyncClient(limits=httpx.Limits(max_connections=None, max_keepalive_connections=100))
+        self._pool = AsyncPool(http, httpx.Limits(max_connections=None, max_keepalive_connections=100))
 
     async def aclose(self) -> None:
-        if self._owns_http:
-            await self._http.aclose()
+        await self._pool.aclose()
 
     async def send(self, method: str, path: str, body: bytes | None, is_write: bool) -> Attempt:
         schedule = Schedule(self.policy)
@@ -87,12 +86,14 @@ class AsyncTransport:
 
     async def _exchange(self, method: str, url: str, body: bytes | None, limit: float) -> Attempt:
         headers = self._headers if body is None else {**self._headers, "Content-Type": "application/json"}
+        http = await self._pool.client()
         try:
             # A redirect may turn a POST into a GET, whose 200 would pass for the write's.
-            response = await self._http.request(method, url, content=body, headers=headers, timeout=limit, follow_redirects=False)
+            response = await http.request(method, url, content=body, headers=headers, timeout=limit, follow_redirects=False)
         except httpx.RequestError as error:
             return Attempt(failure=error, is_unsent=isinstance(error, httpx.ConnectError | httpx.ConnectTimeout | httpx.PoolTimeout))
-        return Attempt(response.status_code, response.content, delay_of(response.headers.get("Retry-After", "")))
+        retry_after = delay_of(response.headers.get("Retry-After", ""))
+        return Attempt(response.status_code, response.content, retry_after, response.headers.get("Location", ""))
 
 
 @dataclass(frozen=True)

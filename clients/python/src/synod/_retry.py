@@ -59,33 +59,47 @@ class Attempt:
     status: int = 0
     body: bytes = b""
     retry_after: float | None = None
+    location: str = ""
     failure: Exception | None = None
     is_unsent: bool = False
     follows_unknown: bool = False
     """True if an earlier attempt of the write may have happened."""
 
     @property
+    def problem(self) -> Problem | None:
+        try:
+            return decode(Problem, self.body)
+        except ProtocolError:
+            return None  # A proxy may answer with any body.
+
+    @property
+    def is_foreign(self) -> bool:
+        """True for a failure without one of Synod's problems. A proxy may send it after it has passed the request on."""
+        return self.status >= 300 and not code_of(self.problem)
+
+    @property
+    def is_fault_of_proxy(self) -> bool:
+        return self.status >= 500 and self.is_foreign
+
+    @property
     def is_fault_of_machine(self) -> bool:
-        return self.status in (0, 502, 503, 504)
+        return self.status in (0, 502, 503, 504) or self.is_fault_of_proxy
 
     @property
     def may_have_happened(self) -> bool:
-        return not self.is_unsent if self.status == 0 else self.status >= 500 and self.status != 503
+        return not self.is_unsent if self.status == 0 else self.is_foreign or (self.status >= 500 and self.status != 503)
 
     @property
     def is_worth_repeating(self) -> bool:
-        return self.status in (0, 408, 429, 502, 504) or (self.status == 503 and self.retry_after is not None)
+        return self.status in (0, 408, 429, 502, 504) or (self.status == 503 and self.retry_after is not None) or self.is_fault_of_proxy
 
     def error(self, is_unknown: bool, where: str) -> RequestError:
-        try:
-            problem = decode(Problem, self.body)
-        except ProtocolError:
-            problem = None  # A proxy may answer with any body.
-        why = repr(self.failure) if self.failure else _describe(self.status, problem)
+        problem = self.problem
+        why = repr(self.failure) if self.failure else _describe(self.status, problem, self.location)
         is_refusal = self.status not in (0, 408, 429) and self.status < 500
 
         # A refusal by the ledger's rules is final for this id. A refusal of the caller says nothing about earlier attempts.
-        if is_unknown and (not is_refusal or self.status in (401, 403)):
+        if is_unknown and (not is_refusal or self.is_foreign or self.status in (401, 403)):
             return OutcomeUnknown(f"The outcome is unknown after {where}: {why}", self.status, problem)
         if is_refusal:
             return BY_CODE.get(code_of(problem), Refused)(why, self.status, problem)
@@ -108,7 +122,9 @@ def as_unknown(result: ItemResult) -> ItemResult:
     return ItemResult(id=result.id, status=504, problem=problem)
 
 
-def _describe(status: int, problem: Problem | None) -> str:
+def _describe(status: int, problem: Problem | None, location: str) -> str:
+    if status < 400 and location:
+        return f"The answer redirects to {location}. Use the service's final address. (HTTP {status})"
     if problem is None:
         return f"The request failed. (HTTP {status})"
     item = "" if problem.item is None else f"Item {problem.item}: "

@@ -298,4 +298,4 @@ class Webhooks:
 
     def forget(self, id: str, event: str) -> None:
         """Takes a failed event off the list."""
-        self._route.at(id, "failed", event).send("DELETE")
+        self._route.at(id, "failed", event).change("DELETE", api.FailedEvents)

@@ -10,6 +10,7 @@ from typing import Protocol, Self, TypeVar
 
 import httpx
 
+from ._sync_pool import Pool
 from ._sync_tasks import any_done, sleep, started
 from ._retry import Attempt, RetryPolicy, Schedule, as_unknown, delay_of, is_transient
 from ._servers import Servers
@@ -41,14 +42,12 @@ class Transport:
         self.policy = policy
         self._servers = Servers(servers)
         self._headers = {"Authorization": f"Bearer {key}"} if key else {}
-        self._owns_http = http is None
 
         # With a limit on connections, probes would queue behind the requests that they watch.
-        self._http = http or httpx.Client(limits=httpx.Limits(max_connections=None, max_keepalive_connections=100))
+        self._pool = Pool(http, httpx.Limits(max_connections=None, max_keepalive_connections=100))
 
     def close(self) -> None:
-        if self._owns_http:
-            self._http.close()
+        self._pool.close()
 
     def send(self, method: str, path: str, body: bytes | None, is_write: bool) -> Attempt:
         schedule = Schedule(self.policy)
@@ -89,12 +88,14 @@ class Transport:
 
     def _exchange(self, method: str, url: str, body: bytes | None, limit: float) -> Attempt:
         headers = self._headers if body is None else {**self._headers, "Content-Type": "application/json"}
+        http = self._pool.client()
         try:
             # A redirect may turn a POST into a GET, whose 200 would pass for the write's.
-            response = self._http.request(method, url, content=body, headers=headers, timeout=limit, follow_redirects=False)
+            response = http.request(method, url, content=body, headers=headers, timeout=limit, follow_redirects=False)
         except httpx.RequestError as error:
             return Attempt(failure=error, is_unsent=isinstance(error, httpx.ConnectError | httpx.ConnectTimeout | httpx.PoolTimeout))
-        return Attempt(response.status_code, response.content, delay_of(response.headers.get("Retry-After", "")))
+        retry_after = delay_of(response.headers.get("Retry-After", ""))
+        return Attempt(response.status_code, response.content, retry_after, response.headers.get("Location", ""))
 
 
 @dataclass(frozen=True)

@@ -25,7 +25,7 @@ _PREFIX = "urn:synod:problem:"
 
 def code_of(problem: Problem | ItemProblem | None) -> str:
     """The last part of a problem's type, such as `insufficient-funds`. Empty without a problem."""
-    return problem.type.removeprefix(_PREFIX) if problem and problem.type.startswith(_PREFIX) else ""
+    return problem.type.removeprefix(_PREFIX) if problem and str(problem.type).startswith(_PREFIX) else ""
 
 
 class SynodError(Exception):
