@@ -1,13 +1,16 @@
 // Runs every scenario with every client, and prints the table.
 
+import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { scratch, serve, stopAll, synod } from '../console/tests/synod.js';
 import { startDrivers } from './drivers.js';
 import { payThroughKill } from './machines.js';
+import { afterCommit, page, redirect, startProxy } from './proxy.js';
 import calls from './scenarios/calls.js';
 import faults from './scenarios/faults.js';
 import options from './scenarios/options.js';
 import proofs from './scenarios/proofs.js';
+import reservations from './scenarios/reservations.js';
 import webhooks from './scenarios/webhooks.js';
 import { createLedger, inSession, payment } from './session.js';
 import { startWitness } from './witnesses.js';
@@ -36,12 +39,22 @@ after(async () => {
   console.table(table);
 });
 
-for (const { name, ledger, notDotNet, run } of [...calls, ...options, ...faults, ...webhooks, ...proofs]) {
+for (const { name, ledger, notDotNet, run } of [...calls, ...options, ...faults, ...webhooks, ...proofs, ...reservations]) {
   test(name, { concurrency: true, timeout: 180_000 }, t => withEach(t, notDotNet, async driver => {
     const books = { ...await createLedger(server, apiKey, ledger), apiKey };
     await inSession(driver, Array(3).fill(server.url), books, session => run({ ...session, earlier }));
   }));
 }
+
+test('the terminal reports a payment that a proxy has answered', async t => {
+  const [{ ledger }, proxy] = [await createLedger(server, apiKey), await startProxy([server.url])];
+  t.after(proxy.close);
+  const line = `transfer --debit bank --credit ada --amount 1 --id a --ledger ${ledger} --server ${proxy.servers[0]} --api-key ${apiKey}`;
+  for (const [answers, code] of [[[page(503), page(520)], 0], [[redirect(307)], 6], [[page(200)], 6]]) {
+    proxy.faults = answers.map(afterCommit);
+    assert.equal(await synod(...line.split(' ')).then(() => 0, error => error.code), code);
+  }
+});
 
 test('answers are lost, and one of three machines is killed', { concurrency: true, timeout: 300_000 }, async t => {
   await withEach(t, undefined, await payThroughKill(drivers));

@@ -68,6 +68,11 @@ export const pass = ({ forward }) => forward();
 export const problem = (status, { code, retryAfter } = {}) => () =>
   ({ status, retryAfter, type: 'application/problem+json', text: JSON.stringify(problemOf(status, code)) });
 
+/** An answer of the proxy itself. */
+export const page = status => () => ({ status, type: 'text/html', text: '<h1>A proxy</h1>' });
+
+export const redirect = status => ({ response }) => void response.writeHead(status, { Location: '/v1/ledgers' }).end();
+
 /** The service executes the request before the fault. */
 export const afterCommit = fault => async exchange => fault({ ...exchange, answer: await exchange.forward() });
 

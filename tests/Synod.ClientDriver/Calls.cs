@@ -21,6 +21,7 @@ internal sealed class Calls(SynodClient client, LedgerName ledger)
             "accounts.list" => await client.ListAccountsAsync(ledger, pageSize: first.Get<int>("limit")).ToListAsync(),
             "transactions.submit" or "transactions.reserve" => Flat(await client.SubmitAsync(ledger, Commands.Submit(first))),
             "transactions.submitMany" => await client.SubmitBatchAsync(ledger, [.. first!.AsArray().Select(Commands.Submit)]),
+            "transactions.post" when second?["id"] is not null => Flat(await client.CaptureAsync(ledger, Commands.Capture(first, second))),
             "transactions.post" => Flat(await client.PostAsync(ledger, first.As<TransactionId>(), second.Get<Amount[]?>("amounts"))),
             "transactions.void" => Flat(await client.VoidAsync(ledger, first.As<TransactionId>())),
             "transactions.reverse" => Flat(await client.ReverseAsync(ledger, Commands.Reverse(first, second))),

@@ -25,6 +25,9 @@ internal static class Commands
         EffectiveAt = json.Get<DateTimeOffset?>("effectiveAt") is { } time ? Timestamp.From(time) : null,
     };
 
+    public static CapturePending Capture(JsonNode? reservation, JsonNode? json) =>
+        new(json.Get<TransactionId>("id"), reservation.As<TransactionId>(), json.Get<Amount[]?>("amounts"));
+
     public static ReverseTransaction Reverse(JsonNode? original, JsonNode? json) =>
         new(json.Get<TransactionId>("id"), original.As<TransactionId>()) { Amounts = json.Get<Amount[]?>("amounts") };
 

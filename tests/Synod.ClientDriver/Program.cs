@@ -2,12 +2,14 @@
 
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.DependencyInjection;
 using Synod.Client;
 using Synod.ClientDriver;
 using Synod.Ledger;
 using Synod.Proofs;
 
-using var http = new HttpClient();
+await using var services = new ServiceCollection().AddSynodClient().Services.BuildServiceProvider();
+using var http = services.GetRequiredService<IHttpClientFactory>().CreateClient(nameof(SynodClient));
 Calls? calls = null;
 while (await Console.In.ReadLineAsync() is { } line)
 {

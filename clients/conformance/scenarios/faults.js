@@ -3,14 +3,15 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createConnection } from 'node:net';
-import { afterCommit, cut, delay, failItems, hang, lose, problem } from '../proxy.js';
+import { afterCommit, cut, delay, failItems, hang, lose, page, problem, redirect } from '../proxy.js';
 import { payment } from '../session.js';
 
 const pay = id => ['transactions.submit', payment(id)];
 const payMany = (...ids) => ['transactions.submitMany', ids.map(id => payment(id))];
 const failed = (...statuses) => ({ error: 'items-failed', results: statuses.map(status => ({ status })) });
 const noQuorum = problem(503, { retryAfter: 0 });
-const page = status => () => ({ status, type: 'text/html', text: '<h1>A proxy</h1>' });
+const foreignProblem = (status, type) => () =>
+  ({ status, type: 'application/problem+json', text: JSON.stringify({ type, title: 'A proxy', status, detail: 'A proxy.' }) });
 
 export default [{
   name: 'answers are lost after the commit',
@@ -95,6 +96,46 @@ export default [{
     await fails(pay('a'), 'protocol', [page(200)]);
     await fails(pay('a'), 'protocol', [() => ({ text: '{"status": "ok"}' })]);
     await fails(payMany('a'), 'protocol', [() => ({ text: '{"failed": 0, "results": []}' })]);
-    await fails(pay('a'), { error: 'refused', code: '' }, [page(404)]);
+    await fails(['accounts.get', 'ada'], { error: 'refused', code: '' }, [page(404)]);
+  },
+}, {
+  name: 'a write without a result checks its answer too',
+  notDotNet: 'Its call returns the event.',
+  run: ({ fails }) => fails(['webhooks.forget', 'shop', '0.1'], 'protocol', [page(200)]),
+}, {
+  name: 'a 5xx of a proxy is repeated at the next address',
+  async run({ gives, moved, connect, proxy }) {
+    await connect({ servers: proxy.servers });
+    await gives(pay('a'), { isNew: false }, [afterCommit(page(503)), page(520)]);
+    assert.deepEqual(proxy.requests.map(request => request.machine), [0, 1, 2]);
+    await gives(['accounts.get', 'ada'], { balance: '1' }, [page(503), page(520), page(500), foreignProblem(503, 'about:blank')]);
+    await moved('a');
+  },
+}, {
+  name: 'a proxy cannot say that nothing happened',
+  async run({ fails, moved, connect }) {
+    await connect({ attempts: 1 });
+    for (const answer of [...[503, 520, 403, 404, 408, 429].map(page), foreignProblem(503, 'about:blank'), foreignProblem(422, null)]) {
+      await fails(pay('a'), 'outcome-unknown', [afterCommit(answer)]);
+    }
+
+    await fails(['accounts.get', 'ada'], 'unavailable', [page(503)]);
+    await connect({ attempts: 2 });
+    await fails(pay('b'), 'outcome-unknown', [lose, page(404)]);
+    await fails(pay('c'), 'outcome-unknown', [afterCommit(page(503)), noQuorum]);
+    await fails(payMany('d', 'e'), failed(201, 504), [failItems({ e: 503 }), afterCommit(page(503)), noQuorum]);
+    await moved('a', 'b', 'c', 'd', 'e');
+  },
+}, {
+  name: 'a redirect is named, and not followed',
+  async run({ fails, moved, proxy }) {
+    for (const status of [301, 302, 303, 307, 308]) {
+      for (const [call, error] of [[pay('a'), 'outcome-unknown'], [['accounts.get', 'ada'], 'refused']]) {
+        assert.match(await fails(call, error, [afterCommit(redirect(status))]), /redirects to \/v1\/ledgers/);
+        assert.equal(proxy.requests.length, 1);
+      }
+    }
+
+    await moved('a');
   },
 }];
