@@ -20,7 +20,7 @@ public class LayerTests
         ["Synod.Runtime"] =
         [
             "Ports", "Answers", "Acceptors", "Chain", "Shards", "Failover", "Machines", "Mending", "Changes", "Ledgers", "Questions",
-            "Access", "Followers",
+            "Access", "Followers", "Recovery",
         ],
         ["Synod.Import"] = [".", "Words", "Reading", "Mapping", "Running", "Suggesting", "Reconciling", "Previewing"],
         ["Synod.Gateway"] =

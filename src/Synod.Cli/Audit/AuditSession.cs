@@ -1,4 +1,5 @@
 using Synod.Proofs;
+using Synod.Runtime;
 
 namespace Synod.Cli;
 
@@ -235,9 +236,3 @@ internal sealed record AuditVerdict(ShardKey Shard, AuditReport? Report, AuditFa
 /// <param name="Shard">The shard that the fault is in; null if there is none.</param>
 /// <param name="Fault">The first fault; null if there is none.</param>
 internal sealed record LedgerVerdict(LedgerName Ledger, LedgerAuditReport? Report, ShardKey? Shard, AuditFault? Fault);
-
-/// <summary>Where a chain is wrong.</summary>
-/// <param name="Height">The block; null if the fault is in no block.</param>
-/// <param name="Entry">The entry's position in its block, from 0; null if none can be named.</param>
-/// <param name="Reason">The reason, for a person.</param>
-internal sealed record AuditFault(ulong? Height, int? Entry, string Reason);

@@ -1,5 +1,6 @@
 using Synod.Client;
 using Synod.Proofs;
+using Synod.Runtime;
 
 namespace Synod.Cli;
 

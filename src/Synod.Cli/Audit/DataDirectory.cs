@@ -21,7 +21,7 @@ internal sealed class DataDirectory(AuditedStore store, IAsyncDisposable reader)
         if (MachinesReader.Open(path, KeyVaultKeys.Connect) is not { } machines)
         {
             var single = SqliteStoreReader.Open(path);
-            return new DataDirectory(AuditedStore.Of(single), single);
+            return new DataDirectory(AuditedStores.Of(single), single);
         }
 
         var acceptors = await machines.OpenAcceptorsAsync(cancellationToken);

@@ -1,4 +1,5 @@
 using Synod.Hosting;
+using Synod.Runtime;
 
 namespace Synod.Cli;
 

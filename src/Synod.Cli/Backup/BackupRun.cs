@@ -1,5 +1,6 @@
 using Synod.Consensus;
 using Synod.Hosting;
+using Synod.Runtime;
 
 namespace Synod.Cli;
 

@@ -1,3 +1,5 @@
+using Synod.Runtime;
+
 namespace Synod.Cli;
 
 /// <summary>
@@ -9,12 +11,9 @@ internal static class FolderErasure
     /// <summary>Erases the metadata of some entries of a shard.</summary>
     /// <param name="folder">The backup.</param>
     /// <param name="shard">The shard. Its file must not be open.</param>
-    /// <param name="erased">
-    /// The positions of the entries in the shard's tree, each with its owner. In a consortium, a faulty member may name the entries of
-    /// others.
-    /// </param>
+    /// <param name="erased">The entries.</param>
     /// <returns>The new offset of the last block; null if there was nothing to erase.</returns>
-    public static long? Run(BackupFolder folder, ShardKey shard, IReadOnlySet<(ulong, MetadataOwner?)> erased)
+    public static long? Run(BackupFolder folder, ShardKey shard, RecordedErasures erased)
     {
         var path = folder.BlocksOf(shard);
         if (!HasAny(path, erased))
@@ -30,7 +29,7 @@ internal static class FolderErasure
             foreach (var block in file.Read())
             {
                 last = written.Offset;
-                written.Append(Without(block, erased));
+                written.Append(erased.ApplyTo(block));
             }
 
             written.Flush();
@@ -38,19 +37,9 @@ internal static class FolderErasure
         return last;
     }
 
-    /// <summary>A block without the metadata of those of its entries that are erased.</summary>
-    public static ReadOnlyMemory<byte> Without(ReadOnlyMemory<byte> block, IReadOnlySet<(ulong, MetadataOwner?)> erased)
-    {
-        var stored = StoredBlock.Read(block);
-        var first = BlockCodec.FindHeader(block.Span)!.TreeSize - (ulong)stored.EntryBytes.Count;
-        var positions = Enumerable.Range(0, stored.EntryBytes.Count)
-            .Where(i => !stored.IsPosting(i) && erased.Contains((first + (ulong)i, MetadataOwner.Of(stored.EntryAt(i)))));
-        return BlockErasure.Without(block, positions.ToHashSet());
-    }
-
-    private static bool HasAny(string path, IReadOnlySet<(ulong, MetadataOwner?)> erased)
+    private static bool HasAny(string path, RecordedErasures erased)
     {
         using var file = BlockFile.Open(path, FileAccess.Read);
-        return file.Read().Any(block => Without(block, erased).Length < block.Length);
+        return file.Read().Any(block => erased.ApplyTo(block).Length < block.Length);
     }
 }

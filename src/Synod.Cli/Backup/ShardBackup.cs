@@ -1,3 +1,5 @@
+using Synod.Runtime;
+
 namespace Synod.Cli;
 
 /// <summary>
@@ -8,7 +10,7 @@ internal sealed class ShardBackup : IDisposable
 {
     private readonly BackupFolder _folder;
     private readonly BlockFile _file;
-    private readonly HashSet<(ulong, MetadataOwner?)> _erased = [];
+    private readonly RecordedErasures _erased = new();
     private readonly Dictionary<int, ulong> _named = [];
     private readonly ulong _keptHeight;
     private readonly ShardState _state;
@@ -117,7 +119,7 @@ internal sealed class ShardBackup : IDisposable
         if (_state.Height > _keptHeight)
         {
             _file.Dispose();
-            var place = _erased.Count > 0 ? FolderErasure.Run(_folder, Key, _erased) : null;
+            var place = !_erased.IsEmpty ? FolderErasure.Run(_folder, Key, _erased) : null;
             _folder.Replace(_folder.StateOf(Key), new StoredState(_state, place ?? _headPosition).Write);
         }
     }
@@ -151,6 +153,7 @@ internal sealed class ShardBackup : IDisposable
             var block = BlockCodec.Decode(bytes);
             var draft = _state.Replay(block);
             Note(block);
+            _erased.Add(block);
             return draft;
         }
         catch (FormatException exception)
@@ -188,11 +191,6 @@ internal sealed class ShardBackup : IDisposable
             foreach (var (shard, position) in NamedEntries.Of(entry, HomeOf))
             {
                 _named[shard] = Math.Max(_named.GetValueOrDefault(shard), position);
-            }
-
-            if (MetadataErased.In(entry) is var (owner, positions))
-            {
-                _erased.UnionWith(positions.Select(position => (position, (MetadataOwner?)owner)));
             }
         }
     }

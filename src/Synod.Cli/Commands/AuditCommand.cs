@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Spectre.Console;
+using Synod.Runtime;
 
 namespace Synod.Cli;
 
@@ -48,7 +49,7 @@ internal static class AuditCommand
 
         if (isInTables)
         {
-            await AuditStoreAsync(session, AuditedStore.Of(await tables.OpenAsync(session)), audit);
+            await AuditStoreAsync(session, AuditedStores.Of(await tables.OpenAsync(session)), audit);
         }
         else if (Uri.TryCreate(target, UriKind.Absolute, out var server) && server.Scheme is "http" or "https")
         {

@@ -43,7 +43,7 @@ internal static class BackupCommands
 
             await using var directory = session.Get(data) is { } path ? await DataDirectory.OpenAsync(path, session.Cancel) : null;
             var inTables = directory is null ? await tables.OpenAsync(session) : null;
-            var store = inTables is null ? directory!.Store : AuditedStore.Of(inTables);
+            var store = inTables is null ? directory!.Store : AuditedStores.Of(inTables);
             var began = Timestamp.From(session.Host.Clock.GetUtcNow());
             var run = new BackupRun(store, new BackupFolder(session.Get(folder)), session.Cancel);
             await run.RunAsync();
@@ -208,7 +208,7 @@ internal static class BackupCommands
     {
         foreach (var ledger in audit.Ledgers.Where(verdict => !verdict.Report!.IsComplete))
         {
-            foreach (var (shard, height) in ConsistentCut.Find(folder, [.. folder.Shards.Where(shard => shard.Ledger == ledger.Ledger)]))
+            foreach (var (shard, height) in ConsistentCut.Find(folder.Read, [.. folder.Shards.Where(shard => shard.Ledger == ledger.Ledger)]))
             {
                 folder.End(shard, height);
                 session.Output.Note($"Shard {shard} ends with block {height}.");

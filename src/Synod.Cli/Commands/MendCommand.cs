@@ -1,4 +1,6 @@
 using Synod.Client;
+using Synod.Hosting;
+using Synod.Runtime;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Cli;
@@ -32,7 +34,8 @@ internal static class MendCommand
             await using var store = SqliteStoreDirectory.OpenAnyOrCreate(session.Get(data), null, null, session.Host.Clock);
             var run = new MendRun(
                 [.. store.Acceptors.Select(acceptor => acceptor.Store)], reader.Index,
-                backup is null ? AskAsync : (shard, height) => Task.FromResult(backup.Find(shard, height)), session.Cancel);
+                backup is null ? AskAsync : (shard, height) => Task.FromResult(backup.Find(shard, height)),
+                new CryptographicEntropy(), session.Cancel);
             await run.RunAsync();
             if (run.Faults.Count > 0)
             {

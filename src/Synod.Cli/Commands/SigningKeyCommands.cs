@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using System.Text.Json.Serialization.Metadata;
 using Synod.Hosting;
+using Synod.Runtime;
 using Synod.Storage.AzureTables;
 
 namespace Synod.Cli;
@@ -199,7 +200,7 @@ internal sealed class SigningKeyCommands
 
         if (session.Get(_data) is not { } path)
         {
-            return await ReadKeysAsync(AuditedStore.Of(await _tables.OpenAsync(session)), session.Cancel);
+            return await ReadKeysAsync(AuditedStores.Of(await _tables.OpenAsync(session)), session.Cancel);
         }
 
         await using var directory = await DataDirectory.OpenAsync(path, session.Cancel);

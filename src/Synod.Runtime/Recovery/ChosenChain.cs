@@ -1,8 +1,7 @@
 using Synod.Consensus;
 using Synod.Proofs;
-using Synod.Runtime;
 
-namespace Synod.Cli;
+namespace Synod.Runtime;
 
 /// <summary>
 /// Finds a shard's chosen blocks in the votes of its acceptors, like a Paxos learner that trusts no single acceptor. A value is chosen when
@@ -77,8 +76,7 @@ internal sealed class ChosenChain(
     private FoundBlock OfThisSet(FoundBlock block) =>
         BlockCodec.FindChangeOfAcceptors(block.Bytes) is { Set: var named }
         && named.Store == store.Set.Store && named.Number > store.Set.Number
-            ? throw new CliException(
-                ExitCode.Unavailable,
+            ? throw new StoreException(
                 "The acceptors of the store are changing. Repeat the command when 'synod acceptors' shows that it is done.")
             : block;
 

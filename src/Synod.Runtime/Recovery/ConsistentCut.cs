@@ -1,4 +1,4 @@
-namespace Synod.Cli;
+namespace Synod.Runtime;
 
 /// <summary>
 /// Finds where the shards of a ledger have to end, so that none names an entry that another one lacks. Then no transaction is half done. A
@@ -7,9 +7,9 @@ namespace Synod.Cli;
 internal static class ConsistentCut
 {
     /// <summary>The height of the last block of each shard.</summary>
-    /// <param name="folder">The backup, whose blocks were audited.</param>
+    /// <param name="read">The backup, whose blocks were audited.</param>
     /// <param name="shards">All shards of the ledger.</param>
-    public static IReadOnlyDictionary<ShardKey, ulong> Find(BackupFolder folder, IReadOnlyList<ShardKey> shards)
+    public static IReadOnlyDictionary<ShardKey, ulong> Find(Func<ShardKey, IEnumerable<FoundBlock>> read, IReadOnlyList<ShardKey> shards)
     {
         var ends = shards.ToDictionary(shard => shard, _ => new ChainEnd(ulong.MaxValue, ulong.MaxValue));
         var sizes = shards.ToDictionary(shard => shard.Number, _ => ulong.MaxValue);
@@ -20,7 +20,7 @@ internal static class ConsistentCut
             isDone = true;
             foreach (var shard in shards)
             {
-                var end = EndOf(folder.Read(shard), sizes);
+                var end = EndOf(read(shard), sizes);
                 isDone &= end == ends[shard];
                 (ends[shard], sizes[shard.Number]) = (end, end.TreeSize);
             }

@@ -1,10 +1,7 @@
-using System.Buffers.Binary;
-using System.Security.Cryptography;
 using Synod.Consensus;
 using Synod.Proofs;
-using Synod.Runtime;
 
-namespace Synod.Cli;
+namespace Synod.Runtime;
 
 /// <summary>The result of <c>synod mend</c>.</summary>
 /// <param name="Blocks">How many blocks were read.</param>
@@ -21,10 +18,11 @@ internal sealed record MendReport(long Blocks, long Mended);
 /// <param name="acceptors">The votes of each acceptor; null for one that is lost.</param>
 /// <param name="index">The index; null if it cannot be read.</param>
 /// <param name="copyOf">Returns the copy of a block; null if there is none. A shard's heights are asked for in rising order.</param>
+/// <param name="entropy">For the ballots of the new records.</param>
 /// <param name="cancellationToken">Cancels at any point.</param>
 internal sealed class MendRun(
     IReadOnlyList<ISlotStore?> acceptors, IShardIndex? index, Func<ShardKey, ulong, Task<ReadOnlyMemory<byte>?>> copyOf,
-    CancellationToken cancellationToken)
+    IEntropy entropy, CancellationToken cancellationToken)
 {
     private readonly List<string> _faults = [];
 
@@ -51,7 +49,7 @@ internal sealed class MendRun(
     private async Task<ShardState> MendAsync(ShardKey shard)
     {
         var state = new ShardState(shard);
-        var erased = new HashSet<(ulong, MetadataOwner?)>();
+        var erased = new RecordedErasures();
         var mends = new List<(Slot Slot, ReadOnlyMemory<byte> Block, Record[] Records)>();
         var records = await ReadAsync(shard, new Slot(1));
         try
@@ -67,7 +65,9 @@ internal sealed class MendRun(
                 var kept = records.Select(record => record.State?.Vote).Where(vote => vote is not null && HasHash(vote.Value, hash))
                     .MaxBy(vote => vote!.Ballot);
                 var bytes = kept?.Value ?? await CopyAsync(shard, slot, hash);
-                Execute(state, bytes, erased);
+                var decoded = BlockCodec.Decode(bytes);
+                state.Commit(state.Replay(decoded));
+                erased.Add(decoded);
                 if (Array.FindAll(records, record => record.IsDamaged || kept is null) is { Length: > 0 } faulty)
                 {
                     mends.Add((slot, bytes, faulty));
@@ -85,23 +85,10 @@ internal sealed class MendRun(
 
         foreach (var (slot, block, faulty) in mends)
         {
-            await WriteAsync(shard, slot, FolderErasure.Without(block, erased), faulty);
+            await WriteAsync(shard, slot, erased.ApplyTo(block), faulty);
         }
 
         return state;
-    }
-
-    private static void Execute(ShardState state, ReadOnlyMemory<byte> bytes, HashSet<(ulong, MetadataOwner?)> erased)
-    {
-        var block = BlockCodec.Decode(bytes);
-        state.Commit(state.Replay(block));
-        foreach (var i in Enumerable.Range(0, block.Entries.Count).Where(i => !block.IsPosting(i)))
-        {
-            if (MetadataErased.In(block.Entries[i]) is var (owner, positions))
-            {
-                erased.UnionWith(positions.Select(position => (position, (MetadataOwner?)owner)));
-            }
-        }
     }
 
     /// <summary>The hash of the block that is chosen in a slot; null at the end of the chain.</summary>
@@ -146,8 +133,7 @@ internal sealed class MendRun(
     private async Task WriteAsync(ShardKey shard, Slot slot, ReadOnlyMemory<byte> block, Record[] records)
     {
         // A damaged record has lost its promise. A ballot above all rounds keeps rejecting the late requests that it rejected.
-        var proposer = new ProposerId(BinaryPrimitives.ReadUInt128BigEndian(RandomNumberGenerator.GetBytes(16)) | 1);
-        var ballot = new Ballot(Ballot.AboveAllRounds, proposer);
+        var ballot = new Ballot(Ballot.AboveAllRounds, Shard.DrawProposerId(entropy));
         foreach (var record in records)
         {
             // A conflict says that a server has written the record since.

@@ -1,0 +1,71 @@
+using Synod.Proofs;
+using Synod.Runtime;
+using Synod.Storage.AzureTables;
+using Synod.Storage.Sqlite;
+
+namespace Synod.Cli;
+
+/// <summary>Presents each kind of store as an <see cref="AuditedStore"/>.</summary>
+internal static class AuditedStores
+{
+    /// <summary>A data directory.</summary>
+    public static AuditedStore Of(SqliteStoreReader store) => new(
+        store.Root,
+        [.. store.Acceptors.Select(a => new AuditedAcceptor(a.Path, a.Store, a.Lost))],
+        store.Index is { } index ? new IndexWitness(index) : null,
+        store.IndexLost)
+    {
+        Set = store.Set,
+    };
+
+    /// <summary>Azure tables, in which several acceptors may have one address.</summary>
+    public static AuditedStore Of(AzureTablesStore store) => new(
+        store.Place,
+        [.. store.Acceptors.Select(a => new AuditedAcceptor($"{a.Endpoint}, acceptor {a.Number}", a.Store, a.Lost))],
+        new TablesWitness(store.Checkpoints),
+        null)
+    {
+        Set = new AcceptorSetId(store.Sets.Store, store.Sets.Plan.Set),
+    };
+}
+
+/// <summary>The checkpoints that are kept in tables, read a thousand at a time.</summary>
+internal sealed class TablesWitness(StoredCheckpoints checkpoints) : IWitness
+{
+    private ShardKey? _shard;
+    private IAsyncEnumerator<string>? _notes;
+    private (ulong Height, string Note)? _next;
+
+    public ValueTask<ulong> HeightAsync(ShardKey shard, CancellationToken cancellationToken) =>
+        checkpoints.HeightAsync(shard, cancellationToken);
+
+    public async ValueTask<string?> CheckpointAsync(ShardKey shard, ulong height, CancellationToken cancellationToken)
+    {
+        if (_shard != shard)
+        {
+            _shard = shard;
+            _notes = checkpoints.ReadAsync(shard, cancellationToken).GetAsyncEnumerator(cancellationToken);
+            await MoveAsync(_notes);
+        }
+
+        while (_next?.Height < height)
+        {
+            await MoveAsync(_notes!);
+        }
+
+        return _next is { } next && next.Height == height ? next.Note : null;
+    }
+
+    public ValueTask<IReadOnlyList<Hash256>?> TileAsync(ShardKey shard, TileId tile, CancellationToken cancellationToken) =>
+        new(result: null);
+
+    private async ValueTask MoveAsync(IAsyncEnumerator<string> notes)
+    {
+        _next = null;
+        if (await notes.MoveNextAsync())
+        {
+            _next = (SignedCheckpoint.Read(notes.Current)?.Height
+                ?? throw new CorruptRecordException("A checkpoint stored in the tables is malformed: it was changed."), notes.Current);
+        }
+    }
+}
