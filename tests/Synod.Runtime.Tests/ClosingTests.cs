@@ -57,6 +57,21 @@ public class ClosingTests
         Assert.Equal(RefusalCode.PeriodClosed, Refusal(await bank.Ledger.CloseBooksAsync(new Timestamp(1), default)));
     }
 
+    [Fact]
+    public async Task The_late_repeat_of_a_recorded_part_is_no_refused_commit()
+    {
+        await using var bank = await StartAsync();
+        var order = Pay("order", default(PendingTerms), (On(0, 0), On(1, 1), 100));
+        await bank.SubmitAsync(order);
+        var stale = await bank.HoldsAsync();
+        await bank.SubmitAsync(new CapturePending(TransactionId.Parse("part"), order.Id, [new Amount(3)]) { EffectiveAt = new(5) });
+        Assert.IsType<CommandResult.Done>(await bank.Ledger.CloseBooksAsync(new Timestamp(9), default));
+
+        var open = await bank.Ledger.Across.Resolver.ResolveAsync(bank.Shards[1], stale, default);
+
+        Assert.Equal((1, 0, 1), (open.Settled, open.Refused.Count, open.Reserved.Count));
+    }
+
     private static Task Lost => throw new OutcomeUnknownException("The answer was lost.");
 
     private static RefusalCode Refusal(CommandResult result) => Assert.IsType<CommandResult.Refused>(result).Why.Code;

@@ -40,6 +40,28 @@ public sealed class TroubleTests
     }
 
     [Fact]
+    public async Task A_refused_commit_is_a_trouble_and_no_later_part_passes_it()
+    {
+        await using var machine = new Machine { Options = Patient };
+        var server = await machine.StartWithBankAsync(ShardedBank.Count);
+        var (payer, payee) = (ShardedBank.On(0, 0).Value, ShardedBank.On(1, 0).Value);
+        await server.SubmitAsync(Bank, [Open(payer, Overdraft.Unlimited), Open(payee, Overdraft.None)], default);
+        var order = Pay("order", payer, payee, 10, default(PendingTerms));
+        await server.SubmitOneAsync(order);
+        var participant = server.Shards.Single(shard => shard.Key == new ShardKey(Bank, 1));
+        await participant.SubmitAsync([new CloseBooks(new Timestamp(9), false), new CloseBooks(new Timestamp(9), true)], default);
+
+        var early = new CapturePending(TransactionId.Parse("early"), order.Id, [new Amount(3)]) { EffectiveAt = new Timestamp(5) };
+        Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(early));
+        Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(new CapturePending(TransactionId.Parse("rest"), order.Id, null)));
+        await machine.AdvanceUntilAsync(Patient.HoldCheckPeriod, () => server.Troubles.Count > 0);
+
+        Assert.StartsWith("bank/1 refuses its leg of 'order'", Assert.Single(server.Warnings), StringComparison.Ordinal);
+        Assert.Equal(["holds"], FailingByTheGauge(server));
+        Assert.Equal("0", await server.BalanceAsync(payee));
+    }
+
+    [Fact]
     public async Task Keys_that_cannot_be_reloaded_are_a_trouble_until_they_can()
     {
         using var stop = new CancellationTokenSource();

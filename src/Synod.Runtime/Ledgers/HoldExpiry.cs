@@ -29,6 +29,7 @@ internal sealed class HoldExpiry(IShard shard, CrossShardLedger ledger, ShardOpt
             await Task.Delay(options.HoldCheckPeriod, time, CancellationToken.None);
             _failure = null;
             await TryAsync(() => LookAsync(cancellationToken), cancellationToken);
+            _failure ??= _watched.Values.Select(watch => watch.Trouble).FirstOrDefault(trouble => trouble is not null);
             (shard as Shard)?.NoteRound(BackgroundWork.Holds, _failure);
         }
     }
@@ -84,6 +85,13 @@ internal sealed class HoldExpiry(IShard shard, CrossShardLedger ledger, ShardOpt
         {
             _watched[hold.Position].WaitLonger();
         }
+
+        foreach (var hold in holds.Where(hold => open.Refused.ContainsKey(hold.Position)))
+        {
+            _watched[hold.Position].WaitLonger();
+            _watched[hold.Position].Trouble = $"{shard.Key} refuses its leg of '{hold.Id}', which shard {hold.Home} has posted. "
+                + $"{open.Refused[hold.Position].Detail} See docs/backup.md, \"A store from an inconsistent copy\".";
+        }
     }
 
     private sealed class Watch(long since)
@@ -92,6 +100,9 @@ internal sealed class HoldExpiry(IShard shard, CrossShardLedger ledger, ShardOpt
         private int _left = 2;
 
         public long Since => since;
+
+        /// <summary>Describes the refusal of the hold's commit; null if there was none.</summary>
+        public string? Trouble { get; set; }
 
         /// <summary>Counts a round; true if the home should be asked in it.</summary>
         public bool IsDue() => --_left <= 0;

@@ -1,3 +1,5 @@
+using System.Collections.ObjectModel;
+
 namespace Synod.Runtime;
 
 /// <summary>
@@ -30,7 +32,7 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
     {
         if (holds.Count == 0)
         {
-            return new OpenHolds(0, [], []);
+            return new OpenHolds(0, [], [], ReadOnlyDictionary<ulong, Refusal>.Empty);
         }
 
         // Uses the participant's clock, which dated the holds.
@@ -43,45 +45,70 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
         IShard participant, IReadOnlyList<Hold> holds, Func<Hold, bool> isOverdue, CancellationToken cancellationToken)
     {
         var (settled, undecided, reserved) = (0, new List<Hold>(), new List<Hold>());
+        var refused = new Dictionary<ulong, Refusal>();
         while (holds.Count > 0)
         {
             var groups = holds.GroupBy(h => h.Home).ToArray();
             var answers = await Task.WhenAll(groups.Select(g =>
                 AskAsync(shards[g.Key], participant.Key.Number, [.. g], isOverdue, cancellationToken)));
             var asked = groups.SelectMany(g => g).Zip(answers.SelectMany(a => a)).ToArray();
-            settled += await SubmitAsync(
-                participant, [.. asked.Select(a => CommandFor(a.First, a.Second)).OfType<Command>()], cancellationToken);
+            Command[] commands = [.. asked.Select(a => CommandFor(a.First, a.Second)).OfType<Command>()];
+            var refusals = await SubmitAsync(participant, commands, cancellationToken);
+            settled += commands.Length - refusals.Count;
+            refusals.ForEach(refusal => refused[refusal.Position] = refusal.Why);
             undecided.AddRange(Of(asked, HoldOutcome.Undecided));
             reserved.AddRange(Of(asked, HoldOutcome.Reserved));
 
-            // The home reports the parts of a reservation one at a time, so it is asked again until the last part.
+            // The home reports the parts of a reservation one at a time, so it is asked again until the last part, or a refused one.
             holds =
             [
                 .. from a in asked
-                   where a.Second.Part is { IsLast: false }
+                   where a.Second.Part is { IsLast: false } && !refused.ContainsKey(a.First.Position)
                    select a.First with { LastCapture = a.Second.Decision.Position },
             ];
         }
 
-        return new OpenHolds(settled, undecided, reserved);
+        return new OpenHolds(settled, undecided, reserved, refused);
 
         static IEnumerable<Hold> Of((Hold First, HoldDecision Second)[] asked, HoldOutcome outcome) =>
             asked.Where(a => a.Second.Outcome == outcome).Select(a => a.First);
     }
 
-    private static async Task<int> SubmitAsync(IShard participant, Command[] commands, CancellationToken cancellationToken)
+    /// <returns>The holds whose commits the participant refuses.</returns>
+    private static async Task<List<(ulong Position, Refusal Why)>> SubmitAsync(
+        IShard participant, Command[] commands, CancellationToken cancellationToken)
     {
         if (participant is Shard { IsCopy: true } copy)
         {
             await copy.AwaitCopiedAsync(commands, cancellationToken);
-        }
-        else if (commands.Length > 0
-            && (await participant.SubmitAsync(commands, cancellationToken)).OfType<CommandResult.Failed>().FirstOrDefault() is { } failed)
-        {
-            throw new UnavailableException(UnavailableReason.NoQuorum, failed.Why.Message, failed.Why);
+            return [];
         }
 
-        return commands.Length;
+        var results = commands.Length > 0 ? await participant.SubmitAsync(commands, cancellationToken) : [];
+        var refusals = new List<(ulong, Refusal)>();
+        foreach (var (command, result) in commands.Zip(results))
+        {
+            if (result is CommandResult.Failed failed)
+            {
+                throw new UnavailableException(UnavailableReason.NoQuorum, failed.Why.Message, failed.Why);
+            }
+
+            if (result is CommandResult.Refused { Why: { Code: not RefusalCode.NotPending } why } && command is CommitHold commit
+                && await IsUnrecordedAsync(participant, commit, cancellationToken))
+            {
+                refusals.Add((commit.Position, why));
+            }
+        }
+
+        return refusals;
+    }
+
+    // The late repeat of a recorded part is refused for its date too, if the books were settled in between.
+    private static async Task<bool> IsUnrecordedAsync(IShard participant, CommitHold commit, CancellationToken cancellationToken)
+    {
+        await participant.ConfirmAsync(cancellationToken);
+        return await participant.FindHoldAsync(commit.Id, cancellationToken) is { } hold
+            && hold.Position == commit.Position && !(hold.LastCapture >= commit.Decision.Position);
     }
 
     private static async Task<IReadOnlyList<HoldDecision>> AskAsync(
@@ -115,4 +142,6 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
 /// <param name="Settled">How many were decided, and are now recorded.</param>
 /// <param name="Undecided">The holds that their homes have not decided.</param>
 /// <param name="Reserved">The holds of pending transactions.</param>
-internal sealed record OpenHolds(int Settled, IReadOnlyList<Hold> Undecided, IReadOnlyList<Hold> Reserved);
+/// <param name="Refused">Why the participant does not commit some decided holds, by their positions. A sound ledger has none.</param>
+internal sealed record OpenHolds(
+    int Settled, IReadOnlyList<Hold> Undecided, IReadOnlyList<Hold> Reserved, IReadOnlyDictionary<ulong, Refusal> Refused);
