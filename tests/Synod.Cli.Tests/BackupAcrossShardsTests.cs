@@ -54,6 +54,55 @@ public sealed class BackupAcrossShardsTests : IDisposable
         Assert.Empty((await RunAsync(_votes)).Faults);
     }
 
+    [Fact]
+    public async Task A_shard_is_read_on_until_it_has_begun_the_closing_that_another_has_settled()
+    {
+        var run = await RunAsync(CloseAfterFirstShard());
+
+        Assert.Empty(run.Faults);
+        Assert.Equal(3, new BackupFolder(_directory["backup"]).Read(new ShardKey(TwoShards.Bank, 0)).Count());
+    }
+
+    [Fact]
+    public async Task A_closing_during_an_audit_is_no_fault()
+    {
+        var audit = await AuditAsync(CloseAfterFirstShard());
+
+        Assert.True(audit.IsSound);
+        Assert.Contains("bank/0 has not closed the books", Assert.Single(audit.Notes), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_decision_that_the_store_itself_lacks_is_a_fault()
+    {
+        Assert.Contains("a transaction is half done", Assert.Single((await AuditAsync(_votes)).Damage), StringComparison.Ordinal);
+        Assert.True((await AuditAsync(new VotesThatGrow(_votes, new ShardKey(TwoShards.Bank, 1), () => Write(0, 2)))).IsSound);
+    }
+
+    private static AuditedStore StoreOf(ISlotStore votes) =>
+        new("memory", [new AuditedAcceptor("memory", votes, null)], null, null) { Set = default };
+
+    private static async Task<AuditSession> AuditAsync(ISlotStore votes)
+    {
+        using var scratch = new ScratchFiles(Path.GetTempPath(), "", default);
+        var audit = new AuditSession([], scratch);
+        await new StoreAudit(StoreOf(votes), audit, default).RunAsync(null);
+        return audit;
+    }
+
+    private VotesThatGrow CloseAfterFirstShard()
+    {
+        Write(0, 2);
+        return new VotesThatGrow(_votes, new ShardKey(TwoShards.Bank, 1), () =>
+        {
+            for (var step = 0; step < 4; step++)
+            {
+                _bank.Close(step % 2, isSettled: step >= 2);
+                Write(step % 2, _bank.Blocks[step % 2].Count);
+            }
+        });
+    }
+
     private void Write(int shard, int height) => Write(new ShardKey(TwoShards.Bank, shard), height, _bank.Blocks[shard][height - 1]);
 
     private void Write(ShardKey shard, int height, byte[] block)
@@ -65,8 +114,7 @@ public sealed class BackupAcrossShardsTests : IDisposable
 
     private async Task<BackupRun> RunAsync(ISlotStore votes)
     {
-        var store = new AuditedStore("memory", [new AuditedAcceptor("memory", votes, null)], null, null) { Set = default };
-        var run = new BackupRun(store, new BackupFolder(_directory["backup"]), default);
+        var run = new BackupRun(StoreOf(votes), new BackupFolder(_directory["backup"]), default);
         await run.RunAsync();
         return run;
     }

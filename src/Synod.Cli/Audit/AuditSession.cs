@@ -31,8 +31,14 @@ internal sealed class AuditSession(IReadOnlyList<VerifierKey> trusted, ScratchFi
     /// <summary>Remarks for the reader that are no faults.</summary>
     public IReadOnlyList<string> Notes => _notes;
 
+    /// <summary>The <see cref="LedgerVerdict.Damage"/> of all ledgers.</summary>
+    public IEnumerable<string> Damage => _ledgers.SelectMany(verdict => verdict.Damage);
+
     /// <summary>True if nothing is wrong.</summary>
-    public bool IsSound => _findings.Count == 0 && _verdicts.All(v => v.Fault is null) && _ledgers.All(v => v.Fault is null);
+    public bool IsSound => IsValid && !Damage.Any();
+
+    /// <summary>True if nothing is wrong, apart from <see cref="Damage"/>.</summary>
+    public bool IsValid => _findings.Count == 0 && _verdicts.All(v => v.Fault is null) && _ledgers.All(v => v.Fault is null);
 
     /// <summary>The trusted keys that belong to no audited shard.</summary>
     public IEnumerable<VerifierKey> UnusedKeys => trusted.Where(key => !_used.Contains(key));
@@ -107,7 +113,8 @@ internal sealed class AuditSession(IReadOnlyList<VerifierKey> trusted, ScratchFi
     }
 
     /// <summary>Ends the audit of every open shard, and checks the chains of each ledger of several shards against each other.</summary>
-    public void EndLedgers()
+    /// <param name="lost">Entries that the store itself is known to lack. Other missing entries are only noted.</param>
+    public void EndLedgers(params IReadOnlyList<MissingEntries> lost)
     {
         EndAll();
         foreach (var (ledger, chains) in _ended)
@@ -118,7 +125,7 @@ internal sealed class AuditSession(IReadOnlyList<VerifierKey> trusted, ScratchFi
             }
             else if (chains[0].Auditor.Shards > 1)
             {
-                _ledgers.Add(Check(ledger, [.. chains.Select(chain => chain.Auditor)]));
+                _ledgers.Add(Check(ledger, [.. chains.Select(chain => chain.Auditor)], lost));
             }
         }
 
@@ -126,11 +133,12 @@ internal sealed class AuditSession(IReadOnlyList<VerifierKey> trusted, ScratchFi
         scratch.Dispose();
     }
 
-    /// <summary>The unread entries that the ledger's open chains refer to; none once a chain has a fault.</summary>
+    /// <summary>The unread entries that the ledger's chains depend on; none once a chain has a fault.</summary>
     public IReadOnlyList<MissingEntries> MissingOf(LedgerName ledger)
     {
-        var chains = _open.Where(open => open.Key.Ledger == ledger).Select(open => open.Value).ToArray();
-        if (chains.Any(chain => chain.Fault is not null))
+        var chains = _open.Where(open => open.Key.Ledger == ledger).Select(open => open.Value)
+            .Concat(_ended.GetValueOrDefault(ledger) ?? []).ToArray();
+        if (chains.Length == 0 || chains.Any(chain => chain.Fault is not null))
         {
             return [];
         }
@@ -162,19 +170,16 @@ internal sealed class AuditSession(IReadOnlyList<VerifierKey> trusted, ScratchFi
     private static VerifierKey[] KeysOf(ShardKey shard, IEnumerable<VerifierKey> keys) =>
         [.. keys.Where(key => key.Name.EndsWith("/" + shard, StringComparison.Ordinal))];
 
-    private LedgerVerdict Check(LedgerName ledger, ChainAuditor[] chains)
+    private LedgerVerdict Check(LedgerName ledger, ChainAuditor[] chains, IReadOnlyList<MissingEntries> lost)
     {
         try
         {
             var report = new LedgerAuditor(chains).Check();
-            foreach (var missing in report.Missing)
+            _notes.AddRange(report.Missing.Except(lost).Select(CutTexts.OfUnread));
+            return new LedgerVerdict(ledger, report, null, null)
             {
-                Note($"Shard {missing.Shard} ends before entry {missing.TreeSize - 1} of its tree, which shard {missing.NamedBy} names "
-                    + $"(block {missing.Height}, entry {missing.EntryPosition}): it was read while the ledger went on, or was cut off. "
-                    + "The sums over all shards were not checked.");
-            }
-
-            return new LedgerVerdict(ledger, report, null, null);
+                Damage = [.. report.Missing.Intersect(lost).Select(CutTexts.OfLost), .. report.RefusedCommits.Select(CutTexts.Of)],
+            };
         }
         catch (AuditException exception)
         {
@@ -235,4 +240,8 @@ internal sealed record AuditVerdict(ShardKey Shard, AuditReport? Report, AuditFa
 /// <param name="Report">The report; null if there is a fault.</param>
 /// <param name="Shard">The shard that the fault is in; null if there is none.</param>
 /// <param name="Fault">The first fault; null if there is none.</param>
-internal sealed record LedgerVerdict(LedgerName Ledger, LedgerAuditReport? Report, ShardKey? Shard, AuditFault? Fault);
+internal sealed record LedgerVerdict(LedgerName Ledger, LedgerAuditReport? Report, ShardKey? Shard, AuditFault? Fault)
+{
+    /// <summary>Faults that no block is to blame for: the store was made from a copy that was no consistent cut.</summary>
+    public IReadOnlyList<string> Damage { get; init; } = [];
+}

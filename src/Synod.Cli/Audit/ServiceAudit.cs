@@ -30,7 +30,7 @@ internal sealed class ServiceAudit(SynodClient client, AuditSession session, Can
                 }
             }
 
-            session.EndLedgers();
+            session.EndLedgers(session.MissingOf(ledger));
         }
     }
 
@@ -55,7 +55,7 @@ internal sealed class ServiceAudit(SynodClient client, AuditSession session, Can
         session.AddCheckpoint(shard, note);
     }
 
-    // The shards keep growing during the audit, so this reads on only to the entries that other shards refer to. An entry refers only to
+    // The shards keep growing during the audit, so this reads on only to the entries that other shards depend on. An entry depends only on
     // older entries, so the loop ends however fast the shards grow.
     private async Task ReadOnAsync(LedgerName ledger)
     {
@@ -87,7 +87,7 @@ internal sealed class ServiceAudit(SynodClient client, AuditSession session, Can
                 return false;
             }
 
-            if (audit.TreeSize >= missing.TreeSize)
+            if (audit.Progress.Covers(missing.Needed))
             {
                 break;
             }

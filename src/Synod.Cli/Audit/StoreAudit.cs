@@ -32,8 +32,35 @@ internal sealed class StoreAudit(AuditedStore store, AuditSession session, Cance
                 await AuditAsync(new ShardKey(ledger.Name, number));
             }
 
-            session.EndLedgers();
+            var lost = new List<MissingEntries>();
+            foreach (var missing in session.MissingOf(ledger.Name))
+            {
+                if (!await HasNowAsync(missing))
+                {
+                    lost.Add(missing);
+                }
+            }
+
+            session.EndLedgers(lost);
         }
+    }
+
+    // An entry is chosen before any that depends on it. So a shard that was only read too early has it now.
+    private async Task<bool> HasNowAsync(MissingEntries missing)
+    {
+        var last = session.Verdicts.LastOrDefault(verdict => verdict.Shard == missing.Shard)?.Report?.Blocks ?? 1;
+        var chain = new ChosenChain(store, missing.Shard, _ => { }, _ => { }, cancellationToken);
+        var progress = default(ChainProgress);
+        await foreach (var (block, _) in chain.ReadAsync(last))
+        {
+            progress = progress.After(BlockCodec.Decode(block));
+            if (progress.Covers(missing.Needed))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     // Audits a shard. Returns the ledgers that its entries created; only the directory has any.

@@ -34,6 +34,9 @@ internal sealed class BackupFolder(string path)
     /// <summary>Makes all later reads of a shard end at a height.</summary>
     public void End(ShardKey shard, ulong height) => _ends[shard] = height;
 
+    /// <summary>True if <see cref="End"/> was called for a shard.</summary>
+    public bool IsEnded(ShardKey shard) => _ends.ContainsKey(shard);
+
     /// <summary>The blocks of a shard, including a last one that is in doubt.</summary>
     public IEnumerable<FoundBlock> Read(ShardKey shard)
     {

@@ -6,7 +6,7 @@ namespace Synod.Cli;
 
 /// <summary>
 /// Copies the chains of a store, on which servers may be running, to a folder. Each copy is a prefix of its chain. The shards of a ledger
-/// are read until the backup has every entry that another shard names.
+/// are read until they are a consistent cut.
 /// </summary>
 internal sealed class BackupRun(AuditedStore store, BackupFolder folder, CancellationToken cancellationToken)
 {
@@ -65,11 +65,14 @@ internal sealed class BackupRun(AuditedStore store, BackupFolder folder, Cancell
             for (var number = 0; number < count; number++)
             {
                 shards.Add(new ShardBackup(folder, new ShardKey(ledger, number)));
-                await CopyAsync(shards[number]);
+                if (shards[number] is { Fault: null } shard)
+                {
+                    await shard.CopyAsync(ChainOf(shard.Key));
+                }
             }
 
-            await CopyNamedAsync(shards);
-            return Finish(ledger, shards) ? shards[0].Ledgers : [];
+            var isComplete = await ConsistentCut.ExtendAsync(shards, ChainOf);
+            return Finish(ledger, shards, isComplete) ? shards[0].Ledgers : [];
         }
         finally
         {
@@ -77,36 +80,10 @@ internal sealed class BackupRun(AuditedStore store, BackupFolder folder, Cancell
         }
     }
 
-    private async Task CopyAsync(ShardBackup shard, ulong entry = ulong.MaxValue)
-    {
-        if (shard.Fault is null)
-        {
-            await shard.CopyAsync(new ChosenChain(store, shard.Key, _faults.Add, _ => { }, cancellationToken), entry);
-        }
-    }
-
-    // An entry refers only to older entries, so the loop ends however fast the shards grow.
-    private async Task CopyNamedAsync(List<ShardBackup> shards)
-    {
-        for (var before = -1L; before < shards.Sum(shard => shard.Copied);)
-        {
-            before = shards.Sum(shard => shard.Copied);
-            foreach (var (shard, entry) in MissingOf(shards))
-            {
-                await CopyAsync(shard, entry);
-            }
-        }
-    }
-
-    /// <summary>The shards that lack an entry which another shard refers to, each with the last such entry.</summary>
-    private static IEnumerable<(ShardBackup Shard, ulong Entry)> MissingOf(List<ShardBackup> shards) =>
-        from shard in shards
-        let named = shards.Max(other => other.Named.TryGetValue(shard.Key.Number, out var entry) ? entry : (ulong?)null)
-        where named >= shard.TreeSize
-        select (shard, named.Value);
+    private ChosenChain ChainOf(ShardKey shard) => new(store, shard, _faults.Add, _ => { }, cancellationToken);
 
     /// <summary>Adds a ledger to the totals, and saves its states if it has no fault.</summary>
-    private bool Finish(LedgerName ledger, List<ShardBackup> shards)
+    private bool Finish(LedgerName ledger, List<ShardBackup> shards, bool isComplete)
     {
         _shards += shards.Count;
         _entries += shards.Sum(shard => (long)shard.TreeSize);
@@ -114,7 +91,7 @@ internal sealed class BackupRun(AuditedStore store, BackupFolder folder, Cancell
         _inDoubt += shards.Count(shard => shard.HasBlockInDoubt);
         var faults = shards.Where(shard => shard.Fault is not null)
             .Select(shard => $"{shard.Key}, block {shard.Fault!.Height}: {shard.Fault.Reason}").ToList();
-        if (faults.Count == 0 && MissingOf(shards).Any())
+        if (faults.Count == 0 && !isComplete)
         {
             faults.Add($"{ledger}: blocks are missing that others name.");
         }

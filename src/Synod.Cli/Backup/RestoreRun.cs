@@ -76,7 +76,7 @@ internal sealed class RestoreRun(BackupFolder folder)
                 Audit(shard, session);
             }
 
-            session.EndLedgers();
+            session.EndLedgers([.. session.MissingOf(ledger.Key).Where(missing => missing.IsSkippedClosing)]);
         }
 
         foreach (var missing in _listed.Except(shards))
@@ -151,7 +151,8 @@ internal sealed class RestoreRun(BackupFolder folder)
             _followers.UnionWith(KnownFollower.In(audit.Settings).Select(known => (known.Follower.Address, shard.Ledger)));
         }
 
-        if (StoredState.Read(folder.StateOf(shard)) is { State.Height: var kept } && kept > height)
+        // A cut may end before the saved state. The audit before the cut has compared them.
+        if (!folder.IsEnded(shard) && StoredState.Read(folder.StateOf(shard)) is { State.Height: var kept } && kept > height)
         {
             session.Find($"'{folder.BlocksOf(shard)}' was cut off: it has {height} blocks, and had {kept}. Without "
                 + $"'{folder.StateOf(shard)}', the rest is restored.");

@@ -84,7 +84,7 @@ internal static class AuditCommand
             audit.IsSound,
             [.. audit.Verdicts.Select(ShardReport.From)],
             [.. audit.Ledgers.Select(LedgerReport.From)],
-            audit.Findings,
+            [.. audit.Findings, .. audit.Damage],
             audit.Notes);
         session.Output.Result(report, CliJson.Default.AuditSummary, console =>
         {
@@ -129,7 +129,7 @@ internal static class AuditCommand
                     {
                         verdict.Ledger.Value, Texts.Number(report.Transactions), Texts.Number(report.UndecidedHolds),
                         Texts.Number(report.ReservedHolds), Texts.Number(report.UnsettledHolds),
-                        report.IsComplete ? "sound" : "not read at one moment",
+                        verdict.Damage.Count > 0 ? "FAULT" : report.IsComplete ? "sound" : "not read at one moment",
                     }
                     : [verdict.Ledger.Value, "", "", "", "", "FAULT"]));
         }
@@ -165,7 +165,7 @@ internal static class AuditCommand
             output.WriteLine($"FAULT  shard {shard}{block}{entry}: {fault.Reason}");
         }
 
-        foreach (var finding in audit.Findings)
+        foreach (var finding in audit.Findings.Concat(audit.Damage))
         {
             output.WriteLine($"FAULT  {finding}");
         }

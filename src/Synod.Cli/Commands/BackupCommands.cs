@@ -87,7 +87,7 @@ internal static class BackupCommands
         };
         var cut = new Option<bool>("--cut")
         {
-            Description = "If a shard names entries that another shard lost, leave out its blocks from there on.",
+            Description = "If a shard depends on entries that another shard lacks, leave out its blocks from there on.",
         };
         var command = new Command("restore", "Make a new store of a backup, in a directory, on machines or in Azure tables.")
         {
@@ -127,6 +127,7 @@ internal static class BackupCommands
                     : path is not null ? await ToDirectoryAsync(run, path, session.Get(acceptors), original, begun, session)
                     : await ToTablesAsync(run, tables, session.Get(acceptors), keyFile!, original, begun, session);
                 SetbackOptions.Announce(session, begun);
+                audit.Damage.ToList().ForEach(damage => session.Output.Note("Warning: " + damage));
             }
 
             var entries = audit.Verdicts.Sum(verdict => (long?)verdict.Report?.Entries ?? 0);
@@ -188,7 +189,7 @@ internal static class BackupCommands
         CommandSession session, BackupFolder folder, bool mayCut, ScratchFiles scratch)
     {
         var (run, audit) = Audit(folder, scratch);
-        if (!mayCut || !audit.IsSound || audit.Ledgers.All(verdict => verdict.Report!.IsComplete))
+        if (!mayCut || !audit.IsValid || !audit.Ledgers.Any(NeedsCut))
         {
             return (run, audit);
         }
@@ -204,11 +205,16 @@ internal static class BackupCommands
         return (run, audit);
     }
 
+    // A ledger that went on without a closing is restored as it is: a cut would lose all that it has done since.
+    private static bool NeedsCut(LedgerVerdict verdict) => verdict.Report!.Missing.Any(missing => !missing.IsSkippedClosing);
+
     private static void Cut(CommandSession session, BackupFolder folder, AuditSession audit)
     {
-        foreach (var ledger in audit.Ledgers.Where(verdict => !verdict.Report!.IsComplete))
+        foreach (var ledger in audit.Ledgers.Where(NeedsCut))
         {
-            foreach (var (shard, height) in ConsistentCut.Find(folder.Read, [.. folder.Shards.Where(shard => shard.Ledger == ledger.Ledger)]))
+            var shards = folder.Shards.Where(shard => shard.Ledger == ledger.Ledger).ToArray();
+            var skipped = ledger.Report!.Missing.Where(missing => missing.IsSkippedClosing).Max(missing => missing.ClosedBefore);
+            foreach (var (shard, height) in ConsistentCut.Find(folder.Read, shards, skipped ?? default))
             {
                 folder.End(shard, height);
                 session.Output.Note($"Shard {shard} ends with block {height}.");
@@ -299,7 +305,7 @@ internal static class BackupCommands
     [
         .. audit.Verdicts.Where(verdict => verdict.Fault is not null)
             .Select(verdict => $"{verdict.Shard}, block {verdict.Fault!.Height}: {verdict.Fault.Reason}"),
-        .. audit.Ledgers.Where(verdict => verdict.Report?.IsComplete != true).Select(
+        .. audit.Ledgers.Where(verdict => verdict.Report is null || NeedsCut(verdict)).Select(
             verdict => $"{verdict.Ledger}: {verdict.Fault?.Reason ?? "blocks are missing that others name. --cut leaves these out too."}"),
         .. audit.Findings,
     ];

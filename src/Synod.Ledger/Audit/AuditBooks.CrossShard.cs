@@ -10,13 +10,9 @@ internal sealed partial class AuditBooks
 
     // The newest recorded part of each hold, by the hold's position.
     private readonly Dictionary<ulong, ulong> _parts = [];
-    private readonly SortedDictionary<int, NamedEntry> _named = [];
 
     /// <summary>The legs that are held, by the positions of their entries.</summary>
     public IReadOnlyDictionary<ulong, TransactionPrepared> Holds => _holds;
-
-    /// <summary>For each other shard, by number: the last of its entries that this chain refers to.</summary>
-    public IReadOnlyDictionary<int, NamedEntry> Named => _named;
 
     /// <summary>The sums over all of the shard's accounts, one item for each asset.</summary>
     public IEnumerable<(Asset Asset, int Accounts, AuditSums Sums)> Sums => _assets.Values.Select(a => (a.Asset, a.Accounts, a.Here));
@@ -38,16 +34,11 @@ internal sealed partial class AuditBooks
     }
 
     /// <summary>Checks an agreement as far as the shard's own chain allows. Returns the fault, or null.</summary>
-    private string? Agree(TransactionEntry entry, ulong position)
+    private string? Agree(TransactionEntry entry)
     {
         if (entry.Agreement is not { } agreement)
         {
             return null;
-        }
-
-        foreach (var vote in agreement.Votes)
-        {
-            Name(vote.Shard, vote.Prepared.Position, position);
         }
 
         // A reversal is decided on the shard of its original, which must be this one.
@@ -73,14 +64,6 @@ internal sealed partial class AuditBooks
         return others.Count > 0 && others.SequenceEqual(agreement.Votes.Select(vote => vote.Shard))
             ? null
             : $"It needs one vote of each of the shards {string.Join(", ", others)}.";
-    }
-
-    private void Name(int shard, ulong position, ulong by)
-    {
-        if (!_named.TryGetValue(shard, out var known) || known.Position < position)
-        {
-            _named[shard] = new NamedEntry(position, by);
-        }
     }
 
     private string? Hold(TransactionPrepared entry, ulong position)
@@ -114,7 +97,7 @@ internal sealed partial class AuditBooks
         return FaultOf(entry, entry.Transfers);
     }
 
-    private string? EndHold(HoldEnded entry, ulong position, TransferList? posted)
+    private string? EndHold(HoldEnded entry, TransferList? posted)
     {
         var capture = entry.Additions?.Capture;
         if (!_holds.Remove(entry.Position, out var hold) || hold.Id != (capture?.Reservation ?? entry.Id))
@@ -123,7 +106,6 @@ internal sealed partial class AuditBooks
         }
 
         _heldIds.Remove(hold.Id);
-        Name(hold.Home, entry.Decision.Position, position);
         Take(hold, -1);
         if (posted is null)
         {
@@ -170,8 +152,3 @@ internal sealed partial class AuditBooks
         }
     }
 }
-
-/// <summary>An entry of another chain that this one names.</summary>
-/// <param name="Position">Its position in the other chain's tree.</param>
-/// <param name="By">The position in this chain's tree of the entry that names it.</param>
-internal readonly record struct NamedEntry(ulong Position, ulong By);

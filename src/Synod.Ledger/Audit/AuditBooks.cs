@@ -45,15 +45,15 @@ internal sealed partial class AuditBooks(ITransactionHistory history)
             AccountChanged changed => _accounts.TryGetValue(changed.Id, out var account)
                 ? account.Change(changed)
                 : $"The account '{changed.Id}' does not exist.",
-            TransactionPosted { Additions.Capture: { } capture } part => Create(part, position) ?? Capture(part, capture),
-            TransactionPosted posted => Create(posted, position)
+            TransactionPosted { Additions.Capture: { } capture } part => Create(part) ?? Capture(part, capture),
+            TransactionPosted posted => Create(posted)
                 ?? Book(posted.Transfers, posted.Agreement?.Assets, 1, 0) ?? FaultOf(posted, posted.Transfers),
-            TransactionReserved reserved => Reserve(reserved, position),
+            TransactionReserved reserved => Reserve(reserved),
             PendingPosted posted => End(posted, posted.Transfers),
             ResolutionEntry ended => End(ended, null),
             TransactionPrepared prepared => Hold(prepared, position),
-            HoldCommitted committed => EndHold(committed, position, committed.Transfers),
-            HoldReleased released => EndHold(released, position, null),
+            HoldCommitted committed => EndHold(committed, committed.Transfers),
+            HoldReleased released => EndHold(released, null),
             BalanceStated stated => _accounts.TryGetValue(stated.Id, out var booked) && booked.Sums.Equal(stated.Totals)
                 ? null
                 : $"It states another balance of the account '{stated.Id}' than the entries before it add up to.",
@@ -111,15 +111,15 @@ internal sealed partial class AuditBooks(ITransactionHistory history)
         return null;
     }
 
-    private string? Create(TransactionEntry entry, ulong position)
+    private string? Create(TransactionEntry entry)
     {
         Transactions++;
-        return _heldIds.Contains(entry.Id) ? $"The transaction '{entry.Id}' is held for another shard." : Agree(entry, position);
+        return _heldIds.Contains(entry.Id) ? $"The transaction '{entry.Id}' is held for another shard." : Agree(entry);
     }
 
-    private string? Reserve(TransactionReserved entry, ulong position)
+    private string? Reserve(TransactionReserved entry)
     {
-        if (Create(entry, position) is { } problem)
+        if (Create(entry) is { } problem)
         {
             return problem;
         }

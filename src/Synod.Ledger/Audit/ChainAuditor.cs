@@ -23,6 +23,7 @@ public sealed partial class ChainAuditor
     private readonly ShardState _state;
     private readonly AuditBooks _books;
     private readonly AuditedBlocks _blocks;
+    private readonly SortedDictionary<(int Shard, bool IsClosing), (Dependency Dependency, BlockHeader Block)> _furthest = [];
     private ulong _erased;
     private Timestamp _first;
     private LinkDoubt? _doubt;
@@ -94,7 +95,17 @@ public sealed partial class ChainAuditor
     /// <summary>The settings after the blocks checked so far.</summary>
     public IEnumerable<Setting> Settings => _state.Settings.Values;
 
+    /// <summary>How far the blocks checked so far have come.</summary>
+    public ChainProgress Progress => ChainProgress.Of(_state);
+
     internal AuditBooks Books => _books;
+
+    internal Timestamp SettledBefore => _state.Closing.SettledBefore;
+
+    internal Timestamp HeadTimestamp => _state.HeadTimestamp;
+
+    /// <summary>The furthest dependency of each kind on each other shard, with its block.</summary>
+    internal IEnumerable<(Dependency Dependency, BlockHeader Block)> Dependencies => _furthest.Values;
 
     // The height of the next block. A block with an unresolved broken link is not in the state, so it adds one.
     private ulong NextHeight => _state.Height + (_doubt is null ? 1UL : 2UL);
@@ -218,6 +229,15 @@ public sealed partial class ChainAuditor
         catch (BlockRefusedException e)
         {
             throw Fault(height, e.EntryPosition, e.Reason, e);
+        }
+
+        foreach (var dependency in Dependency.Of(block, _state))
+        {
+            var kind = (dependency.Shard, dependency.Named is null);
+            if (!_furthest.TryGetValue(kind, out var known) || !known.Dependency.Needed.Covers(dependency.Needed))
+            {
+                _furthest[kind] = (dependency, block.Header);
+            }
         }
 
         _state.Commit(draft);

@@ -66,31 +66,28 @@ public sealed class LedgerAuditor
     }
 
     /// <summary>
-    /// Entries that a chain names and that the other chain does not have yet, as in <see cref="LedgerAuditReport.Missing"/>. This is quick:
+    /// Entries that a chain depends on and that the other chain still lacks, as in <see cref="LedgerAuditReport.Missing"/>. This is quick:
     /// nothing is compared.
     /// </summary>
     /// <exception cref="AuditException">A chain names an entry that no chain can have.</exception>
     public IReadOnlyList<MissingEntries> FindMissing()
     {
-        var missing = new SortedDictionary<int, MissingEntries>();
-        foreach (var chain in _chains)
+        var missing = new SortedDictionary<(int Shard, bool IsClosing), MissingEntries>();
+        foreach (var ((entry, shard, needed, named), block) in _chains.SelectMany(chain => chain.Dependencies))
         {
-            foreach (var (shard, (position, by)) in chain.Books.Named)
+            if (named?.Position == ulong.MaxValue)
             {
-                var isThere = position < _chains.FirstOrDefault(other => other.Shard.Number == shard)?.Books.Entries;
-                if (isThere || missing.GetValueOrDefault(shard)?.TreeSize > position)
-                {
-                    continue;
-                }
+                throw new AuditException(block.Shard, block.Height, entry, $"It names an entry of shard {shard} that no chain can have.");
+            }
 
-                // No tree has this many entries, and adding one would overflow to 0.
-                if (position == ulong.MaxValue)
+            var (other, kind) = (Array.Find(_chains, chain => chain.Shard.Number == shard), (shard, named is null));
+            if (other?.Progress.Covers(needed) != true && missing.GetValueOrDefault(kind)?.Needed.Covers(needed) != true)
+            {
+                missing[kind] = new MissingEntries(block.Shard with { Number = shard }, needed.TreeSize, block.Shard, block.Height, entry)
                 {
-                    throw chain.FaultAt(by, $"It names an entry of shard {shard} that no chain can have.");
-                }
-
-                var (height, entry) = chain.PlaceOf(by);
-                missing[shard] = new MissingEntries(chain.Shard with { Number = shard }, position + 1, chain.Shard, height, entry);
+                    ClosedBefore = named is null ? needed.ClosedBefore : null,
+                    IsSkippedClosing = named is null && other?.HeadTimestamp > block.Timestamp,
+                };
             }
         }
 
@@ -107,11 +104,11 @@ public sealed class LedgerAuditor
 /// <param name="UnsettledHolds">How many legs are still held although their home has posted or released them.</param>
 /// <param name="Assets">
 /// The sums over all accounts of all shards, one item for each asset, in the order of their names. Decided legs count even if they are not
-/// recorded yet. Empty if <paramref name="Missing"/> has items.
+/// recorded yet. Empty if <paramref name="Missing"/> has a named entry.
 /// </param>
 /// <param name="Missing">
-/// Entries that a shard lacks although other chains name them, one item for each shard. Its chain was read before the others, or was
-/// truncated. The balance is not checked until they are present.
+/// Entries that a shard lacks although other chains depend on them: for each shard the last named entry, and the last closing. Its chain
+/// was read before the others, or was truncated.
 /// </param>
 public sealed record LedgerAuditReport(
     LedgerName Ledger,
@@ -123,14 +120,36 @@ public sealed record LedgerAuditReport(
     IReadOnlyList<AssetTotals> Assets,
     IReadOnlyList<MissingEntries> Missing)
 {
-    /// <summary>True if every entry that a chain names is there.</summary>
+    /// <summary>True if every entry that a chain depends on is there.</summary>
     public bool IsComplete => Missing.Count == 0;
+
+    /// <summary>Legs that can never be posted. Each is a fault of the ledger, although its chains are valid and can be restored.</summary>
+    public IReadOnlyList<RefusedCommit> RefusedCommits { get; init; } = [];
 }
 
-/// <summary>A chain that ends before an entry that another chain names.</summary>
+/// <summary>A leg that its home has decided with a date for which the participant's books are settled.</summary>
+/// <param name="Shard">The participant.</param>
+/// <param name="Id">The transaction, or the captured part.</param>
+/// <param name="EffectiveAt">The date of the decision.</param>
+public sealed record RefusedCommit(ShardKey Shard, TransactionId Id, Timestamp EffectiveAt);
+
+/// <summary>A chain that ends before an entry that another chain depends on.</summary>
 /// <param name="Shard">The shard whose chain is too short.</param>
-/// <param name="TreeSize">How many entries it must have at least.</param>
+/// <param name="TreeSize">How many entries it must have at least; 0 if it lacks a closing.</param>
 /// <param name="NamedBy">The shard that names the last of them.</param>
 /// <param name="Height">The height of the block with the naming entry.</param>
 /// <param name="EntryPosition">The position in that block, from 0, of the naming entry.</param>
-public sealed record MissingEntries(ShardKey Shard, ulong TreeSize, ShardKey NamedBy, ulong Height, int EntryPosition);
+public sealed record MissingEntries(ShardKey Shard, ulong TreeSize, ShardKey NamedBy, ulong Height, int EntryPosition)
+{
+    /// <summary>The date of the closing whose first step it lacks; null if it lacks a named entry.</summary>
+    public Timestamp? ClosedBefore { get; init; }
+
+    /// <summary>
+    /// True if it lacks a closing, and has blocks of a later time than the other shard's last step. As far as clocks can show, it was not
+    /// read too early: the ledger went on without the step.
+    /// </summary>
+    public bool IsSkippedClosing { get; init; }
+
+    /// <summary>How far it must be.</summary>
+    public ChainProgress Needed => new(TreeSize, ClosedBefore ?? default);
+}

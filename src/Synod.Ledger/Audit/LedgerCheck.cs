@@ -8,6 +8,7 @@ namespace Synod.Ledger;
 internal sealed class LedgerCheck(ChainAuditor?[] chains, ShardLayout layout)
 {
     private readonly LedgerBalance _balance = new();
+    private readonly List<RefusedCommit> _refused = [];
     private ulong _decisions;
     private ulong _undecided;
     private ulong _reserved;
@@ -44,16 +45,19 @@ internal sealed class LedgerCheck(ChainAuditor?[] chains, ShardLayout layout)
             _balance.Add(chain.Books);
         }
 
-        // The balance is checked only if no entry is missing, since its amounts would be missing too.
-        var one = there[0];
-        if (missing.Count == 0 && _balance.Imbalance() is { } imbalance)
+        // The balance is checked only if no named entry is missing, since its amounts would be missing too.
+        var (one, hasAllAmounts) = (there[0], missing.All(entries => entries.ClosedBefore is not null));
+        if (hasAllAmounts && _balance.Imbalance() is { } imbalance)
         {
             throw one.Fault(imbalance);
         }
 
         return new LedgerAuditReport(
             one.Shard.Ledger, chains.Length, _decisions, _undecided, _reserved, _unsettled,
-            missing.Count == 0 ? _balance.Totals : [], missing);
+            hasAllAmounts ? _balance.Totals : [], missing)
+        {
+            RefusedCommits = _refused.OrderBy(commit => commit.Id.Value, StringComparer.Ordinal).ToArray(),
+        };
     }
 
     private IEnumerable<AuditedTransaction?[]> Transactions()
@@ -97,6 +101,13 @@ internal sealed class LedgerCheck(ChainAuditor?[] chains, ShardLayout layout)
             {
                 Report(new FaultRank(true, shard, false, parts[shard]!.Creation!.Value.Position), problem);
             }
+            else
+            {
+                foreach (var vote in decision.Agreement!.Votes.Where(vote => IsThere(vote.Shard, vote.Prepared.Position)))
+                {
+                    FindRefused(facts, parts[vote.Shard]!.Facts!, vote);
+                }
+            }
         }
 
         foreach (var (at, entry) in facts.Ends)
@@ -111,6 +122,25 @@ internal sealed class LedgerCheck(ChainAuditor?[] chains, ShardLayout layout)
         {
             var entry = (TransactionPrepared)hold.Entry;
             CountOpen(parts, shard, hold.At.Position, entry with { Transfers = CountParts(parts[entry.Home]?.Facts, facts, shard, entry) });
+        }
+    }
+
+    // A participant settles its books only after it has posted all legs of earlier dates. So this holds whenever each chain was read.
+    private void FindRefused(CrossShardFacts home, CrossShardFacts here, LegVote vote)
+    {
+        var participant = chains[vote.Shard]!;
+        var hold = (TransactionPrepared)here.Find(vote.Prepared)!;
+        var unwritten = home.Postings.Where(posting => posting.Entry.EffectiveAt < participant.SettledBefore)
+            .ExceptBy(here.Ends.Select(end => end.Entry).OfType<HoldCommitted>().Select(end => end.Decision), posting => posting.At);
+        foreach (var (_, entry) in unwritten)
+        {
+            _refused.Add(new RefusedCommit(participant.Shard, (entry as TransactionPosted)?.Id ?? hold.Id, entry.EffectiveAt));
+
+            // Version 1.3 went on after a refused part, so the hold may have ended. An open hold's parts are counted with it.
+            if (here.OpenHold is null && entry is TransactionPosted part)
+            {
+                _balance.Add(hold, Legs.Of(part.Transfers, layout, vote.Shard), layout, vote.Shard, isPending: false);
+            }
         }
     }
 

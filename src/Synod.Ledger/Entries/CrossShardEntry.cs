@@ -23,7 +23,11 @@ public sealed record TransactionAborted(Timestamp Timestamp, TransactionId Id, i
 /// <param name="Id">The transaction.</param>
 /// <param name="Position">The position in this shard's tree of the <see cref="TransactionPrepared"/>.</param>
 /// <param name="Decision">The home's entry with the decision.</param>
-public abstract record HoldEnded(Timestamp Timestamp, TransactionId Id, ulong Position, EntryReference Decision) : Entry(Timestamp);
+public abstract record HoldEnded(Timestamp Timestamp, TransactionId Id, ulong Position, EntryReference Decision) : Entry(Timestamp)
+{
+    /// <summary>The id under which the leg is held. A captured part has an id of its own, and its hold has the reservation's.</summary>
+    internal TransactionId HoldId => Additions?.Capture?.Reservation ?? Id;
+}
 
 /// <summary>A hold was posted, as its home decided.</summary>
 /// <param name="Timestamp">The timestamp of its block.</param>

@@ -159,28 +159,16 @@ internal sealed partial class FollowedChain
     private async ValueTask AwaitNamedAsync(
         IBlockSource source, Block block, string checkpoint, IReadOnlyList<Shard> shards, CancellationToken stop)
     {
-        foreach (var entry in shards.Count > 1 ? OtherThanPostings(block) : [])
+        foreach (var (_, shard, needed, named) in Dependency.Of(block, Chain.State))
         {
-            var links = NamedEntries.LinksOf(entry, ended => Chain.State.TryGetHold(ended.Id, out var hold) ? hold.Home : null);
-            foreach (var (shard, (position, leaf)) in links)
+            await UntilAsync(shards[shard], state => ChainProgress.Of(state).Covers(needed), stop);
+            if (named is var (position, leaf) && await shards[shard].LeafOfCopyAsync(position) != leaf)
             {
-                await UntilAsync(shards[shard], state => state.TreeSize > position, stop);
-                if (await shards[shard].LeafOfCopyAsync(position) != leaf)
-                {
-                    throw await AccuseAsync(
-                        source,
-                        $"It mixes two histories: its block {block.Header.Height} of {Key} names another entry {position} of "
-                            + $"{shards[shard].Key} than this copy has.",
-                        checkpoint);
-                }
-            }
-
-            if (entry is BooksClosed { IsSettled: true } closed)
-            {
-                foreach (var other in shards.Where(other => other != Shard))
-                {
-                    await UntilAsync(other, state => state.Closing.Before >= closed.Before, stop);
-                }
+                throw await AccuseAsync(
+                    source,
+                    $"It mixes two histories: its block {block.Header.Height} of {Key} names another entry {position} of "
+                        + $"{shards[shard].Key} than this copy has.",
+                    checkpoint);
             }
         }
     }

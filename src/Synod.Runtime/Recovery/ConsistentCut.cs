@@ -1,63 +1,83 @@
 namespace Synod.Runtime;
 
-/// <summary>
-/// Finds where the shards of a ledger have to end, so that none names an entry that another one lacks. Then no transaction is half done. A
-/// backup of outdated acceptors may need such a cut.
-/// </summary>
+/// <summary>Makes copies of a ledger's chains meet every <see cref="Dependency"/>: by reading on, or by leaving blocks out.</summary>
 internal static class ConsistentCut
 {
-    /// <summary>The height of the last block of each shard.</summary>
-    /// <param name="read">The backup, whose blocks were audited.</param>
-    /// <param name="shards">All shards of the ledger.</param>
-    public static IReadOnlyDictionary<ShardKey, ulong> Find(Func<ShardKey, IEnumerable<FoundBlock>> read, IReadOnlyList<ShardKey> shards)
+    /// <summary>Extends copies that were made one after another, until they are consistent or the store has no more.</summary>
+    /// <param name="copies">The copies of all shards of the ledger.</param>
+    /// <param name="chainOf">Begins a new reading of a shard's chain.</param>
+    /// <returns>
+    /// False if a named entry is still missing. A closing that the store itself lacks does not count: such a store serves, and needs
+    /// its backups.
+    /// </returns>
+    public static async Task<bool> ExtendAsync(IReadOnlyList<ChainCopy> copies, Func<ShardKey, ChosenChain> chainOf)
     {
-        var ends = shards.ToDictionary(shard => shard, _ => new ChainEnd(ulong.MaxValue, ulong.MaxValue));
-        var sizes = shards.ToDictionary(shard => shard.Number, _ => ulong.MaxValue);
+        // A dependency is chosen before its dependent is proposed. So one reading finds it, and the loop ends however fast shards grow.
+        var sought = new Dictionary<ChainCopy, ChainProgress>();
+        while (copies.FirstOrDefault(IsBehind) is { } behind)
+        {
+            sought[behind] = NeededOf(behind);
+            await behind.CopyAsync(chainOf(behind.Key), sought[behind]);
+        }
 
-        // Dropping a block may force others that name its entries to be dropped too.
+        return copies.All(copy => copy.TreeSize >= NeededOf(copy).TreeSize);
+
+        // A block in doubt is read again: another block may have been chosen in its slot since.
+        bool IsBehind(ChainCopy copy) => copy.Fault is null && !copy.Chosen.Join(sought.GetValueOrDefault(copy)).Covers(NeededOf(copy));
+
+        ChainProgress NeededOf(ChainCopy copy) =>
+            copies.Aggregate(default(ChainProgress), (needed, other) => needed.Join(other.Needs.GetValueOrDefault(copy.Key.Number)));
+    }
+
+    /// <summary>Finds the latest consistent cut within some chains, and returns the height of each shard's last block in it.</summary>
+    /// <param name="read">Reads a shard's audited blocks from the first on. It is called several times.</param>
+    /// <param name="shards">All shards of the ledger.</param>
+    /// <param name="skipped">The date of a closing that the ledger went on without. Closings up to it cause no cut.</param>
+    public static IReadOnlyDictionary<ShardKey, ulong> Find(
+        Func<ShardKey, IEnumerable<FoundBlock>> read, IReadOnlyList<ShardKey> shards, Timestamp skipped = default)
+    {
+        var ends = new ChainEnd?[shards.Count];
+
+        // Dropping a block may force others that depend on it to be dropped too.
         for (var isDone = false; !isDone;)
         {
             isDone = true;
             foreach (var shard in shards)
             {
-                var end = EndOf(read(shard), sizes);
-                isDone &= end == ends[shard];
-                (ends[shard], sizes[shard.Number]) = (end, end.TreeSize);
+                var end = EndOf(read(shard), ends, skipped);
+                isDone &= end == ends[shard.Number];
+                ends[shard.Number] = end;
             }
         }
 
-        return ends.ToDictionary(end => end.Key, end => end.Value.Height);
+        return shards.ToDictionary(shard => shard, shard => ends[shard.Number]!.Height);
     }
 
-    private static ChainEnd EndOf(IEnumerable<FoundBlock> blocks, Dictionary<int, ulong> sizes)
+    private static ChainEnd EndOf(IEnumerable<FoundBlock> blocks, ChainEnd?[] ends, Timestamp skipped)
     {
-        var (end, homes) = (new ChainEnd(0, 0), new Dictionary<ulong, int>());
+        var (end, homes) = (new ChainEnd(0, new ChainProgress(0, skipped)), new Dictionary<ulong, int>());
         foreach (var (bytes, _) in blocks)
         {
             var block = BlockCodec.Decode(bytes);
             for (var i = 0; i < block.Entries.Count; i++)
             {
-                if (block.IsPosting(i))
+                if (!block.IsPosting(i) && block.Entries[i] is TransactionPrepared prepared)
                 {
-                    continue;
-                }
-
-                var entry = block.Entries[i];
-                if (entry is TransactionPrepared prepared)
-                {
-                    homes.Add(end.TreeSize + (ulong)i, prepared.Home);
-                }
-                else if (NamedEntries.Of(entry, ended => homes[ended.Position]).Any(named => named.Position >= sizes[named.Shard]))
-                {
-                    return end;
+                    homes.Add(end.Progress.TreeSize + (ulong)i, prepared.Home);
                 }
             }
 
-            end = new ChainEnd(block.Header.Height, block.Header.TreeSize);
+            if (Dependency.Of(block, ends.Length, ended => homes[ended.Position])
+                .Any(dependency => ends[dependency.Shard] is { } other && !other.Progress.Covers(dependency.Needed)))
+            {
+                break;
+            }
+
+            end = new ChainEnd(block.Header.Height, end.Progress.After(block));
         }
 
         return end;
     }
 
-    private readonly record struct ChainEnd(ulong Height, ulong TreeSize);
+    private sealed record ChainEnd(ulong Height, ChainProgress Progress);
 }

@@ -55,6 +55,13 @@ internal sealed class TwoShards
         Next();
     }
 
+    /// <summary>Writes one step of a closing on one shard, in a block of its own.</summary>
+    public void Close(int shard, bool isSettled)
+    {
+        Do(shard, new CloseBooks(new Timestamp(1), isSettled));
+        Next();
+    }
+
     private EntryReference Do(int shard, Command command)
     {
         Assert.True(_drafts[shard].TryExecute(command, History.Empty, default, out var outcome));

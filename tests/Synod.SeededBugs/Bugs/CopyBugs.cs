@@ -11,11 +11,16 @@ internal static class CopyBugs
     [
         OfFollowers(
             "follower-takes-a-block-early", ChainAudits, "A follower takes a block before what it names in other shards.",
-            new SourceEdit(Chain, "state => state.TreeSize > position", "state => state.TreeSize >= position"),
+            new SourceEdit(Chain, "Covers(needed)", "Covers(needed with { TreeSize = named?.Position ?? 0 })"),
             new SourceEdit(Chain, "await shards[shard].LeafOfCopyAsync(position) != leaf", "leaf == default")),
         OfFollowers(
             "follower-settles-books-early", BooksBalance, "A follower takes the last step of a closing before all shards have the first.",
-            new SourceEdit(Chain, "state.Closing.Before >= closed.Before", "state.Height > 0")),
+            new SourceEdit(Chain, "Covers(needed)", "Covers(named is null ? new(1, default) : needed)")),
+        OfFollowers(
+            "follower-copies-half-a-capture", BooksBalance, "The leg of a captured part does not depend on its home's decision.",
+            new SourceEdit(
+                "src/Synod.Ledger/Execution/Dependency.cs", "case HoldEnded ended:",
+                "case HoldEnded ended when ended.HoldId == ended.Id:")),
         OfFollowers(
             "follower-misses-an-erasure", VotesNeverGoBack, "A follower keeps metadata that the source has erased.",
             new SourceEdit(Chain, "await Shard.EraseCopyAsync(erased);", "await Task.CompletedTask;")),

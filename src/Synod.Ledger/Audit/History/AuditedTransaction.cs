@@ -182,7 +182,7 @@ internal readonly record struct AuditedEntry(EntryReference At, Entry Entry)
         TransactionEntry creation => creation.Id,
         ResolutionEntry resolution => resolution.Id,
         TransactionPrepared prepared => prepared.Id,
-        HoldEnded ended => ended.Additions?.Capture?.Reservation ?? ended.Id,
+        HoldEnded ended => ended.HoldId,
         TransactionAborted aborted => aborted.Id,
         MetadataChanged changed => changed.Id,
         _ => null,

@@ -24,6 +24,9 @@ internal sealed class CrossShardFacts
     /// <summary>The ends of this chain's holds.</summary>
     public IEnumerable<AuditedEntry> Ends => _entries.Where(entry => entry.Entry is HoldEnded);
 
+    /// <summary>The decisions of this chain that post the transaction, or a part of it.</summary>
+    public IEnumerable<AuditedEntry> Postings => _entries.Where(entry => entry.Entry is TransactionPosted or PendingPosted);
+
     /// <summary>The parts of the reservation that this chain posted as transactions of their own.</summary>
     public IEnumerable<(ulong Position, TransactionPosted Entry)> Parts =>
         from entry in _entries

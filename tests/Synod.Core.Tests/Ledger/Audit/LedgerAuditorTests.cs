@@ -85,6 +85,24 @@ public class LedgerAuditorTests
     }
 
     [Fact]
+    public void A_refused_part_is_reported_also_after_its_hold_has_ended()
+    {
+        _ledger.Run(Make.Reserve("order", null, Make.Move(A, B, 40)));
+        _ledger.Next().Do(1, new CloseBooks(new Timestamp(9), false));
+        _ledger.Do(1, new CloseBooks(new Timestamp(9), true));
+        _ledger.Do(0, new CapturePending(Make.Id("part"), Make.Id("order"), [new Amount(3)]) { EffectiveAt = new Timestamp(5) });
+        RefusedCommit[] refused = [new(_ledger[1].State.Key, Make.Id("part"), new Timestamp(5))];
+        Assert.Equal(refused, Check().RefusedCommits);
+
+        _ledger[0].Have(Make.VoidIt("order"));
+        Assert.Equal(1, _ledger.Next().Settle(1));
+
+        var report = Check();
+        Assert.Equal(refused, report.RefusedCommits);
+        Assert.Equal([(0, true), (2, false)], report.Missing.Select(missing => (missing.Shard.Number, missing.IsSkippedClosing)));
+    }
+
+    [Fact]
     public void An_auditor_takes_each_shard_of_one_ledger_once()
     {
         var audit = _ledger.Audits()[0];
