@@ -24,6 +24,7 @@ public class FollowersTests
     [Theory]
     [Trait("Tier", "Long")]
     [InlineData("follower-takes-a-block-early")]
+    [InlineData("follower-copies-half-a-capture")]
     [InlineData("follower-misses-an-erasure")]
     public void A_seeded_bug_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);
 }

@@ -20,6 +20,7 @@ public class SetbacksTests
 
     [Theory]
     [Trait("Tier", "Long")]
+    [InlineData("backup-copies-half-a-closing")]
     [InlineData("cursor-compares-only-sizes")]
     [InlineData("service-writes-before-it-asks")]
     public void A_seeded_bug_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);

@@ -18,9 +18,7 @@ internal static class CopyBugs
             new SourceEdit(Chain, "Covers(needed)", "Covers(named is null ? new(1, default) : needed)")),
         OfFollowers(
             "follower-copies-half-a-capture", BooksBalance, "The leg of a captured part does not depend on its home's decision.",
-            new SourceEdit(
-                "src/Synod.Ledger/Execution/Dependency.cs", "case HoldEnded ended:",
-                "case HoldEnded ended when ended.HoldId == ended.Id:")),
+            new SourceEdit("Synod.Ledger.Dependency", "case HoldEnded ended:", "case HoldEnded ended when ended.HoldId == ended.Id:")),
         OfFollowers(
             "follower-misses-an-erasure", VotesNeverGoBack, "A follower keeps metadata that the source has erased.",
             new SourceEdit(Chain, "await Shard.EraseCopyAsync(erased);", "await Task.CompletedTask;")),

@@ -28,6 +28,9 @@ internal static class SetbackBugs
             "follower-ignores-the-hash-of-a-link", ChainAudits, "A follower takes shards of two histories.",
             [new("Synod.Runtime.FollowedChain", "LeafOfCopyAsync(position) != leaf", "LeafOfCopyAsync(position) == default")]),
         OfSetbacks(
+            "backup-copies-half-a-closing", ChainAudits, "A backup has the last step of a closing, and lacks a shard's first step.",
+            [new("Synod.Runtime.ChainCopy", "Join(dependency.Needed)", "Join(new(dependency.Needed.TreeSize, default))")]),
+        OfSetbacks(
             "timeline-begins-with-a-newer-key", ReceiptsVerify, "Lost receipts of a key that is newer than the backup still verify.",
             [new("Synod.Runtime.Shard", "IsTimelineDue && signer is not null ?", "!IsSignerDue ?")]),
     ];

@@ -28,6 +28,11 @@ internal sealed class LedgerChecker(Func<IReadOnlyCollection<ChainChecker>> chai
                 throw new SimulationFailedException(
                     Checkers.ChainAudits, $"{report.Missing[0].NamedBy} names an entry of {report.Missing[0].Shard} that is not there.");
             }
+
+            if (report.RefusedCommits is [var refused, ..])
+            {
+                throw new SimulationFailedException(Checkers.BooksBalance, $"{refused.Shard} can never post its leg of {refused.Id}.");
+            }
         }
         catch (AuditException e)
         {

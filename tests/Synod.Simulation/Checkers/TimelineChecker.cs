@@ -62,7 +62,7 @@ internal sealed class TimelineChecker
     /// <summary>The reader must have exactly the events of the last history, and its keys must verify exactly its receipts.</summary>
     public void CheckEnd(SlotDisk disk, IEnumerable<ShardKey> shards, string keyHistory)
     {
-        var kept = shards.SelectMany(shard => EntriesIn(disk, shard)).Where(entry => entry is AccountOpened or TransactionPosted).ToArray();
+        var kept = shards.SelectMany(shard => EntriesIn(disk, shard)).Where(entry => entry is AccountOpened or TransactionEntry).ToArray();
         Require(
             _read.OrderBy(happened => happened.Place.Shard).Select(happened => happened.Entry).SequenceEqual(kept), Checkers.OneHistory,
             $"The reader has {_read.Count} events, which are not the ledger's {kept.Length}.");

@@ -14,7 +14,8 @@ internal sealed class SetbacksSimulation
     private readonly FaultMix _faults;
     private readonly ShardKey[] _shards;
     private readonly List<SimSite> _sites = [];
-    private readonly List<SlotDisk> _backups = [];
+    private readonly List<SimBackup> _backups = [];
+    private readonly SimProcess _operator;
     private SimSite _service;
     private int _newestKey;
     private bool _hasReadAll;
@@ -28,6 +29,7 @@ internal sealed class SetbacksSimulation
         _random = World.Random.Fork();
         _faults = options.Without.Aggregate(FollowersSimulation.Draw(World.Random.Fork()), (mix, name) => FaultMix.Without[name](mix));
         Network = new Network(World) { Faults = _faults };
+        _operator = new SimProcess(World, "operator", 1);
         Shards = _random.Between(1, 3);
         _shards = [ShardKey.Directory, .. Enumerable.Range(0, Shards).Select(number => new ShardKey(Topology.Ledger, number))];
         _service = AddSite(new SlotDisk(0)).Serve(Timeline.First, key: 0);
@@ -82,7 +84,8 @@ internal sealed class SetbacksSimulation
         var reader = new SimProcess(World, "reader", 1);
         reader.Run(() => ReadAsync(reader));
         Require(() => _service.Acknowledged > 0, "The ledger is not created.");
-        BackUp(_service);
+        Complete(() => BackUpAsync(_service, longestPause: 1));
+        BeginBackup();
         for (var (setback, last) = (1u, _random.Between(1, 3)); setback <= last; setback++)
         {
             Work();
@@ -133,7 +136,7 @@ internal sealed class SetbacksSimulation
                     _service.Keys!.Number = ++_newestKey;
                     break;
                 case 4 or 5:
-                    BackUp(_service);
+                    BeginBackup();
                     break;
                 default:
                     Network.MendAll();
@@ -165,13 +168,13 @@ internal sealed class SetbacksSimulation
 
         // Any backup, also one of a timeline that was lost, and with the newest key.
         World.Log($"a backup is restored into {timeline}");
-        if (mayMix && livesOn && _random.Chance(0.5))
+        var mixes = mayMix && livesOn && _random.Chance(0.5);
+        Complete(async () =>
         {
-            BackUp(_mixedIn = old);
-        }
-
-        var backup = _mixedIn is null ? _random.Pick(_backups) : _backups[^1];
-        _service = AddSite(SimSource.Copy(backup, new SlotDisk(0), _shards)).Serve(timeline, _newestKey);
+            var backup = mixes ? await BackUpAsync(_mixedIn = old, longestPause: 1) : _random.Pick(_backups);
+            var disk = await (!mixes && _random.Chance(0.4) ? backup.Cut(_random) : backup).RestoreAsync(_random);
+            _service = AddSite(disk).Serve(timeline, _newestKey);
+        });
     }
 
     // The old service must end if it has noted the follower, and the follower has copied the entry that names its present key.
@@ -247,7 +250,24 @@ internal sealed class SetbacksSimulation
         return _sites[^1];
     }
 
-    private void BackUp(SimSite site) => _backups.Add(SimSource.Copy(site.Disk, new SlotDisk(0), _shards));
+    private void BeginBackup() => _operator.Run(() => BackUpAsync(_service, _random.Pick([10, 100, 500])));
+
+    private async Task<SimBackup> BackUpAsync(SimSite site, int longestPause)
+    {
+        var backup = await SimBackup.TakeAsync(
+            new SimSlotStore(World, site.Disk, _operator, () => FaultMix.None, (_, _, _, _) => { }),
+            () => _operator.PassAsync(TimeSpan.FromMilliseconds(_random.Below(longestPause))));
+        World.Log($"a backup of {site.Name} is complete");
+        _backups.Add(backup);
+        return backup;
+    }
+
+    private void Complete(Func<Task> work)
+    {
+        Task? running = null;
+        _operator.Run(() => running = work());
+        Require(() => running is { IsCompletedSuccessfully: true }, "A backup or a restore does not end.");
+    }
 
     private void Heal()
     {

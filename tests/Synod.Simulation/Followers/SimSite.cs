@@ -5,7 +5,7 @@ using Synod.Storage.Memory;
 
 namespace Synod.Simulation;
 
-/// <summary>A machine with one disk, which follows, or serves and has a client that pays.</summary>
+/// <summary>A machine with one disk, which follows, or serves and has a client that pays, captures and closes books.</summary>
 /// <param name="run">Its world.</param>
 /// <param name="name">Its address.</param>
 /// <param name="disk">Its votes.</param>
@@ -119,6 +119,12 @@ internal sealed class SimSite(SetbacksSimulation run, string name, SlotDisk disk
             {
                 await ledgers.AskAsync(Topology.Ledger, new NoteFollower(run.Follower.Name), CancellationToken.None);
                 await PayAsync(ledgers);
+                if (_random.Chance(0.25))
+                {
+                    var yesterday = Timestamp.From(process.Time.GetUtcNow().AddDays(-1));
+                    await ledgers.CloseBooksAsync(Topology.Ledger, yesterday, CancellationToken.None);
+                }
+
                 await process.PassAsync(TimeSpan.FromMilliseconds(_random.Below(_payments < 8 ? _random.Pick([5, 60, 400]) : 20_000)));
             }
         }
@@ -132,7 +138,17 @@ internal sealed class SimSite(SetbacksSimulation run, string name, SlotDisk disk
     {
         var (id, debit) = (TransactionId.Parse($"{name}-{++_payments}"), _random.Below(Accounts));
         var transfer = new Transfer(AccountOf(debit), AccountOf(debit + _random.Between(1, Accounts - 1)), new Amount(5));
-        await SubmitAsync(ledgers, [new SubmitTransaction(id, [transfer], null, Metadata.None, default)]);
+        if (_random.Chance(0.25))
+        {
+            var reservation = TransactionId.Parse($"{id}-reserved");
+            await SubmitAsync(ledgers, [new SubmitTransaction(reservation, [transfer], default(PendingTerms), Metadata.None, default)]);
+            await SubmitAsync(ledgers, [new CapturePending(id, reservation, [new Amount(2)])]);
+        }
+        else
+        {
+            await SubmitAsync(ledgers, [new SubmitTransaction(id, [transfer], null, Metadata.None, default)]);
+        }
+
         if (await ledgers.AskAsync(Topology.Ledger, new FindReceipt(id), CancellationToken.None) is { } receipt)
         {
             run.Checker.Issued(id, receipt);

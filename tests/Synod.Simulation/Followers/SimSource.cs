@@ -5,7 +5,7 @@ using Synod.Storage.Memory;
 
 namespace Synod.Simulation;
 
-/// <summary>A server that a follower reads, with a client of its own that pays, reserves, erases and closes books.</summary>
+/// <summary>A server that a follower reads, with a client of its own that pays, reserves, captures, erases and closes books.</summary>
 /// <remarks>
 /// Both servers share <paramref name="erased"/>, and end by erasing all of it. A follower may get a block of their common past from the one
 /// that has erased its metadata, and then follow the other.
@@ -131,8 +131,14 @@ internal sealed class SimSource(World world, string name, int shards, ICheckpoin
                 erased.Add(earlier);
                 await ledgers.EraseMetadataAsync(Topology.Ledger, new MetadataOwner(earlier), CancellationToken.None);
                 break;
-            case 3:
+            case 3 or 4:
                 await SubmitAsync(ledgers, new SubmitTransaction(id, [transfer], default(PendingTerms), secret, default));
+                for (var part = _random.Below(3); part > 0; part--)
+                {
+                    // Two parts take all that is reserved.
+                    await SubmitAsync(ledgers, new CapturePending(TransactionId.Parse($"{id}-{part}"), id, [new Amount((ulong)part + 1)]));
+                }
+
                 await SubmitAsync(ledgers, _random.Chance(0.5) ? new PostPending(id, null) : new VoidPending(id));
                 break;
             default:
