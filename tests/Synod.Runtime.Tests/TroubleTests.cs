@@ -54,7 +54,7 @@ public sealed class TroubleTests
         var early = new CapturePending(TransactionId.Parse("early"), order.Id, [new Amount(3)]) { EffectiveAt = new Timestamp(5) };
         Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(early));
         Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(new CapturePending(TransactionId.Parse("rest"), order.Id, null)));
-        await machine.AdvanceUntilAsync(Patient.HoldCheckPeriod, () => server.Troubles.Count > 0);
+        await machine.Time.AdvanceUntilAsync(Patient.HoldCheckPeriod, () => server.Troubles.Count > 0);
 
         Assert.StartsWith("bank/1 refuses its leg of 'order'", Assert.Single(server.Warnings), StringComparison.Ordinal);
         Assert.Equal(["holds"], FailingByTheGauge(server));
