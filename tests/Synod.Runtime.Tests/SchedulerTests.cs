@@ -13,13 +13,14 @@ public class SchedulerTests
     public async Task Time_moves_only_when_nothing_is_runnable(int days)
     {
         var (start, duration) = (_time.GetUtcNow(), TimeSpan.FromDays(days));
-        var (delay, work) = (Task.Delay(duration, _time), WorkAsync(1_000));
+        using var timer = new CancellationTokenSource(duration, _time);
+        var work = WorkAsync(1_000);
 
         await Simulated.RunUntilIdleAsync();
-        Assert.Equal((true, false, start), (work.IsCompleted, delay.IsCompleted, _time.GetUtcNow()));
+        Assert.Equal((true, false, start), (work.IsCompleted, timer.IsCancellationRequested, _time.GetUtcNow()));
 
         await Simulated.AdvanceAsync(duration);
-        Assert.Equal((true, start + duration), (delay.IsCompleted, _time.GetUtcNow()));
+        Assert.Equal((true, start + duration), (timer.IsCancellationRequested, _time.GetUtcNow()));
     }
 
     [Fact]

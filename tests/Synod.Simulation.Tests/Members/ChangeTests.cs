@@ -111,7 +111,7 @@ public sealed class ChangeTests : IDisposable
         await Simulated.UntilAsync(() => all[0].View.Next is { Agreed: ["delta"], Missing: ["echo"] });
     }
 
-    [Fact]
+    [SimulatedFact]
     public async Task A_former_issuer_posts_no_reserved_new_money_and_each_refusal_is_of_one_item()
     {
         await using var all = await Consortium.FoundAsync();
