@@ -19,9 +19,7 @@ namespace Synod.Runtime;
 internal sealed class ChosenChain(
     AuditedStore store, ShardKey shard, Action<string> find, Action<string> note, CancellationToken cancellationToken)
 {
-    private readonly AcceptorScan[] _acceptors =
-        [.. store.Acceptors.Where(acceptor => acceptor.Votes is not null).Select(a => new AcceptorScan(a, shard, find, cancellationToken))];
-
+    private readonly AcceptorScan[] _acceptors = Scan(store, shard, find, cancellationToken);
     private readonly int _majority = Quorum.Majority(store.Acceptors.Count);
     private IWitness? _witness = store.Witness;
 
@@ -36,7 +34,7 @@ internal sealed class ChosenChain(
         // The witness is read first: it lags behind the acceptors, so they must already have all of its blocks.
         var signed = await AskWitnessAsync(witness => witness.HeightAsync(shard, cancellationToken));
         var (height, open) = (first - 1, new List<SlotVotes>());
-        for (var slot = first; await CollectAsync(slot) is { IsThere: true } votes; slot++)
+        for (var slot = first; await CollectAsync(_acceptors, slot) is { IsThere: true } votes; slot++)
         {
             open.Add(votes);
             if (slot == first && votes.Chosen is null && known is { } hash)
@@ -44,7 +42,7 @@ internal sealed class ChosenChain(
                 votes.ChooseByHash(hash);
             }
 
-            foreach (var block in Choose(open))
+            foreach (var block in await ChooseAsync(open))
             {
                 height++;
                 yield return OfThisSet(new FoundBlock(block, IsInDoubt: false));
@@ -72,6 +70,9 @@ internal sealed class ChosenChain(
         }
     }
 
+    private static AcceptorScan[] Scan(AuditedStore store, ShardKey shard, Action<string> find, CancellationToken cancellationToken) =>
+        [.. store.Acceptors.Where(acceptor => acceptor.Votes is not null).Select(a => new AcceptorScan(a, shard, find, cancellationToken))];
+
     // Throws at a block that names a later set of acceptors: the votes of this set do not decide the slots after it.
     private FoundBlock OfThisSet(FoundBlock block) =>
         BlockCodec.FindChangeOfAcceptors(block.Bytes) is { Set: var named }
@@ -81,7 +82,7 @@ internal sealed class ChosenChain(
             : block;
 
     /// <summary>Returns the blocks that the newest open slot proves chosen: each vote names the block before it.</summary>
-    private List<ReadOnlyMemory<byte>> Choose(List<SlotVotes> open)
+    private async ValueTask<List<ReadOnlyMemory<byte>>> ChooseAsync(List<SlotVotes> open)
     {
         if (open[^1].Votes.Count == 0)
         {
@@ -91,7 +92,14 @@ internal sealed class ChosenChain(
         var above = open[^1].Chosen ?? open[^1].Newest.Value;
         for (var i = open.Count - 2; i >= 0; i--)
         {
-            if (BlockCodec.FindHeader(above.Span)?.Previous is not { } previous || !open[i].ChooseByHash(previous))
+            var named = BlockCodec.FindHeader(above.Span)?.Previous;
+            if (named is { } hash && !open[i].ChooseByHash(hash))
+            {
+                // A running server may have decided the slot after it was read. Its damaged records were reported then.
+                open[i] = await CollectAsync(Scan(store, shard, _ => { }, cancellationToken), open[i].Slot);
+            }
+
+            if (named is not { } previous || !open[i].ChooseByHash(previous))
             {
                 Fault = new AuditFault(open[i].Slot, null, "No acceptor has the block that the block after it names.");
                 return [];
@@ -106,11 +114,11 @@ internal sealed class ChosenChain(
         return settled.ConvertAll(votes => votes.Chosen!.Value);
     }
 
-    private async ValueTask<SlotVotes> CollectAsync(ulong slot)
+    private async ValueTask<SlotVotes> CollectAsync(AcceptorScan[] acceptors, ulong slot)
     {
         var votes = new List<(AuditedAcceptor Acceptor, Vote Vote)>();
-        var (isThere, unread) = (false, store.Acceptors.Count - _acceptors.Length);
-        foreach (var acceptor in _acceptors)
+        var (isThere, unread) = (false, store.Acceptors.Count - acceptors.Length);
+        foreach (var acceptor in acceptors)
         {
             var found = await acceptor.ReadAsync(slot);
             isThere |= found.IsThere;
