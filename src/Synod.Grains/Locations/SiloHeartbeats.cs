@@ -12,6 +12,8 @@ internal sealed partial class SiloHeartbeats : SiloLoop
     private readonly ShardLocations _places;
     private readonly SiloShards _shards;
     private readonly SiloReadiness _readiness;
+    private readonly ClusterPorts _ports;
+    private readonly TimeSpan _acceptorTimeout;
     private readonly ILogger _log;
     private readonly TimeSpan _tick;
     private readonly Lock _lock = new();
@@ -20,12 +22,14 @@ internal sealed partial class SiloHeartbeats : SiloLoop
     private readonly FailoverRule _rule;
     private Demotions _applied;
     private string[] _others = [];
+    private QuorumProbe? _quorum;
 
     public SiloHeartbeats(
         IGrainFactory grains, LedgerSilos silos, ShardLocations places, SiloShards shards, SiloReadiness readiness, ClusterPorts ports,
-        ILogger<SiloHeartbeats> log)
+        ShardOptions options, ILogger<SiloHeartbeats> log)
     {
         (_grains, _silos, _places, _shards, _readiness, _log) = (grains, silos, places, shards, readiness, log);
+        (_ports, _acceptorTimeout) = (ports, options.AcceptorTimeout);
         _tick = ports.FailoverAfter / FailoverRule.ShortestLimit;
         _rule = new FailoverRule(silos.Here.ToParsableString(), _tick);
         _applied = _rule.Newest;
@@ -94,8 +98,13 @@ internal sealed partial class SiloHeartbeats : SiloLoop
         lock (_lock)
         {
             _others = others;
-            _rule.Tick(others, health, sinceLast);
+            health = health with { QuorumWait = _quorum?.Wait ?? TimeSpan.Zero };
+
+            // Slots are grains only on tables, which all silos share.
+            _rule.Tick(others, _ports.SlotStorages.Count > 0 ? health.Excuse(_acceptorTimeout) : health, sinceLast);
             Apply(_rule.IsBeatDue);
+            _quorum = _rule.NeedsQuorumProbe ? _quorum ?? new QuorumProbe(_ports.Acceptors, _acceptorTimeout, Time) : null;
+            _quorum?.Ask();
         }
     }
 

@@ -66,6 +66,10 @@ public sealed class FailoverRule(string self, TimeSpan tick)
     /// <summary>True if heartbeats are sent in this tick. A limit always has five, so a starved silo spends less on them.</summary>
     public bool IsBeatDue => _sinceBeat == 0;
 
+    /// <summary>True while this silo may soon accuse another one, or return. Both need a majority of the acceptors.</summary>
+    public bool NeedsQuorumProbe =>
+        IsDemoted || OtherLeaders.Any(one => one.Value.Failures > 0 || one.Value.Missed > BeatPeriod + 1);
+
     private int BeatPeriod => Limit / ShortestLimit;
 
     // In ticks: the recent peak of this silo's lateness, or of its round trips to all others.
@@ -159,7 +163,7 @@ public sealed class FailoverRule(string self, TimeSpan tick)
         var longestTurn = Limits(IsFull || _ticks < ColdTicks ? 4 : 2) * tick;
         var stuck = shards.Failure ?? (shards.LongestTurn > longestTurn ? "One of its shards was stuck in a block." : null);
         var unfit = IsSlow ? "It stood still most of the time." : HasWrongClock ? "Its clock was far from those of the others." : null;
-        _isWell = (stuck ?? unfit) is null && shards.FollowsAll;
+        _isWell = (stuck ?? unfit) is null && shards.FollowsAll && shards.QuorumWait <= longestTurn;
         if (IsDemoted)
         {
             Rest();
@@ -168,8 +172,9 @@ public sealed class FailoverRule(string self, TimeSpan tick)
         {
             // This silo is the one that is cut off.
         }
-        else if (Silent is [var silent, ..])
+        else if (Silent is [var silent, ..] && shards.QuorumWait <= TimeSpan.Zero)
         {
+            // An accuser without a quorum would fill the list with a sound silo, and keep shards that it cannot lead.
             Demote(new(silent, $"It did not answer {self}."), mayReturn: IsHeard);
         }
         else if ((stuck ?? unfit) is { } why && OtherLeaders.All(leader => leader.Value.IsSuccessor))

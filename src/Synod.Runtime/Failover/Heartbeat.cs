@@ -33,4 +33,11 @@ public sealed record Demotions(long Version, IReadOnlyList<Demotion> Silos)
 /// <param name="Failure">Why a shard that it leads has failed; null if none has.</param>
 /// <param name="LongestTurn">For how long the slowest loop of those shards has been in its current turn.</param>
 /// <param name="FollowsAll">True if the shards that it follows are current.</param>
-public readonly record struct ShardsHealth(string? Failure, TimeSpan LongestTurn, bool FollowsAll);
+public readonly record struct ShardsHealth(string? Failure, TimeSpan LongestTurn, bool FollowsAll)
+{
+    /// <summary>For how long the read that <see cref="FailoverRule.NeedsQuorumProbe"/> asks for has lacked a majority.</summary>
+    public TimeSpan QuorumWait { get; init; }
+
+    /// <summary>Leaves out the time that a request to shared storage may take. It would be as slow on the next leader.</summary>
+    public ShardsHealth Excuse(TimeSpan request) => this with { LongestTurn = LongestTurn - request, QuorumWait = QuorumWait - request };
+}

@@ -185,6 +185,48 @@ public class FailoverRuleTests
         Assert.Equal("c", Demoted);
     }
 
+    [Fact]
+    public void A_silo_accuses_only_after_a_majority_of_the_acceptors_has_answered_it()
+    {
+        Assert.False(_rule.NeedsQuorumProbe);
+        Pass(3, "b");
+        Assert.True(_rule.NeedsQuorumProbe);
+
+        Pass(30, "b", Sound with { QuorumWait = Tick });
+        Assert.Equal("", Demoted);
+
+        Pass(1, "b");
+        Assert.Equal(("c", false), (Demoted, _rule.NeedsQuorumProbe));
+    }
+
+    [Fact]
+    public void A_demoted_silo_does_not_return_without_a_majority_of_the_acceptors()
+    {
+        Demote("a");
+        Pass(FailoverRule.ShortestRest, "bc", Sound with { QuorumWait = 50 * Tick });
+        Assert.Equal(("a", true), (Demoted, _rule.NeedsQuorumProbe));
+
+        Pass(FailoverRule.ShortestRest, "bc", Sound with { QuorumWait = Tick });
+        Assert.Equal("", Demoted);
+    }
+
+    [Theory]
+    [InlineData(3, "")]
+    [InlineData(4.5, "")]
+    [InlineData(6.1, "a")]
+    public void On_shared_storage_a_turn_may_last_as_long_as_a_request(double seconds, string demoted)
+    {
+        Pass(1, "bc", (Sound with { LongestTurn = TimeSpan.FromSeconds(seconds) }).Excuse(new ShardOptions().AcceptorTimeout));
+        Assert.Equal(demoted, Demoted);
+    }
+
+    [Fact]
+    public void Slow_shared_storage_delays_no_accusation()
+    {
+        Pass(6, "b", (Sound with { QuorumWait = 30 * Tick }).Excuse(new ShardOptions().AcceptorTimeout));
+        Assert.Equal("c", Demoted);
+    }
+
     private void Demote(string silo) => _rule.Adopt(new Demotions(_rule.Newest.Version + 1, [new(silo, "A test.")]));
 
     /// <param name="ticks">How many ticks.</param>
