@@ -47,6 +47,7 @@ public static class SynodGrains
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloSuccession>());
         silo.Services.AddSingleton<SiloReport>();
         silo.Services.AddSingleton<ClusterReport>();
+        silo.Services.AddSingleton<ClusterLag>();
         silo.Services.AddSingleton<ClusterWrites>();
         silo.Services.AddSingleton<ClusterLedgers>();
         silo.Services.TryAddSingleton<ILedgerService>(services => services.GetRequiredService<ClusterLedgers>());

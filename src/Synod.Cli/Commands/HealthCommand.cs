@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 
 namespace Synod.Cli;
 
@@ -8,19 +9,46 @@ internal sealed record HealthReport(string Status);
 /// <summary><c>synod health</c>: a health check that needs no key, for containers and scripts.</summary>
 internal static class HealthCommand
 {
+    private const int LongestWaitSeconds = 7 * 24 * 3600;
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     public static Command Build(CommonOptions options)
     {
         var whole = new Option<bool>("--whole") { Description = "Also require that no silo, acceptor or vote is missing." };
-        var command = new Command("health", "Ask each address once whether it is ready. It needs no key.") { options.Server, whole };
+        var wait = Parsed.Option<int?>(
+            "--wait", "SECONDS", "Ask again each second, until all addresses pass together or this time is over.",
+            text => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds <= LongestWaitSeconds
+                ? seconds
+                : throw new FormatException($"--wait is a number of seconds from 0 to {LongestWaitSeconds}, which '{text}' is not."));
+        var command = new Command("health", "Ask each address whether it is ready. It needs no key.") { options.Server, whole, wait };
         return command.Does(options, async session =>
         {
             using var http = new HttpClient(session.Host.Transport()) { Timeout = Timeout };
             var check = session.Get(whole) ? "whole" : "ready";
-            await Task.WhenAll(session.Get(options.Server).Select(server => RequireAsync(http, server, check, session.Cancel)));
+            await RepeatAsync(
+                () => Task.WhenAll(session.Get(options.Server).Select(server => RequireAsync(http, server, check, session.Cancel))),
+                TimeSpan.FromSeconds(session.Get(wait) ?? 0), session.Host.Clock, session.Cancel);
             session.Output.Result(new HealthReport(check), CliJson.Default.HealthReport, _ => session.Host.Out.WriteLine(check));
         });
+    }
+
+    private static async Task RepeatAsync(Func<Task> require, TimeSpan wait, TimeProvider clock, CancellationToken cancellationToken)
+    {
+        using var over = new CancellationTokenSource(wait, clock);
+        while (true)
+        {
+            try
+            {
+                await require();
+                return;
+            }
+            catch (CliException) when (!over.IsCancellationRequested)
+            {
+                await Task.Delay(Pause, clock, cancellationToken);
+            }
+        }
     }
 
     private static async Task RequireAsync(HttpClient http, Uri server, string check, CancellationToken cancellationToken)

@@ -60,7 +60,7 @@ internal static class HealthEndpoints
         Answer(await ledgers.CheckAsync(http.RequestAborted), ledgers, access, http);
 
     private static async Task<IResult> VotingAsync(ILedgerService ledgers, AccessControl access, HttpContext http) =>
-        Answer(await ledgers.CheckAsync(http.RequestAborted) ?? ledgers.WhyNotVoting, ledgers, access, http);
+        Answer(await ledgers.CheckVotingAsync(http.RequestAborted), ledgers, access, http);
 
     private static async Task<IResult> WholeAsync(ILedgerService ledgers, AccessControl access, HttpContext http) =>
         Answer(await ledgers.CheckWholeAsync(http.RequestAborted), ledgers, access, http);

@@ -5,7 +5,7 @@ namespace Synod.Grains;
 /// <summary>The ledgers of a cluster as one silo sees them: shards are grains, wherever they are.</summary>
 internal sealed class ClusterLedgers(
     IGrainFactory grains, ShardOptions options, ClusterPorts ports, ShardLocations places, SiloReadiness readiness, SiloShards shards,
-    SiloReport report, ClusterReport cluster, ClusterWrites writes, SiloSuccession fencing)
+    SiloReport report, ClusterReport cluster, ClusterWrites writes, ClusterLag lag, SiloSuccession fencing)
     : LedgerService
 {
     private readonly ConcurrentDictionary<LedgerName, LedgerShards> _open = new();
@@ -29,7 +29,10 @@ internal sealed class ClusterLedgers(
         await report.CheckAsync(cancellationToken) ?? await writes.CheckAsync(cancellationToken);
 
     public override async ValueTask<UnavailableException?> CheckWholeAsync(CancellationToken cancellationToken) =>
-        await CheckAsync(cancellationToken) ?? await report.FindGapAsync(cancellationToken);
+        await CheckAsync(cancellationToken) ?? await report.FindGapAsync(cancellationToken) ?? await lag.FindAsync(cancellationToken);
+
+    public override async ValueTask<UnavailableException?> CheckVotingAsync(CancellationToken cancellationToken) =>
+        await base.CheckVotingAsync(cancellationToken) ?? await lag.FindAtStartupAsync(cancellationToken);
 
     public override UnavailableException? WhyNotVoting => ports.Mending?.WhyNotVoting;
 

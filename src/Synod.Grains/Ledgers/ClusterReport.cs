@@ -19,7 +19,7 @@ internal sealed class ClusterReport(
             return new ServiceStatus([await own.ReadAsync(cancellationToken)]);
         }
 
-        var status = await AskSilosAsync(cancellationToken);
+        var status = new ServiceStatus(await ReadReportsAsync(cancellationToken));
         var idle = status.Shards.Where(shard => shard.Leader is null).ToArray();
         if (idle.Length == 0)
         {
@@ -28,12 +28,13 @@ internal sealed class ClusterReport(
 
         // A shard has no leader for up to a second after its silo was lost or started.
         await Task.WhenAll(idle.Select(shard => WakeAsync(shard, cancellationToken)));
-        return await AskSilosAsync(cancellationToken);
+        return new ServiceStatus(await ReadReportsAsync(cancellationToken));
     }
 
-    private async Task<ServiceStatus> AskSilosAsync(CancellationToken cancellationToken) => new(await Task.WhenAll(
+    /// <summary>Asks each silo once. The report of a silo that does not answer has no version.</summary>
+    public Task<ProcessStatus[]> ReadReportsAsync(CancellationToken cancellationToken) => Task.WhenAll(
         silos.Possible.OrderBy(member => member.SiloAddress.Endpoint.ToString(), StringComparer.Ordinal)
-            .Select(member => AskAsync(member, cancellationToken))));
+            .Select(member => AskAsync(member, cancellationToken)));
 
     private async Task<ProcessStatus> AskAsync(ClusterMember member, CancellationToken cancellationToken)
     {

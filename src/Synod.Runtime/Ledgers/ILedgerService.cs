@@ -30,12 +30,17 @@ public partial interface ILedgerService
     ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) => new(Unavailable);
 
     /// <summary>
-    /// As <see cref="CheckAsync"/>. A silo also reports a demoted silo, a silent acceptor and missing votes: none should be stopped then.
+    /// As <see cref="CheckAsync"/>. A silo also reports a demoted silo, a silent acceptor, missing votes and a shard's follower that
+    /// is behind: no silo should be stopped then.
     /// </summary>
     ValueTask<UnavailableException?> CheckWholeAsync(CancellationToken cancellationToken) => CheckAsync(cancellationToken);
 
     /// <summary>Why this machine has no acceptor with the votes that it missed before its start; null also if it is no machine.</summary>
     UnavailableException? WhyNotVoting => null;
+
+    /// <summary>As <see cref="CheckAsync"/> and <see cref="WhyNotVoting"/>. A new silo also waits for the shards' followers.</summary>
+    async ValueTask<UnavailableException?> CheckVotingAsync(CancellationToken cancellationToken) =>
+        await CheckAsync(cancellationToken) ?? WhyNotVoting;
 
     /// <summary>The status of the service, for operators. It is available in every state.</summary>
     ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) =>

@@ -44,6 +44,10 @@ public abstract class LedgerService : ILedgerService
     public virtual UnavailableException? WhyNotVoting => null;
 
     /// <inheritdoc/>
+    public virtual async ValueTask<UnavailableException?> CheckVotingAsync(CancellationToken cancellationToken) =>
+        await CheckAsync(cancellationToken) ?? WhyNotVoting;
+
+    /// <inheritdoc/>
     public virtual ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) => new(new ServiceStatus(Unavailable));
 
     /// <inheritdoc/>

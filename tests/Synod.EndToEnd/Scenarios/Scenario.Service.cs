@@ -14,7 +14,9 @@ public partial class Scenario
         await bank.GetAsync("/health/live").Is(200);
         await bank.GetAsync("/health/ready").Is(200);
         await bank.GetAsync("/health/voting").Is(200);
-        await bank.GetAsync("/health/whole").Is(200);
+
+        // The follower of a new ledger needs a moment.
+        await Eventually.ReadAsync(() => bank.GetAsync("/health/whole"), answer => answer.Status == 200);
         await bank.PostAsync("/v1/clock/accept").Is(200, "seconds=0");
         await bank.PostAsync("/v1/clock/accept?now=1").IsMalformed("query");
     });

@@ -137,6 +137,26 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task An_update_waits_for_a_follower_on_another_silo()
+    {
+        var (third, goesOn) = (Get<ILedgerService>(_third), new TaskCompletionSource());
+        IndexOf(_follower).BeforeAppend = () => goesOn.Task;
+        foreach (var number in Enumerable.Range(1, 1_100))
+        {
+            await PayAsync(_leader, $"t-{number}");
+        }
+
+        var lag = $"{_follower.SiloAddress.Endpoint} has read";
+        await Eventually.ReadAsync(() => third.CheckVotingAsync(default).AsTask(), IsLag);
+        await Eventually.ReadAsync(() => third.CheckWholeAsync(default).AsTask(), IsLag);
+
+        goesOn.SetResult();
+        await Eventually.TrueAsync(async () => (await third.CheckVotingAsync(default) ?? await third.CheckWholeAsync(default)) is null);
+
+        bool IsLag(UnavailableException? why) => why?.Message.StartsWith(lag, StringComparison.Ordinal) == true;
+    }
+
+    [Fact]
     public async Task A_long_poll_goes_on_at_the_next_leader()
     {
         var polled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

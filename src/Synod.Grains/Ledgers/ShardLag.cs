@@ -1,0 +1,56 @@
+using System.Globalization;
+
+namespace Synod.Grains;
+
+/// <summary>A silo that leads a shard or would lead it next, and lacks so much of its chain that payments would wait for it.</summary>
+/// <param name="Shard">The shard.</param>
+/// <param name="Silo">The silo's address.</param>
+/// <param name="Height">Its newest block; 0 if it reports none.</param>
+/// <param name="Tip">The newest block that any silo reports.</param>
+/// <param name="Answers">False if the silo has sent no report.</param>
+internal sealed record ShardLag(ShardKey Shard, string Silo, ulong Height, ulong Tip, bool Answers)
+{
+    private const ulong MostBlocksBehind = 1_000;
+
+    public UnavailableException Problem => new(
+        UnavailableReason.Starting, string.Create(CultureInfo.InvariantCulture, $"{Silo} has read {Height} of {Tip} blocks of {Shard}."));
+
+    /// <summary>Finds the lags in the reports of all silos.</summary>
+    /// <param name="reports">The reports.</param>
+    /// <param name="holdersOf">The addresses of a shard's leader and of its follower.</param>
+    public static ShardLag[] In(IReadOnlyList<ProcessStatus> reports, Func<ShardKey, IEnumerable<string>> holdersOf) =>
+    [
+        .. from report in reports
+           from held in report.Followed.Concat(report.Led.Select(led => (led.Key, led.Height)))
+           group (report.Name, held.Height) by held.Key into shard
+           let tip = shard.Max(one => one.Height)
+           from silo in holdersOf(shard.Key)
+           let height = shard.FirstOrDefault(one => one.Name == silo).Height
+           where tip - height > MostBlocksBehind
+           select new ShardLag(shard.Key, silo, height, tip, reports.Any(one => one.Name == silo && one.Version is not null)),
+    ];
+}
+
+/// <summary>Decides for which lags a silo's startup probe waits. Calls of <see cref="Note"/> must not overlap.</summary>
+internal sealed class StartupLag(TimeProvider time)
+{
+    // Otherwise one damaged index would keep all restarted silos from passing.
+    private static readonly TimeSpan LongestStall = TimeSpan.FromMinutes(2);
+
+    // When each lagging silo was first seen at its present height.
+    private Dictionary<(ShardKey, string, ulong), long> _since = [];
+
+    /// <summary>True once there was no lag to wait for. It stays true.</summary>
+    public bool HasPassed { get; private set; }
+
+    /// <summary>Returns a lag to wait for; null if there is none.</summary>
+    public ShardLag? Note(ShardLag[] lags)
+    {
+        _since = lags.ToDictionary(PlaceOf, lag => _since.GetValueOrDefault(PlaceOf(lag), time.GetTimestamp()));
+        var awaited = lags.FirstOrDefault(lag => !HasPassed && lag.Answers && time.GetElapsedTime(_since[PlaceOf(lag)]) < LongestStall);
+        HasPassed = awaited is null;
+        return awaited;
+
+        static (ShardKey, string, ulong) PlaceOf(ShardLag lag) => (lag.Shard, lag.Silo, lag.Height);
+    }
+}
