@@ -16,6 +16,9 @@ public sealed record TablesLocation(IReadOnlyList<string> Connections, string Si
 {
     /// <summary>The prefix of the keys of all votes; null to keep the store's. A new store then gets <c>synod</c>.</summary>
     public string? ServiceId { get; init; }
+
+    /// <summary>True if the process holds the lock of <see cref="IndexDirectory.OwnAsync"/>.</summary>
+    internal bool OwnsIndex { get; init; }
 }
 
 /// <summary>A <see cref="TablesStore"/> whose slots are grains. Silos on any number of machines share it.</summary>
@@ -82,7 +85,7 @@ public sealed class TablesSiloStore : SiloStore
         ArgumentNullException.ThrowIfNull(options);
         return new TablesSiloStore(await TablesStore.OpenAsync(
             location.Connections, options.Acceptors, options.Origin, location.ServiceId, location.SigningKey,
-            id => options.Data ?? IndexDirectory.Scratch(id, $"-{siloPort}"), cancellationToken));
+            id => options.Data ?? IndexDirectory.Scratch(id, $"-{siloPort}"), location.OwnsIndex, cancellationToken));
     }
 
     /// <inheritdoc/>

@@ -168,7 +168,7 @@ public sealed class SynodServer : IAsyncDisposable
                 { Key: null } => throw new ServerStartException("--store needs --key FILE, the signing key; it is made for a new store."),
                 _ => await TablesStore.OpenAsync(
                     options.Stores, options.Acceptors, options.Origin, options.ServiceId, options.Key,
-                    id => options.Data ?? IndexDirectory.Scratch(id), cancellationToken),
+                    id => options.Data ?? IndexDirectory.Scratch(id), ownsIndex: false, cancellationToken),
             };
         }
         catch (Exception e) when (options.Stores.Count > 0 && e is (AzureTablesStoreException or StoreDirectoryException))

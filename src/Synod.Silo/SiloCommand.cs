@@ -5,20 +5,27 @@ namespace Synod.Silo;
 /// <summary>The silo as a program: <c>Synod.Silo</c> and <c>synod silo</c>, with the same output and exit codes.</summary>
 public static class SiloCommand
 {
-    /// <summary>Serves until SIGTERM, Ctrl+C or the token.</summary>
+    /// <summary>Below the 30 s after which most supervisors kill a process.</summary>
+    internal static readonly TimeSpan LongestStop = TimeSpan.FromSeconds(25);
+
+    /// <summary>Serves until SIGTERM, Ctrl+C or the token. The process must end then, since a stop that hangs is abandoned.</summary>
     /// <exception cref="SiloStartException">The silo cannot start, or was replaced.</exception>
     public static async Task ServeAsync(SiloOptions options, TextWriter output, CancellationToken stop)
     {
         ArgumentNullException.ThrowIfNull(output);
+        ArgumentNullException.ThrowIfNull(options);
+        var stopping = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var serving = ServeToEndAsync(options, output, stopping.SetResult, stop);
+        await Task.WhenAny(serving, stopping.Task);
         try
         {
-            await using var silo = await SynodSilo.StartAsync(options, output, stop);
-            await silo.RunUntilStoppedAsync(stop);
+            await serving.WaitAsync(LongestStop, TimeProvider.System, CancellationToken.None);
         }
-        catch (OperationCanceledException)
+        catch (TimeoutException)
         {
-            // Stopped before it was ready, so no accepted request needs an answer.
-            await output.WriteLineAsync("Stopped");
+            // Orleans keeps trying to write the list of silos. Ending now is as safe as a crash.
+            await ConsoleLog.LinesOf(output, options.Log, "Synod.Silo").WriteLineAsync(
+                "Warning: The silo could not leave the cluster in time, perhaps since its storage does not answer. It ends anyway.");
         }
     }
 
@@ -36,6 +43,20 @@ public static class SiloCommand
             // The message is enough: a stack trace would not help an operator.
             await error.WriteLineAsync("synod-silo: " + e.Message);
             return 1;
+        }
+    }
+
+    private static async Task ServeToEndAsync(SiloOptions options, TextWriter output, Action onStopping, CancellationToken stop)
+    {
+        try
+        {
+            await using var silo = await SynodSilo.StartAsync(options, output, onStopping, stop);
+            await silo.RunUntilStoppedAsync(stop);
+        }
+        catch (OperationCanceledException)
+        {
+            // Stopped before it was ready, so no accepted request needs an answer.
+            await output.WriteLineAsync("Stopped");
         }
     }
 }

@@ -27,6 +27,9 @@ public sealed record SiloOptions(IReadOnlyList<string> Stores, string Key, strin
     /// <summary>The directory of the index; null for a scratch place. With machines it has votes too, and null is <c>./data</c>.</summary>
     public string? Data { get; init; }
 
+    /// <summary>True to keep other processes out of <see cref="Data"/>, which may then be on an NFS share.</summary>
+    public bool HasExclusiveIndex { get; init; }
+
     /// <summary>The table service of the list of silos; null for that of the first acceptor.</summary>
     public string? Cluster { get; init; }
 

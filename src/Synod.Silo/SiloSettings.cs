@@ -31,6 +31,9 @@ public static class SiloSettings
         "--data", "The directory of this silo's index, which it shares with no other; made if it is missing. A scratch place by "
             + "default: a lost index is rebuilt from the votes. With machines it has votes too, and is ./data by default.");
 
+    private static readonly Option<bool> ExclusiveIndex = Make.Flag(
+        "--exclusive-index", "Lock the directory of the index, so that it may be on an NFS 4 share. A second silo waits for the lock.");
+
     private static readonly Option<string?> Urls = Make.Text("--urls", "Where the HTTP API listens.", "http://127.0.0.1:5080");
 
     private static readonly Option<int?> Acceptors = Make.Number(
@@ -72,7 +75,7 @@ public static class SiloSettings
     public static IReadOnlyList<Option> All { get; } =
     [
         Stores, Machines, MachinePort, Key, Data, Urls, Acceptors, Origin, ServiceId, Cluster, ClusterId, SiloPort, GatewayPort, Advertise,
-        SiloTls, GatewayTls, IsAlone, FailoverAfter, .. Service.All,
+        SiloTls, GatewayTls, IsAlone, FailoverAfter, ExclusiveIndex, .. Service.All,
     ];
 
     /// <summary>The options that say which machine of a store this is.</summary>
@@ -99,6 +102,7 @@ public static class SiloSettings
             parsed.GetValue(Urls)!)
         {
             Data = parsed.GetValue(Data),
+            HasExclusiveIndex = parsed.GetValue(ExclusiveIndex),
             Acceptors = parsed.GetValue(Acceptors),
             Origin = parsed.GetValue(Origin),
             ServiceId = parsed.GetValue(ServiceId),

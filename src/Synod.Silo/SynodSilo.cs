@@ -4,6 +4,7 @@ using Synod.Gateway;
 using Synod.Orleans;
 using Synod.Orleans.AzureTables;
 using Synod.Storage.Machines;
+using Synod.Storage.Sqlite;
 
 namespace Synod.Silo;
 
@@ -19,15 +20,20 @@ public sealed class SynodSilo : IAsyncDisposable
     // A flush of this machine's votes blocks a thread. The pool adds one only after half a second, which is the time of a failover.
     private const int LeastThreadsOfMachine = 8;
 
+    // The share of a stop that open requests may take. The rest is for the shards, and for leaving the cluster.
+    private static readonly TimeSpan LongestDrain = SiloCommand.LongestStop * 0.8;
+
     private readonly IHost _silo;
     private readonly WebApplication _gateway;
     private readonly SiloStore _store;
+    private readonly IDisposable? _indexLock;
     private readonly AccessControl _access;
     private readonly TextWriter _output;
 
-    private SynodSilo(SiloOptions options, SiloStore store, GatewayHost host, TextWriter output)
+    private SynodSilo(SiloOptions options, SiloStore store, IDisposable? indexLock, GatewayHost host, TextWriter output)
     {
         _store = store;
+        _indexLock = indexLock;
         _access = host.Access;
         _output = output;
         _silo = BuildSilo(options, store, host.Access, host.Certificate);
@@ -49,13 +55,19 @@ public sealed class SynodSilo : IAsyncDisposable
     /// <exception cref="SiloStartException">
     /// The store, the key or the index cannot be used, an address cannot be bound, or the cluster cannot be joined.
     /// </exception>
-    public static async Task<SynodSilo> StartAsync(SiloOptions options, TextWriter output, CancellationToken cancellationToken)
+    public static Task<SynodSilo> StartAsync(SiloOptions options, TextWriter output, CancellationToken cancellationToken) =>
+        StartAsync(options, output, onStopping: () => { }, cancellationToken);
+
+    /// <summary>The same, with a callback for the beginning of a stop, which may come before the start has ended.</summary>
+    internal static async Task<SynodSilo> StartAsync(
+        SiloOptions options, TextWriter output, Action onStopping, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(output);
         output = ConsoleLog.LinesOf(output, options.Log, "Synod.Silo");
         SynodSilo? silo = null;
         SiloStore? store = null;
+        IDisposable? indexLock = null;
         try
         {
             var machine = options.Machines is null && options.MachinePort is null ? null : LocationOf(options);
@@ -64,6 +76,8 @@ public sealed class SynodSilo : IAsyncDisposable
                 options = options with { Advertise = machine.Own.Address, HasSiloTls = true, HasGatewayTls = HasGatewayTls(options) };
             }
 
+            // Before any port opens: a second replica at this silo's address would declare the first one dead.
+            indexLock = options.HasExclusiveIndex ? await OwnIndexAsync(options, output, cancellationToken) : null;
             RequireFree(SynodCluster.ListeningAddress(options), options.SiloPort);
             RequireFree(SynodCluster.ListeningAddress(options), options.GatewayPort);
             var host = new GatewayHost(options, options.Urls, output, options.HasGatewayTls);
@@ -76,7 +90,8 @@ public sealed class SynodSilo : IAsyncDisposable
                 ? await OpenTablesAsync(options, cancellationToken)
                 : await OpenMachineAsync(machine, host, output, cancellationToken);
             await host.OpenAccessAsync(store.Keys!, store.Signer, cancellationToken);
-            silo = new SynodSilo(options, store, host, output);
+            silo = new SynodSilo(options, store, indexLock, host, output);
+            LifetimeOf(silo._silo).ApplicationStopping.Register(onStopping);
             await silo._gateway.StartAsync(cancellationToken);
             await silo._silo.StartAsync(cancellationToken);
             await silo.ReportAsync(options);
@@ -85,6 +100,7 @@ public sealed class SynodSilo : IAsyncDisposable
         catch (Exception e)
         {
             await (silo?.DisposeAsync() ?? store?.DisposeAsync() ?? ValueTask.CompletedTask);
+            indexLock?.Dispose();
             throw e is OperationCanceledException ? e : new SiloStartException(e.Message, e);
         }
     }
@@ -139,13 +155,22 @@ public sealed class SynodSilo : IAsyncDisposable
         await _gateway.DisposeAsync();
         _silo.Dispose();
         await _store.DisposeAsync();
+        _indexLock?.Dispose();
     }
 
     private static bool HasGatewayTls(SiloOptions options) => options.HasGatewayTls || options.Certificate is not null;
 
+    private static Task<IDisposable> OwnIndexAsync(SiloOptions options, TextWriter output, CancellationToken stop) => options switch
+    {
+        { Machines: not null } => throw new SiloStartException("--exclusive-index does not go with --machines: votes need a local disk."),
+        { Data: null } => throw new SiloStartException("--exclusive-index needs --data, the directory to lock."),
+        _ when OperatingSystem.IsWindows() => throw new SiloStartException("--exclusive-index does not work on Windows."),
+        _ => IndexDirectory.OwnAsync(options.Data, output.WriteLine, stop),
+    };
+
     private static async Task<SiloStore> OpenTablesAsync(SiloOptions options, CancellationToken cancellationToken) =>
         await TablesSiloStore.OpenAsync(
-            new TablesLocation(options.Stores, options.Key) { ServiceId = options.ServiceId },
+            new TablesLocation(options.Stores, options.Key) { ServiceId = options.ServiceId, OwnsIndex = options.HasExclusiveIndex },
             new SynodSiloOptions { Data = options.Data, Acceptors = options.Acceptors, Origin = options.Origin }, options.SiloPort,
             cancellationToken);
 
@@ -180,6 +205,7 @@ public sealed class SynodSilo : IAsyncDisposable
         // Saves each request two changes of thread: it runs on the pool thread that received it, and its answer is sent by the thread that
         // wrote it. So a request must never block a thread while it waits for its body.
         builder.WebHost.UseSockets(sockets => sockets.UnsafePreferInlineScheduling = true);
+        builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = LongestDrain);
         LogToConsole(builder, options);
     }
 

@@ -8,11 +8,11 @@ public sealed class TablesStore : Store
     private readonly string[] _dangers;
     private readonly PemCheckpointSigner _signer;
 
-    private TablesStore(AzureTablesStore tables, string key, PemCheckpointSigner signer, string index)
+    private TablesStore(AzureTablesStore tables, string key, PemCheckpointSigner signer, string index, bool ownsIndex)
     {
         (Tables, _signer) = (tables, signer);
-        _dangers = [.. new[] { SigningKeyFile.Warning(key), NetworkShare.Warning(index) }.OfType<string>()];
-        Index = IndexDirectory.Open(index, tables.StoreId);
+        _dangers = [.. new[] { SigningKeyFile.Warning(key), NetworkShare.Warning(index, ownsIndex) }.OfType<string>()];
+        Index = IndexDirectory.Open(index, tables.StoreId, ownsIndex);
     }
 
     /// <summary>The tables.</summary>
@@ -64,7 +64,7 @@ public sealed class TablesStore : Store
     /// <exception cref="StoreDirectoryException">The directory of the index cannot be used.</exception>
     public static async Task<TablesStore> OpenAsync(
         IReadOnlyList<string> connections, int? acceptors, string? origin, string? serviceId, string key, Func<string, string> indexOf,
-        CancellationToken cancellationToken)
+        bool ownsIndex, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(indexOf);
         PemCheckpointSigner? signer = null;
@@ -73,7 +73,7 @@ public sealed class TablesStore : Store
             var tables = await AzureTablesStore.OpenOrCreateAsync(
                 connections, acceptors, origin, serviceId, isNew => signer = SigningKeyFile.Open(key, isNew, KeyVaultKeys.Connect),
                 TimeProvider.System, cancellationToken);
-            return new TablesStore(tables, key, signer!, indexOf(tables.StoreId));
+            return new TablesStore(tables, key, signer!, indexOf(tables.StoreId), ownsIndex);
         }
         catch
         {

@@ -7,17 +7,52 @@ namespace Synod.Storage.Sqlite;
 /// </summary>
 public static class IndexDirectory
 {
+    private static readonly TimeSpan LockPause = TimeSpan.FromMilliseconds(250);
+
     /// <summary>A directory of this machine that may be lost: its index is then written anew from the votes.</summary>
     /// <param name="storeId">The store's id: two stores never share it.</param>
     /// <param name="process">Distinguishes the processes of one machine that serve the same store; empty if there is only one.</param>
     public static string Scratch(string storeId, string process = "") =>
         Path.Combine(Path.GetTempPath(), "synod-index-" + storeId + process);
 
+    /// <summary>Waits until no other process owns a directory, and owns it until the result is disposed of or the process ends.</summary>
+    /// <param name="path">The directory, which is made if it is missing.</param>
+    /// <param name="reportWait">Is called once, with a sentence, if another process owns it.</param>
+    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <exception cref="StoreDirectoryException">The directory cannot be used.</exception>
+    public static async Task<IDisposable> OwnAsync(string path, Action<string> reportWait, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(reportWait);
+        var root = StoreFiles.In(path).Root;
+        for (var isFirst = true; ; isFirst = false)
+        {
+            try
+            {
+                DurableFile.CreateDirectory(root, secret: true);
+                return File.OpenHandle(Path.Combine(root, "owner.lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            }
+            catch (IOException error) when (DirectoryLock.IsHeld(error))
+            {
+                if (isFirst)
+                {
+                    reportWait($"Waiting for the end of another process, which has the index in '{root}'");
+                }
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                throw Unusable(root, error);
+            }
+
+            await Task.Delay(LockPause, TimeProvider.System, cancellationToken);
+        }
+    }
+
     /// <summary>Opens the index in a directory, which is made if it is missing.</summary>
     /// <param name="path">The directory.</param>
     /// <param name="storeId">The store's id: 32 hex digits.</param>
+    /// <param name="isExclusive">True after <see cref="OwnAsync"/>. An I/O error of SQLite then ends the process.</param>
     /// <exception cref="StoreDirectoryException">The directory belongs to another store, or cannot be used.</exception>
-    public static SqliteShardIndex Open(string path, string storeId)
+    public static SqliteShardIndex Open(string path, string storeId, bool isExclusive = false)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
         var files = StoreFiles.In(path);
@@ -33,11 +68,15 @@ public static class IndexDirectory
             }
 
             using var held = DirectoryLock.Take(files.Lock);
-            return SqliteShardIndex.Open(files.Index, storeId);
+            return SqliteShardIndex.Open(
+                files.Index, storeId, SqliteShardIndex.Options with { IsExclusive = isExclusive }, new SegmentOptions());
         }
         catch (Exception error) when (error is StoreException or IOException or UnauthorizedAccessException)
         {
-            throw new StoreDirectoryException($"The index cannot be kept in '{files.Root}': {error.Message}", error);
+            throw Unusable(files.Root, error);
         }
     }
+
+    private static StoreDirectoryException Unusable(string root, Exception error) =>
+        new($"The index cannot be kept in '{root}': {error.Message}", error);
 }

@@ -12,12 +12,14 @@ public static class NetworkShare
     ];
 
     /// <summary>A warning for a directory on a network share; null for one on a disk of this machine.</summary>
-    public static string? Warning(string directory)
+    /// <param name="directory">The directory.</param>
+    /// <param name="isExclusive">True if one process locks it for its whole life. The locks of NFS 4 are good for that.</param>
+    public static string? Warning(string directory, bool isExclusive = false)
     {
         try
         {
             var drive = new DriveInfo(Path.GetFullPath(directory));
-            return Warning(directory, drive.DriveFormat, drive.DriveType);
+            return Warning(directory, drive.DriveFormat, drive.DriveType, isExclusive);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -26,8 +28,9 @@ public static class NetworkShare
         }
     }
 
-    internal static string? Warning(string directory, string format, DriveType type) =>
-        type == DriveType.Network || Formats.Contains(format)
+    // Both versions of NFS have one magic number, so .NET may report version 4 as "nfs".
+    internal static string? Warning(string directory, string format, DriveType type, bool isExclusive = false) =>
+        (type == DriveType.Network || Formats.Contains(format)) && !(isExclusive && format is ("nfs" or "nfs4"))
             ? $"'{directory}' is on a network share ({format}), where the locks of SQLite fail: files can be damaged when a second process "
                 + "opens them. Use a disk of this machine."
             : null;

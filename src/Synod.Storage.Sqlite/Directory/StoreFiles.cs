@@ -137,7 +137,7 @@ internal static class DirectoryLock
         }
     }
 
-    // A sharing violation on Windows, EWOULDBLOCK on Linux and macOS. Any other error is a problem with the directory.
-    private static bool IsHeld(IOException error) =>
+    /// <summary>True for a sharing violation on Windows, and for EWOULDBLOCK. Any other error is a problem with the directory.</summary>
+    public static bool IsHeld(IOException error) =>
         OperatingSystem.IsWindows() ? error.HResult == unchecked((int)0x80070020) : error.HResult is 11 or 35;
 }

@@ -17,7 +17,7 @@ internal static class DatabaseFile
     /// one process at a time may create a file.
     /// </summary>
     /// <exception cref="StoreException">The file cannot be created.</exception>
-    public static void Create(string path, FileIdentity identity, string schema)
+    public static void Create(string path, FileIdentity identity, string schema, bool isExclusive = false)
     {
         var unfinished = path + ".new";
         try
@@ -25,7 +25,7 @@ internal static class DatabaseFile
             // Deletes the remains of a crashed creation, and the log of a deleted file, which SQLite would replay into the new one.
             DeleteWithLog(unfinished);
             DeleteWithLog(path, keepFile: true);
-            using (var session = SqliteSession.CreateFile(unfinished))
+            using (var session = SqliteSession.CreateFile(unfinished, isExclusive))
             {
                 session.Execute("PRAGMA journal_mode = WAL;");
                 session.InTransaction(() =>

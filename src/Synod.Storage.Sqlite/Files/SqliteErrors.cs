@@ -27,6 +27,9 @@ internal static class SqliteErrors
             : new StoreException(message, error);
     }
 
+    /// <summary>True if the operating system has failed a read, a write or a lock.</summary>
+    public static bool IsOfDisk(SqliteException error) => error.SqliteErrorCode == InputOutput;
+
     private static bool IsDamage(SqliteException error) => error.SqliteErrorCode is Corrupt or NotADatabase;
 
     private static string MessageOf(int code) => code switch

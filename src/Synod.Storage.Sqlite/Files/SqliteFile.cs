@@ -130,7 +130,7 @@ internal sealed class SqliteFile(string path, SqliteFileOptions options) : IAsyn
         }
         catch (SqliteException error)
         {
-            throw SqliteErrors.Describe(Path, error, options.AdviceOnDamage);
+            throw Describe(error);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -156,7 +156,7 @@ internal sealed class SqliteFile(string path, SqliteFileOptions options) : IAsyn
         }
         catch (SqliteException error)
         {
-            throw SqliteErrors.Describe(Path, error, options.AdviceOnDamage);
+            throw Describe(error);
         }
         finally
         {
@@ -182,9 +182,10 @@ internal sealed class SqliteFile(string path, SqliteFileOptions options) : IAsyn
         }
         catch (SqliteException error)
         {
+            var failure = Describe(error);
             CloseWriter();
             _mayLackLog = true;
-            throw SqliteErrors.Describe(Path, error, options.AdviceOnDamage);
+            throw failure;
         }
     }
 
@@ -219,6 +220,18 @@ internal sealed class SqliteFile(string path, SqliteFileOptions options) : IAsyn
         // Last, since the last connection to close copies the write-ahead log into the file.
         _keeper?.Dispose();
         _keeper = null;
+    }
+
+    private StoreException Describe(SqliteException error)
+    {
+        var failure = SqliteErrors.Describe(Path, error, options.AdviceOnDamage);
+        if (options.IsExclusive && SqliteErrors.IsOfDisk(error))
+        {
+            // NFS reports a lost lock as EIO (fcntl(2), "Lost locks"). Another process may own the files now, and a drain would write them.
+            Environment.FailFast($"{failure.Message} The process ends, since it may have lost its lock on the file.");
+        }
+
+        return failure;
     }
 
     private SqliteSession OpenWriter()
@@ -280,6 +293,7 @@ internal sealed class SqliteFile(string path, SqliteFileOptions options) : IAsyn
 /// True if deleted or replaced data is overwritten with zeros, so that it cannot be recovered from the file.
 /// </param>
 /// <param name="ReadsOnly">True for an auditor: the file never changes, not even by a checkpoint at closing.</param>
+/// <param name="IsExclusive">True to lock other processes out. The file then needs no shared memory, which NFS cannot provide.</param>
 internal sealed record SqliteFileOptions(
     bool SyncsEveryCommit,
     int WriterCacheKib,
@@ -289,4 +303,5 @@ internal sealed record SqliteFileOptions(
     int BusyTimeoutMs = 5_000,
     long? MaxPageCount = null,
     bool OverwritesDeleted = false,
-    bool ReadsOnly = false);
+    bool ReadsOnly = false,
+    bool IsExclusive = false);

@@ -14,7 +14,7 @@ internal sealed class SqliteSession : IDisposable
     /// <summary>Connects to an existing file; a missing one is an error and is not created.</summary>
     /// <exception cref="SqliteException">The file cannot be opened.</exception>
     public SqliteSession(string path, SqliteFileOptions options, bool writes)
-        : this(path, options.ReadsOnly ? SqliteOpenMode.ReadOnly : SqliteOpenMode.ReadWrite)
+        : this(path, options.ReadsOnly ? SqliteOpenMode.ReadOnly : SqliteOpenMode.ReadWrite, options.IsExclusive)
     {
         _synchronous = $"PRAGMA synchronous = {(options.SyncsEveryCommit ? "FULL" : "NORMAL")};";
         try
@@ -46,13 +46,14 @@ internal sealed class SqliteSession : IDisposable
         }
     }
 
-    private SqliteSession(string path, SqliteOpenMode mode)
+    private SqliteSession(string path, SqliteOpenMode mode, bool isExclusive)
     {
         var settings = new SqliteConnectionStringBuilder
         {
             DataSource = path,
             Mode = mode,
             Pooling = false,
+            Vfs = isExclusive ? "unix-excl" : null,
 
             // The provider retries a busy file with sleeps of its own, which are coarser than SQLite's wait. Its shortest timeout, one
             // second, ends these retries once SQLite has given up.
@@ -80,7 +81,7 @@ internal sealed class SqliteSession : IDisposable
     }
 
     /// <summary>Connects to a new, empty file.</summary>
-    public static SqliteSession CreateFile(string path) => new(path, SqliteOpenMode.ReadWriteCreate);
+    public static SqliteSession CreateFile(string path, bool isExclusive = false) => new(path, SqliteOpenMode.ReadWriteCreate, isExclusive);
 
     /// <summary>True if SQLite fell back to reading only, since the file may not be written.</summary>
     public bool IsReadOnly => raw.sqlite3_db_readonly(_connection.Handle, "main") == 1;

@@ -88,7 +88,7 @@ public sealed partial class SqliteShardIndex : IShardIndex, IAsyncDisposable
         {
             // A new index numbers its files from the start, so their names would collide with files left by a deleted index.
             SegmentDirectory.Clear(DirectoryOf(path));
-            DatabaseFile.Create(path, identity, IndexSchema.Create());
+            DatabaseFile.Create(path, identity, IndexSchema.Create(), options.IsExclusive);
         }
 
         try

@@ -66,6 +66,22 @@ public sealed class SqliteShardIndexContract : ShardIndexContract
     }
 }
 
+/// <summary>The same without shared memory, as on NFS. Windows has no such mode.</summary>
+[Trait("Tier", "Thorough")]
+public sealed class ExclusiveShardIndexContract : ShardIndexContract
+{
+    private readonly Scratch _scratch = new();
+
+    protected override ValueTask<IShardIndex> OpenInstanceAsync() => ValueTask.FromResult<IShardIndex>(
+        IndexDirectory.Open(_scratch["silo"], new string('a', 32), isExclusive: !OperatingSystem.IsWindows()));
+
+    protected override Task RemoveDataAsync()
+    {
+        _scratch.Delete();
+        return Task.CompletedTask;
+    }
+}
+
 /// <summary>The index file keeps the contract of statements, tiles and snapshots.</summary>
 public sealed class SqliteShardIndexPagesContract : ShardIndexPagesContract
 {

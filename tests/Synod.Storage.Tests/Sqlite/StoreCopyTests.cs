@@ -71,6 +71,12 @@ public sealed class StoreCopyTests : StoreDirectoryTest
         }
     }
 
+    [Theory]
+    [InlineData("nfs4", false)]
+    [InlineData("cifs", true)]
+    public void An_exclusive_index_may_be_on_NFS(string format, bool warns) =>
+        Assert.Equal(warns, NetworkShare.Warning("/data", format, DriveType.Network, isExclusive: true) is not null);
+
     [Fact]
     public void A_directory_that_is_not_there_is_on_no_share() => Assert.Null(NetworkShare.Warning(Beside("missing")));
 
