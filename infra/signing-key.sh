@@ -16,7 +16,8 @@ until names=$(az keyvault secret list --vault-name "$AZURE_KEY_VAULT_NAME" --que
 done
 
 # Then silos may run already, and those who use them without a key are not to be locked out.
-if printf '%s\n' "$names" | grep -qx signing-key; then
+# A Windows az under WSL prints carriage returns.
+if printf '%s\n' "$names" | tr -d '\r' | grep -qx signing-key; then
   exit 0
 fi
 

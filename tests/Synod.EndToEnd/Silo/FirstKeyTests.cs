@@ -11,7 +11,8 @@ public sealed class FirstKeyTests : IDisposable
 {
     private const string Az = """
         #!/bin/sh
-        [ "$3" = list ] && exec ls "$VAULT"
+        # With the line ends of a Windows az under WSL.
+        [ "$3" = list ] && ls "$VAULT" | sed 's/$/\r/' && exit
         while [ $# -gt 0 ]; do
           case "$1" in --name) name=$2 ;; --file) file=$2 ;; esac
           shift
