@@ -3,19 +3,17 @@ name: synod
 metadata:
   template: synod
 requiredVersions:
-  # It deploys a service whose apps do not exist yet.
+  # It deploys a job, and a service whose resource does not exist yet.
   azd: '>= 1.23.8'
 
-# azd deploys one service to one resource, and there are as many silo apps as the operator wants, all of one image. So they
-# are one service with a module of its own: azd builds the image once, in the registry, and then deploys infra/silos.bicep,
-# which makes or updates all of the apps. Nothing is provisioned with a placeholder image, and the apps that refer to the
-# signing key come after the hook that makes it.
+# azd deploys one service to one resource, all at once, and silos must be replaced one at a time. So the service is a job:
+# azd builds the image in the registry and deploys infra/jobs.bicep, and then the hook infra/roll.sh deploys the silos.
 services:
-  silos:
+  jobs:
     project: .
     language: docker
     host: containerapp
-    module: silos
+    module: jobs
     docker:
       path: ./Dockerfile
       context: .
@@ -26,3 +24,8 @@ hooks:
   postprovision:
     shell: sh
     run: infra/signing-key.sh
+  # A hook of the project, since azd's time limit for a service would cover the service's hooks.
+  postdeploy:
+    shell: sh
+    run: infra/roll.sh
+    interactive: true

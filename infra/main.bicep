@@ -16,6 +16,13 @@ param principalId string
 @allowed([1, 3])
 param acceptorAccounts int = 1
 
+@description('The size of the share for the indexes of all silos, 100 GiB or more. With 0, each index is on its replica\'s own disk.')
+@minValue(0)
+param indexGib int = 0
+
+@description('The subnet of that share\'s endpoint, within 10.0.0.0/16.')
+param indexSubnet string = '10.0.255.0/28'
+
 var tags = { 'azd-env-name': environmentName }
 var token = toLower(uniqueString(subscription().id, environmentName, location))
 var accounts = map(range(1, acceptorAccounts), number => 'stsynod${number}${token}')
@@ -93,13 +100,29 @@ module names 'names.bicep' = {
   }
 }
 
-// azd keeps these in its environment: it pushes to the registry, signing-key.sh fills the vault, and silos.bicepparam hands
+module index 'index.bicep' = if (indexGib > 0) {
+  scope: group
+  name: 'index'
+  params: {
+    name: 'stindex${token}'
+    location: location
+    tags: tags
+    networkName: network.outputs.name
+    subnetPrefix: indexSubnet
+    containerAppsEnvironmentName: environment.outputs.name
+    #disable-next-line BCP329 // The module refuses 1 to 99.
+    sizeGib: indexGib
+  }
+}
+
+// azd keeps these in its environment: it pushes to the registry, signing-key.sh fills the vault, and roll.sh hands
 // the rest to the silos.
 output AZURE_RESOURCE_GROUP string = group.name
 output AZURE_CONTAINER_REGISTRY_ENDPOINT string = registry.outputs.endpoint
 output AZURE_CONTAINER_APPS_ENVIRONMENT_NAME string = environment.outputs.name
 output AZURE_KEY_VAULT_NAME string = vault.outputs.name
 output SYNOD_IDENTITY_NAME string = identity.outputs.name
+output SYNOD_INDEX_STORAGE string = indexGib > 0 ? index!.outputs.storageName : ''
 output SYNOD_STORE string = join(
   map(accounts, account => 'https://${account}.table.${az.environment().suffixes.storage}'),
   ' '

@@ -7,19 +7,19 @@ resource network 'Microsoft.Network/virtualNetworks@2024-01-01' = {
   name: name
   location: location
   tags: tags
+  // No list of subnets here: a deployment would delete those that the operator has added.
+  properties: { addressSpace: { addressPrefixes: ['10.0.0.0/16'] } }
+}
+
+resource silos 'Microsoft.Network/virtualNetworks/subnets@2024-01-01' = {
+  parent: network
+  name: 'silos'
   properties: {
-    addressSpace: { addressPrefixes: ['10.0.0.0/16'] }
-    subnets: [
-      {
-        name: 'silos'
-        properties: {
-          addressPrefix: '10.0.0.0/23'
-          delegations: [{ name: 'container-apps', properties: { serviceName: 'Microsoft.App/environments' } }]
-        }
-      }
-    ]
+    addressPrefix: '10.0.0.0/23'
+    delegations: [{ name: 'container-apps', properties: { serviceName: 'Microsoft.App/environments' } }]
   }
 }
 
+output name string = network.name
 output networkId string = network.id
-output subnetId string = network.properties.subnets[0].id
+output subnetId string = silos.id

@@ -1,14 +1,20 @@
-// The silos: one app each, of exactly one replica, because a silo of Orleans is a member with an address of its own. azd
-// deploys this file after it has pushed the image, so that no silo ever runs another one (azure.yaml).
+// A silo: an app of exactly one replica, because a silo of Orleans is a member with an address of its own. roll.sh deploys
+// this file once for each silo.
 @description('The image that azd has pushed.')
 param image string
 
-@description('Silos in the cluster.')
-@minValue(1)
-@maxValue(100)
-param siloCount int
+@description('Which silo.')
+@minValue(0)
+@maxValue(99)
+param number int
 
-@description('CPUs of each silo, with 2 GiB of memory for each. The disk of its index has 4 GiB with one CPU, and 8 GiB with more.')
+@description('New in each rollout, so that a stopped silo starts even if nothing else has changed.')
+param revisionSuffix string
+
+@description('The environment\'s name for the share of the indexes; empty to keep the index on the replica\'s own disk.')
+param indexStorage string
+
+@description('CPUs of each silo, with 2 GiB of memory for each. Its own disk has 4 GiB with one CPU, and 8 GiB with more.')
 @minValue(1)
 @maxValue(4)
 param siloCpus int
@@ -51,8 +57,8 @@ param vaultName string
 param location string = resourceGroup().location
 
 var httpPort = 8080
-var firstSiloPort = 11111
-var firstGatewayPort = 30000
+var siloPort = 11111 + number
+var gatewayPort = 30000 + number
 var keyFolder = '/keys'
 var indexFolder = '/index'
 var keyFile = 'signing-key.pem'
@@ -71,135 +77,126 @@ resource vault 'Microsoft.KeyVault/vaults@2023-07-01' existing = {
   name: vaultName
 }
 
-// One after the other: while one is replaced, the others answer.
-@batchSize(1)
-resource silos 'Microsoft.App/containerApps@2024-03-01' = [
-  for n in range(0, siloCount): {
-    name: 'silo-${n}'
-    location: location
-    // azd wants one resource for the service, to show its address.
-    tags: n == 0 ? union(tags, { 'azd-service-name': 'silos' }) : tags
-    identity: { type: 'UserAssigned', userAssignedIdentities: { '${identity.id}': {} } }
-    properties: {
-      environmentId: environment.id
-      workloadProfileName: 'Consumption'
-      configuration: {
-        activeRevisionsMode: 'Single'
-        registries: [{ server: registryEndpoint, identity: identity.id }]
-        secrets: [
-          { name: 'signing-key', keyVaultUrl: '${vault.properties.vaultUri}secrets/signing-key', identity: identity.id }
-        ]
-        ingress: {
-          // To the virtual network: the environment is internal. Ports can be external only if the app is.
-          external: true
-          transport: 'auto'
-          targetPort: httpPort
-          // On the environment's one address a port belongs to one app: so others find a silo by its ports.
-          additionalPortMappings: [
-            { external: true, targetPort: firstSiloPort + n, exposedPort: firstSiloPort + n }
-            { external: true, targetPort: firstGatewayPort + n, exposedPort: firstGatewayPort + n }
-          ]
-        }
-      }
-      template: {
-        // The drain takes 30 s at most: answer what was accepted, hand over the shards, leave the list of silos.
-        terminationGracePeriodSeconds: 90
-        scale: { minReplicas: 1, maxReplicas: 1 }
-        volumes: [
-          { name: 'keys', storageType: 'Secret', secrets: [{ secretRef: 'signing-key', path: keyFile }] }
-          // The replica's own disk: what is lost with it is read again from the votes.
-          { name: 'index', storageType: 'EmptyDir' }
-        ]
-        containers: [
-          {
-            name: 'silo'
-            image: image
-            resources: { cpu: siloCpus, memory: '${2 * siloCpus}Gi' }
-            volumeMounts: [
-              { volumeName: 'keys', mountPath: keyFolder }
-              { volumeName: 'index', mountPath: indexFolder }
-            ]
-            // Every variable that the silo reads: a test compares them with its options.
-            env: [
-              { name: 'AZURE_CLIENT_ID', value: identity.properties.clientId }
-              { name: 'SYNOD_STORE', value: store }
-              { name: 'SYNOD_MACHINES', value: '' }
-              { name: 'SYNOD_MACHINE_PORT', value: '' }
-              { name: 'SYNOD_KEY', value: '${keyFolder}/${keyFile}' }
-              { name: 'SYNOD_DATA', value: indexFolder }
-              { name: 'SYNOD_URLS', value: 'http://0.0.0.0:${httpPort}' }
-              // The ingress ends TLS, so a silo would take its own address for http.
-              {
-                name: 'SYNOD_PUBLIC_URL'
-                value: empty(publicUrl) ? 'https://silo-${n}.${environment.properties.defaultDomain}' : publicUrl
-              }
-              // Silos without keys answer to addresses and to names that they know. Here the ingress sees to it: it takes https
-              // only, and only for the names of the app.
-              { name: 'AllowedHosts', value: '*' }
-              { name: 'SYNOD_CERTIFICATE', value: '' }
-              { name: 'SYNOD_CERTIFICATE_KEY', value: '' }
-              { name: 'SYNOD_ACCEPTORS', value: string(length(stores)) }
-              { name: 'SYNOD_ORIGIN', value: origin }
-              { name: 'SYNOD_SERVICE_ID', value: serviceId }
-              { name: 'SYNOD_CLUSTER', value: stores[0] }
-              { name: 'SYNOD_CLUSTER_ID', value: environmentName }
-              { name: 'SYNOD_SILO_PORT', value: string(firstSiloPort + n) }
-              { name: 'SYNOD_GATEWAY_PORT', value: string(firstGatewayPort + n) }
-              { name: 'SYNOD_ADVERTISE', value: environment.properties.staticIp }
-              { name: 'SYNOD_SILO_TLS', value: 'false' }
-              { name: 'SYNOD_GATEWAY_TLS', value: 'false' }
-              { name: 'SYNOD_ALONE', value: 'false' }
-              { name: 'SYNOD_FAILOVER_AFTER', value: '0.5' }
-              { name: 'SYNOD_PRIVATE_WEBHOOKS', value: 'false' }
-              { name: 'SYNOD_FIRST_KEY', value: firstKey }
-              { name: 'SYNOD_ISSUER', value: issuer }
-              { name: 'SYNOD_AUDIENCE', value: audience }
-              { name: 'SYNOD_PERMISSIONS_CLAIM', value: permissionsClaim }
-              { name: 'SYNOD_NO_CONSOLE', value: 'false' }
-              { name: 'SYNOD_CONSOLE_CLIENT_ID', value: consoleClientId }
-              { name: 'SYNOD_CONSOLE_SCOPE', value: consoleScope }
-              { name: 'SYNOD_RATE_LIMIT', value: '10000' }
-              { name: 'SYNOD_WITNESSES', value: '' }
-              { name: 'SYNOD_LOG', value: 'text' }
-            ]
-            probes: [
-              // Until it is ready, a replica gets no connection, to none of its ports. A silo that has joined is declared dead
-              // by the others when they cannot connect to it for ten seconds, and /health/ready says yes only after it has joined:
-              // waiting for that, it would be dead before it is ready. So it is ready when its silo port is open, before
-              // it joins. One that leaves answers 503 there while it hands over its shards, and for that others must still reach it.
-              // For a balancer in front there is /health/ready.
-              {
-                type: 'Startup'
-                tcpSocket: { port: firstSiloPort + n }
-                periodSeconds: 1
-                failureThreshold: 240
-              }
-              {
-                type: 'Readiness'
-                tcpSocket: { port: firstSiloPort + n }
-                periodSeconds: 1
-                failureThreshold: 5
-              }
-              // It answers from the start on, also while the silo reads its shards and joins.
-              {
-                type: 'Liveness'
-                httpGet: { port: httpPort, path: '/health/live' }
-                initialDelaySeconds: 60
-                periodSeconds: 10
-                timeoutSeconds: 5
-                failureThreshold: 12
-              }
-            ]
-          }
+resource silo 'Microsoft.App/containerApps@2025-01-01' = {
+  name: 'silo-${number}'
+  location: location
+  tags: tags
+  identity: { type: 'UserAssigned', userAssignedIdentities: { '${identity.id}': {} } }
+  properties: {
+    environmentId: environment.id
+    workloadProfileName: 'Consumption'
+    configuration: {
+      activeRevisionsMode: 'Single'
+      registries: [{ server: registryEndpoint, identity: identity.id }]
+      secrets: [
+        { name: 'signing-key', keyVaultUrl: '${vault.properties.vaultUri}secrets/signing-key', identity: identity.id }
+      ]
+      ingress: {
+        // To the virtual network: the environment is internal. Ports can be external only if the app is.
+        external: true
+        transport: 'auto'
+        targetPort: httpPort
+        // On the environment's one address a port belongs to one app: so others find a silo by its ports.
+        additionalPortMappings: [
+          { external: true, targetPort: siloPort, exposedPort: siloPort }
+          { external: true, targetPort: gatewayPort, exposedPort: gatewayPort }
         ]
       }
     }
+    template: {
+      revisionSuffix: revisionSuffix
+      // The drain takes 30 s at most: answer what was accepted, hand over the shards, leave the list of silos.
+      terminationGracePeriodSeconds: 90
+      scale: { minReplicas: 1, maxReplicas: 1 }
+      volumes: [
+        { name: 'keys', storageType: 'Secret', secrets: [{ secretRef: 'signing-key', path: keyFile }] }
+        empty(indexStorage)
+          ? { name: 'index', storageType: 'EmptyDir' }
+          : { name: 'index', storageType: 'NfsAzureFile', storageName: indexStorage }
+      ]
+      containers: [
+        {
+          name: 'silo'
+          image: image
+          resources: { cpu: siloCpus, memory: '${2 * siloCpus}Gi' }
+          volumeMounts: [
+            { volumeName: 'keys', mountPath: keyFolder }
+            { volumeName: 'index', mountPath: indexFolder }
+          ]
+          // Every variable that the silo reads: a test compares them with its options.
+          env: [
+            { name: 'AZURE_CLIENT_ID', value: identity.properties.clientId }
+            { name: 'SYNOD_STORE', value: store }
+            { name: 'SYNOD_MACHINES', value: '' }
+            { name: 'SYNOD_MACHINE_PORT', value: '' }
+            { name: 'SYNOD_KEY', value: '${keyFolder}/${keyFile}' }
+            { name: 'SYNOD_DATA', value: '${indexFolder}/silo-${number}' }
+            { name: 'SYNOD_EXCLUSIVE_INDEX', value: empty(indexStorage) ? 'false' : 'true' }
+            { name: 'SYNOD_URLS', value: 'http://0.0.0.0:${httpPort}' }
+            // The ingress ends TLS, so a silo would take its own address for http.
+            {
+              name: 'SYNOD_PUBLIC_URL'
+              value: empty(publicUrl) ? 'https://silo-${number}.${environment.properties.defaultDomain}' : publicUrl
+            }
+            // Silos without keys answer to addresses and to names that they know. Here the ingress sees to it: it takes https
+            // only, and only for the names of the app.
+            { name: 'AllowedHosts', value: '*' }
+            { name: 'SYNOD_CERTIFICATE', value: '' }
+            { name: 'SYNOD_CERTIFICATE_KEY', value: '' }
+            { name: 'SYNOD_ACCEPTORS', value: string(length(stores)) }
+            { name: 'SYNOD_ORIGIN', value: origin }
+            { name: 'SYNOD_SERVICE_ID', value: serviceId }
+            { name: 'SYNOD_CLUSTER', value: stores[0] }
+            { name: 'SYNOD_CLUSTER_ID', value: environmentName }
+            { name: 'SYNOD_SILO_PORT', value: string(siloPort) }
+            { name: 'SYNOD_GATEWAY_PORT', value: string(gatewayPort) }
+            { name: 'SYNOD_ADVERTISE', value: environment.properties.staticIp }
+            { name: 'SYNOD_SILO_TLS', value: 'false' }
+            { name: 'SYNOD_GATEWAY_TLS', value: 'false' }
+            { name: 'SYNOD_ALONE', value: 'false' }
+            { name: 'SYNOD_FAILOVER_AFTER', value: '0.5' }
+            { name: 'SYNOD_PRIVATE_WEBHOOKS', value: 'false' }
+            { name: 'SYNOD_FIRST_KEY', value: firstKey }
+            { name: 'SYNOD_ISSUER', value: issuer }
+            { name: 'SYNOD_AUDIENCE', value: audience }
+            { name: 'SYNOD_PERMISSIONS_CLAIM', value: permissionsClaim }
+            { name: 'SYNOD_NO_CONSOLE', value: 'false' }
+            { name: 'SYNOD_CONSOLE_CLIENT_ID', value: consoleClientId }
+            { name: 'SYNOD_CONSOLE_SCOPE', value: consoleScope }
+            { name: 'SYNOD_RATE_LIMIT', value: '10000' }
+            { name: 'SYNOD_WITNESSES', value: '' }
+            { name: 'SYNOD_LOG', value: 'text' }
+          ]
+          probes: [
+            // Until it is ready, a replica gets no connection, to none of its ports. A silo that has joined is declared dead
+            // by the others when they cannot connect to it for ten seconds, and /health/ready says yes only after it has joined:
+            // waiting for that, it would be dead before it is ready. So it is ready when its silo port is open, before
+            // it joins. One that leaves answers 503 there while it hands over its shards, and for that others must still reach it.
+            // For a balancer in front there is /health/ready.
+            {
+              type: 'Startup'
+              tcpSocket: { port: siloPort }
+              periodSeconds: 1
+              failureThreshold: 240
+            }
+            {
+              type: 'Readiness'
+              tcpSocket: { port: siloPort }
+              periodSeconds: 1
+              failureThreshold: 5
+            }
+            // It answers from the start on, also while the silo reads its shards and joins.
+            {
+              type: 'Liveness'
+              httpGet: { port: httpPort, path: '/health/live' }
+              initialDelaySeconds: 60
+              periodSeconds: 10
+              timeoutSeconds: 5
+              failureThreshold: 12
+            }
+          ]
+        }
+      ]
+    }
   }
-]
-
-output SYNOD_SILO_URLS array = [
-  for n in range(0, siloCount): 'https://${silos[n].properties.configuration.ingress.fqdn}'
-]
-output SYNOD_SILO_GATEWAYS array = [
-  for n in range(0, siloCount): '${environment.properties.staticIp}:${firstGatewayPort + n}'
-]
+}

@@ -8,7 +8,9 @@ public class DeploymentTests
 {
     private const string Main = "infra/main.bicep";
     private const string Silos = "infra/silos.bicep";
-    private const string SilosParameters = "infra/silos.bicepparam";
+    private const string Jobs = "infra/jobs.bicep";
+    private const string JobsParameters = "infra/jobs.bicepparam";
+    private const string Roll = "infra/roll.sh";
 
     [Fact]
     public void The_template_sets_every_variable_that_the_silo_reads()
@@ -49,7 +51,7 @@ public class DeploymentTests
     public void The_size_of_a_silo_is_a_parameter_that_the_manual_names()
     {
         Assert.Contains("{ cpu: siloCpus, memory: '${2 * siloCpus}Gi' }", Repository.Read(Silos), StringComparison.Ordinal);
-        var variable = Find(Repository.Read(SilosParameters), @"^param siloCpus = .*'(SYNOD_\w+)'").Single();
+        var variable = Find(Repository.Read(Roll), @"siloCpus=""\$\{(SYNOD_\w+)").Single();
         Assert.Contains($"azd env set {variable} ", Repository.Read("docs/azure.md"), StringComparison.Ordinal);
     }
 
@@ -62,8 +64,8 @@ public class DeploymentTests
             from target in Find(Repository.Read(file), @"^(?:module \w+|using) '([^']+)'")
             select "infra/" + target;
 
-        Assert.Equal(existing, deployed.Append(Main).Order());
-        Assert.Contains(Find(Repository.Read("azure.yaml"), @"module: (\S+)").Single(), Silos, StringComparison.Ordinal);
+        Assert.Equal(existing, deployed.Append(Main).Concat(Find(Repository.Read(Roll), @"--template-file (\S+)")).Order());
+        Assert.Contains(Find(Repository.Read("azure.yaml"), @"module: (\S+)").Single(), Jobs, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -72,7 +74,11 @@ public class DeploymentTests
         using var json = JsonDocument.Parse(Repository.Read("infra/main.parameters.json"));
 
         AssertGiven(Main, json.RootElement.GetProperty("parameters").EnumerateObject().Select(p => p.Name));
-        AssertGiven(Silos, Find(Repository.Read(SilosParameters), @"^param (\w+) ="));
+        AssertGiven(Jobs, Find(Repository.Read(JobsParameters), @"^param (\w+) ="));
+        foreach (var call in Find(Repository.Read(Roll), @"--template-file ((?:.*\\\n)*.*)"))
+        {
+            AssertGiven(call.Split(' ')[0], Find(call, @"^ +(\w+)="));
+        }
 
         static void AssertGiven(string template, IEnumerable<string> given)
         {
@@ -87,20 +93,26 @@ public class DeploymentTests
     {
         var main = Find(Repository.Read(Main), @"^output (\w+)");
         var service = Find(Repository.Read("azure.yaml"), @"^services:\n  (\w+):").Single();
-        var given = main.Append("AZURE_ENV_NAME").Append($"SERVICE_{service.ToUpperInvariant()}_IMAGE_NAME").ToHashSet();
+        var given = main.Concat(["AZURE_ENV_NAME", "AZURE_SUBSCRIPTION_ID", $"SERVICE_{service.ToUpperInvariant()}_IMAGE_NAME"])
+            .ToHashSet();
 
-        Assert.All(main.Concat(Find(Repository.Read(Silos), @"^output (\w+)")), name => Assert.Matches("^[A-Z][A-Z_]+$", name));
-        Assert.Subset(given, Find(Repository.Read(SilosParameters), @"readEnvironmentVariable\('(\w+)'\)").ToHashSet());
+        Assert.All(main.Concat(Find(Repository.Read(Jobs), @"^output (\w+)")), name => Assert.Matches("^[A-Z][A-Z_]+$", name));
+        Assert.Subset(given, Find(Repository.Read(JobsParameters), @"readEnvironmentVariable\('(\w+)'\)").ToHashSet());
         Assert.Subset(given, Find(Repository.Read("infra/signing-key.sh"), @"\$([A-Z]\w+)").ToHashSet());
-        Assert.Equal(service, Find(Repository.Read(Silos), @"'azd-service-name': '(\w+)'").Single());
+        Assert.Subset(given, Find(Repository.Read(Roll), @"\$([A-Z]\w+)").ToHashSet());
+        Assert.Equal(service, Find(Repository.Read(Jobs), @"'azd-service-name': '(\w+)'").Single());
     }
+
+    [Fact]
+    public void The_network_lists_no_subnets_so_that_the_operators_own_stay() =>
+        Assert.DoesNotContain("subnets:", Repository.Read("infra/network.bicep"), StringComparison.Ordinal);
 
     [Fact]
     public void What_azd_is_pointed_at_is_there()
     {
         var paths = Find(Repository.Read("azure.yaml"), @"^ +(?:project|path|context|run): (\S+)$");
 
-        Assert.Equal(4, paths.Length);
+        Assert.Equal(5, paths.Length);
         Assert.All(paths, path => Assert.True(Path.Exists(Path.Combine(Repository.Root, path)), path));
     }
 

@@ -1,0 +1,266 @@
+#!/bin/sh
+# Replaces the silos on Azure one at a time (docs/azure.md, "Upgrading"). azd runs it after each deploy. After a failure, run it again.
+#
+# Container Apps starts a new replica before it stops the old one. Two silos at one address declare each other dead, so this script stops
+# the old one first.
+set -eu
+cd "$(dirname "$0")/.."
+
+pause_seconds=5
+# Ten minutes, for the start or the end of a replica.
+most_polls=120
+
+fail() {
+  echo "roll.sh: $*" >&2
+  exit 1
+}
+
+usage() {
+  echo "Usage: infra/roll.sh [--force] [--rebuild N], or infra/roll.sh --together" >&2
+  exit 2
+}
+
+# require_number NAME VALUE LEAST MOST
+require_number() {
+  case $2 in
+    '' | *[!0-9]* | 0?* | ???????*) ;;
+    *) if [ "$2" -ge "$3" ] && [ "$2" -le "$4" ]; then return; fi ;;
+  esac
+  fail "$1 is a number from $3 to $4, which '$2' is not."
+}
+
+# except WORD [WORD...]: prints the other words.
+except() {
+  for word in "$@"; do [ "$word" = "$1" ] || printf '%s ' "$word"; done
+}
+
+# Runs az, and leaves its output in $answer. A Windows az under WSL prints carriage returns.
+azure() {
+  answer=$(az "$@" --subscription "$AZURE_SUBSCRIPTION_ID" --resource-group "$AZURE_RESOURCE_GROUP" --output tsv) ||
+    fail "'az $1 $2 $3' failed. Run infra/roll.sh again when its cause is gone."
+  answer=$(printf %s "$answer" | tr -d '\r')
+}
+
+# wait_until MESSAGE COMMAND...
+wait_until() {
+  message=$1 polls=0
+  shift
+  until "$@"; do
+    polls=$((polls + 1))
+    [ "$polls" -lt "$most_polls" ] || fail "$message"
+    sleep "$pause_seconds"
+  done
+}
+
+# run_job NAME [OPTION...]: true if the job succeeds. Its own time-out ends the wait.
+run_job() {
+  azure containerapp job start --name "$@" --query name
+  execution=$answer
+  while sleep "$pause_seconds"; do
+    azure containerapp job execution show --name "$1" --job-execution-name "$execution" --query properties.status
+    case $answer in
+      Succeeded) return 0 ;;
+      Failed | Stopped | Degraded) break ;;
+    esac
+  done
+  return 1
+}
+
+# are ready|whole SECONDS NUMBERS: true if these silos pass in time. A job asks them, since the deployer is outside their network.
+are() {
+  servers='' whole=''
+  for asked in $3; do servers="${servers:+$servers,}https://silo-$asked.$domain"; done
+  [ -n "$servers" ] || return 0
+  [ "$1" = ready ] || whole=', "--whole"'
+
+  # In a file, since az takes the dashes of --args for options of its own.
+  cat >"$job_file" <<END || fail "$job_file cannot be written."
+{ "containers": [{ "name": "health", "image": "$SERVICE_JOBS_IMAGE_NAME", "resources": { "cpu": 0.25, "memory": "0.5Gi" },
+  "args": ["health", "--server", "$servers", "--wait", "$2"$whole] }] }
+END
+  run_job health --yaml "$job_file"
+}
+
+# deactivate_old N: deactivates the revisions that this run has not made, and leaves their names in $old.
+deactivate_old() {
+  azure containerapp revision list --name "silo-$1" --query '[?properties.active].name'
+  # shellcheck disable=SC2086
+  old=$(except "silo-$1--$suffix" $answer)
+  for revision in $old; do
+    azure containerapp revision deactivate --name "silo-$1" --revision "$revision"
+  done
+}
+
+# has_ended N REVISION
+has_ended() {
+  azure containerapp replica list --name "silo-$1" --revision "$2" --query "[?properties.runningState != 'NotRunning'].name"
+  [ -z "$answer" ]
+}
+
+stop() {
+  echo "Stopping silo-$1"
+  deactivate_old "$1"
+
+  # The latest revision may still drain, after a run that was interrupted.
+  azure containerapp show --name "silo-$1" --query properties.latestRevisionName
+  # shellcheck disable=SC2086
+  for ending in $answer $(except "$answer" $old); do
+    wait_until "The replica of $ending does not end." has_ended "$1" "$ending"
+  done
+}
+
+# deploy create|validate N. The settings are arguments, since a Windows az under WSL lacks this shell's variables.
+deploy() {
+  azure deployment group "$1" --name "silo-$2" --template-file infra/silos.bicep --parameters \
+    number="$2" \
+    revisionSuffix="$suffix" \
+    image="$SERVICE_JOBS_IMAGE_NAME" \
+    siloCpus="${SYNOD_SILO_CPUS:-1}" \
+    indexStorage="${SYNOD_INDEX_STORAGE-}" \
+    origin="${SYNOD_ORIGIN-}" \
+    serviceId="${SYNOD_SERVICE_ID:-synod}" \
+    firstKey="${SYNOD_FIRST_KEY-}" \
+    publicUrl="${SYNOD_PUBLIC_URL-}" \
+    issuer="${SYNOD_ISSUER-}" \
+    audience="${SYNOD_AUDIENCE-}" \
+    permissionsClaim="${SYNOD_PERMISSIONS_CLAIM-}" \
+    consoleClientId="${SYNOD_CONSOLE_CLIENT_ID-}" \
+    consoleScope="${SYNOD_CONSOLE_SCOPE-}" \
+    store="$SYNOD_STORE" \
+    environmentName="$AZURE_ENV_NAME" \
+    containerAppsEnvironmentName="$AZURE_CONTAINER_APPS_ENVIRONMENT_NAME" \
+    identityName="$SYNOD_IDENTITY_NAME" \
+    registryEndpoint="$AZURE_CONTAINER_REGISTRY_ENDPOINT" \
+    vaultName="$AZURE_KEY_VAULT_NAME"
+}
+
+runs_alone() {
+  deactivate_old "$1"
+  azure containerapp show --name "silo-$1" --query properties.latestReadyRevisionName
+  [ -z "$old" ] && [ "$answer" = "silo-$1--$suffix" ]
+}
+
+start() {
+  echo "Starting silo-$1"
+  deploy create "$1" &
+
+  # A deployment may activate the old revision again, whose lock on the index would keep the new one from starting. These calls may
+  # fail: the app is being changed, or does not exist yet.
+  while sleep "$pause_seconds" && kill -0 $! 2>/dev/null; do
+    (deactivate_old "$1") 2>/dev/null || true
+  done
+  wait $!
+  wait_until "silo-$1 does not start. See its log." runs_alone "$1"
+}
+
+clear_index() {
+  # Without a share, the index has ended with its replica.
+  [ -n "${SYNOD_INDEX_STORAGE-}" ] || return 0
+  echo "Deleting the index of silo-$1"
+  azure deployment group create --name clear-index --template-file infra/clear-index.bicep --parameters \
+    number="$1" \
+    image="$SERVICE_JOBS_IMAGE_NAME" \
+    indexStorage="$SYNOD_INDEX_STORAGE" \
+    containerAppsEnvironmentName="$AZURE_CONTAINER_APPS_ENVIRONMENT_NAME" \
+    identityName="$SYNOD_IDENTITY_NAME" \
+    registryEndpoint="$AZURE_CONTAINER_REGISTRY_ENDPOINT"
+  run_job clear-index || fail "The index of silo-$1 was not deleted. See the log of the job clear-index."
+}
+
+require_whole() {
+  echo "Waiting until all silos are whole"
+  are whole "$patience" "$all" || fail "The silos are not whole after $patience s, so no further one is stopped. 'synod status' says why."
+}
+
+# replace N ready|whole: the second argument is required of the other silos.
+replace() {
+  # shellcheck disable=SC2086
+  $force || are "$2" "$patience" "$(except "$1" $all)" ||
+    fail "silo-$1 was not stopped, since the others are not $2. 'synod status' says why; --force skips this check."
+  stop "$1"
+  [ -z "$rebuild" ] || clear_index "$1"
+  start "$1"
+  if $force; then
+    are ready "$patience" "$1" || fail "silo-$1 is not ready after $patience s. See its log."
+  else
+    require_whole
+  fi
+}
+
+# roll NUMBERS: a silo that is down comes first, since the others cannot be spared before it is back.
+roll() {
+  up=$1 down=''
+  if ! are ready 10 "$1"; then
+    up=''
+    for n in $1; do
+      if are ready 10 "$n"; then up="$up $n"; else down="${down:+$down }$n"; fi
+    done
+  fi
+
+  case $down in
+    *' '*) $force || fail "The silos $down are not ready, or the job health cannot run the new image. --force replaces them anyway." ;;
+  esac
+  for n in $down; do replace "$n" ready; done
+  for n in $up; do replace "$n" whole; done
+}
+
+force=false together=false rebuild=''
+[ "$*" != --together ] || { together=true && shift; }
+while [ $# -gt 0 ]; do
+  case $1 in
+    --force) force=true ;;
+    --rebuild) require_number --rebuild "${2-}" 0 99 && rebuild=$2 && shift ;;
+    *) usage ;;
+  esac
+  shift
+done
+
+# azd gives its hooks the environment's values. A run by hand fetches them.
+if [ -z "${SERVICE_JOBS_IMAGE_NAME-}" ]; then
+  for name in $(azd env get-values | sed -En 's/^((AZURE|SERVICE|SYNOD)_[A-Z_]+)=.*/\1/p'); do
+    value=$(azd env get-value "$name")
+    export "$name=$value"
+  done
+  [ -n "${SERVICE_JOBS_IMAGE_NAME-}" ] || fail "This azd environment has no image yet. Run 'azd deploy'."
+fi
+
+count=${SYNOD_SILO_COUNT:-3} patience=${SYNOD_ROLL_WAIT:-7200}
+require_number SYNOD_SILO_COUNT "$count" 1 100
+require_number SYNOD_ROLL_WAIT "$patience" 1 86400
+all=$(seq 0 $((count - 1)))
+suffix=r$(date -u +%Y%m%d%H%M%S)-$$
+
+# A relative path, which a Windows az finds too.
+mkdir -p .azure
+job_file=.azure/health-$suffix.json
+trap 'rm -f "$job_file"' EXIT
+
+# A wrong setting must show before a silo is stopped.
+deploy validate 0
+azure containerapp env show --name "$AZURE_CONTAINER_APPS_ENVIRONMENT_NAME" --query properties.defaultDomain
+domain=$answer
+azure containerapp list --query '[].name'
+apps=$answer
+
+exists() {
+  printf '%s\n' "$apps" | grep -qx "silo-$1"
+}
+
+present='' missing=''
+for n in $all; do
+  if exists "$n"; then present="$present $n"; else missing="$missing $n"; fi
+done
+
+if [ -n "$rebuild" ] && ! exists "$rebuild"; then
+  clear_index "$rebuild"
+elif [ -n "$rebuild" ]; then
+  [ "$rebuild" -lt "$count" ] || fail "silo-$rebuild is beyond SYNOD_SILO_COUNT. Delete its app first."
+  roll "$rebuild"
+elif $together || [ -z "$present" ]; then
+  for n in $present; do stop "$n"; done
+  for n in $all; do start "$n"; done
+  require_whole
+else
+  for n in $missing; do start "$n"; done
+  roll "$present"
+fi

@@ -1,0 +1,214 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using System.Text.Json;
+
+namespace Synod.Silo.Tests;
+
+/// <summary>Runs infra/roll.sh, and answers its calls of <c>az</c> as Container Apps would. Subclasses run the replicas.</summary>
+internal abstract class ContainerApps : IAsyncDisposable
+{
+    // Sends its name and arguments to the test, and gets an exit code and the output.
+    private const string Shim = """
+        #!/bin/bash
+        exec 3<>"/dev/tcp/127.0.0.1/$TEST_PORT"
+        IFS=$'\t'
+        echo "${0##*/}$IFS$*" >&3
+        read -r code <&3
+        while read -r line <&3; do echo "$line"; done
+        exit "$code"
+        """;
+
+    private readonly List<Revision> _revisions = [];
+    private int _toClear;
+
+    /// <summary>The values of the azd environment.</summary>
+    public Dictionary<string, string> Settings { get; } = new()
+    {
+        ["AZURE_SUBSCRIPTION_ID"] = "subscription",
+        ["AZURE_RESOURCE_GROUP"] = "rg-bank",
+        ["AZURE_ENV_NAME"] = "bank",
+        ["AZURE_CONTAINER_APPS_ENVIRONMENT_NAME"] = "cae",
+        ["AZURE_CONTAINER_REGISTRY_ENDPOINT"] = "registry.test",
+        ["AZURE_KEY_VAULT_NAME"] = "kv",
+        ["SYNOD_IDENTITY_NAME"] = "id",
+        ["SYNOD_STORE"] = "https://one.test https://two.test https://three.test",
+    };
+
+    /// <summary>The starts and stops of replicas, and the deleted indexes, in the last run.</summary>
+    public List<string> Events { get; } = [];
+
+    /// <summary>Selects calls of <c>az</c> that take effect, and then fail.</summary>
+    public Func<string, bool> Fails { get; set; } = _ => false;
+
+    /// <summary>True if a deployment activates the old revision again. The new one then waits for its end.</summary>
+    public bool RevivesOldRevisions { get; set; }
+
+    protected Scratch Folder { get; } = new();
+
+    /// <summary>Runs the script: without options as azd's hook, and otherwise by hand.</summary>
+    public async Task<(int ExitCode, string Output, string Error)> TryRollAsync(string image, params string[] options)
+    {
+        Events.Clear();
+        Settings["SERVICE_JOBS_IMAGE_NAME"] = image;
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var start = new ProcessStartInfo("sh", [await InstallAsync(), .. options]);
+        start.Environment["PATH"] = $"{Folder.Root}:{Environment.GetEnvironmentVariable("PATH")}";
+        start.Environment["TEST_PORT"] = $"{((IPEndPoint)listener.LocalEndpoint).Port}";
+        foreach (var (name, value) in Settings.Where(_ => options.Length == 0))
+        {
+            start.Environment[name] = value;
+        }
+
+        var script = Tool.TryAsync(start);
+        while (listener.AcceptTcpClientAsync() is var call && await Task.WhenAny(script, call) == call)
+        {
+            using var caller = await call;
+            using var reader = new StreamReader(caller.GetStream());
+            var words = (await reader.ReadLineAsync())!.Split('\t');
+            var lines = await AnswerAsync(words);
+
+            // The line ends are those of a Windows az under WSL.
+            var (code, end) = words[0] == "az" ? (Fails(string.Join(' ', words)) ? 1 : 0, "\r\n") : (0, "\n");
+            await caller.GetStream().WriteAsync(Encoding.UTF8.GetBytes($"{code}\n{string.Concat(lines.Select(line => line + end))}"));
+        }
+
+        return await script;
+    }
+
+    public async Task RollAsync(string image, params string[] options)
+    {
+        var (exitCode, output, error) = await TryRollAsync(image, options);
+        Assert.True(exitCode == 0, output + error);
+    }
+
+    public virtual ValueTask DisposeAsync()
+    {
+        Folder.Dispose();
+        return default;
+    }
+
+    /// <summary>Starts a replica; true if it opens its port.</summary>
+    protected abstract Task<bool> StartAsync(int silo, string image, bool hasShare);
+
+    protected abstract Task StopAsync(int silo);
+
+    /// <summary>Runs <c>synod health</c> with some options; true if it succeeds.</summary>
+    protected abstract Task<bool> CheckAsync(int[] silos, string[] options);
+
+    private static int NumberIn(string name) => int.Parse(string.Concat(name.Where(char.IsAsciiDigit)), CultureInfo.InvariantCulture);
+
+    // A copy, since the script writes beside its folder.
+    private async Task<string> InstallAsync()
+    {
+        Directory.CreateDirectory(Folder["infra"]);
+        File.Copy(Path.Combine(Checkout.Root, "infra", "roll.sh"), Folder["infra/roll.sh"], overwrite: true);
+        await Tool.RunAsync("chmod", "+x", Folder.Write("az", Shim), Folder.Write("azd", Shim), Folder.Write("sleep", "#!/bin/sh"));
+        return Folder["infra/roll.sh"];
+    }
+
+    private async Task<IEnumerable<string>> AnswerAsync(string[] words)
+    {
+        switch (string.Join(' ', words.TakeWhile(word => !word.StartsWith('-'))))
+        {
+            case "azd env get-values":
+                return Settings.Select(setting => $"{setting.Key}=\"{setting.Value}\"");
+            case var _ when words is ["azd", "env", "get-value", var name]:
+                return [Settings[name]];
+            case "az containerapp env show":
+                return ["apps.test"];
+            case "az containerapp list":
+                return _revisions.Select(one => $"silo-{one.Silo}").Distinct();
+            case "az containerapp show":
+                return OfApp().Where(one => one.WasReady || Option("--query") == "properties.latestRevisionName")
+                    .TakeLast(1).Select(one => one.Name);
+            case "az containerapp revision list":
+                return OfApp().Where(one => one.IsActive).Select(one => one.Name);
+            case "az containerapp revision deactivate":
+                Named().IsActive = false;
+                await StartWaitingAsync(Named().Silo);
+                return [];
+            case "az containerapp replica list":
+                return await LookAtReplicaAsync(Named()) ? ["replica"] : [];
+            case "az deployment group validate":
+                return [];
+            case "az deployment group create" when Option("--name") == "clear-index":
+                _toClear = NumberIn(Parameter("number"));
+                return [];
+            case "az deployment group create":
+                OfApp().LastOrDefault()?.IsActive |= RevivesOldRevisions;
+                _revisions.Add(new Revision(
+                    NumberIn(Parameter("number")), Parameter("revisionSuffix"), Parameter("image"), Parameter("indexStorage") != ""));
+                await StartWaitingAsync(_revisions[^1].Silo);
+                return [];
+
+            // An execution is named after its outcome.
+            case "az containerapp job start" when Option("--name") == "clear-index":
+                Events.Add($"clear {_toClear}");
+                return ["Succeeded"];
+            case "az containerapp job start":
+                return [await RunHealthJobAsync(Folder[Option("--yaml")]) ? "Succeeded" : "Failed"];
+            case "az containerapp job execution show":
+                return [Option("--job-execution-name")];
+            default:
+                throw new NotSupportedException(string.Join(' ', words));
+        }
+
+        string Option(string name) => words.SkipWhile(word => word != name).ElementAt(1);
+        string Parameter(string name) => words.Select(word => word.Split('=', 2)).Single(pair => pair[0] == name)[1];
+        IEnumerable<Revision> OfApp() => _revisions.Where(one => $"silo-{one.Silo}" == Option("--name"));
+        Revision Named() => OfApp().Single(one => one.Name == Option("--revision"));
+    }
+
+    private async Task StartWaitingAsync(int silo)
+    {
+        if (_revisions.Where(one => one.Silo == silo && one.IsActive).ToArray() is [{ HasReplica: false } next]
+            && next == _revisions.Last(one => one.Silo == silo))
+        {
+            Assert.DoesNotContain(_revisions, one => one.Silo == silo && one.HasReplica);
+            Events.Add($"start {silo}");
+            (next.HasReplica, next.WasReady) = (true, await StartAsync(silo, next.Image, next.HasShare));
+        }
+    }
+
+    // A deactivated replica ends at the second look, so a script that does not wait starts the next one beside it.
+    private async Task<bool> LookAtReplicaAsync(Revision revision)
+    {
+        if (revision is { HasReplica: true, IsActive: false } && ++revision.Looks == 2)
+        {
+            Events.Add($"stop {revision.Silo}");
+            await StopAsync(revision.Silo);
+            revision.HasReplica = false;
+        }
+
+        return revision.HasReplica;
+    }
+
+    private async Task<bool> RunHealthJobAsync(string file)
+    {
+        using var job = JsonDocument.Parse(await File.ReadAllTextAsync(file));
+        var arguments = job.RootElement.GetProperty("containers")[0].GetProperty("args").Deserialize<string[]>()!;
+        Assert.Matches(@"^health --server (https://silo-\d+\.apps\.test,?)+$", string.Join(' ', arguments[..3]));
+        int[] silos = [.. arguments[2].Split(',').Select(NumberIn)];
+
+        // The ingress leads only to active revisions.
+        return silos.All(silo => _revisions.Any(one => one.Silo == silo && one is { IsActive: true, WasReady: true }))
+            && await CheckAsync(silos, arguments[3..]);
+    }
+
+    private sealed record Revision(int Silo, string Suffix, string Image, bool HasShare)
+    {
+        public string Name => $"silo-{Silo}--{Suffix}";
+
+        public bool IsActive { get; set; } = true;
+
+        public bool HasReplica { get; set; }
+
+        public bool WasReady { get; set; }
+
+        public int Looks { get; set; }
+    }
+}

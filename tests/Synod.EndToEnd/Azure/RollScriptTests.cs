@@ -1,0 +1,122 @@
+namespace Synod.Silo.Tests;
+
+/// <summary>The decisions of infra/roll.sh, on silos that are only entries in a table.</summary>
+[Trait("Tier", "Thorough")]
+public sealed class RollScriptTests
+{
+    private const string InTurn = "stop 0, start 0, stop 1, start 1, stop 2, start 2";
+
+    [TheoryIf(Has.Linux)]
+    [InlineData("", InTurn)]
+    [InlineData("--together", "stop 0, stop 1, stop 2, start 0, start 1, start 2")]
+    [InlineData("--rebuild 1", "stop 1, clear 1, start 1")]
+    [InlineData("--rebuild 4", "clear 4")]
+    public async Task An_old_replica_has_ended_before_the_new_one_starts(string options, string events)
+    {
+        await using var apps = await Apps.DeployAsync();
+        apps.Settings["SYNOD_INDEX_STORAGE"] = "index";
+        await apps.RollAsync("new", options.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+        Assert.Equal(events, apps.Story);
+    }
+
+    [FactIf(Has.Linux)]
+    public async Task Missing_silos_come_first_and_revisions_that_reappear_are_deactivated()
+    {
+        await using var apps = await Apps.DeployAsync();
+        (apps.Settings["SYNOD_SILO_COUNT"], apps.RevivesOldRevisions) = ("4", true);
+        await apps.RollAsync("new");
+        Assert.Equal("start 3, " + InTurn, apps.Story);
+    }
+
+    [FactIf(Has.Linux)]
+    public async Task A_broken_image_takes_one_silo_however_often_it_is_deployed()
+    {
+        await using var apps = await Apps.DeployAsync();
+        await apps.AssertFailsAsync("are not whole after 7200 s", "stop 0, start 0", "broken");
+        await apps.AssertFailsAsync("silo-0 is not ready", "stop 0, start 0", "broken", "--force");
+    }
+
+    [FactIf(Has.Linux)]
+    public async Task A_silo_that_is_down_is_replaced_first_and_two_need_force()
+    {
+        await using var apps = await Apps.DeployAsync();
+        apps.Images[2] = "broken";
+        await apps.AssertFailsAsync("the others are not whole", "", "old", "--rebuild", "0");
+        await apps.RollAsync("new");
+        Assert.Equal("stop 2, start 2, stop 0, start 0, stop 1, start 1", apps.Story);
+
+        apps.Images[1] = apps.Images[2] = "broken";
+        await apps.AssertFailsAsync("The silos 1 2 are not ready", "", "new");
+        await apps.RollAsync("new", "--force");
+        Assert.Equal("stop 1, start 1, stop 2, start 2, stop 0, start 0", apps.Story);
+    }
+
+    [TheoryIf(Has.Linux)]
+    [InlineData("group validate")]
+    [InlineData("job start")]
+    [InlineData("revision deactivate --name silo-1")]
+    [InlineData("replica list --name silo-1")]
+    [InlineData("group create --name silo-1")]
+    [InlineData("silo-1 --query properties.latestReadyRevisionName")]
+    public async Task A_run_that_was_interrupted_is_completed_by_the_next(string call)
+    {
+        await using var apps = await Apps.DeployAsync();
+        apps.Fails = line => line.Contains(call, StringComparison.Ordinal);
+        Assert.Equal(1, (await apps.TryRollAsync("new")).ExitCode);
+
+        apps.Fails = _ => false;
+        await apps.RollAsync("new");
+        Assert.Equal(["new", "new", "new"], apps.Images.Values);
+        Assert.Equal(2, apps.FewestRunning);
+    }
+
+    [FactIf(Has.Linux)]
+    public async Task Bad_input_stops_no_silo()
+    {
+        await using var apps = await Apps.DeployAsync();
+        await apps.AssertFailsAsync("Usage:", "", "new", "--together", "--force");
+        await apps.AssertFailsAsync("--rebuild is a number from 0 to 99, which '../1' is not.", "", "new", "--rebuild", "../1");
+        await apps.AssertFailsAsync("has no image yet", "", "");
+        apps.Settings["SYNOD_SILO_COUNT"] = "2";
+        await apps.AssertFailsAsync("Delete its app first.", "", "new", "--rebuild", "2");
+        apps.Settings["SYNOD_SILO_COUNT"] = "0";
+        await apps.AssertFailsAsync("SYNOD_SILO_COUNT is a number from 1 to 100", "", "new");
+    }
+
+    private sealed class Apps : ContainerApps
+    {
+        /// <summary>The image of each running silo. One with "broken" opens its port, and is never ready.</summary>
+        public Dictionary<int, string> Images { get; } = [];
+
+        public int FewestRunning { get; private set; } = int.MaxValue;
+
+        public string Story => string.Join(", ", Events);
+
+        public static async Task<Apps> DeployAsync()
+        {
+            var apps = new Apps();
+            await apps.RollAsync("old");
+            return apps;
+        }
+
+        public async Task AssertFailsAsync(string message, string events, string image, params string[] options)
+        {
+            var (exitCode, _, error) = await TryRollAsync(image, options);
+            Assert.NotEqual(0, exitCode);
+            Assert.Contains(message, error, StringComparison.Ordinal);
+            Assert.Equal(events, Story);
+        }
+
+        protected override Task<bool> StartAsync(int silo, string image, bool hasShare) => Task.FromResult(Images.TryAdd(silo, image));
+
+        protected override Task StopAsync(int silo)
+        {
+            Images.Remove(silo);
+            FewestRunning = Math.Min(FewestRunning, Images.Count);
+            return Task.CompletedTask;
+        }
+
+        protected override Task<bool> CheckAsync(int[] silos, string[] options) => Task.FromResult(
+            options.Contains("--whole") ? !Images.ContainsValue("broken") : silos.All(silo => Images[silo] != "broken"));
+    }
+}

@@ -1,0 +1,83 @@
+using System.Net.NetworkInformation;
+using Synod.Azurite;
+using Synod.Cli;
+using Xunit.Abstractions;
+
+namespace Synod.Silo.Tests;
+
+/// <summary>infra/roll.sh replaces real silos on Azurite, while clients pay. It prints their longest waits.</summary>
+/// <remarks><c>ROLL_FROM</c> in the environment names the <c>Synod.Silo.dll</c> of another version to begin with.</remarks>
+[Trait("Tier", "Long")]
+public sealed class RolloutTests(ITestOutputHelper log)
+{
+    private const string ThisBuild = "Synod.Silo.dll";
+
+    [TheoryIf(Has.Azurite)]
+    [InlineData("")]
+    [InlineData("index")]
+    public async Task Every_silo_drains_and_a_broken_image_leaves_two_serving(string share)
+    {
+        await using var azurite = await AzuriteServer.StartAsync();
+        await using var apps = new LocalSilos(azurite.ConnectionString);
+        (apps.Settings["SYNOD_INDEX_STORAGE"], apps.Settings["SYNOD_ROLL_WAIT"]) = (share, "240");
+        await apps.RollAsync(Environment.GetEnvironmentVariable("ROLL_FROM") ?? ThisBuild);
+        await using var payers = await Payers.StartAsync(string.Join(',', apps.Urls));
+        await payers.GoOnAsync();
+
+        await apps.RollAsync(ThisBuild);
+        log.WriteLine($"The longest wait in the rollout: {await payers.GoOnAsync()}");
+
+        var broken = await apps.TryRollAsync("broken.dll");
+        log.WriteLine($"With a broken image: {await payers.GoOnAsync()}, after {payers.Paid} payments");
+        Assert.Equal((1, "roll.sh: silo-0 does not start. See its log.\n"), (broken.ExitCode, broken.Error));
+        Assert.Equal(["stop 0", "start 0"], apps.Events);
+
+        await payers.StopAsync();
+        await payers.AssertAllPaidAsync(apps.Urls[1]);
+        await CliRun.AssertAuditAsync(apps.Urls[2]);
+    }
+
+    private sealed class LocalSilos(string store) : ContainerApps
+    {
+        private readonly string[] _siloPorts = [Ports.Free(), Ports.Free(), Ports.Free()];
+        private readonly Dictionary<int, ServerProcess> _replicas = [];
+
+        public string[] Urls { get; } = [.. Enumerable.Range(0, 3).Select(_ => "http://127.0.0.1:" + Ports.Free())];
+
+        public override async ValueTask DisposeAsync()
+        {
+            await Task.WhenAll(_replicas.Values.Select(replica => replica.DisposeAsync().AsTask()));
+            await base.DisposeAsync();
+        }
+
+        protected override async Task<bool> StartAsync(int silo, string image, bool hasShare)
+        {
+            var start = ServerProcess.Program(
+                image,
+                [
+                    "--store", store, "--key", Folder["signing.key"], "--data", Folder[hasShare ? $"silo-{silo}" : $"{Guid.NewGuid()}"],
+                    "--urls", Urls[silo], "--advertise", "127.0.0.1", "--silo-port", _siloPorts[silo], "--gateway-port", Ports.Free(),
+                ]);
+            start.Environment["SYNOD_EXCLUSIVE_INDEX"] = hasShare ? "true" : "false";
+            var replica = _replicas[silo] = ServerProcess.Start(start);
+
+            // The template's probe. A silo also listens for a moment before it opens the store, to see that the port is free.
+            await Eventually.TrueAsync(() => replica.HasEnded || (IsOpen($"{new Uri(Urls[silo]).Port}") && IsOpen(_siloPorts[silo])));
+            return !replica.HasEnded;
+        }
+
+        protected override async Task StopAsync(int silo)
+        {
+            await using var replica = _replicas[silo];
+            _replicas.Remove(silo);
+            Assert.True(!replica.HasEnded && await replica.StopAsync() == 0, replica.Output);
+            Assert.Contains("Stopped", replica.Output, StringComparison.Ordinal);
+        }
+
+        protected override async Task<bool> CheckAsync(int[] silos, string[] options) =>
+            (await CliRun.Of(["health", "--server", string.Join(',', silos.Select(silo => Urls[silo])), .. options])).Code == ExitCode.Ok;
+
+        private static bool IsOpen(string port) =>
+            IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(listener => $"{listener.Port}" == port);
+    }
+}
