@@ -12,7 +12,7 @@ public class OneIdTests
     [Fact]
     public async Task Of_two_silos_that_get_one_id_at_the_same_moment_one_counts_a_thousand_times()
     {
-        var times = Effort.Of(100, 1_000);
+        var times = (ushort)Effort.Of(100, 1_000);
         await using var disks = new Disks(acceptors: 1);
         await using var cluster = await StartAsync(disks, silos: 2);
         await cluster.OpenBankAsync(shards: 4);
