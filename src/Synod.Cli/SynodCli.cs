@@ -58,7 +58,7 @@ public static class SynodCli
     }
 
     internal static RootCommand BuildRoot(CommonOptions options) =>
-        new("A provable double-entry ledger, from the terminal.")
+        new("The CLI of Synod, a verifiable double-entry ledger.")
         {
             options.Json,
             ServeCommand.Build(options),

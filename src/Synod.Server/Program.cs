@@ -1,6 +1,6 @@
 using Synod.Server;
 
-const string Description = "Synod: a double-entry ledger that can be proved.";
+const string Description = "The server of Synod, a verifiable double-entry ledger.";
 return await ServiceProgram.RunAsync(Description, ServerCommand.Options, args, async (parsed, stop) =>
 {
     try

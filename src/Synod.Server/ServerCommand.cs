@@ -13,40 +13,44 @@ public static class ServerCommand
     private static readonly ServiceArguments Service = new(Make);
 
     private static readonly Option<string?> Data = Make.Path(
-        "--data", "The directory that holds the ledgers, ./data by default; made if it is missing. With --store it holds only the index, "
-            + "and is a scratch place by default.");
+        "--data",
+        "The data directory, created if it is missing. Default: ./data. "
+        + "With --store it holds only the index, and defaults to a temporary directory.");
 
     private static readonly Option<string?> Urls = Make.Text(
-        "--urls", "Where to listen; several addresses are separated by semicolons.", "http://127.0.0.1:5080");
+        "--urls", "The URLs to listen on, separated by semicolons.", "http://127.0.0.1:5080");
 
     private static readonly Option<int?> Acceptors = Make.Number(
         "--acceptors",
-        "1, 3, 5 or 7 files or tables of votes, of which a majority must survive. Fixed when the store is made; 1 by default.");
+        "The number of acceptors: 1, 3, 5 or 7. A majority must survive. Fixed when the store is created. Default: 1.");
 
     private static readonly Option<string?> Origin = Make.Text(
-        "--origin", "The prefix of the names of all checkpoints, for example example.com/ledgers. Fixed when the store is made.");
+        "--origin", "The prefix of all checkpoint names, such as example.com/ledgers. Fixed when the store is created.");
 
     private static readonly Option<string[]> Stores = Make.Texts(
-        "--store", "Azure tables instead of a directory: a connection string, UseDevelopmentStorage=true, or an https address. Once for "
-            + "all acceptors, or once for each.");
+        "--store",
+        "Store the ledgers in Azure tables: a connection string, UseDevelopmentStorage=true, or an HTTPS URL. "
+        + "Pass it once for all acceptors, or once for each.");
 
     private static readonly Option<string?> Key = Make.Path(
-        "--key", "The signing key, a PEM file; made for a new store. By default signing.key in the data directory.");
+        "--key", "The signing key, a PEM file. It is created for a new store. Default: signing.key in the data directory.");
 
     private static readonly Option<string?> ServiceId = Make.Text(
-        "--service-id", "The service id of silos on the same tables. Fixed when the store is made; synod by default.");
+        "--service-id", "The Orleans service id of silos on the same tables. Fixed when the store is created. Default: synod.");
 
     private static readonly Option<string?> MemberPort = Make.Text(
-        "--member-port", "Where the other members of a consortium connect: a port, or an IP address and a port.");
+        "--member-port", "The port, or IP address and port, on which to listen for other consortium members.");
 
     private static readonly Option<string[]> Follow = Make.Texts(
-        "--follow", "Keep a verified copy of the service at this URL, and answer reads from it. Further ones are compared, and stand in "
-            + "for the first. Their keys are in SYNOD_API_KEY, SYNOD_API_KEY_2 and so on.");
+        "--follow",
+        "Run as a verifying read replica of the service at this URL. Further URLs are compared with the first, and serve as fallbacks. "
+        + "Their API keys are read from SYNOD_API_KEY, SYNOD_API_KEY_2 and so on.");
 
-    private static readonly Option<string?> Trust = Make.Path("--trust", "With --follow: the file of the service's trusted keys.");
+    private static readonly Option<string?> Trust = Make.Path(
+        "--trust", "With --follow: a file of trusted verifier keys for the source service.");
 
     private static readonly Option<string?> Cosign = Make.Text(
-        "--cosign", "With --follow: be a witness of this name, such as audit.example, and cosign checkpoints that the copy has.");
+        "--cosign", "With --follow: cosign the read replica's checkpoints as a witness with this name, such as audit.example.");
 
     /// <summary>The options, in the order of the help text.</summary>
     public static IReadOnlyList<Option> Options { get; } =

@@ -8,45 +8,46 @@ namespace Synod.Serving;
 internal sealed class ServiceArguments(OptionMaker make)
 {
     private readonly Option<string?> _publicUrl = make.Text(
-        "--public-url", "The address at which callers reach this process, if a proxy is in front of it: https://ledger.example.com.");
+        "--public-url", "The URL at which clients reach this process through a proxy, such as https://ledger.example.com.");
 
     private readonly Option<string?> _certificate = make.Path(
-        "--certificate", "The certificate of https addresses in --urls, a PEM file. It is read again when it changes.");
+        "--certificate", "The TLS certificate for HTTPS addresses in --urls, a PEM file. It is reloaded when it changes.");
 
     private readonly Option<string?> _certificateKey = make.Path(
-        "--certificate-key", "The certificate's private key, a PEM file; by default it is in the file of --certificate.");
+        "--certificate-key", "The TLS certificate's private key, a PEM file. Default: the --certificate file.");
 
     private readonly Option<bool> _privateWebhooks = make.Flag(
         "--private-webhooks",
-        "Let webhooks send to every address, and over http: to this machine, and to networks that only it can reach.");
+        "Allow webhooks to use plain HTTP and any address, including loopback and private networks.");
 
     // A single server reads this variable too: to ignore it would leave the service open to every caller.
     private readonly Option<string?> _firstKey = new OptionMaker(Environment.GetEnvironmentVariable).Text(
-        "--first-key", "The SHA-256 of an administrator's key, in hex: a service that has never had a key starts with this one.");
+        "--first-key", "The SHA-256 hash of the first administrator API key, in hex. Used only if the service has never had a key.");
 
     private readonly Option<string?> _issuer = make.Text(
-        "--issuer", "The OpenID Connect provider whose tokens callers may send beside keys, an https address; the same on all silos.");
+        "--issuer",
+        "The HTTPS URL of an OpenID Connect provider whose tokens are accepted as well as API keys. Must be the same on all silos.");
 
-    private readonly Option<string?> _audience = make.Text("--audience", "The audience that the provider's tokens for this service name.");
+    private readonly Option<string?> _audience = make.Text("--audience", "The audience that tokens from --issuer must name.");
 
     private readonly Option<string?> _permissionsClaim = make.Text(
-        "--permissions-claim", "The claim of a token that names permissions, such as roles or realm_access.roles; scope by default.");
+        "--permissions-claim", "The token claim that lists permissions, such as roles or realm_access.roles. Default: scope.");
 
-    private readonly Option<bool> _noConsole = make.Flag("--no-console", "Serve the API alone, without the web console.");
+    private readonly Option<bool> _noConsole = make.Flag("--no-console", "Serve only the API, without the web console.");
 
     private readonly Option<string?> _consoleClientId = make.Text(
-        "--console-client-id", "The id of a public client at the --issuer, as which the console signs people in.");
+        "--console-client-id", "The id of the public client at --issuer that the console uses to sign users in.");
 
     private readonly Option<string?> _consoleScope = make.Text(
-        "--console-scope", "The scopes that the console asks for, with blanks between them; openid by default.");
+        "--console-scope", "The OAuth scopes that the console requests, separated by spaces. Default: openid.");
 
     private readonly Option<int?> _rateLimit = make.Number(
-        "--rate-limit", "How many requests a caller may send to this process in a second; any number by default.");
+        "--rate-limit", "The maximum requests per second from each caller to this process. Default: unlimited.");
 
     private readonly Option<string?> _witnesses = make.Path(
-        "--witnesses", "The policy file that names witnesses, and the logs that they cosign. It is read again when it changes.");
+        "--witnesses", "The policy file that names witnesses, and the logs that they cosign. It is reloaded when it changes.");
 
-    private readonly Option<LogFormat> _log = make.Format("--log", "How the log is written: as text, or in JSON.");
+    private readonly Option<LogFormat> _log = make.Format("--log", "The log format: text or JSON.");
 
     /// <summary>The options, in the order of the help text.</summary>
     public IReadOnlyList<Option> All =>

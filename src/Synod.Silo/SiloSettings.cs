@@ -15,61 +15,67 @@ public static class SiloSettings
     private static readonly ServiceArguments Service = new(Make);
 
     private static readonly Option<string[]> Stores = Make.Texts(
-        "--store", "Azure tables: a connection string, UseDevelopmentStorage=true, or an https address. Once for all acceptors, or once "
-            + "for each. In the environment: separated by blanks.");
+        "--store",
+        "Store the ledgers in Azure tables: a connection string, UseDevelopmentStorage=true, or an HTTPS URL. "
+        + "Pass it once for all acceptors, or once for each. In an environment variable, separate values by spaces.");
 
     private static readonly Option<string?> Machines = Make.Text(
-        "--machines", "Keep the votes on the disks of 3, 5 or 7 machines: HOST or HOST:PORT of each, separated by commas, the same on "
-            + "all. Each has its own data directory, and a copy of one signing key.");
+        "--machines",
+        "Store votes on the disks of 3, 5 or 7 nodes: a comma-separated list of HOST or HOST:PORT, the same on all nodes. "
+        + "Each node has its own data directory and a copy of the same signing key.");
 
     private static readonly Option<int?> MachinePort = Make.Number(
-        "--machine-port", "The port on which this machine listens for votes. By default that of the list, which is 5081 by default.");
+        "--machine-port", "The port on which this node's acceptor listens. Default: its port in --machines, or 5081.");
 
-    private static readonly Option<string?> Key = Make.Path("--key", "The signing key, a PEM file; made for a new store.");
+    private static readonly Option<string?> Key = Make.Path("--key", "The signing key, a PEM file. It is created for a new store.");
 
     private static readonly Option<string?> Data = Make.Path(
-        "--data", "The directory of this silo's index, which it shares with no other; made if it is missing. A scratch place by "
-            + "default: a lost index is rebuilt from the votes. With machines it has votes too, and is ./data by default.");
+        "--data",
+        "This silo's own index directory, created if it is missing. Default: a temporary directory, since a lost index is rebuilt "
+        + "from the votes. With --machines it also holds votes, and defaults to ./data.");
 
     private static readonly Option<bool> ExclusiveIndex = Make.Flag(
-        "--exclusive-index", "Lock the directory of the index, so that it may be on an NFS 4 share. A second silo waits for the lock.");
+        "--exclusive-index", "Lock the index directory, so that it can be on an NFS 4 share. A second silo waits for the lock.");
 
-    private static readonly Option<string?> Urls = Make.Text("--urls", "Where the HTTP API listens.", "http://127.0.0.1:5080");
+    private static readonly Option<string?> Urls = Make.Text("--urls", "The URLs on which the HTTP API listens.", "http://127.0.0.1:5080");
 
     private static readonly Option<int?> Acceptors = Make.Number(
-        "--acceptors", "1, 3, 5 or 7 tables of votes, of which a majority must survive. Fixed when the store is made; 1 by default.");
+        "--acceptors", "The number of acceptors: 1, 3, 5 or 7. A majority must survive. Fixed when the store is created. Default: 1.");
 
     private static readonly Option<string?> Origin = Make.Text(
-        "--origin", "The prefix of the names of all checkpoints, for example example.com/ledgers. Fixed when the store is made.");
+        "--origin", "The prefix of all checkpoint names, such as example.com/ledgers. Fixed when the store is created.");
 
     private static readonly Option<string?> ServiceId = Make.Text(
-        "--service-id", "The service id of Orleans, a part of every vote's key. Fixed when the store is made; synod by default.");
+        "--service-id", "The Orleans service id, which is part of every vote's key. Fixed when the store is created. Default: synod.");
 
     private static readonly Option<string?> Cluster = Make.Text(
-        "--cluster", "Azure tables for the list of silos; those of the first acceptor by default.");
+        "--cluster", "The Azure tables for Orleans cluster membership. Default: those of the first acceptor.");
 
-    private static readonly Option<string?> ClusterId = Make.Text("--cluster-id", "Silos with the same id find each other.", "synod");
+    private static readonly Option<string?> ClusterId = Make.Text(
+        "--cluster-id", "The Orleans cluster id. Silos with the same id form a cluster.", "synod");
 
-    private static readonly Option<int?> SiloPort = Make.Number("--silo-port", "The port for other silos.", 11111);
+    private static readonly Option<int?> SiloPort = Make.Number("--silo-port", "The port for traffic between silos.", 11111);
 
-    private static readonly Option<int?> GatewayPort = Make.Number("--gateway-port", "The port for client apps of Orleans.", 30000);
+    private static readonly Option<int?> GatewayPort = Make.Number("--gateway-port", "The port for Orleans clients.", 30000);
 
     private static readonly Option<string?> Advertise = Make.Text(
-        "--advertise", "The IP address at which others reach this silo, with a port if that is forwarded to the port for silos. By "
-            + "default that of the first network interface, or the one from which it reaches the other machines.");
+        "--advertise",
+        "The IP address at which others reach this silo. Add a port if one is forwarded to --silo-port. "
+        + "Default: the address of the first network interface, or the one that reaches the other nodes.");
 
     private static readonly Option<bool> IsAlone = Make.Flag(
-        "--alone", "One silo without a list of silos, which no other can join: for a first run.");
+        "--alone", "Run a single silo without a membership table, for a first try. No other silo can join.");
 
     private static readonly Option<bool> SiloTls = Make.Flag(
-        "--silo-tls", "Encrypt the traffic between silos, and admit only silos with the signing key. All silos have it, or none.");
+        "--silo-tls", "Encrypt the traffic between silos, and admit only silos with the signing key. Set it on all silos or none.");
 
     private static readonly Option<bool> GatewayTls = Make.Flag(
-        "--gateway-tls", "Encrypt the traffic of Orleans' client apps; they see the certificate of --certificate.");
+        "--gateway-tls", "Encrypt the traffic of Orleans clients, using --certificate.");
 
     private static readonly Option<string?> FailoverAfter = Make.Text(
-        "--failover-after", "The seconds of silence after which other silos lead this one's shards, from 0.1 to 5; 0.5 by default. The "
-            + "same on all silos.");
+        "--failover-after",
+        "The seconds without a response after which other silos take over this silo's shards: 0.1 to 5. Must be the same on all silos. "
+        + "Default: 0.5.");
 
     /// <summary>All options.</summary>
     public static IReadOnlyList<Option> All { get; } =

@@ -25,14 +25,17 @@ internal sealed class AcceptorCommands
 
     private readonly TablesOption _tables = new();
     private readonly Option<string> _data = Parsed.Option(
-        "--data", "DIR", "The data directory of the service; ./data by default. Of several machines, that of any.", Parsed.Path);
+        "--data", "DIR", "The service's data directory; in a cluster, that of any node. Default: ./data.", Parsed.Path);
 
-    private readonly Option<bool> _noWait = new("--no-wait") { Description = "End as soon as the requested plan is written." };
+    private readonly Option<bool> _noWait = new("--no-wait")
+    {
+        Description = "Exit once the change is recorded, without waiting for it to finish.",
+    };
 
     public static Command Build(CommonOptions options)
     {
         var list = new AcceptorCommands();
-        var command = new Command("acceptors", "Show the copies of a store; replace, add or remove some while its service runs.")
+        var command = new Command("acceptors", "Show a store's acceptors, or replace, add or remove some while the service runs.")
         {
             new AcceptorCommands().BuildReplace(options),
             new AcceptorCommands().BuildAdd(options),
@@ -62,14 +65,14 @@ internal sealed class AcceptorCommands
 
     private static Option<string[]> At(string description) => new("--at")
     {
-        Description = $"{description}: a directory, a machine as HOST or HOST:PORT, or a connection to Azure tables.",
+        Description = $"{description}: a directory, a node as HOST or HOST:PORT, or a connection to Azure tables.",
         HelpName = "PLACE",
     };
 
     private Command BuildReplace(CommonOptions options)
     {
-        var (numbers, at) = (Numbers("The acceptors that go."), At("Where each new acceptor is, if not where the old one was"));
-        var command = new Command("replace", "Put new acceptors, with new numbers, in the place of others.") { numbers, at, _noWait };
+        var (numbers, at) = (Numbers("The numbers of the acceptors to replace."), At("The location of each new acceptor, if it changes"));
+        var command = new Command("replace", "Replace acceptors with new ones, which get new numbers.") { numbers, at, _noWait };
         return WithLocation(command).Does(options, async session =>
         {
             var (removed, places) = (session.Get(numbers), session.Get(at) ?? []);
@@ -87,24 +90,24 @@ internal sealed class AcceptorCommands
 
     private Command BuildAdd(CommonOptions options)
     {
-        var at = At("Where a new acceptor is, once for each");
+        var at = At("The location of each new acceptor");
         at.Required = true;
-        return WithLocation(new Command("add", "Add acceptors: two make three of one, or five of three.") { at, _noWait })
+        return WithLocation(new Command("add", "Add acceptors, for example two to grow from three to five.") { at, _noWait })
             .Does(options, async session => await ChangeAsync(session, await OpenAsync(session), [], session.Get(at)));
     }
 
     private Command BuildRemove(CommonOptions options)
     {
-        var numbers = Numbers("The acceptors that go.");
-        return WithLocation(new Command("remove", "Remove acceptors: two make one of three, or three of five.") { numbers, _noWait })
+        var numbers = Numbers("The numbers of the acceptors to remove.");
+        return WithLocation(new Command("remove", "Remove acceptors, for example two to shrink from five to three.") { numbers, _noWait })
             .Does(options, async session => await ChangeAsync(session, await OpenAsync(session), session.Get(numbers), []));
     }
 
     private Command BuildRename(CommonOptions options)
     {
-        var numbers = Numbers("The acceptors whose machines have new names.");
-        var at = new Option<string[]>("--at") { Description = "The new name of each: HOST or HOST:PORT.", HelpName = "MACHINE" };
-        var command = new Command("rename", "Give machines new names. They keep their acceptors, and must run.") { numbers, at, _data };
+        var numbers = Numbers("The numbers of the acceptors whose nodes have new names.");
+        var at = new Option<string[]>("--at") { Description = "Each node's new name: HOST or HOST:PORT.", HelpName = "MACHINE" };
+        var command = new Command("rename", "Rename nodes. They keep their acceptors, and must be running.") { numbers, at, _data };
         return command.Does(options, async session =>
         {
             var (renamed, names) = (session.Get(numbers), session.Get(at) ?? []);
@@ -121,7 +124,7 @@ internal sealed class AcceptorCommands
     }
 
     private Command BuildCancel(CommonOptions options) =>
-        WithLocation(new Command("cancel", "Cancel the change that is under way.")).Does(options, async session =>
+        WithLocation(new Command("cancel", "Cancel the acceptor change that is in progress.")).Does(options, async session =>
         {
             var store = await OpenAsync(session);
             NoteUnused(session, store, await store.CancelAsync(session.Cancel));
@@ -130,8 +133,8 @@ internal sealed class AcceptorCommands
 
     private Command BuildForget(CommonOptions options)
     {
-        var numbers = Numbers("The retired acceptors whose data is destroyed.");
-        var command = new Command("forget", "Stop warning of retired acceptors that no longer exist.") { numbers };
+        var numbers = Numbers("The numbers of retired acceptors whose data has been destroyed.");
+        var command = new Command("forget", "Stop warning about retired acceptors that no longer exist.") { numbers };
         return WithLocation(command).Does(options, async session =>
         {
             var store = await OpenAsync(session);

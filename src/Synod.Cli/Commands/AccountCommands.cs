@@ -19,14 +19,14 @@ internal static class AccountCommands
 
     private static Command BuildOpen(CommonOptions options)
     {
-        var id = Parsed.Argument("ID", "The account.", AccountId.Parse);
-        var asset = Parsed.Required("--asset", "CODE/SCALE", "Its asset, for example USD/2.", Asset.Parse);
+        var id = Parsed.Argument("ID", "The account id.", AccountId.Parse);
+        var asset = Parsed.Required("--asset", "CODE/SCALE", "The account's asset, for example USD/2.", Asset.Parse);
         var side = Parsed.OneOf(
-            "--normal-side", "The side on which its balance grows. Default: credit.", "A side is",
+            "--normal-side", "The side on which the balance grows. Default: credit.", "A side is",
             [("credit", NormalSide.Credit), ("debit", NormalSide.Debit)], "credit");
         var overdraft = Parsed.Option(
             "--overdraft", "N|unlimited",
-            "How far it may go against that side: 10000 in minor units, 100.00 or 100USD in major units. Default: 0.",
+            "How far the balance may fall below zero: 10000 in minor units, 100.00 or 100USD in major units. Default: 0.",
             ParseOverdraft, () => "0");
         var metadata = MetadataOption.Create();
         var command = new Command("open", "Open an account. Repeating the command changes nothing.")
@@ -45,14 +45,16 @@ internal static class AccountCommands
 
     private static Command BuildChange(CommonOptions options)
     {
-        var id = Parsed.Argument("ID", "The account.", AccountId.Parse);
+        var id = Parsed.Argument("ID", "The account id.", AccountId.Parse);
         var overdraft = Parsed.Option(
-            "--overdraft", "N|unlimited", "How far it may go against its normal side from now on, as in open.", ParseOverdraft);
+            "--overdraft", "N|unlimited",
+            "The new overdraft limit: 10000 in minor units, 100.00 or 100USD in major units.", ParseOverdraft);
         var status = Parsed.OneOf<AccountStatus?>(
-            "--status", "frozen: nothing is taken from it. closed: nothing moves, and it has to be empty.", "A status is",
+            "--status",
+            "The new status. A frozen account cannot pay. A closed account cannot pay or receive, and must be empty.", "A status is",
             [("open", AccountStatus.Open), ("frozen", AccountStatus.Frozen), ("closed", AccountStatus.Closed)]);
         var metadata = MetadataOption.Create();
-        var without = new Option<bool>("--no-metadata") { Description = "Take its metadata away." };
+        var without = new Option<bool>("--no-metadata") { Description = "Remove the account's metadata." };
         var revision = MetadataOption.CreateRevision();
         var command = new Command("change", "Change an account's overdraft, status or metadata.")
         {
@@ -85,17 +87,18 @@ internal static class AccountCommands
 
     private static Command BuildShow(CommonOptions options)
     {
-        var ids = Parsed.Arguments("ID", "The account, or several that are read together.", SynodClient.MaxAccounts, AccountId.Parse);
+        var ids = Parsed.Arguments("ID", "One or more account ids, which are read together.", SynodClient.MaxAccounts, AccountId.Parse);
         var at = Parsed.Option<TypedPoint?>(
-            "--at", "HEIGHT|DATE", "As of a block's height, of a time in RFC 3339, or of the beginning of a day or month of the ledger.",
+            "--at", "HEIGHT|DATE",
+            "Show totals as of a block height, an RFC 3339 time, or the start of a day or month in the ledger's time zone.",
             text => TypedPoint.Parse(text));
         var before = TypedDate.EffectiveBeforeOption();
         var known = new Option<string>("--known")
         {
-            Description = "With --effective-before: the value of known in an earlier answer, to repeat that answer.",
+            Description = "With --effective-before: the 'known' value of an earlier response, to reproduce that response.",
             HelpName = "BLOCKS",
         };
-        var command = new Command("show", "Show accounts' totals, now or at a past point.") { ids, options.Ledger, at, before, known };
+        var command = new Command("show", "Show account totals, now or at a point in the past.") { ids, options.Ledger, at, before, known };
         return options.Online(command).Does(options, async session =>
         {
             var (accounts, date) = (session.Get(ids), await TypedDate.InAsync(session, session.Get(before)));
@@ -130,10 +133,10 @@ internal static class AccountCommands
     private static Command BuildList(CommonOptions options)
     {
         var prefix = PrefixArgument.Create();
-        var search = Parsed.Option("--search", "TEXT", "Only ids that contain this, in upper or lower case.", text => text, () => "");
+        var search = Parsed.Option("--search", "TEXT", "Only accounts whose id contains this text, ignoring case.", text => text, () => "");
         var asset = Parsed.Option<Asset?>("--asset", "CODE/SCALE", "Only accounts of this asset.", text => Asset.Parse(text));
         var lines = new ListOptions("accounts");
-        var part = Parsed.Option("--text", "TEXT", "Only accounts whose id or metadata contains this, in any case.", text => text);
+        var part = Parsed.Option("--text", "TEXT", "Only accounts whose id or metadata contains this text, ignoring case.", text => text);
         var metadata = MetadataOption.Create("Only accounts whose metadata has these pairs.");
         var command = new Command("list", "List accounts by id.")
         {
@@ -171,15 +174,15 @@ internal static class AccountCommands
 
     private static Command BuildEntries(CommonOptions options)
     {
-        var id = Parsed.Argument("ID", "The account.", AccountId.Parse);
+        var id = Parsed.Argument("ID", "The account id.", AccountId.Parse);
         var order = Parsed.OneOf(
-            "--order", "Newest first, oldest first, or by effective date, newest first. Default: desc.", "An order is",
+            "--order", "The sort order: newest first, oldest first, or latest effective date first. Default: desc.", "An order is",
             [
                 ("desc", StatementOrder.NewestFirst), ("asc", StatementOrder.OldestFirst), ("effective", StatementOrder.NewestDateFirst),
             ],
             "desc");
         var lines = new ListOptions("lines");
-        return options.Online(new Command("entries", "Show an account's statement.") { id, options.Ledger, order, lines.Limit, lines.Csv })
+        return options.Online(new Command("entries", "List an account's entries.") { id, options.Ledger, order, lines.Limit, lines.Csv })
             .Does(options, session => lines.PrintAsync(
                 session,
                 size => session.Client.ReadStatementAsync(session.Ledger, session.Get(id), session.Get(order), size, session.Cancel),

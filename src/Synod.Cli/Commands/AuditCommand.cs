@@ -17,7 +17,7 @@ internal static class AuditCommand
             Arity = ArgumentArity.ZeroOrOne,
         };
         var tables = new TablesOption();
-        var keys = KeyOption.Create(false, "Demand that chains are signed by these keys, or by those in a file.");
+        var keys = KeyOption.Create(false, "Require signatures by these verifier keys, or by the keys in a file.");
         var command = new Command("audit", "Check every block, entry, sum and signature of the ledgers.")
         {
             target, tables.Stores, tables.ServiceId, options.NamedLedger, keys, options.Timeout,

@@ -19,13 +19,15 @@ internal static class BackupCommands
 
     public static Command BuildBackup(CommonOptions options)
     {
-        var data = Parsed.Option("--data", "DIR", "A data directory, on which a server may run.", Parsed.Path);
-        var folder = Parsed.Required("-o", "FOLDER", "The backup's folder. Blocks that it already has are not copied again.", Parsed.Path);
+        var data = Parsed.Option("--data", "DIR", "The data directory to back up. Its server may be running.", Parsed.Path);
+        var folder = Parsed.Required(
+            "-o", "FOLDER", "The backup folder. Blocks that it already contains are not copied again.", Parsed.Path);
         var withKey = Parsed.Option(
-            "--with-key", "FILE", "Copy the signing key too, encrypted with the passphrase that this file has.", Parsed.Path);
-        var key = Parsed.Option("--key", "FILE", "For --with-key: the signing key, if it is not in the directory.", Parsed.Path);
+            "--with-key", "FILE", "Copy the signing key too, encrypted with the passphrase in this file.", Parsed.Path);
+        var key = Parsed.Option("--key", "FILE", "With --with-key: the signing key file, if it is not in the data directory.", Parsed.Path);
         var tables = new TablesOption();
-        var command = new Command("backup", "Copy all ledgers of a store to a folder, and audit the new blocks, while servers run.")
+        var command = new Command(
+            "backup", "Back up all ledgers of a store to a folder, and audit the new blocks. Servers may keep running.")
         {
             data, tables.Stores, tables.ServiceId, folder, withKey, key,
         };
@@ -72,24 +74,26 @@ internal static class BackupCommands
     /// </summary>
     public static Command BuildRestore(CommonOptions options)
     {
-        var folder = Parsed.Argument("FOLDER", "The backup.", Parsed.Path);
-        var data = Parsed.Option("--data", "DIR", "A new data directory.", Parsed.Path);
+        var folder = Parsed.Argument("FOLDER", "The backup folder.", Parsed.Path);
+        var data = Parsed.Option("--data", "DIR", "The new data directory to restore to.", Parsed.Path);
         var tables = new TablesOption();
         var acceptors = Parsed.Count(
-            "--acceptors", "Files or tables of votes: 1, 3, 5 or 7.", StoreOptions.DefaultAcceptors, StoreOptions.MaxAcceptors);
-        var key = Parsed.Option("--key", "FILE", "With --replace, the original's signing key; with --store, the store's.", Parsed.Path);
+            "--acceptors", "The number of acceptors: 1, 3, 5 or 7.", StoreOptions.DefaultAcceptors, StoreOptions.MaxAcceptors);
+        var key = Parsed.Option(
+            "--key", "FILE", "The signing key file: the original service's with --replace, the new store's with --store.", Parsed.Path);
         var withKey = Parsed.Option(
-            "--with-key", "FILE", "With --replace: take the signing key from the backup; this file has its passphrase.", Parsed.Path);
+            "--with-key", "FILE",
+            "With --replace: use the signing key in the backup, decrypted with the passphrase in this file.", Parsed.Path);
         var replace = new Option<bool>("--replace")
         {
-            Description = "Go on as the original itself, with its origin and key. It is gone, or never serves again. Say --after-loss "
-                + "or --nothing-lost too. A drill restores without --replace.",
+            Description = "Take over the origin and signing key of the original service, which must never serve again. "
+                + "Also pass --after-loss or --nothing-lost. Omit --replace for a restore drill.",
         };
         var cut = new Option<bool>("--cut")
         {
-            Description = "If a shard depends on entries that another shard lacks, leave out its blocks from there on.",
+            Description = "If a shard depends on entries that another shard lacks, drop its blocks from that point on.",
         };
-        var command = new Command("restore", "Make a new store of a backup, in a directory, on machines or in Azure tables.")
+        var command = new Command("restore", "Restore a backup to a new store: a directory, a cluster of nodes or Azure tables.")
         {
             folder, data, tables.Stores, tables.ServiceId, acceptors, key, withKey, replace, cut,
         };

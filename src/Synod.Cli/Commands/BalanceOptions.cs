@@ -7,10 +7,10 @@ namespace Synod.Cli;
 /// <summary>The options for balances in events.</summary>
 internal sealed class BalanceOptions
 {
-    public Option<bool> Balances { get; } = new("--balances") { Description = "Let events carry the balances of their accounts." };
+    public Option<bool> Balances { get; } = new("--balances") { Description = "Include account balances in events." };
 
     public Option<BigInteger?> Crosses { get; } = Parsed.Option<BigInteger?>(
-        "--crosses", "N", "Only events that take a balance below N minor units, or back. Implies --balances.",
+        "--crosses", "N", "Only events that take a balance below N minor units, or back up. Implies --balances.",
         text => BigInteger.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var limit)
             ? limit
             : throw new FormatException("A limit is a whole number of minor units, such as 200 for 2.00."));

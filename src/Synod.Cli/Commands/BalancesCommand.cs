@@ -14,11 +14,12 @@ internal static class BalancesCommand
         var prefix = PrefixArgument.Create();
         var group = Parsed.Option(
             "--group", "N|account",
-            "Group by this many leading parts of the ids: with 2, sellers:eu:17 counts in sellers:eu. account: a trial balance.",
+            "Group by this many leading segments of the account id: with 2, sellers:eu:17 counts in sellers:eu. "
+            + "Pass 'account' for a trial balance.",
             ParseGroup);
         var (at, dates) = (TypedDate.AtOption(), new PeriodOptions());
         var csv = ListOptions.CreateCsv("Print CSV for a spreadsheet.");
-        var command = new Command("balances", "Add up accounts by asset, on all shards as of one moment.")
+        var command = new Command("balances", "Sum account balances by asset, across all shards at one point in time.")
         {
             prefix, options.Ledger, group, at, dates.Period, dates.From, dates.Before, csv,
         };

@@ -11,9 +11,10 @@ internal static class BatchCommand
 {
     public static Command Build(CommonOptions options)
     {
-        var file = Parsed.Argument("FILE", "The request's JSON: {\"items\": [{\"submit\": {…}}, …]}.", Parsed.FileName);
-        var (atomic, preview) = (new Option<bool>("--atomic") { Description = "All items take effect, or none." }, PreviewOption());
-        var command = new Command("batch", "Open, submit, post, void and reverse at once.") { file, options.Ledger, atomic, preview };
+        var file = Parsed.Argument("FILE", "A JSON file with the batch: {\"items\": [{\"submit\": {…}}, …]}.", Parsed.FileName);
+        var (atomic, preview) = (new Option<bool>("--atomic") { Description = "Apply all items or none." }, PreviewOption());
+        var command = new Command(
+            "batch", "Send several account and transaction operations in one request.") { file, options.Ledger, atomic, preview };
         return options.Online(command).Does(options, async session =>
         {
             var request = Read(session.Get(file));
@@ -27,7 +28,7 @@ internal static class BatchCommand
     }
 
     /// <summary><c>--preview</c></summary>
-    public static Option<bool> PreviewOption() => new("--preview") { Description = "Show what it would do, and change nothing." };
+    public static Option<bool> PreviewOption() => new("--preview") { Description = "Show the result without changing the ledger." };
 
     /// <summary>Prints the results, and returns the exit code of the worst.</summary>
     public static ExitCode Show(CommandSession session, IReadOnlyList<ItemResult> results)

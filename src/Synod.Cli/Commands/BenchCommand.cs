@@ -13,13 +13,13 @@ internal static class BenchCommand
 
     public static Command Build(CommonOptions options)
     {
-        var accounts = Parsed.Count("--accounts", "Accounts to move money between, at least 2.", 1_000, MaxAccounts);
-        var transactions = Parsed.Count("--transactions", "How many transactions.", 10_000, MaxTransactions);
-        var batch = Parsed.Count("--batch", "Transactions in one request.", 1, SynodClient.MaxBatch);
-        var connections = Parsed.Count("--connections", "Requests in flight at a time.", 16, MaxConnections);
+        var accounts = Parsed.Count("--accounts", "The number of accounts to use, at least 2.", 1_000, MaxAccounts);
+        var transactions = Parsed.Count("--transactions", "The number of transactions to submit.", 10_000, MaxTransactions);
+        var batch = Parsed.Count("--batch", "The number of transactions per request.", 1, SynodClient.MaxBatch);
+        var connections = Parsed.Count("--connections", "The number of concurrent requests.", 16, MaxConnections);
         var member = Parsed.Option(
-            "--as", "NAME", "In a consortium ledger: the member that the service is. It must issue USD/2.", ConsortiumCommands.ParseName);
-        var command = new Command("bench", "Measure throughput and latency, in a ledger of its own unless one is named.")
+            "--as", "NAME", "In a consortium ledger: the service's member name. It must issue USD/2.", ConsortiumCommands.ParseName);
+        var command = new Command("bench", "Measure throughput and latency. Creates a ledger unless --ledger is given.")
         {
             options.NamedLedger, accounts, transactions, batch, connections, member,
         };

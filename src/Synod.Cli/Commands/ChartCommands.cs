@@ -12,8 +12,9 @@ internal static class ChartCommands
 {
     public static Command Build(CommonOptions options)
     {
-        var file = Parsed.Argument("FILE", "The request's JSON, or the edited output of 'chart show --json'.", Parsed.FileName);
-        return new("chart", "Set and show the rules by which accounts are opened, and deal with each other.")
+        var file = Parsed.Argument(
+            "FILE", "A JSON file with the chart, such as the edited output of 'chart show --json'.", Parsed.FileName);
+        return new("chart", "Manage the chart of accounts: the rules for opening accounts and for transfers between them.")
         {
             options.Online(new Command("set", "Set the chart of accounts.") { file, options.Ledger }).Does(options, async session =>
             {

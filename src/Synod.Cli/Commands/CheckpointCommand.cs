@@ -10,11 +10,11 @@ internal static class CheckpointCommand
 {
     public static Command Build(CommonOptions options)
     {
-        var shard = Parsed.Option("--shard", "N", "The shard. Default: 0.", Parsed.Whole<int>);
-        var keys = KeyOption.Create(true, "A key that you trust for the ledger, or a file of them.");
-        var after = Parsed.Option("--after", "FILE", "Verify that the chain continues this earlier checkpoint.", Parsed.FileName);
+        var shard = Parsed.Option("--shard", "N", "The shard number. Default: 0.", Parsed.Whole<int>);
+        var keys = KeyOption.Create(true, "A trusted verifier key of the ledger, or a file of such keys.");
+        var after = Parsed.Option("--after", "FILE", "Verify that the chain extends this earlier checkpoint.", Parsed.FileName);
         var output = ProofFiles.OutputOption();
-        var command = new Command("checkpoint", "Get a shard's newest checkpoint, and verify that it continues an earlier one.")
+        var command = new Command("checkpoint", "Get a shard's newest checkpoint, and verify that it extends an earlier one.")
         {
             options.Ledger, shard, keys, after, output,
         };

@@ -4,10 +4,10 @@ namespace Synod.Cli;
 internal static class ClockCommand
 {
     public static Command Build(CommonOptions options) =>
-        new("clock", "Resolve a difference between a ledger's time and the machine's clock.")
+        new("clock", "Resolve a difference between a ledger's time and the node's clock.")
         {
             options.Online(new Command(
-                "accept", "Advance the ledgers' time to the machines' clocks, for good. Check the clocks first."))
+                "accept", "Permanently advance the ledgers' time to the nodes' clocks. Check the clocks first."))
                 .Does(options, async session =>
                 {
                     var ahead = await session.Client.AcceptClockAsync(session.Cancel);

@@ -39,9 +39,9 @@ internal static class CompletionCommand
 
     public static Command Build(CommonOptions options)
     {
-        var shell = new Argument<string>("SHELL") { Description = "The shell." };
+        var shell = new Argument<string>("SHELL") { Description = "The shell to print the script for." };
         shell.AcceptOnlyFromAmong([.. Scripts.Keys]);
-        return new Command("completion", "Print the script with which a shell completes these commands.") { shell }.Does(options, session =>
+        return new Command("completion", "Print a shell completion script.") { shell }.Does(options, session =>
         {
             var script = Scripts[session.Get(shell)].ReplaceLineEndings("\n") + "\n";
             session.Output.Result(new CompletionReport(script), CliJson.Default.CompletionReport, _ => session.Host.Out.Write(script));

@@ -11,9 +11,9 @@ internal static class ConsoleCommand
     public static Command Build(CommonOptions options)
     {
         var port = Parsed.Option(
-            "--port", "PORT", $"Where to listen on 127.0.0.1; 0 for any free port. Default: {DefaultPort}.", Parsed.Whole<ushort>,
+            "--port", "PORT", $"The port to listen on at 127.0.0.1; 0 picks a free port. Default: {DefaultPort}.", Parsed.Whole<ushort>,
             () => $"{DefaultPort}");
-        var command = new Command("console", "Serve the web console of a service from this machine, until Ctrl-C.")
+        var command = new Command("console", "Serve a service's web console locally, until Ctrl-C.")
         {
             options.Server, options.Timeout, port,
         };

@@ -10,20 +10,20 @@ namespace Synod.Cli;
 /// <summary><c>synod consortium</c>: a ledger of members who do not trust each other (docs/consortium.md).</summary>
 internal static class ConsortiumCommands
 {
-    public static Command Build(CommonOptions options) => new("consortium", "Keep a ledger with other organisations.")
+    public static Command Build(CommonOptions options) => new("consortium", "Run a ledger jointly with other organisations.")
     {
         BuildInit(options), BuildJoin(options), BuildChange(options), BuildStatus(options), BuildVerify(options),
     };
 
     private static Command BuildInit(CommonOptions options)
     {
-        var name = Parsed.Argument("NAME", "Your name as a member: 1 to 32 of a-z 0-9 -.", ParseName);
+        var name = Parsed.Argument("NAME", "Your member name: 1 to 32 characters of a-z, 0-9 and -.", ParseName);
         var address = Parsed.Required(
-            "--address", "HOST:PORT", "Where the other members reach your server's --member-port.",
+            "--address", "HOST:PORT", "The address at which other members reach your server's --member-port.",
             text => Member.TryReadAddress(text, out _, out _) ? text : throw new FormatException(Member.AddressRule));
         var data = Parsed.Option("--data", "DIR", "Your server's data directory. Default: ./data.", Parsed.FileName, () => "./data");
-        var renew = new Option<bool>("--new-key") { Description = "Add a key for the next list. The file keeps the earlier ones." };
-        return new Command("init", "Make your member's key, unless it is there, and print your line of the member list.")
+        var renew = new Option<bool>("--new-key") { Description = "Add a key for the next member list. Earlier keys are kept." };
+        return new Command("init", "Create your member key if it is missing, and print your line of the member list.")
         {
             name, address, data, renew,
         }.Does(options, session =>
@@ -50,8 +50,8 @@ internal static class ConsortiumCommands
         var file = Parsed.Argument("FILE", "The member list, the same for all members.", Parsed.FileName);
         var name = Parsed.Required("--as", "NAME", "The member whose key your server has.", ParseName);
         var trust = Parsed.Option<string?>(
-            "--trust", "FILE", "The ledger's key history. You need it for every list but the ledger's first.", Parsed.FileName, () => null);
-        return options.Online(new Command("join", "Make your server a member. Repeating it changes nothing.") { file, name, trust })
+            "--trust", "FILE", "The ledger's key history. Required for every member list except the first.", Parsed.FileName, () => null);
+        return options.Online(new Command("join", "Join your server to a consortium. Safe to retry.") { file, name, trust })
             .Does(options, async session =>
             {
                 var list = ReadList(session.Get(file));
@@ -75,10 +75,11 @@ internal static class ConsortiumCommands
         file.Arity = ArgumentArity.ZeroOrOne;
         var afterStop = new Option<bool>("--after-stop")
         {
-            Description = "The ledger cannot decide any more. All keys must be new. It can lose a block, and cannot be cancelled.",
+            Description = "Change the members of a ledger that can no longer reach consensus. All keys must be new. "
+                + "This can lose a block, and cannot be cancelled.",
         };
-        var cancel = new Option<bool>("--cancel") { Description = "Take back your request for a planned change of --ledger." };
-        return options.Online(new Command("change", "Ask for a new member list. Each member of the present list runs it.")
+        var cancel = new Option<bool>("--cancel") { Description = "Withdraw your request to change the members of --ledger." };
+        return options.Online(new Command("change", "Request a new member list. Each current member runs this command.")
         {
             file, afterStop, cancel, options.OptionalLedger,
         }).Does(options, async session =>
@@ -102,8 +103,8 @@ internal static class ConsortiumCommands
 
     private static Command BuildStatus(CommonOptions options)
     {
-        var name = Parsed.Argument("LEDGER", "The ledger.", LedgerName.Parse);
-        return options.Online(new Command("status", "Show the members, and save evidence against faulty ones in this directory.") { name })
+        var name = Parsed.Argument("LEDGER", "The ledger name.", LedgerName.Parse);
+        return options.Online(new Command("status", "Show members, and save evidence of faults in the current directory.") { name })
             .Does(options, async session =>
             {
                 var consortium = await session.Client.ReadMembersAsync(session.Get(name), session.Cancel);
@@ -125,9 +126,9 @@ internal static class ConsortiumCommands
 
     private static Command BuildVerify(CommonOptions options)
     {
-        var path = Parsed.Argument("FILE", "The evidence.", Parsed.FileName);
-        var keys = KeyOption.Create(true, "The key that you trust for the ledger, or a file of keys.");
-        return new Command("verify", "Verify evidence against a member offline: no service is asked.") { path, keys }
+        var path = Parsed.Argument("FILE", "The evidence file.", Parsed.FileName);
+        var keys = KeyOption.Create(true, "A trusted verifier key of the ledger, or a file of such keys.");
+        return new Command("verify", "Verify evidence against a member offline.") { path, keys }
             .Does(options, session =>
             {
                 var (origin, faulty, slot, lie, _) = ProofFiles.Verify(

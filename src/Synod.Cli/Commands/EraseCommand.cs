@@ -6,21 +6,21 @@ namespace Synod.Cli;
 /// <summary><c>synod erase</c>: erases metadata, and says where else it may be (docs/erasure.md).</summary>
 internal static class EraseCommand
 {
-    public static Command Build(CommonOptions options) => new("erase", "Erase metadata for good.")
+    public static Command Build(CommonOptions options) => new("erase", "Erase metadata permanently.")
     {
         Build(
             options, "account", "Erase all metadata that an account ever had.",
-            Parsed.Argument("ACCOUNT", "The account.", id => new MetadataOwner(AccountId.Parse(id)))),
+            Parsed.Argument("ACCOUNT", "The account id.", id => new MetadataOwner(AccountId.Parse(id)))),
         Build(
             options, "transaction", "Erase the metadata of a transaction.",
-            Parsed.Argument("TRANSACTION", "The transaction.", id => new MetadataOwner(TransactionId.Parse(id)))),
+            Parsed.Argument("TRANSACTION", "The transaction id.", id => new MetadataOwner(TransactionId.Parse(id)))),
         BuildAuthor(options),
     };
 
     private static Command BuildAuthor(CommonOptions options)
     {
         var name = KeyCommands.Name();
-        return options.Online(new Command("author", "Erase the name that a revoked key had.") { name }).Does(options, async session =>
+        return options.Online(new Command("author", "Erase the name of a revoked API key.") { name }).Does(options, async session =>
         {
             await session.Client.EraseAuthorAsync(session.Get(name), session.Cancel);
             session.Output.Note(

@@ -10,7 +10,7 @@ internal static class ExportCommand
     {
         var output = Parsed.Required("--output", "FILE", "The file to write.", Parsed.FileName);
         output.Aliases.Add("-o");
-        var force = new Option<bool>("--force") { Description = "Replace the file if it is there." };
+        var force = new Option<bool>("--force") { Description = "Overwrite the output file if it exists." };
         var command = new Command("export", "Write a ledger's keys, blocks and checkpoints into one file.")
         {
             options.Ledger, output, force,

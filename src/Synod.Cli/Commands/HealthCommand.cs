@@ -18,11 +18,12 @@ internal static class HealthCommand
     {
         var whole = new Option<bool>("--whole") { Description = "Also require that no silo, acceptor or vote is missing." };
         var wait = Parsed.Option<int?>(
-            "--wait", "SECONDS", "Ask again each second, until all addresses pass together or this time is over.",
+            "--wait", "SECONDS", "Retry every second, for up to this long, until all addresses pass together.",
             text => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds <= LongestWaitSeconds
                 ? seconds
                 : throw new FormatException($"--wait is a number of seconds from 0 to {LongestWaitSeconds}, which '{text}' is not."));
-        var command = new Command("health", "Ask each address whether it is ready. It needs no key.") { options.Server, whole, wait };
+        var command = new Command(
+            "health", "Check that each server address is ready. No API key is needed.") { options.Server, whole, wait };
         return command.Does(options, async session =>
         {
             using var http = new HttpClient(session.Host.Transport()) { Timeout = Timeout };

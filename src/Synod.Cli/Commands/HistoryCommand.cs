@@ -7,11 +7,12 @@ internal static class HistoryCommand
 {
     public static Command Build(CommonOptions options)
     {
-        var id = Parsed.Argument("ID", "The account.", AccountId.Parse);
+        var id = Parsed.Argument("ID", "The account id.", AccountId.Parse);
         var by = Parsed.OneOf(
-            "--by", "The length of a step. Default: day.", "A step is", [("day", HistoryStep.Day), ("month", HistoryStep.Month)], "day");
+            "--by",
+            "The interval between balances. Default: day.", "A step is", [("day", HistoryStep.Day), ("month", HistoryStep.Month)], "day");
         var (dates, lines) = (new PeriodOptions(), new ListOptions("days or months"));
-        var command = new Command("history", "Show the balance after each day or month in which something was posted, newest first.")
+        var command = new Command("history", "Show an account's balance after each day or month with postings, newest first.")
         {
             id, options.Ledger, by, dates.Period, dates.From, dates.Before, lines.Limit, lines.Csv,
         };

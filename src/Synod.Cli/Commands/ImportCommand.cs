@@ -11,33 +11,34 @@ internal sealed class ImportCommand
 {
     private const int DefaultBatch = 1_000;
 
-    private readonly Argument<string> _file = Parsed.Argument("FILE", "The bank's file.", Parsed.FileName);
-    private readonly Option<string> _map = Parsed.Option("--map", "MAP.json", "The mapping (docs/import.md).", Parsed.FileName);
+    private readonly Argument<string> _file = Parsed.Argument("FILE", "The bank statement file.", Parsed.FileName);
+    private readonly Option<string> _map = Parsed.Option(
+        "--map", "MAP.json", "The mapping file, as written by --suggest.", Parsed.FileName);
     private readonly Option<string> _suggest = Parsed.Option(
-        "--suggest", "MAP.json", "Find the mapping for the file, write it there, and show what it would do.", Parsed.FileName);
+        "--suggest", "MAP.json", "Infer a mapping, write it to this file, and preview the import.", Parsed.FileName);
 
     private readonly SharedOptions _answers = new(AnswerOption.All, "With --suggest: ");
     private readonly Option<TypedDate?> _effective = ImportDates.EffectiveOption();
     private readonly Option<bool> _allowSimilar = new("--allow-similar")
     {
-        Description = "Let lines in although the ledger has other transactions with their account, date and amount.",
+        Description = "Import lines even if the ledger has other transactions with the same account, date and amount.",
     };
 
     private readonly Option<int> _batch =
-        Parsed.Count("--batch", "Transactions in one request.", DefaultBatch, SynodClient.MaxBatch);
-    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Read and map everything, show it, and send nothing." };
+        Parsed.Count("--batch", "The number of transactions per request.", DefaultBatch, SynodClient.MaxBatch);
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Preview the import without submitting anything." };
     private readonly Option<bool> _createLedger = new("--create-ledger")
     {
-        Description = "Create the ledger, with one shard, if it is not there.",
+        Description = "Create the ledger, with one shard, if it does not exist.",
     };
 
     private readonly Option<string> _report = Parsed.Option(
-        "--report", "FILE", "Write every refused line there, as a line of JSON with its text.", Parsed.FileName);
+        "--report", "FILE", "Write each refused line, with its text, to this file as JSON Lines.", Parsed.FileName);
 
     public static Command Build(CommonOptions options)
     {
         var import = new ImportCommand();
-        var command = new Command("import", "Bring a bank's file into a ledger. Running it again changes nothing.")
+        var command = new Command("import", "Import a bank statement into a ledger. Safe to retry.")
         {
             import._file,
             import._map,
@@ -221,9 +222,9 @@ internal static class ImportUndoCommand
     public static Command Build(CommonOptions options)
     {
         var file = Parsed.Argument("FILE", "The file that was imported.", Parsed.FileName);
-        var map = Parsed.Option("--map", "MAP.json", "The mapping by which it was imported.", Parsed.FileName);
+        var map = Parsed.Option("--map", "MAP.json", "The mapping file that the import used.", Parsed.FileName);
         var effective = ImportDates.EffectiveOption();
-        var command = new Command("undo", "Reverse what a file brought, so that it can be imported again by another mapping.")
+        var command = new Command("undo", "Reverse an import, so that the file can be imported again with another mapping.")
         {
             file, map, effective, options.Ledger,
         };

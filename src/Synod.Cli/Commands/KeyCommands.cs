@@ -13,11 +13,11 @@ internal sealed class KeyCommands
 {
     private readonly Option<string> _data = Parsed.Option(
         "--data", "DIR",
-        "The data directory of a service on this machine, whether it runs or not. Of several machines, a majority must run.", Parsed.Path);
+        "The data directory of a local service, running or stopped. In a cluster, a majority of the nodes must be running.", Parsed.Path);
 
     private readonly TablesOption _tables = new();
 
-    public static Command Build(CommonOptions options) => new("key", "Manage access keys and their permissions.")
+    public static Command Build(CommonOptions options) => new("key", "Manage API keys and their permissions.")
     {
         new KeyCommands().BuildCreate(options),
         new KeyCommands().BuildList(options),
@@ -29,13 +29,13 @@ internal sealed class KeyCommands
         var name = Name();
         var may = new Option<string[]>("--may")
         {
-            Description = "Its permissions: read, write, administer, past-overdraft, debit or credit, for one ledger as in shop/write, and "
-                + "for some accounts as in debit:sellers:*. May be repeated.",
+            Description = "A permission to grant: read, write, administer, past-overdraft, debit or credit. "
+                + "Limit it to one ledger as in shop/write, or to some accounts as in debit:sellers:*. Repeatable.",
             HelpName = "PERMISSION",
             Required = true,
             AllowMultipleArgumentsPerToken = true,
         };
-        return WithLocation(new Command("create", "Make a key, and show its secret, once.") { name, may }, options)
+        return WithLocation(new Command("create", "Create an API key. Its secret is shown only once.") { name, may }, options)
             .Does(options, async session =>
             {
                 var permissions = session.Get(may).Select(text => Permission.TryParse(text, out var permission, out var problem)
@@ -53,7 +53,7 @@ internal sealed class KeyCommands
     }
 
     private Command BuildList(CommonOptions options) =>
-        WithLocation(new Command("list", "List the keys, without their secrets."), options).Does(options, async session =>
+        WithLocation(new Command("list", "List the API keys, without their secrets."), options).Does(options, async session =>
         {
             var access = await OpenAsync(session);
             Print(session, access is null
@@ -64,7 +64,7 @@ internal sealed class KeyCommands
     private Command BuildRevoke(CommonOptions options)
     {
         var name = Name();
-        return WithLocation(new Command("revoke", "Revoke a key, and list those that are left.") { name }, options)
+        return WithLocation(new Command("revoke", "Revoke an API key, and list the remaining keys.") { name }, options)
             .Does(options, async session =>
             {
                 if (await OpenAsync(session) is not { } access)
@@ -85,7 +85,9 @@ internal sealed class KeyCommands
 
     /// <summary>The name of a key.</summary>
     public static Argument<string> Name() => Parsed.Argument(
-        "NAME", "The key: 1 to 63 of a-z 0-9 -.", text => AccessKey.IsName(text) ? text : throw new FormatException(AccessKey.NameRule));
+        "NAME",
+        "The key name: 1 to 63 characters of a-z, 0-9 and -.",
+        text => AccessKey.IsName(text) ? text : throw new FormatException(AccessKey.NameRule));
 
     private static KeyDetails DetailsOf(AccessKey key) =>
         new(key.Name, [.. key.May.Select(may => may.ToString())], key.CreatedAt, key.Author.ToString());

@@ -16,13 +16,14 @@ internal static class LedgerCommands
 
     private static Command BuildCreate(CommonOptions options)
     {
-        var name = Parsed.Argument("NAME", "1 to 63 of a-z 0-9 -, beginning with a letter or a digit.", LedgerName.Parse);
-        var shards = Parsed.Count("--shards", "How many shards it is split into, for good.", 1, ShardKey.MaxShards);
+        var name = Parsed.Argument(
+            "NAME", "The ledger name: 1 to 63 characters of a-z, 0-9 and -, starting with a letter or digit.", LedgerName.Parse);
+        var shards = Parsed.Count("--shards", "The number of shards. It cannot be changed later.", 1, ShardKey.MaxShards);
         var together = Parsed.Option<int?>(
-            "--together", "1", "Keep accounts whose ids are the same up to the first colon on one shard, for good.",
+            "--together", "1", "Keep accounts on one shard if their ids match up to the first colon. This cannot be changed later.",
             text => text == "1" ? ShardLayout.FirstPart : throw new FormatException("--together is 1, the only value."));
         var zone = Parsed.Option(
-            "--time-zone", "NAME", "The time zone of its days and months, such as Europe/Prague, for good. Default: UTC.",
+            "--time-zone", "NAME", "The ledger's time zone, such as Europe/Prague. It cannot be changed later. Default: UTC.",
             text => LedgerCalendar.TryFindName(text, out var exact)
                 ? exact
                 : throw new FormatException("This machine knows no such time zone of the IANA database."),
@@ -57,7 +58,7 @@ internal static class LedgerCommands
 
     private static Command BuildShow(CommonOptions options)
     {
-        var name = Parsed.Argument("NAME", "The ledger.", LedgerName.Parse);
+        var name = Parsed.Argument("NAME", "The ledger name.", LedgerName.Parse);
         return options.Online(new Command("show", "Show a ledger and the newest block of each shard.") { name })
             .Does(options, async session =>
             {
@@ -67,10 +68,10 @@ internal static class LedgerCommands
 
     private static Command BuildClose(CommonOptions options)
     {
-        var name = Parsed.Argument("NAME", "The ledger.", LedgerName.Parse);
+        var name = Parsed.Argument("NAME", "The ledger name.", LedgerName.Parse);
         var before = Parsed.Required(
             "--before", "DATE", "Close the books for all dates before this time, day, month, quarter or year.", TypedDate.Parse);
-        return options.Online(new Command("close", "Close a ledger's books for a period, for good.") { name, before })
+        return options.Online(new Command("close", "Permanently close a ledger's books for a period.") { name, before })
             .Does(options, async session =>
             {
                 var (ledger, date) = (session.Get(name), session.Get(before));

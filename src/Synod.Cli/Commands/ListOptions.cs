@@ -10,9 +10,9 @@ internal sealed class ListOptions(string what)
     private const int DefaultLimit = 100;
     private const int MaxLimit = 1_000_000;
 
-    public Option<int> Limit { get; } = Parsed.Count("--limit", $"How many {what}.", DefaultLimit, MaxLimit);
+    public Option<int> Limit { get; } = Parsed.Count("--limit", $"The maximum number of {what} to show.", DefaultLimit, MaxLimit);
 
-    public Option<bool> Csv { get; } = CreateCsv("Print CSV for a spreadsheet: all lines, or as many as --limit says.");
+    public Option<bool> Csv { get; } = CreateCsv("Print CSV for a spreadsheet: all rows, unless --limit is given.");
 
     public static Option<bool> CreateCsv(string description) => new("--csv") { Description = description };
 

@@ -8,10 +8,10 @@ internal static class MarkCommands
     public static Command BuildMark(CommonOptions options)
     {
         var id = TransactionCommands.IdArgument();
-        var metadata = MetadataOption.Create("The pairs to set. Other pairs stay.");
-        var remove = MetadataOption.CreateKeys("--remove", "The keys to remove.");
+        var metadata = MetadataOption.Create("The KEY=VALUE pairs to set. Other pairs are kept.");
+        var remove = MetadataOption.CreateKeys("--remove", "The metadata keys to remove.");
         var revision = MetadataOption.CreateRevision();
-        var command = new Command("mark", "Set or remove pairs of a transaction's metadata, in closed books too.")
+        var command = new Command("mark", "Update a transaction's metadata, even in a closed period.")
         {
             id, options.Ledger, metadata, remove, revision,
         };

@@ -10,11 +10,12 @@ internal static class MendCommand
 {
     public static Command Build(CommonOptions options)
     {
-        var data = Parsed.Required("--data", "DIR", "A data directory, on which a server or a follower may run.", Parsed.Path);
+        var data = Parsed.Required(
+            "--data", "DIR", "The data directory to repair. Its server or read replica may be running.", Parsed.Path);
         var from = Parsed.Required(
-            "--from", "FOLDER|URL", "A backup, or the address of a follower or its source.",
+            "--from", "FOLDER|URL", "A backup folder, or the URL of a read replica or of its source.",
             text => Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https" ? text : Parsed.Path(text));
-        var command = new Command("mend", "Write the damaged blocks of a data directory anew, from a backup or a follower.")
+        var command = new Command("mend", "Repair the damaged blocks of a data directory from a backup or a read replica.")
         {
             data, from, options.ApiKey, options.Timeout,
         };

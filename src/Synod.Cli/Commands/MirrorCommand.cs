@@ -11,12 +11,13 @@ internal static class MirrorCommand
     public static Command Build(CommonOptions options)
     {
         var to = Parsed.Required(
-            "--to", "DATABASE", "A connection string of PostgreSQL (\"Host=...;Database=...\"), or a file of SQLite.",
+            "--to", "DATABASE", "A PostgreSQL connection string (\"Host=...;Database=...\"), or a SQLite file.",
             text => text.Length > 0 ? text : throw new FormatException("A database has a name."));
-        var once = new Option<bool>("--once") { Description = "End when it is up to date." };
+        var once = new Option<bool>("--once") { Description = "Exit when the mirror is up to date." };
         var metricsFile = Parsed.Option(
-            "--metrics-file", "FILE", "A file for Prometheus that says when the mirror was last up to date.", Parsed.FileName);
-        var command = new Command("mirror", "Keep a ledger in the tables of a database, until Ctrl-C.")
+            "--metrics-file", "FILE",
+            "Write the time when the mirror was last up to date to this Prometheus metrics file.", Parsed.FileName);
+        var command = new Command("mirror", "Copy a ledger to a SQL database and keep it up to date, until Ctrl-C.")
         {
             options.Ledger, to, once, metricsFile,
         };

@@ -7,7 +7,7 @@ namespace Synod.Cli;
 internal sealed class PeriodOptions
 {
     public Option<string?> Period { get; } = Parsed.Option<string?>(
-        "--period", "PERIOD", "A day, month, quarter or year of the ledger: 2026-11-30, 2026-11, 2026-Q4, 2026.",
+        "--period", "PERIOD", "A day, month, quarter or year in the ledger's time zone: 2026-11-30, 2026-11, 2026-Q4, 2026.",
         text => LedgerCalendar.OfUtc.TryParsePeriod(text, out _, out _)
             ? text
             : throw new FormatException("A period is written like 2026-11-30, 2026-11, 2026-Q4 or 2026, and is from 1970 on."));

@@ -15,13 +15,15 @@ internal static class PromoteCommand
 {
     public static Command Build(CommonOptions options)
     {
-        var data = Parsed.Required("--data", "DIR", "The follower's directory, or the copy of a server's. Stop it first.", Parsed.Path);
-        var key = Parsed.Option("--key", "FILE", "The original's signing key, which signs the change to a new one.", Parsed.Path);
+        var data = Parsed.Required(
+            "--data", "DIR",
+            "The data directory of a read replica, or a copy of a server's directory. Stop its process first.", Parsed.Path);
+        var key = Parsed.Option("--key", "FILE", "The original service's signing key, which signs the rotation to a new key.", Parsed.Path);
         var lost = new Option<bool>("--lost")
         {
-            Description = "The original's key is lost. Verifiers that trust it refuse the new one until people give it to them.",
+            Description = "Declare the original signing key lost. Verifiers reject the new key until it is added to their trusted keys.",
         };
-        var command = new Command("promote", "Let a follower's copy go on in place of a service that is gone for good.")
+        var command = new Command("promote", "Promote a read replica to replace a service that is permanently gone.")
         {
             data, key, lost,
         };

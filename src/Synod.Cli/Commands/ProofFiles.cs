@@ -11,7 +11,7 @@ internal static class ProofFiles
     /// <summary><c>--output FILE</c></summary>
     public static Option<string> OutputOption()
     {
-        var output = Parsed.Option("--output", "FILE", "Where to write it. Default: standard output.", Parsed.FileName);
+        var output = Parsed.Option("--output", "FILE", "The file to write. Default: standard output.", Parsed.FileName);
         output.Aliases.Add("-o");
         return output;
     }

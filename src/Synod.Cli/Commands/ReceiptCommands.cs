@@ -18,7 +18,7 @@ internal static class ReceiptCommands
 
     private static Command BuildGet(CommonOptions options)
     {
-        var id = Parsed.Argument("ID", "The transaction.", TransactionId.Parse);
+        var id = Parsed.Argument("ID", "The transaction id.", TransactionId.Parse);
         var output = ProofFiles.OutputOption();
         var of = Parsed.OneOf(
             "--of", "The entry to prove: the latest one, the creation, or all versions of the metadata. Default: latest.",
@@ -50,13 +50,13 @@ internal static class ReceiptCommands
 
     private static Command BuildBalance(CommonOptions options)
     {
-        var id = Parsed.Argument("ACCOUNT", "The account.", AccountId.Parse);
+        var id = Parsed.Argument("ACCOUNT", "The account id.", AccountId.Parse);
         var month = Parsed.Required("--month", "MONTH", "A month whose books are closed, such as 2026-01.", text =>
             DateOnly.TryParseExact(text, "yyyy-MM", CultureInfo.InvariantCulture, DateTimeStyles.None, out var first)
                 ? first
                 : throw new FormatException("A month is written like 2026-01."));
         var (output, witnessed) = (ProofFiles.OutputOption(), WitnessOptions.Witnessed());
-        var command = new Command("balance", "Get the receipt of a balance at a closed month's end.")
+        var command = new Command("balance", "Get a receipt for an account's balance at the end of a closed month.")
         {
             id, options.Ledger, month, output, witnessed,
         };
@@ -72,13 +72,13 @@ internal static class ReceiptCommands
 
     private static Command BuildVerify(CommonOptions options)
     {
-        var path = Parsed.Argument("FILE", "The receipt.", Parsed.FileName);
-        var keys = KeyOption.Create(true, "A key that you trust for the ledger, or a file of them.");
+        var path = Parsed.Argument("FILE", "The receipt file.", Parsed.FileName);
+        var keys = KeyOption.Create(true, "A trusted verifier key of the ledger, or a file of such keys.");
         var metadata = Parsed.Option(
             "--metadata", "FILE", "Verify these versions of the metadata too: the output of 'transaction metadata --json'.",
             Parsed.FileName);
         var witnesses = WitnessOptions.Policy();
-        return new Command("verify", "Verify a receipt offline: no service is asked.") { path, keys, witnesses, metadata }
+        return new Command("verify", "Verify a receipt offline.") { path, keys, witnesses, metadata }
             .Does(options, session =>
             {
                 var policy = WitnessOptions.Read(session.Get(witnesses));

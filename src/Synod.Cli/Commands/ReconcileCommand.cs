@@ -12,18 +12,19 @@ internal sealed class ReconcileCommand
     private const int MarksAtOnce = 128;
     private const string Interrupted = "Not everything was saved. Running the same command again is safe.";
 
-    private readonly Argument<string> _file = Parsed.Argument("FILE", "The bank's file.", Parsed.FileName);
+    private readonly Argument<string> _file = Parsed.Argument("FILE", "The bank statement file.", Parsed.FileName);
     private readonly Option<string> _map =
-        Parsed.Required("--map", "MAP.json", "The mapping, as `synod import --suggest` writes it.", Parsed.FileName);
+        Parsed.Required("--map", "MAP.json", "The mapping file, as written by 'synod import --suggest'.", Parsed.FileName);
 
-    private readonly Option<bool> _save = new("--save") { Description = "Write the sure matches and the choices." };
+    private readonly Option<bool> _save = new("--save") { Description = "Save the certain matches and your choices to the ledger." };
     private readonly Option<TypedDate?> _effective = ImportDates.EffectiveOption();
     private readonly SharedOptions _choices = new(ReconcileOption.All, "");
 
     public static Command Build(CommonOptions options)
     {
         var reconcile = new ReconcileCommand();
-        var command = new Command("reconcile", "Match a bank's file with the books, and explain the difference of their balances.")
+        var command = new Command(
+            "reconcile", "Match a bank statement against the ledger, and explain the difference between their balances.")
         {
             reconcile._file, reconcile._map, options.Ledger, reconcile._save, reconcile._effective,
         };

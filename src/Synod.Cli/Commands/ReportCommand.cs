@@ -13,7 +13,7 @@ internal static class ReportCommand
         var (income, expenses) = (Prefixes("--income", "income"), Prefixes("--expenses", "expenses"));
         var (assets, liabilities) = (Prefixes("--assets", "assets"), Prefixes("--liabilities", "liabilities"));
         var (equity, dates) = (Prefixes("--equity", "equity"), new PeriodOptions());
-        var command = new Command("report", "Show the result of a period and the balance sheet at its end. Default: of all dates.")
+        var command = new Command("report", "Show a period's profit and loss, and its closing balance sheet. Default: all dates.")
         {
             options.Ledger, income, expenses, assets, liabilities, equity, dates.Period, dates.From, dates.Before,
         };
@@ -39,7 +39,7 @@ internal static class ReportCommand
 
     private static Option<string[]?> Prefixes(string name, string what) => new(name)
     {
-        Description = $"Accounts whose ids begin with these are {what}.",
+        Description = $"The id prefixes of the accounts to report as {what}.",
         HelpName = "PREFIX",
         Arity = ArgumentArity.OneOrMore,
         AllowMultipleArgumentsPerToken = true,

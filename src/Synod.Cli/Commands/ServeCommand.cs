@@ -14,11 +14,11 @@ internal static class ServeCommand
     public const string SiloName = "silo";
 
     public static Command Build(CommonOptions options) => Serving(
-        new Command(Name, "Serve ledgers over HTTP until it is stopped."), [.. ServerCommand.Options, .. SiloSettings.BeyondServer],
+        new Command(Name, "Serve ledgers over HTTP until stopped."), [.. ServerCommand.Options, .. SiloSettings.BeyondServer],
         options, (parsed, log, stop) => ServeAsync(parsed, options.Host, log, stop));
 
     public static Command BuildSilo(CommonOptions options) => Serving(
-        new Command(SiloName, "Serve as a silo of a cluster. Each option can be a variable of the environment."), [.. SiloSettings.All],
+        new Command(SiloName, "Run a silo of an Orleans cluster. Each option also has an environment variable."), [.. SiloSettings.All],
         options, async (parsed, log, stop) => (ExitCode)await SiloCommand.RunAsync(parsed, log, options.Host.Error, stop));
 
     private static Command Serving(

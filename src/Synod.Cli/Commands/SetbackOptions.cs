@@ -11,18 +11,19 @@ internal sealed class SetbackOptions
 
     private readonly Option<bool> _afterLoss = new("--after-loss")
     {
-        Description = "The original may have had later blocks. Begin a timeline, so that their receipts, event ids and cursors are "
-            + "not mistaken for those of new entries.",
+        Description = "Recover with data loss: the original service may have had later blocks. "
+            + "Starts a new timeline, so that their receipts, event ids and cursors are not mistaken for those of new entries.",
     };
 
     private readonly Option<bool> _nothingLost = new("--nothing-lost")
     {
-        Description = "This has every block of the original, which was stopped first, as in a planned move. Keep its origin.",
+        Description = "Declare that the original service was stopped first and that this copy has all its blocks, as in a planned "
+            + "move. Keeps the origin.",
     };
 
     private readonly Option<bool> _force = new("--force")
     {
-        Description = "Go on although a follower has newer blocks than the backup, or a source of the follower still serves.",
+        Description = "Continue even if a read replica has newer blocks than the backup, or a source of the replica is still serving.",
     };
 
     private Option<bool>[] All => [_afterLoss, _nothingLost, _force];

@@ -11,14 +11,14 @@ namespace Synod.Cli;
 internal sealed class SigningKeyCommands
 {
     private readonly Option<string> _data = Parsed.Option(
-        "--data", "DIR", "The data directory that has the key, whether a server runs on it or not.", Parsed.Path);
+        "--data", "DIR", "The data directory that holds the signing key. Its server may be running.", Parsed.Path);
 
     private readonly Option<string> _key = Parsed.Option(
-        "--key", "FILE", "The key's file, as the server or silo is given it.", Parsed.Path);
+        "--key", "FILE", "The signing key file, as passed to the server or silo.", Parsed.Path);
 
     private readonly TablesOption _tables = new();
 
-    public static Command Build(CommonOptions options) => new("signing-key", "Make or change the key that signs receipts.")
+    public static Command Build(CommonOptions options) => new("signing-key", "Create or rotate the key that signs receipts.")
     {
         BuildCreate(options),
         new SigningKeyCommands().BuildChange(options),
@@ -32,8 +32,8 @@ internal sealed class SigningKeyCommands
 
     private static Command BuildCreate(CommonOptions options)
     {
-        var file = Parsed.Argument("FILE", "The new file, for --key.", Parsed.Path);
-        return new Command("create", "Make the key of a store that does not exist yet.") { file }.Does(options, session =>
+        var file = Parsed.Argument("FILE", "The signing key file to create, for use with --key.", Parsed.Path);
+        return new Command("create", "Create the signing key for a new store.") { file }.Does(options, session =>
         {
             var editor = new SigningKeyEditor(session.Get(file));
             editor.Create();
@@ -46,9 +46,11 @@ internal sealed class SigningKeyCommands
     {
         var lost = new Option<bool>("--lost")
         {
-            Description = "The old key is lost. Verifiers that trust it refuse the new one until people give it to them.",
+            Description = "Declare the old signing key lost. Verifiers reject the new key until it is added to their trusted keys.",
         };
-        var command = new Command("change", "Make a new key, and sign with it from now on.") { _tables.Stores, _tables.ServiceId, lost };
+        var command = new Command(
+            "change",
+            "Rotate the signing key: create a new key, and sign with it from now on.") { _tables.Stores, _tables.ServiceId, lost };
         return Editing(command, options, async (session, editor) =>
         {
             if (session.Get(lost))
@@ -67,14 +69,14 @@ internal sealed class SigningKeyCommands
     }
 
     private Command BuildList(CommonOptions options) =>
-        Editing(new Command("list", "List the keys of the file."), options, (_, _) => Task.CompletedTask);
+        Editing(new Command("list", "List the keys in the signing key file."), options, (_, _) => Task.CompletedTask);
 
     private Command BuildAdd(CommonOptions options)
     {
         var vault = Parsed.Option(
-            "--vault", "URL", "Take a key from Azure Key Vault, which it does not leave: https://VAULT.vault.azure.net/keys/NAME.",
+            "--vault", "URL", "Use a key that stays in Azure Key Vault: https://VAULT.vault.azure.net/keys/NAME.",
             text => Uri.TryCreate(text, UriKind.Absolute, out var uri) ? uri : throw new FormatException("It is the URL of a key."));
-        var command = new Command("add", "Add a key that does not sign yet, so that every silo can have it before one uses it.") { vault };
+        var command = new Command("add", "Add an inactive signing key, so that every silo can have it before any silo uses it.") { vault };
         return Editing(command, options, async (session, editor) =>
         {
             if (session.Get(vault) is not { } key)
@@ -96,7 +98,7 @@ internal sealed class SigningKeyCommands
     private Command BuildUse(CommonOptions options)
     {
         var id = Id();
-        return Editing(new Command("use", "Sign with a key of the file from now on.") { id }, options, (session, editor) =>
+        return Editing(new Command("use", "Sign with this key of the signing key file from now on.") { id }, options, (session, editor) =>
         {
             editor.Use(session.Get(id));
             return Task.CompletedTask;
@@ -106,7 +108,7 @@ internal sealed class SigningKeyCommands
     private Command BuildForget(CommonOptions options)
     {
         var id = Id();
-        var command = new Command("forget", "Remove the private half of a key, once no ledger of the service is signed with it.")
+        var command = new Command("forget", "Delete a private key that no longer signs any ledger of the service.")
         {
             id,
         };
@@ -132,18 +134,18 @@ internal sealed class SigningKeyCommands
     public static Command BuildWitness(CommonOptions options) => new("witness", "Set up witnesses, which cosign a ledger's checkpoints.")
     {
         Saving(
-            new Command("logs", "Get a ledger's log lines, for a policy and for the witnesses."), options, "log lines",
+            new Command("logs", "Get the lines that identify a ledger's logs to witnesses and in a witness policy."), options, "log lines",
             session => session.Client.ReadLogKeysAsync(session.Ledger, session.Cancel),
             (file, keys) => new KeyHistoryReport(file, keys), CliJson.Default.KeyHistoryReport),
     };
 
     private static Command BuildHistory(CommonOptions options) => Saving(
-        new Command("history", "Get the keys that verify every receipt of a ledger, old or new: a file of trusted keys."), options, "keys",
+        new Command("history", "Get a file of trusted keys that verifies all receipts of a ledger, old and new."), options, "keys",
         session => session.Client.ReadKeyHistoryAsync(session.Ledger, session.Cancel),
         (file, keys) => new KeyHistoryReport(file, keys), CliJson.Default.KeyHistoryReport);
 
     private static Command BuildChanges(CommonOptions options) => Saving(
-        new Command("changes", "Get the signed changes of a ledger's keys, for the end of a file of trusted keys."), options, "changes",
+        new Command("changes", "Get a ledger's signed key rotations, to append to a file of trusted keys."), options, "changes",
         session => session.Client.ReadKeyChangesAsync(session.Ledger, session.Cancel),
         (file, changes) => new KeyChangesReport(file, changes), CliJson.Default.KeyChangesReport);
 
@@ -163,7 +165,7 @@ internal sealed class SigningKeyCommands
         });
     }
 
-    private static Argument<string> Id() => Parsed.Argument("ID", "The key, as it is listed: 8 hex digits.", text => text);
+    private static Argument<string> Id() => Parsed.Argument("ID", "The key id from 'signing-key list': 8 hex digits.", text => text);
 
     /// <summary>A command that changes the file, and then lists its keys.</summary>
     private Command Editing(Command command, CommonOptions options, Func<CommandSession, SigningKeyEditor, Task> edit)

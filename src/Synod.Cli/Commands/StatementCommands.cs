@@ -12,7 +12,7 @@ namespace Synod.Cli;
 internal static class StatementCommands
 {
     public static Command Build(CommonOptions options) => new(
-        "statement", "Show an account's period, and get and verify statements that prove a balance.")
+        "statement", "Show account statements, and get and verify balance proofs with history.")
     {
         BuildShow(options),
         BuildGet(options),
@@ -22,10 +22,11 @@ internal static class StatementCommands
 
     private static Command BuildShow(CommonOptions options)
     {
-        var id = Parsed.Argument("ID", "The account.", AccountId.Parse);
+        var id = Parsed.Argument("ID", "The account id.", AccountId.Parse);
         var (dates, lines) = (new PeriodOptions(), new ListOptions("lines"));
         dates.Period.Aliases.Add("--month");
-        var command = new Command("show", "Show an account's period: opening and closing balance, and its postings, newest first.")
+        var command = new Command(
+            "show", "Show an account statement: a period's opening and closing balances, and its postings, newest first.")
         {
             id, options.Ledger, dates.Period, dates.From, dates.Before, lines.Limit, lines.Csv,
         };
@@ -51,13 +52,13 @@ internal static class StatementCommands
 
     private static Command BuildGet(CommonOptions options)
     {
-        var id = Parsed.Argument("ACCOUNT", "The account.", AccountId.Parse);
+        var id = Parsed.Argument("ACCOUNT", "The account id.", AccountId.Parse);
         var after = Parsed.Option(
-            "--after", "FILE", "Go on where this statement ended. Default: begin with the account's opening.", Parsed.FileName);
-        var index = Parsed.Option("--from", "INDEX", "Begin with this balance of 'statement list'.", Parsed.Whole<ulong>);
-        var isBalanceOnly = new Option<bool>("--balance-only") { Description = "Only the balance, without what led to it." };
+            "--after", "FILE", "Start where this earlier balance proof ended. Default: the account's opening.", Parsed.FileName);
+        var index = Parsed.Option("--from", "INDEX", "Start at the balance with this index in 'statement list'.", Parsed.Whole<ulong>);
+        var isBalanceOnly = new Option<bool>("--balance-only") { Description = "Prove only the balance, without its history." };
         var (output, witnessed) = (ProofFiles.OutputOption(), WitnessOptions.Witnessed());
-        var command = new Command("get", "Get an account's balance now, with the proof that nothing is missing.")
+        var command = new Command("get", "Get a proof of an account's current balance, with a history that provably omits nothing.")
         {
             id, options.Ledger, after, index, isBalanceOnly, output, witnessed,
         };
@@ -81,9 +82,9 @@ internal static class StatementCommands
 
     private static Command BuildList(CommonOptions options)
     {
-        var id = Parsed.Argument("ACCOUNT", "The account.", AccountId.Parse);
+        var id = Parsed.Argument("ACCOUNT", "The account id.", AccountId.Parse);
         var limit = new ListOptions("balances").Limit;
-        var command = new Command("list", "List the balances with which statements have ended, newest first.")
+        var command = new Command("list", "List the balances at which earlier balance proofs ended, newest first.")
         {
             id, options.Ledger, limit,
         };
@@ -105,10 +106,10 @@ internal static class StatementCommands
 
     private static Command BuildVerify(CommonOptions options)
     {
-        var path = Parsed.Argument("FILE", "The statement.", Parsed.FileName);
-        var keys = KeyOption.Create(true, "A key that you trust for the ledger, or a file of them.");
+        var path = Parsed.Argument("FILE", "The balance proof file, from 'statement get'.", Parsed.FileName);
+        var keys = KeyOption.Create(true, "A trusted verifier key of the ledger, or a file of such keys.");
         var witnesses = WitnessOptions.Policy();
-        return new Command("verify", "Verify a statement offline: no service is asked.") { path, keys, witnesses }
+        return new Command("verify", "Verify a balance proof and its history offline.") { path, keys, witnesses }
             .Does(options, session =>
             {
                 var policy = WitnessOptions.Read(session.Get(witnesses));

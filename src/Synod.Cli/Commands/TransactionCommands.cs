@@ -6,7 +6,7 @@ namespace Synod.Cli;
 /// <summary><c>synod transaction</c>: show, author, list, post, void, reverse, mark, metadata.</summary>
 internal static class TransactionCommands
 {
-    public static Command Build(CommonOptions options) => new("transaction", "Show, find, resolve and mark transactions.")
+    public static Command Build(CommonOptions options) => new("transaction", "Find, post, void, reverse and annotate transactions.")
     {
         BuildShow(options),
         BuildAuthor(options),
@@ -66,7 +66,7 @@ internal static class TransactionCommands
     private static Command BuildAuthor(CommonOptions options)
     {
         var id = IdArgument();
-        return options.Online(new Command("author", "Say whose key or token submitted a transaction.") { id, options.Ledger })
+        return options.Online(new Command("author", "Show which API key or token submitted a transaction.") { id, options.Ledger })
             .Does(options, async session =>
             {
                 var author = await session.Client.ReadAuthorAsync(session.Ledger, session.Get(id), session.Cancel);
@@ -79,12 +79,15 @@ internal static class TransactionCommands
     {
         var id = IdArgument();
         var amounts = AmountsOption.Create(
-            "--amounts", "Post in part: one amount for each transfer, as in a transfer. Default: all of it.", Transfer.MaxPerTransaction);
+            "--amounts",
+            "Post in part: one amount per transfer, such as 2500 (minor units) or 25.00. Default: the full amounts.",
+            Transfer.MaxPerTransaction);
         var effective = TypedDate.EffectiveOption();
         var part = Parsed.Option<TransactionId?>(
-            "--id", "ID", "Make a transaction of its own of this name; the rest stays reserved.", text => TransactionId.Parse(text));
-        var total = AmountsOption.Create("--total", "Post this sum of a reservation that has a total, from its transfers in order.", 1);
-        var command = new Command("post", "Post a reservation, in full or in part.")
+            "--id", "ID", "Post as a separate transaction with this id. The rest stays pending.", text => TransactionId.Parse(text));
+        var total = AmountsOption.Create(
+            "--total", "For a pending transaction with a total: post this sum, taken from its transfers in order.", 1);
+        var command = new Command("post", "Post a pending transaction, in full or in part.")
         {
             id, options.Ledger, part, amounts, total, effective,
         };
@@ -143,7 +146,7 @@ internal static class TransactionCommands
     private static Command BuildVoid(CommonOptions options)
     {
         var id = IdArgument();
-        return options.Online(new Command("void", "Release a reservation.") { id, options.Ledger })
+        return options.Online(new Command("void", "Void a pending transaction and release its funds.") { id, options.Ledger })
             .Does(options, async session =>
             {
                 var written = await session.Client.VoidAsync(session.Ledger, session.Get(id), session.Cancel);
@@ -153,16 +156,17 @@ internal static class TransactionCommands
 
     private static Command BuildReverse(CommonOptions options)
     {
-        var reverses = Parsed.Argument("REVERSED", "The posted transaction to undo.", TransactionId.Parse);
-        var id = Parsed.Required("--id", "ID", "The name of the new transaction that undoes it.", TransactionId.Parse);
-        var reference = Parsed.Option("--reference", "TEXT", "Your own reference, in the clear for good.", Reference.Parse);
+        var reverses = Parsed.Argument("REVERSED", "The id of the posted transaction to reverse.", TransactionId.Parse);
+        var id = Parsed.Required("--id", "ID", "The id of the new, reversing transaction.", TransactionId.Parse);
+        var reference = Parsed.Option(
+            "--reference", "TEXT", "Your own reference. It is stored permanently in plain text.", Reference.Parse);
         var effective = TypedDate.EffectiveOption();
         var metadata = MetadataOption.Create();
         var amounts = AmountsOption.Create(
-            "--amounts", "Refund a part: one amount for each transfer, 0 allowed. Default: all that is left.", Transfer.MaxPerTransaction);
+            "--amounts", "Refund in part: one amount per transfer, which may be 0. Default: all that remains.", Transfer.MaxPerTransaction);
         var pastOverdraft = PastOverdraftOption();
         var pending = TransferCommand.PendingOption();
-        var command = new Command("reverse", "Undo a posted transaction, or a part of it, by a new one.")
+        var command = new Command("reverse", "Reverse a posted transaction, in full or in part, with a new transaction.")
         {
             reverses, options.Ledger, id, amounts, pending, pastOverdraft, effective, reference, metadata,
         };
@@ -191,12 +195,12 @@ internal static class TransactionCommands
     /// <summary><c>--past-overdraft</c></summary>
     public static Option<bool> PastOverdraftOption() => new("--past-overdraft")
     {
-        Description = "Ignore the overdraft limits: an account whose money is spent owes it, and cannot pay until it is back.",
+        Description = "Ignore overdraft limits. An account that goes past its limit cannot pay until it is funded again.",
     };
 
     /// <summary><c>ID</c></summary>
     public static Argument<TransactionId> IdArgument() =>
-        Parsed.Argument("ID", "The transaction.", TransactionId.Parse);
+        Parsed.Argument("ID", "The transaction id.", TransactionId.Parse);
 
     private static string StatusOf(TransactionDetails transaction, LedgerCalendar calendar)
     {

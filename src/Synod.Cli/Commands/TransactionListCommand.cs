@@ -10,10 +10,10 @@ internal static class TransactionListCommand
     {
         var ids = MetadataOption.CreateKeys("--id", "Only the transactions with these ids.");
         ids.HelpName = "ID";
-        var search = Parsed.Option("--search", "TEXT", "Only transactions whose id, reference or metadata contains this.", text => text);
+        var search = Parsed.Option("--search", "TEXT", "Only transactions whose id, reference or metadata has this text.", text => text);
         var reference = Parsed.Option("--reference", "TEXT", "Only transactions with this reference.", Reference.Parse);
         var original = Parsed.Option(
-            "--original-reference", "TEXT", "Only captures and refunds whose first transaction has this reference.", Reference.Parse);
+            "--original-reference", "TEXT", "Only captures and refunds whose original transaction has this reference.", Reference.Parse);
         var metadata = MetadataOption.Create("Only transactions whose metadata has these pairs.");
         var without = MetadataOption.CreateKeys("--without", "Only transactions whose metadata lacks these keys.");
         var account = Parsed.Option<AccountId?>("--account", "ID", "Only transactions of this account.", text => AccountId.Parse(text));
@@ -24,14 +24,14 @@ internal static class TransactionListCommand
                 ("posted", TransactionStatus.Posted), ("pending", TransactionStatus.Pending), ("voided", TransactionStatus.Voided),
                 ("expired", TransactionStatus.Expired),
             ]);
-        var reversed = new Option<bool>("--reversed") { Description = "Only transactions that have reversals; with false, the others." };
+        var reversed = new Option<bool>("--reversed") { Description = "Only transactions with reversals; if false, only those without." };
         var asset = Parsed.Option<Asset?>("--asset", "CODE/SCALE", "Only transactions that move this asset.", text => Asset.Parse(text));
-        var least = AmountOption("--min-amount", "Only transactions that move at least this: 2500, or with --asset 25.00.");
-        var most = AmountOption("--max-amount", "Only transactions that move at most this.");
+        var least = AmountOption("--min-amount", "Only transactions that move at least this amount: 2500, or 25.00 with --asset.");
+        var most = AmountOption("--max-amount", "Only transactions that move at most this amount.");
         var sum = AmountOption("--sum", "With --asset: only transactions with this total, over all their transfers.");
         var dates = new PeriodOptions();
         var order = Parsed.OneOf<StatementOrder?>(
-            "--order", "Newest first by recording, or postings by effective date. Dates imply effective.", "An order is",
+            "--order", "Sort newest first, by recording time or by effective date. Date filters imply effective.", "An order is",
             [("desc", StatementOrder.NewestFirst), ("effective", StatementOrder.NewestDateFirst)]);
         var lines = new ListOptions("transactions");
         var command = new Command("list", "List transactions, newest first.")

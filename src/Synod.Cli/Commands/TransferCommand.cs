@@ -8,18 +8,20 @@ internal static class TransferCommand
 {
     public static Command Build(CommonOptions options)
     {
-        var debit = Parsed.Required("--debit", "ACCOUNT", "The account that is debited.", AccountId.Parse);
-        var credit = Parsed.Required("--credit", "ACCOUNT", "The account that is credited.", AccountId.Parse);
+        var debit = Parsed.Required("--debit", "ACCOUNT", "The account to debit.", AccountId.Parse);
+        var credit = Parsed.Required("--credit", "ACCOUNT", "The account to credit.", AccountId.Parse);
         var amount = new TransferAmount();
         var id = Parsed.Required(
-            "--id", "ID", "The transaction's name. Repeat a command with the same id: it is done once.", TransactionId.Parse);
+            "--id", "ID",
+            "The transaction id, which is its idempotency key: a retry with the same id takes effect only once.", TransactionId.Parse);
         var pending = PendingOption();
-        var reference = Parsed.Option("--reference", "TEXT", "Your own reference, in the clear for good.", Reference.Parse);
+        var reference = Parsed.Option(
+            "--reference", "TEXT", "Your own reference. It is stored permanently in plain text.", Reference.Parse);
         var effective = TypedDate.EffectiveOption();
         var metadata = MetadataOption.Create();
         var pastOverdraft = TransactionCommands.PastOverdraftOption();
         var (terms, preview) = (new TransferTerms(), BatchCommand.PreviewOption());
-        var command = new Command("transfer", "Move an amount from one account to another, or reserve it.")
+        var command = new Command("transfer", "Transfer an amount between two accounts, at once or as a pending transaction.")
         {
             options.Ledger, debit, credit, id, pending, effective, pastOverdraft, reference, metadata,
         };
@@ -68,7 +70,8 @@ internal static class TransferCommand
 
     /// <summary><c>--pending SECONDS|never</c></summary>
     public static Option<PendingTerms?> PendingOption() => Parsed.Option(
-        "--pending", "SECONDS|never", "Only reserve, for this many seconds, or without end.", ParsePending);
+        "--pending", "SECONDS|never",
+        "Create a pending transaction that expires after this many seconds, or never.", ParsePending);
 
     private static PendingTerms? ParsePending(string text)
     {
@@ -90,17 +93,17 @@ internal static class TransferCommand
 internal sealed class TransferAmount
 {
     private readonly Option<TypedAmount[]> _amount =
-        AmountsOption.Create("--amount", "How much: 2500 in minor units, 25.00 or 25USD in major units.", 1);
+        AmountsOption.Create("--amount", "The amount: 2500 in minor units, 25.00 or 25USD in major units.", 1);
 
     private readonly Option<(ulong Share, ulong Parts)?> _share = Parsed.Option<(ulong Share, ulong Parts)?>(
-        "--share", "N|N/M", "In place of an amount: this multiple of an account's free balance, rounded down. Default: 1.",
+        "--share", "N|N/M", "Instead of --amount: transfer this multiple of an account's free balance, rounded down. Default: 1.",
         text => Formula.TryParseShare(text, out var share) ? share : throw new FormatException("A share is written 4 or 1/3."));
 
     private readonly Option<AccountId?> _of = Parsed.Option<AccountId?>(
-        "--of", "ACCOUNT", "The account whose balance the share applies to. Default: the debited one.", text => AccountId.Parse(text));
+        "--of", "ACCOUNT", "The account whose balance --share applies to. Default: the debited account.", text => AccountId.Parse(text));
 
     private readonly Option<TypedAmount[]> _atMost =
-        AmountsOption.Create("--at-most", "In place of an amount, or with a share: no more than this.", 1);
+        AmountsOption.Create("--at-most", "Instead of --amount, or with --share: the maximum amount to transfer.", 1);
 
     /// <summary>Its options.</summary>
     public IEnumerable<Option> Options => [_amount, _share, _of, _atMost];
@@ -144,13 +147,14 @@ internal sealed class TransferAmount
 internal sealed class TransferTerms
 {
     private readonly Option<AccountId[]> _first = Parsed.Options(
-        "--debit-first", "ACCOUNT", "Take what this account has available first, and the rest from --debit. Repeatable.", AccountId.Parse);
+        "--debit-first", "ACCOUNT", "Debit this account's available funds first, and the rest from --debit. Repeatable.", AccountId.Parse);
 
     private readonly Option<TypedBound[]> _bounds = Parsed.Options(
-        "--bound", "ACCOUNT=LEAST..MOST", "Refuse it unless the account stays within this, such as ada=..150.00.", TypedBound.Parse);
+        "--bound", "ACCOUNT=LEAST..MOST",
+        "Refuse the transfer unless an account's balance stays in this range, such as ada=..150.00.", TypedBound.Parse);
 
     private readonly Option<TypedDate?> _postAt = Parsed.Option<TypedDate?>(
-        "--post-at", "DATE", "Reserve now, and let the ledger post it at this time or day.", TypedDate.Parse);
+        "--post-at", "DATE", "Create a pending transaction that the ledger posts at this time or on this day.", TypedDate.Parse);
 
     /// <summary>Its options.</summary>
     public IEnumerable<Option> Options => [_first, _bounds, _postAt];

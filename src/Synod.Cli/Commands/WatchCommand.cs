@@ -10,9 +10,10 @@ internal static class WatchCommand
         var prefix = PrefixArgument.Create();
         var (kinds, balances) = (EventKindOption.Create(), new BalanceOptions());
         var after = Parsed.Option(
-            "--after", "CURSOR|start|now", "Continue after an event, whose cursor --json shows, or begin with the first. Default: now.",
+            "--after", "CURSOR|start|now",
+            "Resume after this event cursor, as printed by --json, or start at the first event. Default: now.",
             text => text, () => SynodClient.Now);
-        var command = new Command("watch", "Stream the events of a ledger until Ctrl-C. With --json, an event a line.")
+        var command = new Command("watch", "Stream a ledger's events until Ctrl-C. With --json, print one event per line.")
         {
             prefix, options.Ledger, kinds, after, balances.Balances, balances.Crosses,
         };

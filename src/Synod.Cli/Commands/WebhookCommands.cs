@@ -8,7 +8,7 @@ namespace Synod.Cli;
 /// <summary><c>synod webhook</c>: addresses to which events are posted.</summary>
 internal static class WebhookCommands
 {
-    public static Command Build(CommonOptions options) => new("webhook", "Have events posted to an address.")
+    public static Command Build(CommonOptions options) => new("webhook", "Manage webhooks, which deliver a ledger's events to a URL.")
     {
         BuildCreate(options),
         BuildList(options),
@@ -23,11 +23,12 @@ internal static class WebhookCommands
     private static Command BuildCreate(CommonOptions options)
     {
         var name = Name();
-        var url = Parsed.Required("--url", "URL", "Where events are posted; https.", text => text);
-        var prefix = Parsed.Option("--prefix", "PREFIX", "Only events about accounts whose ids begin with this.", text => text, () => "");
+        var url = Parsed.Required("--url", "URL", "The HTTPS URL that receives the events.", text => text);
+        var prefix = Parsed.Option(
+            "--prefix", "PREFIX", "Only events about accounts whose ids begin with this prefix.", text => text, () => "");
         var (kinds, balances) = (EventKindOption.Create(), new BalanceOptions());
-        var receipts = new Option<bool>("--receipts") { Description = "Let events carry the receipts of their transactions." };
-        var command = new Command("create", "Post all future events to an address. Shows the secret, once.")
+        var receipts = new Option<bool>("--receipts") { Description = "Include transaction receipts in events." };
+        var command = new Command("create", "Create a webhook for future events. Its secret is shown only once.")
         {
             name, options.Ledger, url, prefix, kinds, receipts, balances.Balances, balances.Crosses,
         };
@@ -63,9 +64,12 @@ internal static class WebhookCommands
     private static Command BuildChange(CommonOptions options)
     {
         var name = Name();
-        var url = Parsed.Option("--url", "URL", "Where events are posted from now on; https.", text => text);
-        var secret = new Option<bool>("--new-secret") { Description = "Make a new secret, and show it once. The old one signs for a day." };
-        var command = new Command("change", "Change the address or the secret. No waiting event is lost.")
+        var url = Parsed.Option("--url", "URL", "The new HTTPS URL that receives the events.", text => text);
+        var secret = new Option<bool>("--new-secret")
+        {
+            Description = "Rotate the secret, and show the new one once. The old one also signs for one more day.",
+        };
+        var command = new Command("change", "Change a webhook's URL or secret. Queued events are kept.")
         {
             name, options.Ledger, url, secret,
         };
@@ -98,9 +102,9 @@ internal static class WebhookCommands
     {
         var name = Name();
         var after = Parsed.Option(
-            "--after", "CURSOR|start", "Resend the events after this one, or all. Default: continue where it stopped.",
+            "--after", "CURSOR|start", "Resend the events after this one, or all. Default: continue where delivery stopped.",
             text => text);
-        var command = new Command("replay", "Resume a webhook that was given up, or send events again.")
+        var command = new Command("replay", "Resume a webhook that stopped after repeated failures, or resend events.")
         {
             name, options.Ledger, after,
         };
@@ -113,7 +117,8 @@ internal static class WebhookCommands
     private static Command BuildFailed(CommonOptions options)
     {
         var name = Name();
-        var command = new Command("failed", "List the events that a webhook has refused while accepting others.") { name, options.Ledger };
+        var command = new Command(
+            "failed", "List the events that a webhook's receiver rejected while accepting others.") { name, options.Ledger };
         return options.Online(command).Does(options, async session =>
         {
             await PrintAsync(session, await session.Client.ListFailedEventsAsync(session.Ledger, session.Get(name), session.Cancel));
@@ -123,7 +128,7 @@ internal static class WebhookCommands
     private static Command BuildRetry(CommonOptions options)
     {
         var (name, id) = (Name(), Event(ArgumentArity.ZeroOrOne));
-        var command = new Command("retry", "Resend failed events: one, or all.") { name, id, options.Ledger };
+        var command = new Command("retry", "Retry one failed event, or all of them.") { name, id, options.Ledger };
         return options.Online(command).Does(options, async session =>
         {
             await PrintAsync(
@@ -135,7 +140,7 @@ internal static class WebhookCommands
     private static Command BuildForget(CommonOptions options)
     {
         var (name, id) = (Name(), Event(ArgumentArity.ExactlyOne));
-        var command = new Command("forget", "Take a failed event off the list: it is not sent any more.") { name, id, options.Ledger };
+        var command = new Command("forget", "Discard a failed event, so that it is no longer retried.") { name, id, options.Ledger };
         return options.Online(command).Does(options, async session =>
         {
             await PrintAsync(
@@ -160,7 +165,9 @@ internal static class WebhookCommands
     }
 
     private static Argument<string> Name() => Parsed.Argument(
-        "NAME", "The webhook: 1 to 63 of a-z 0-9 -.", text => Webhook.IsName(text) ? text : throw new FormatException(Webhook.NameRule));
+        "NAME",
+        "The webhook name: 1 to 63 characters of a-z, 0-9 and -.",
+        text => Webhook.IsName(text) ? text : throw new FormatException(Webhook.NameRule));
 
     private static async Task PrintAsync(CommandSession session, IReadOnlyList<Client.FailedEvent> events)
     {

@@ -6,7 +6,7 @@ namespace Synod.Cli;
 internal static class WhoAmICommand
 {
     public static Command Build(CommonOptions options) =>
-        options.Online(new Command("whoami", "Show the name and the permissions of your key or token, and where tokens come from."))
+        options.Online(new Command("whoami", "Show the name and permissions of your API key or token, and the token issuer."))
             .Does(options, async session =>
             {
                 // First, so that a caller without a token learns where to get one.

@@ -9,11 +9,14 @@ namespace Synod.Cli;
 internal static class WitnessOptions
 {
     /// <summary><c>--witnessed</c></summary>
-    public static Option<bool> Witnessed() => new("--witnessed") { Description = "Wait until the service's witnesses have cosigned it." };
+    public static Option<bool> Witnessed() => new("--witnessed")
+    {
+        Description = "Wait until the service's witnesses have cosigned the checkpoint.",
+    };
 
     /// <summary><c>--witnesses FILE</c></summary>
     public static Option<string> Policy() =>
-        Parsed.Option("--witnesses", "FILE", "A policy: the witnesses that must have cosigned it.", Parsed.FileName);
+        Parsed.Option("--witnesses", "FILE", "A policy file that names the witnesses whose cosignatures are required.", Parsed.FileName);
 
     /// <summary>The policy of a file; null for no file.</summary>
     /// <exception cref="CliException">The file is no policy.</exception>

@@ -17,27 +17,27 @@ internal sealed class CommonOptions
     {
         Host = host;
         Server = Parsed.Option(
-            "--server", "URL", $"The service's address, or several, separated by commas. Default: ${ServerVariable}, or {DefaultServer}.",
+            "--server", "URL", $"One or more service URLs, separated by commas. Default: ${ServerVariable}, or {DefaultServer}.",
             ParseServers, () => host.Environment(ServerVariable) ?? DefaultServer);
         (Ledger, OptionalLedger) = (LedgerOption(), LedgerOption());
         Ledger.Required = host.Environment(LedgerVariable) is null;
-        NamedLedger = Parsed.Option("--ledger", "NAME", "The ledger.", LedgerName.Parse);
+        NamedLedger = Parsed.Option("--ledger", "NAME", "The ledger name.", LedgerName.Parse);
         ApiKey = Parsed.Option(
-            "--api-key", "KEY", $"The key that the service asks for. Default: ${ApiKeyVariable}, which other users do not see.",
+            "--api-key", "KEY", $"The API key. Default: ${ApiKeyVariable}, which keeps the key out of the process list.",
             text => text, () => host.Environment(ApiKeyVariable));
         Timeout = Parsed.Option(
-            "--timeout", "SECONDS", "How long an unanswered request is retried. Default: 60.", ParseTimeout,
+            "--timeout", "SECONDS", "How long to retry a request that gets no response. Default: 60.", ParseTimeout,
             () => "60");
 
         Option<LedgerName> LedgerOption() => Parsed.Option(
-            "--ledger", "NAME", $"The ledger. Default: ${LedgerVariable}.", LedgerName.Parse, () => host.Environment(LedgerVariable));
+            "--ledger", "NAME", $"The ledger name. Default: ${LedgerVariable}.", LedgerName.Parse, () => host.Environment(LedgerVariable));
     }
 
     public CliHost Host { get; }
 
     public Option<bool> Json { get; } = new("--json")
     {
-        Description = "Print one JSON document on standard output, and nothing else there.",
+        Description = "Print only JSON on standard output.",
         Recursive = true,
     };
 
@@ -86,7 +86,7 @@ internal static class PrefixArgument
 {
     public static Argument<string> Create() => new("PREFIX")
     {
-        Description = "Only accounts whose ids begin with this. Default: all.",
+        Description = "Only accounts whose ids begin with this prefix. Default: all.",
         DefaultValueFactory = _ => "",
     };
 }
@@ -108,12 +108,12 @@ internal static class MetadataOption
 
     /// <summary><c>--revision N</c></summary>
     public static Option<int?> CreateRevision() => Parsed.Option<int?>(
-        "--revision", "N", "Change it only if it still has this revision, as printed by show.",
+        "--revision", "N", "Apply the change only if this is still the current revision, as printed by 'show'.",
         text => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
             : throw new FormatException("A revision is a whole number from 0 on."));
 
-    public static Option<Metadata?> Create(string description = "Your own metadata: pairs of KEY=VALUE.") => new("--metadata")
+    public static Option<Metadata?> Create(string description = "Your own metadata, as KEY=VALUE pairs.") => new("--metadata")
     {
         Description = description,
         HelpName = "KEY=VALUE",
@@ -185,13 +185,13 @@ internal sealed class TablesOption
 {
     public Option<string[]> Stores { get; } = new("--store")
     {
-        Description = "Azure tables instead of a TARGET: a connection string, UseDevelopmentStorage=true, or an https address. "
-            + "Once for all acceptors, or once for each.",
+        Description = "A store in Azure tables: a connection string, UseDevelopmentStorage=true, or an HTTPS URL. "
+            + "Pass it once for all acceptors, or once for each.",
         HelpName = "CONNECTION",
     };
 
     public Option<string> ServiceId { get; } = Parsed.Option(
-        "--service-id", "ID", "The service id that the store must have. Default: the one that it has.", text => text);
+        "--service-id", "ID", "With --store: the service id that the store must have. Default: the stored id.", text => text);
 
     /// <summary>True if a store is named.</summary>
     public bool IsGiven(CommandSession session)

@@ -12,7 +12,8 @@ internal sealed record TypedDate(string Text, Timestamp? Moment)
     /// <summary><c>--effective DATE</c></summary>
     public static Option<TypedDate?> EffectiveOption() => Parsed.Option<TypedDate?>(
         "--effective", "DATE",
-        "The effective date, not in the future: 2026-01-31T12:00:00Z, or a day of the ledger. Default: when it is recorded.", Parse);
+        "The effective date, not in the future: 2026-01-31T12:00:00Z, or a day in the ledger's time zone. Default: the time of recording.",
+        Parse);
 
     /// <summary><c>--effective-before DATE</c></summary>
     public static Option<TypedDate?> EffectiveBeforeOption() => Parsed.Option<TypedDate?>(
@@ -25,7 +26,7 @@ internal sealed record TypedDate(string Text, Timestamp? Moment)
 
     /// <summary><c>--at DATE</c></summary>
     public static Option<TypedDate?> AtOption() => Parsed.Option<TypedDate?>(
-        "--at", "DATE", "As of a time in RFC 3339, or of the beginning of a day, month, quarter or year. Default: now.", Parse);
+        "--at", "DATE", "Read as of an RFC 3339 time, or the start of a day, month, quarter or year. Default: now.", Parse);
 
     public static TypedDate Parse(string text) => LedgerCalendar.OfUtc.TryParse(text, out _) ? new TypedDate(text, null)
         : !TryParseMoment(text, out var moment)

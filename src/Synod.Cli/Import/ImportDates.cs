@@ -10,7 +10,7 @@ internal static class ImportDates
     public static Option<TypedDate?> EffectiveOption()
     {
         var option = TypedDate.EffectiveOption();
-        option.Description = "The date for lines that fall into a closed period. Default: they are refused.";
+        option.Description = "The effective date for lines that fall into a closed period. Default: they are refused.";
         return option;
     }
 
