@@ -20,7 +20,7 @@ export class Problem extends Error {
    * @param {Partial<Api.Problem>} body
    */
   constructor(status, { type, title, detail, errors }) {
-    super(errors?.map(error => error.message).join(' ') || detail || `The service answered with status ${status}.`);
+    super(errors?.map(error => error.message).join(' ') || detail || `The service responded with status ${status}.`);
     this.status = status;
 
     // A proxy may send problem details of its own, which say nothing about the outcome of a write.
@@ -159,7 +159,7 @@ async function request(address, options) {
     ...isRelayed && { 'Synod-Server': server },
   };
   const answer = await fetch(root + address, { ...options, headers, cache: 'no-store', redirect: 'error' }).catch(error => {
-    const unreached = new Problem(0, { title: 'The service cannot be reached', detail: `${server} does not answer.` });
+    const unreached = new Problem(0, { title: 'The service cannot be reached', detail: `${server} does not respond.` });
     throw options.signal?.aborted ? error : unreached;
   });
   if (!answer.ok) {

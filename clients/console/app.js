@@ -126,7 +126,7 @@ async function route(caller, all, signal, handed) {
  * @param {keyof typeof PERMISSIONS} needs
  * @param {string} [ledger]
  */
-const forbidden = (needs, ledger) => [h('h1', 'Not with this key'), h('p',
+const forbidden = (needs, ledger) => [h('h1', 'Permission required'), h('p',
   'This page needs the permission ', h('code', ledger && `${ledger}/`, PERMISSIONS[needs]),
   needs !== 'readsAll' ? '.' : ': transactions, receipts and statements name the other side of a payment.')];
 

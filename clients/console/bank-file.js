@@ -26,7 +26,7 @@ export const warning = text => text && h('div.note.warning', h('strong', 'Warnin
  */
 export async function previewOf({ ledger, signal }, kind, file, parts) {
   if (file.size > MOST_BYTES) {
-    throw new Error('The console takes a file of at most 16 MiB. The terminal takes longer ones.');
+    throw new Error('The console takes a file of at most 16 MiB. Use the CLI for larger files.');
   }
 
   const body = new FormData();
@@ -67,7 +67,7 @@ export function questions(plan, answers, retry) {
         ? field(option === 'asset' ? 'Currency, such as EUR or BTC/8' : option, { name: `${i}.${j}` })
         : h('label.option', h('input', { type: 'radio', name: `${i}`, value: j }),
           h('span', `${option}: ${value}`, outcome && h('span.quiet', ` — ${outcome}`)))))),
-    h('button.primary', 'Go on'));
+    h('button.primary', 'Continue'));
 }
 
 /**
@@ -99,7 +99,7 @@ export function settings(ledger, plan, answers, retry) {
       h('button', 'Read again')),
     form('form.stack', retry,
       h('label', 'Mapping', h('textarea', { name: 'mapping', rows: 16, spellcheck: 'false' }, mapping)),
-      h('p.actions', h('button', 'Read with this mapping'), plan && saving('Keep the mapping', 'import.map.json', mapping))));
+      h('p.actions', h('button', 'Read with this mapping'), plan && saving('Download the mapping', 'import.map.json', mapping))));
 }
 
 /**

@@ -42,6 +42,6 @@ export const closingProof = ({ ledger: { name: ledger }, rights }, id, month) =>
     verified('Closing balance verified in this browser',
       'The ledger has signed ', h('b', amount(balanceOf(entry), asset)), ` for ${id} at the end of ${period(month)}. `,
       provenance(ledger, keys)),
-    h('p.actions', saving('Keep the proof', `${id}.${month}.tlog-proof`, file)),
+    h('p.actions', saving('Download the proof', `${id}.${month}.tlog-proof`, file)),
   ];
 });

@@ -29,7 +29,7 @@ export function decline({ ledger, id, signal }, now) {
     const lacking = overdraft === 'unlimited' ? 0n : wanted - BigInt(then.available) - BigInt(overdraft);
     put(result, h('div.note',
       h('strong', lacking > 0n ? ['With today’s overdraft, it was short by ', amount(lacking, asset)] : 'The money was sufficient'),
-      h('p', lacking > 0n && lacking <= reservedOf(then) && 'Without the reservations it would have been sufficient. ',
+      h('p', lacking > 0n && lacking <= reservedOf(then) && 'Without the pending transactions it would have been sufficient. ',
         status !== 'open' ? `The account is ${status} today. If it was then, it could pay nothing.`
         : lacking <= 0n && 'The cause may be an earlier status or overdraft, a bound of the payment, or its other account.'),
       h('dl.facts', fact('Time', at ? time(at) : 'now'), fact('Balance then', amount(then.balance, asset)),

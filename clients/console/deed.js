@@ -25,7 +25,7 @@ export function keep(deed) {
     sessionStorage.setItem(progressKey, JSON.stringify({ sent: 0, refusals: [] }));
     sessionStorage.setItem(deedKey, JSON.stringify(deed));
   } catch (cause) {
-    throw new Error('These changes are more than the browser can store, so none was sent. Make them in the terminal.', { cause });
+    throw new Error('These changes are more than the browser can store, so none was sent. Make them with the CLI.', { cause });
   }
 }
 
@@ -74,7 +74,7 @@ async function answerTo(write, isFirst, refusedBefore = Infinity) {
   const { results = [], secret } = await send(write.method, write.address, write.body, AbortSignal.timeout(ANSWER_MILLISECONDS))
     .catch(error => error instanceof Problem
       ? { results: [{ status: error.status, problem: { type: error.type, title: error.title, detail: error.message } }] }
-      : Promise.reject(new Error('The answer did not arrive.')));
+      : Promise.reject(new Error('No response arrived.')));
   const refusals = results.flatMap(({ status, problem }) => problem && !(problem.type && status === write.doneIf)
     ? [{ status, type: problem.type, title: problem.title, detail: problem.detail }] : []);
   const unknown = refusals.find(refusal => !isDefinite(refusal, isFirst && results.length === 1));

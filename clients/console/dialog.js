@@ -124,8 +124,8 @@ async function run(deed, open, isRepeat, edit) {
     const creation = writes[writes.length - 1];
     const anew = [{ method: 'DELETE', address: creation.address, doneIf: 404 }, creation];
     await open(to);
-    step(title, failure(new Error('It exists, but only the lost answer had its secret.'), 'The secret is lost'),
-      confirming({ ...deed, label: 'Delete and create anew', writes: anew }, open));
+    step(title, failure(new Error('It exists, but only the lost response had its secret.'), 'The secret is lost'),
+      confirming({ ...deed, label: 'Delete and recreate', writes: anew }, open));
   } else if (refusals.length > 0) {
     // The page behind the dialog is out of date if another user's change caused the refusal.
     await open(currentAddress());
@@ -151,7 +151,7 @@ function offerRepeat(deed, open, why) {
   step(deed.title,
     h('div.note.warning', { role: 'alert' }, h('strong', 'The outcome is not known'),
       h('p', 'You confirmed ', h('b', deed.label), '. ', why?.message)),
-    h('p', 'Checking sends the same request again. If it has happened, it does not happen twice. If not, it happens now.'),
+    h('p', 'Checking retries the same request. It takes effect now, unless it already has. It never takes effect twice.'),
     buttons(button('Check again', () => run(deed, open, true), 'button.primary')));
 }
 

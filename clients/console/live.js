@@ -11,7 +11,7 @@ const PAGE = 100;
 
 /** @type {Record<string, string>} */
 const WORDS = {
-  'synod.reserved': 'reserved', 'synod.pending-posted': 'reservation posted', 'synod.pending-voided': 'voided',
+  'synod.reserved': 'reserved', 'synod.pending-posted': 'pending transaction posted', 'synod.pending-voided': 'voided',
   'synod.pending-expired': 'expired', 'synod.account-opened': 'account opened', pending: 'reserved', voided: 'voided', expired: 'expired',
 };
 

@@ -25,7 +25,7 @@ const RULES = {
 const HINTS = {
   Proposed: 'Tick the proposals that are right. None is saved unless you accept it.',
   Open: 'Tick lines and postings to match them, lines to book them, or postings that need no line.',
-  Matched: 'Tick a match to take it apart.',
+  Matched: 'Tick a match to undo it.',
 };
 
 /**

@@ -33,7 +33,8 @@ export function paper({ begin, postings, end }, file, timeZone) {
       fact('As of', time(timeOf(timestamp))),
       fact('Balance', h('strong', amount(balanceOf(end.entry), asset))),
       witnessedBy(end.witnesses)),
-    h('p.actions', h('button', { type: 'button', onclick: () => print() }, 'Print'), saving('Keep the file', `${id}.statement.txt`, file)),
+    h('p.actions', h('button', { type: 'button', onclick: () => print() }, 'Print'),
+      saving('Download the file', `${id}.statement.txt`, file)),
     lines.length > 0 && table('table.postings', [
       ['Date', 'date', ({ entry }) => date(timeOf(dateOf(entry)))],
       ['Transaction', 'name', ({ entry }) => entry.id],

@@ -67,7 +67,7 @@ export function shardTable({ shards, processes, lastBackup }, ledgers, only) {
 
   /** @type {Column[]} */
   const details = [
-    ['Its time', 'number', ({ timestamp }) => timestamp ? time(timestamp) : '—'],
+    ['Block time', 'number', ({ timestamp }) => timestamp ? time(timestamp) : '—'],
     ['Waiting', 'number', one => count(one.waiting)],
     ['Clock', 'number', ({ secondsAhead }) => secondsAhead === 0 ? '—' : `${secondsAhead > 0 ? '+' : ''}${count(secondsAhead)} s`],
   ];

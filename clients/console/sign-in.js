@@ -58,11 +58,11 @@ export async function comeBack() {
  */
 async function read(address, options) {
   const answer = await fetch(address, options).catch(() => {
-    throw new Error(`${address} does not answer this page. It must be on the issuer’s host, and allow the origin ${location.origin}.`);
+    throw new Error(`${address} does not respond to this page. It must be on the issuer’s host, and allow the origin ${location.origin}.`);
   });
   const body = await answer.json().catch(() => ({}));
   if (!answer.ok) {
-    throw new Error(body.error_description ?? body.error ?? `The provider answered with status ${answer.status}.`);
+    throw new Error(body.error_description ?? body.error ?? `The provider responded with status ${answer.status}.`);
   }
 
   return body;

@@ -106,5 +106,5 @@ function beginAnew(ledger) {
   };
   return h('details', h('summary', 'I deleted or restored this data myself'),
     h('p', `This browser can forget the key and the checkpoints of ‘${ledger}’. It then trusts whatever the service shows next.`),
-    h('button', { type: 'button', onclick }, 'Forget, and begin anew'));
+    h('button', { type: 'button', onclick }, 'Forget and start over'));
 }

@@ -35,7 +35,7 @@ export function toggleFrozen(ledger, { id, status: before, revision }) {
     review: () => ({
       label, writes: [{ method: 'PATCH', address: path(ledger, 'accounts', id), body: { status, revision } }],
       shown: [
-        h('p', 'A frozen account pays nothing. Money can still come in, and its reservations can still be captured or voided.'),
+        h('p', 'A frozen account pays nothing. Money can still come in, and pending transactions can be captured or voided.'),
         beforeAndAfter([['Status', before, status]]),
       ],
     }),
@@ -82,7 +82,7 @@ export async function newAccount(ledger) {
       return {
         label: `Open ${id}`, writes: [write], to: path(ledger, 'accounts', id),
         shown: [
-          h('p', 'Its id, currency and normal side stay for good.'),
+          h('p', 'Its id, currency and normal side are permanent.'),
           h('dl.facts', fact('Id', id), name && fact('Name', name), factsOf(given)),
         ],
       };

@@ -19,7 +19,7 @@ import { balances, batch, preview, reviewOf, summary, unlessApart } from './prev
 export const newTransaction = (ledger, account, id) => ({
   title: 'New transaction',
   fields: [
-    transferFields(ledger, [[account]]), field('Reference: it stays for good, so no personal data', { name: 'reference' }),
+    transferFields(ledger, [[account]]), field('Reference: stored permanently, so no personal data', { name: 'reference' }),
     field('Memo', { name: 'memo' }), dateField(),
   ],
   async review(values) {

@@ -15,9 +15,9 @@ import { counted } from '../format.js';
 export function mark(ledger, { id, metadata, revision }) {
   const pairs = Object.entries(metadata ?? {});
   return {
-    title: `Mark ${id}`,
+    title: `Update the metadata of ${id}`,
     fields: [
-      h('p', 'A mark changes only the metadata. Its earlier versions are kept.'),
+      h('p', 'Only the metadata changes. Its earlier versions are kept.'),
       rows('pair', [...pairs, []], (row, [key, value]) =>
         [field('Key', { name: `key${row}`, value: key, autofocus: !key }), field('Value', { name: `value${row}`, value })]),
     ],

@@ -44,7 +44,7 @@ export async function capture(ledger, reservation, id) {
     title: `Capture ${reservation.id}`,
     fields: [
       amountFields(left, one => `From ${one.debit} to ${one.credit}`),
-      reservation.reverses === null && checkbox('Keep the rest reserved', 'keep'), dateField(),
+      reservation.reverses === null && checkbox('Keep the rest pending', 'keep'), dateField(),
     ],
     async review(values) {
       const [moves, day, keeps] = [partsOf(left, values), values.get('date'), values.has('keep')];
@@ -52,7 +52,7 @@ export async function capture(ledger, reservation, id) {
       const review = await reviewOf(ledger, `Capture ${totalText(moves)}`, { post },
         { moves, day, ...keeps ? { id, partOf: reservation.id } : { id: reservation.id } });
       const hasRest = moves.some((one, i) => one.amount !== left[i].amount);
-      return { ...review, shown: [hasRest && h('p', keeps ? 'The rest stays reserved.' : 'The rest is released.'), review.shown] };
+      return { ...review, shown: [hasRest && h('p', keeps ? 'The rest stays pending.' : 'The rest is released.'), review.shown] };
     },
   };
 }
@@ -111,7 +111,7 @@ async function placesOf(ledger, { transfers, shard, height, index }, original) {
  */
 async function stillReserved(ledger, reservation) {
   const [{ transfers }] = await preview(batch(ledger, [{ post: { transaction: reservation.id } }]));
-  return transfers ? movesOf({ ...reservation, transfers }) : Promise.reject(new Error('The reservation has been posted meanwhile.'));
+  return transfers ? movesOf({ ...reservation, transfers }) : Promise.reject(new Error('The pending transaction has already been posted.'));
 }
 
 /**

@@ -65,7 +65,7 @@ function head(page, shown) {
       fact('Normal side', normalSide), fact('Overdraft', overdraftOf(shown)), fact('Opened', time(shown.openedAt)),
       metadata === null ? fact('Metadata', 'erased') : Object.entries(metadata).map(([key, value]) => key !== 'name' && fact(key, value))),
     h('p.actions', h('button.primary', { type: 'button', onclick }, 'Prove the balance'),
-      rights.readsAll && h('a.button', { href: path(ledger, 'accounts', id, 'statement') }, 'Proven statement'),
+      rights.readsAll && h('a.button', { href: path(ledger, 'accounts', id, 'statement') }, 'Balance proof with history'),
       rights.writes && status !== 'closed' && [
         action(page, 'New transaction', made => newTransaction(ledger, id, made)),
         action(page, status === 'frozen' ? 'Unfreeze' : 'Freeze', () => toggleFrozen(ledger, shown)),
@@ -98,7 +98,7 @@ async function proveBalance({ ledger: { name: ledger }, id, signal }, shown) {
       `, in entry ${count(end.index)}. `,
       balance !== BigInt(shown.balance) && 'The balance has changed since this page was loaded: the figure above is not verified. ',
       provenance(ledger, keys)),
-    h('p.actions', saving('Keep the proof', `${id}.balance.tlog-proof`, file)),
+    h('p.actions', saving('Download the proof', `${id}.balance.tlog-proof`, file)),
   ];
 }
 

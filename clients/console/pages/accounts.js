@@ -56,7 +56,7 @@ function listed(page, prefix) {
     const nameOf = await namesOf(page.ledger, answer.accounts.map(one => one.id));
     return { items: answer.accounts.map(one => ({ ...one, name: nameOf(one.id) })), next: answer.next };
   };
-  const empty = prefix !== '' || text !== null ? 'No account fits.'
+  const empty = prefix !== '' || text !== null ? 'No account matches.'
     : ['There are no accounts yet. ', rights.writes && h('a', { href: path(ledger, 'import') }, 'An import opens them.')];
   return [
     h('div.tools', filter, downloading(`${ledger}-accounts`, here, { prefix, text, limit: 1000 })),

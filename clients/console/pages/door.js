@@ -15,7 +15,7 @@ export function door(why, retry) {
   const paste = values => {
     const key = values.get('key') ?? '';
     if (!/^[!-~]+$/.test(key)) {
-      throw new Error('A key has only letters, digits and signs of ASCII, and no blanks.');
+      throw new Error('A key has only printable ASCII characters, and no spaces.');
     }
 
     useKey(key);
@@ -27,7 +27,7 @@ export function door(why, retry) {
     later(askProvider().then(provider => provider?.console_client_id && (canVerify
       ? form('form', () => signIn(provider), h('button.primary', `Sign in at ${new URL(provider.authorization_servers[0]).host}`))
       : h('p', 'Signing in at the provider needs HTTPS, or ', h('code', `synod console --server ${server}`), '.'))), ''),
-    form('form', paste, field('Key or token', { name: 'key', type: 'password', required: true }), h('button', 'Go on')),
+    form('form', paste, field('Key or token', { name: 'key', type: 'password', required: true }), h('button', 'Continue')),
     h('p.quiet', `It is kept until you close the console’s last tab, and sent only to ${server}. `,
       h('code', 'synod key create'), ' makes one.'));
 }

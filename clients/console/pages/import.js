@@ -115,7 +115,7 @@ async function write({ ledger: { name: ledger }, signal }, { accounts, transacti
       const answer = await send('POST', path(ledger, kind), items.slice(from, from + AT_ONCE), signal);
       const failed = answer.results.find(({ status }) => status === 429 || status >= 500);
       if (failed) {
-        throw new Error(`${failed.problem?.detail} Import again to go on: nothing goes in twice.`);
+        throw new Error(`${failed.problem?.detail} Retry the import: nothing is imported twice.`);
       }
 
       results.push(...answer.results);

@@ -14,7 +14,7 @@ import { list, slices } from '../table.js';
  */
 export function keys(caller, page) {
   if (caller.kind === 'anyone') {
-    return [h('h1', 'Keys'), h('p', 'This service has no keys, so every caller may do everything. The first key is made on its machine:'),
+    return [h('h1', 'Keys'), h('p', 'This service has no keys, so every caller may do everything. Create the first key on its node:'),
       h('pre', h('code', 'synod key create ops --may administer --data ./data'))];
   }
 
@@ -41,7 +41,7 @@ const newKey = () => ({
   title: 'New key',
   fields: [
     field('Name', { name: 'name', required: true, pattern: '.*\\w.*', autocapitalize: 'none' }),
-    field('Permissions, with blanks between them', { name: 'may', value: 'read', required: true, autocapitalize: 'none' }),
+    field('Permissions, separated by spaces', { name: 'may', value: 'read', required: true, autocapitalize: 'none' }),
     h('p.quiet', h('code', 'read'), ', ', h('code', 'write'), ' or ', h('code', 'administer'), ' for all ledgers; ',
       h('code', 'shop/write'), ' for one; ', h('code', 'shop/read:sellers:*'), ' for some accounts.'),
   ],

@@ -57,5 +57,5 @@ function demo(open) {
   };
   return h('section', h('h2', 'See it in a minute'), form('form', fill, h('button.primary', 'Fill a demo ledger')),
     h('p.quiet', 'Three months of an invented marketplace, in a ledger named ', h('code', DEMO),
-      '. Like every ledger, it stays for good.'));
+      '. Like every ledger, it is permanent.'));
 }

@@ -42,7 +42,7 @@ function facts({ heads, closedBefore, timeZone, timelines }) {
     fact('Accounts', sum('accounts')), fact('Entries', sum('entries')), fact('Blocks', sum('height')),
     fact('Last change', time(heads.map(head => head.timestamp).sort()[heads.length - 1])), fact('Time zone', timeZone),
     closedBefore && fact('Closed before', date(closedBefore)),
-    timelines?.map(({ id, began }) => fact('Set back', [time(began), `, timeline ${id}`])));
+    timelines?.map(({ id, began }) => fact('Recovery with data loss', [time(began), `, timeline ${id}`])));
 }
 
 /** @param {Page} page */

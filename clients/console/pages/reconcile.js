@@ -230,7 +230,7 @@ function saving(ledger, result) {
   const [opened, booked, reversed] = ['/accounts', '/transactions', '/reverse']
     .map(ending => writes.filter(one => one.method === 'POST' && one.address.endsWith(ending)));
   const counts = {
-    'Postings to mark': writes.filter(one => one.method === 'PATCH'), 'Lines and fees to book': booked, 'Bookings to reverse': reversed,
+    'Metadata updates': writes.filter(one => one.method === 'PATCH'), 'Lines and fees to book': booked, 'Bookings to reverse': reversed,
     'Accounts to open': opened,
   };
   const items = [

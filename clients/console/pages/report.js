@@ -113,7 +113,7 @@ const closeMonth = async (page, { name, closedBefore }, month) => ({
   title: `Close ${period(month)}`,
   fields: [
     trial(page, await sumsOf(page, { period: month }, [1])),
-    field(`Closed books never open again. Type ${month} to go on`, { name: 'month', required: true }),
+    field(`Closed books never open again. Type ${month} to continue`, { name: 'month', required: true }),
   ],
   review(values) {
     if (values.get('month') !== month) {
@@ -122,7 +122,8 @@ const closeMonth = async (page, { name, closedBefore }, month) => ({
 
     const before = `${monthAfter(month)}-01`;
     return {
-      label: `Close ${period(month)} for good`, isGrave: true, writes: [{ method: 'PUT', address: path(name, 'closed'), body: { before } }],
+      label: `Close ${period(month)} permanently`, isGrave: true,
+      writes: [{ method: 'PUT', address: path(name, 'closed'), body: { before } }],
       shown: [
         h('p', 'No posting can then be dated in this month, or in any before it.'),
         beforeAndAfter([['Closed before', closedBefore && date(closedBefore), period(before)]]),

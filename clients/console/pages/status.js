@@ -43,7 +43,7 @@ const report = (service, ledgers) => [
   h('dl.facts.large', fact('State', state(service.status)),
     fact('Last backup', service.lastBackup ? time(service.lastBackup) : ['none: ', h('code', 'synod backup'), ' makes one'])),
   service.copies ? h('p', service.copies.verdict) : [],
-  (service.mending ?? []).map(line => h('p', `Mending: ${line}`)),
+  (service.mending ?? []).map(line => h('p', `Repair: ${line}`)),
   troubles(service),
   h('h2', 'Shards'), shardTable(service, ledgers),
   h('h2', 'Processes'), table('table.stacked', [

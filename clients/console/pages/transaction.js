@@ -173,7 +173,7 @@ function actions(page, shown) {
       && [action(page, 'Capture', id => capture(ledger, shown, id)), action(page, 'Void', () => release(ledger, shown))],
     isReversible && action(page, 'Refund', id => refund(ledger, shown, id)),
     isReversible && shown.reversals.length === 0 && action(page, 'Correct', id => correct(ledger, shown, id)),
-    action(page, 'Mark', () => mark(ledger, shown)),
+    action(page, 'Update metadata', () => mark(ledger, shown)),
     isReversible && shown.metadata?.import && action(page, 'Undo this import', () => undoImport(ledger, shown)));
 }
 
@@ -205,9 +205,9 @@ async function refunds(ledger, shown) {
  */
 function receipt(ledger, shown, { subject, legs }, file) {
   const unsigned = [
-    shown.status === 'pending' && 'that the reservation is still open',
+    shown.status === 'pending' && 'that the transaction is still pending',
     shown.metadata === null && 'the erasure of the metadata',
-    'the accounts’ names', 'who submitted it', 'whether it was reversed or marked later',
+    'the accounts’ names', 'who submitted it', 'later reversals or metadata updates',
   ].filter(one => one !== false);
   return h('div.columns',
     h('section',
@@ -222,7 +222,7 @@ function receipt(ledger, shown, { subject, legs }, file) {
       captures(subject.entry),
       h('p.quiet', `It does not prove ${new Intl.ListFormat('en', { type: 'disjunction' }).format(unsigned)}.`),
       signature(subject),
-      h('p.actions', saving('Keep the receipt', `${shown.id}.tlog-proof`, file)),
+      h('p.actions', saving('Download the receipt', `${shown.id}.tlog-proof`, file)),
       h('p.quiet', 'The file verifies without this service: on ', h('a', { href: path(ledger, 'verify') }, 'Verify a file'), ', or by ',
         h('code', 'synod receipt verify'), '.')),
     way(subject));
@@ -233,8 +233,8 @@ function receipt(ledger, shown, { subject, legs }, file) {
  * @param {Entry} entry
  */
 export const captures = ({ id, capture: link }) => link && h('p', link.reservation === id
-  ? 'This entry ends only the rest of the reservation. Its earlier captures stay posted, and have receipts of their own.'
-  : `${id} is ${link.isLast ? 'the last' : 'a'} capture of the reservation ${link.reservation}.`);
+  ? 'This entry ends only the rest of the pending transaction. Earlier captures stay posted, with their own receipts.'
+  : `${id} is ${link.isLast ? 'the last' : 'a'} capture of the pending transaction ${link.reservation}.`);
 
 /**
  * The facts of a transaction's total, its bounds, and the date at which it is posted.

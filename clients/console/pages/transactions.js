@@ -41,7 +41,7 @@ export function transactions(page) {
       ['Credit', 'credit', ({ credits, transfers: { length } }) =>
         [credits, length > MOST_TRANSFERS && h('div.quiet', `and ${length - MOST_TRANSFERS} more`)]],
       ['Total', 'number', total],
-    ], read, { signal, empty: query.size > 0 ? 'No transaction fits.' : 'There are no transactions yet.' }),
+    ], read, { signal, empty: query.size > 0 ? 'No transaction matches.' : 'There are no transactions yet.' }),
   ];
 }
 

@@ -20,7 +20,7 @@ const MOST_BYTES = 17 << 20;
 /** @type {Record<number, string>} */
 const EVENTS = {
   [Kind.posted]: 'was posted', [Kind.postedAcrossShards]: 'was posted', [Kind.reserved]: 'was reserved',
-  [Kind.reservedAcrossShards]: 'was reserved', [Kind.pendingPosted]: 'was posted after its reservation',
+  [Kind.reservedAcrossShards]: 'was reserved', [Kind.pendingPosted]: 'was pending, then posted',
   [Kind.pendingVoided]: 'was voided', [Kind.pendingExpired]: 'has expired', [Kind.metadataChanged]: 'had its metadata changed',
   [Kind.holdCommitted]: 'was posted on this shard',
 };
@@ -76,7 +76,7 @@ function witnesses(ledger, onChange) {
         h('button', 'Remove the policy'))
       : [h('p', 'None. With the key alone, the service could show other books to other people.'),
         form('form.stack', change,
-          h('label', 'A policy of witnesses', h('textarea', { name: 'policy', rows: 3, required: true })),
+          h('label', 'Witness policy', h('textarea', { name: 'policy', rows: 3, required: true })),
           h('button', 'Require these witnesses'))]);
   }
 

@@ -33,9 +33,9 @@ function webhook(page, shown) {
   return h('section.card', { 'aria-label': id },
     h('div.heading', h('h2', id), h('div.actions',
       status !== 'active' && action(page, 'Resume', () => request(`Resume ${id}`,
-        { method: 'POST', address: `${address}/replay`, body: {} }, 'It goes on where it stopped.', status, 'active')),
+        { method: 'POST', address: `${address}/replay`, body: {} }, 'Delivery resumes where it stopped.', status, 'active')),
       action(page, 'Delete', () => request(`Delete ${id}`, { method: 'DELETE', address, doneIf: 404 },
-        'It gets no more events, not even those that wait.', status, 'deleted')))),
+        'It receives no more events, including queued ones.', status, 'deleted')))),
     h('dl.facts', fact('Status', h(status === 'active' ? 'span.good' : 'span.bad', status)), settings(shown),
       failingSince && fact('Failing since', time(failingSince)), problem && fact('Reason', problem)),
     failed > 0 && later(ask(`${address}/failed`, page.signal).then(answer => failures(page, `${address}/failed`, answer.events))));
@@ -44,7 +44,7 @@ function webhook(page, shown) {
 /** @param {Pick<Api.Webhook, 'url' | 'prefix' | 'receipts' | 'balances'> & {kinds: string[]}} webhook */
 const settings = ({ url, prefix, kinds, receipts, balances }) => [
   fact('Address', url), fact('Accounts', prefix ? `${prefix}*` : 'all'),
-  fact('Events', kinds.join(', ') || 'all but marks', receipts && ', with receipts', balances && ', with balances'),
+  fact('Events', kinds.join(', ') || 'all but metadata updates', receipts && ', with receipts', balances && ', with balances'),
 ];
 
 /**
@@ -83,11 +83,11 @@ const request = (label, write, effect, before, after) => ({
 const newWebhook = ledger => ({
   title: 'New webhook',
   fields: [
-    field('Name: small letters, digits and hyphens', { name: 'id', required: true, pattern: '[a-z0-9\\-]+', autocapitalize: 'none' }),
-    field('Address: it stays for good, so no password or token', { name: 'url', type: 'url', required: true, placeholder: 'https://' }),
+    field('Name: lowercase letters, digits and hyphens', { name: 'id', required: true, pattern: '[a-z0-9\\-]+', autocapitalize: 'none' }),
+    field('Address: stored permanently, so no password or token', { name: 'url', type: 'url', required: true, placeholder: 'https://' }),
     field('Only accounts that begin with', { name: 'prefix', autocapitalize: 'none' }),
     h('fieldset.options', h('legend', 'Only these events'), KINDS.map(kind => checkbox(kind, 'kinds', kind))),
-    h('fieldset.options', h('legend', 'Send along'), ['receipts', 'balances'].map(name => checkbox(name, name))),
+    h('fieldset.options', h('legend', 'Include in events'), ['receipts', 'balances'].map(name => checkbox(name, name))),
   ],
   async review(values) {
     const { id, url, prefix = '' } = Object.fromEntries(values);

@@ -39,8 +39,9 @@ promise('a reader is offered no action, and a writer of one ledger no administra
   has(await read(writer, '/ledgers/demo/webhooks'), 'needs the permission demo/administer');
   has(await read(writer, '/keys'), 'needs the permission administer');
   for (const [address, offered] of Object.entries({
-    accounts: ['New account'], 'accounts/bank': ['New transaction', 'Freeze'], 'transactions/order-today': ['Refund', 'Correct', 'Mark'],
-    'transactions/rental-deposit': ['Capture', 'Void', 'Mark'], report: [],
+    accounts: ['New account'], 'accounts/bank': ['New transaction', 'Freeze'],
+    'transactions/order-today': ['Refund', 'Correct', 'Update metadata'],
+    'transactions/rental-deposit': ['Capture', 'Void', 'Update metadata'], report: [],
   })) {
     for (const page of [reader, writer]) {
       await read(page, `/ledgers/demo/${address}`);
@@ -62,7 +63,7 @@ promise('a key for some accounts starts there, proves their balances, and learns
   await page.getByRole('link', { name: 'sellers:books' }).click();
   await page.getByRole('button', { name: 'Prove the balance' }).click();
   has(await settled(page), 'Balance verified in this browser');
-  assert.doesNotMatch(await settled(page), /bank|customers:|Proven statement/);
+  assert.doesNotMatch(await settled(page), /bank|customers:|Balance proof with history/);
   has(await read(page, '/ledgers/demo/accounts/sellers:books/statement'), 'name the other side');
   assert.deepEqual(refused, []);
   assert.equal((await visit(locked, { key: keys.bank })).url(), `${locked.url}/ledgers/demo/accounts/bank`);

@@ -25,7 +25,7 @@ for (const [name, userOf, shards] of [['keyboard', byKeyboard, 1], ['unlucky', u
     await user.fill('Amount', '4,50');
     await user.press('Review');
     has(await user.confirm('Post 4.50 EUR'), 'as you confirmed it');
-    await user.press('Mark');
+    await user.press('Update metadata');
     await user.fill('Key', 'ticket');
     await user.fill('Value', '77');
     await user.press('Review');
@@ -42,7 +42,7 @@ for (const [name, userOf, shards] of [['keyboard', byKeyboard, 1], ['unlucky', u
     await read(page, `${shop.at}/transactions/preorder`);
     await user.press('Capture');
     await user.fill('up to 60.00 EUR', '25');
-    await user.tick('Keep the rest reserved');
+    await user.tick('Keep the rest pending');
     await user.press('Review');
     has(await user.confirm('Capture 25.00 EUR'), 'as you confirmed it');
     await user.follow('preorder');
@@ -85,7 +85,7 @@ for (const [name, userOf, shards] of [['keyboard', byKeyboard, 1], ['unlucky', u
     const create = async label => {
       await user.press('Review');
       await user.confirm(label);
-      await (userOf === unlucky && user.press('Delete and create anew'));
+      await (userOf === unlucky && user.press('Delete and recreate'));
       const secret = await page.locator('.secret').innerText();
       await user.press('Close');
       await page.getByText('Done:').waitFor();
@@ -198,12 +198,12 @@ promise('a reservation that ends after a capture is verified, and its receipt sp
   const [shop, page] = [await newShop('parts'), await visit(open)];
   const user = plain(page);
   await shop.send('POST', '/transactions/preorder/post', { id: 'first', amounts: ['5000'] });
-  has(await read(page, `${shop.at}/transactions/first`), 'first is a capture of the reservation preorder');
+  has(await read(page, `${shop.at}/transactions/first`), 'first is a capture of the pending transaction preorder');
   await read(page, `${shop.at}/transactions/preorder`);
   await user.press('Void');
   await page.route('**/batches', route => route.fulfill({ status: 503, json: { type: 'about:blank' } }), { times: 1 });
   has(await user.press('Release 10.00 EUR'), 'The outcome is not known');
-  has(await user.confirm('Check again'), 'as you confirmed it', 'Its earlier captures stay posted');
+  has(await user.confirm('Check again'), 'as you confirmed it', 'Earlier captures stay posted');
 });
 
 promise('a service that signs another amount than was confirmed is named', async ({ visit }) => {

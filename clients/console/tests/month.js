@@ -37,7 +37,7 @@ async function helpCustomer(user, page) {
   has(await user.sees(), '84.81 EUR', 'Available 24.81 EUR Reserved 60.00 EUR', 'ORD-4711 · Two novels');
   await user.unfold('Explain a decline');
   await user.fill('Declined amount', '30');
-  has(await user.press('Explain'), 'does not record refused payments', 'short by 5.19 EUR', 'Without the reservations');
+  has(await user.press('Explain'), 'does not record refused payments', 'short by 5.19 EUR', 'Without the pending transactions');
   has(await user.follow('60.00 EUR'), 'preorder');
   await user.follow('customers:17');
   await user.follow('order');
@@ -87,11 +87,11 @@ async function close(user, page) {
   has(await user.press('Review'), 'That is not 2025-11');
   await user.fill('Type 2025-11', '2025-11');
   await user.press('Review');
-  has(await user.confirm('Close Nov 2025 for good'), 'Done', 'Nov 2025 is closed');
+  has(await user.confirm('Close Nov 2025 permanently'), 'Done', 'Nov 2025 is closed');
   assert.match(await user.download('Download the journal'), /^2025-11-11,console:\w+,customers:17,0.00,2.00,EUR,,reason=Torn cover/m);
   await user.fill('Account', 'bank');
   has(await user.press('Prove the closing balance'), 'has signed 4,784.20 EUR for bank at the end of Nov 2025');
-  has(await drop(page, 'kept', await user.download('Keep the proof')), 'Genuine', 'Balance 4,784.20 EUR');
+  has(await drop(page, 'kept', await user.download('Download the proof')), 'Genuine', 'Balance 4,784.20 EUR');
 }
 
 promise('an import leads to reconciling, where choices are refused, kept, saved and taken back', async ({ visit }) => {
@@ -101,7 +101,7 @@ promise('an import leads to reconciling, where choices are refused, kept, saved 
   await read(page, shop.at);
   has(await drop(page, 'november.csv', NOVEMBER.replaceAll(/,[^,\n]*$/gm, '')), 'Is an amount above zero');
   await page.getByLabel('positive: in').check();
-  has(await user.press('Go on'), 'may be in the books already');
+  has(await user.press('Continue'), 'may be in the books already');
   await user.press(/^Import \d/);
   assert.equal(await shop.balance('bank'), '470900');
   has(await user.press('Reconcile this file'), 'Enter the bank’s closing balance');
@@ -164,7 +164,7 @@ promise('the report has the terminal’s figures, and links keep its period', as
 
   has(await plain(page).follow('sales:'), 'sales:books 7.77 Cr 500.00 601.29 109.06 Cr');
   has(await plain(page).follow('sales:books'), 'Opening 7.77 EUR');
-  assert.match(await plain(page).follow('Proven statement'), /earlier bank 7.77 7.77 .* order .* 12.29 20.06/);
+  assert.match(await plain(page).follow('Balance proof with history'), /earlier bank 7.77 7.77 .* order .* 12.29 20.06/);
   has(await read(page, `${shop.at}/report?income=a&assets=a`), 'is named twice');
 });
 

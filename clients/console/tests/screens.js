@@ -19,7 +19,7 @@ export const BANK_FILE = `Date,Description,Amount
 export async function answerQuestions(page) {
   await page.getByLabel('Currency, such as').fill('EUR');
   await page.getByLabel('dates: dmy').check();
-  await page.getByRole('button', { name: 'Go on' }).click();
+  await page.getByRole('button', { name: 'Continue' }).click();
   await page.getByRole('button', { name: 'Import 3 transactions' }).waitFor();
 }
 
@@ -102,7 +102,7 @@ async function* support(page, user, at, front) {
   yield 'decline';
   for (const [address, ...labels] of [
     ['accounts', 'New account'], ['accounts/bank', 'Freeze'], ['transactions/preorder', 'Capture'],
-    ['transactions/order', 'Correct', 'Mark'],
+    ['transactions/order', 'Correct', 'Update metadata'],
   ]) {
     await read(page, `${at}/${address}`);
     for (const label of labels) {
@@ -147,7 +147,7 @@ async function* finance(page, user, at) {
   yield 'close';
   await user.fill('Type 2025-11', '2025-11');
   await user.press('Review');
-  await user.confirm('Close Nov 2025 for good');
+  await user.confirm('Close Nov 2025 permanently');
   await user.fill('Account', 'bank');
   await user.press('Prove the closing balance');
   yield 'report';

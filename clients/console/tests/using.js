@@ -144,7 +144,7 @@ promise('a bank’s file is previewed, writes nothing until then, and twice is o
   has(await read(page, '/ledgers/home'), 'There are no accounts yet', 'Import a bank’s file');
   const file = `${BANK_FILE.replace('Groceries', '<b>=1+1')}07/04/2025,Broken,much\n`;
   has(await drop(page, 'april.csv', file), 'Which currency do the amounts have?');
-  await page.getByRole('button', { name: 'Go on' }).click();
+  await page.getByRole('button', { name: 'Continue' }).click();
   await page.getByText('This has no answer yet').waitFor();
   await answerQuestions(page);
   has(await settled(page), 'Transactions 3 Refused lines 1', 'bank 1,387.60 EUR', '5 Apr 2025', '<b>=1+1');

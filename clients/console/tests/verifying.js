@@ -148,7 +148,7 @@ promise('a restored server, a rewritten chain and a second history are named; on
   front.target = path => (path.startsWith('/v1/') ? older : open).url;
   await read(page, '/ledgers/restored');
   await page.getByText('I deleted or restored this data myself').click();
-  await page.getByRole('button', { name: 'Forget, and begin anew' }).click();
+  await page.getByRole('button', { name: 'Forget and start over' }).click();
   await page.getByText('First visit', { exact: true }).waitFor();
   await older.stop();
 });
@@ -173,7 +173,7 @@ promise('each of two setbacks is an alarm, and stays among the facts of the ledg
     assert.match(shown, alarm);
     assert.equal(shown.match(/, timeline [0-9a-f]{8}/g).length, i + 1);
     await page.getByText('I deleted or restored this data myself').click();
-    await page.getByRole('button', { name: 'Forget, and begin anew' }).click();
+    await page.getByRole('button', { name: 'Forget and start over' }).click();
     await page.getByText('First visit', { exact: true }).waitFor();
   }
 
@@ -209,9 +209,9 @@ promise('with a pasted policy, a file counts only with its witnesses', async ({ 
   };
   await read(page, '/ledgers/bank/verify');
   await paste('Keys from elsewhere', '{keys}', 'Trust these instead');
-  has(await paste('A policy', '{list}quorum <b>', 'Require'), 'line 5: \'<b>\' is not defined');
-  has(await paste('A policy', 'quorum none', 'Require'), 'no log line of the ledger');
-  await paste('A policy', '{twoOfThree}', 'Require');
+  has(await paste('Witness policy', '{list}quorum <b>', 'Require'), 'line 5: \'<b>\' is not defined');
+  has(await paste('Witness policy', 'quorum none', 'Require'), 'no log line of the ledger');
+  await paste('Witness policy', '{twoOfThree}', 'Require');
   await read(page, '/ledgers/bank/verify');
   has(await drop(page, 'r', fill('{signed}{by1}{by3}')), 'Genuine', 'Witnessed by w1.example on 1 Jan 2026', 'w3.example on');
   await drop(page, 'r', fill('{signed}{by1}'));
@@ -232,7 +232,7 @@ promise('with a pasted policy, the proofs of the service need their witnesses to
   const front = await frontOf(server);
   const page = await visit(front);
   await read(page, `${at}/verify`);
-  await page.getByLabel('A policy').fill(policy);
+  await page.getByLabel('Witness policy').fill(policy);
   await press(page, 'Require');
   has(await read(page, `${at}/transactions/t`), 'Verified in this browser', 'Witnessed by w.example');
   has(await read(page, `${at}/accounts/ada/statement`), 'Witnessed by w.example');
@@ -271,7 +271,7 @@ promise('a file is verified without being sent, and a changed one is refused', a
   const front = await frontOf(open);
   const page = await visit(front);
   await read(page, ORDER);
-  const [saved] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Keep the receipt' }).click()]);
+  const [saved] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Download the receipt' }).click()]);
   const receipt = await readFile(await saved.path(), 'utf8');
   front.asked.length = 0;
   has(await drop(page, 'mailed.txt', `\uFEFF${receipt.replaceAll('\n', '\r\n')}`), 'Genuine', 'order-today was posted', '4,250 minor');
@@ -289,7 +289,7 @@ promise('a file is verified without being sent, and a changed one is refused', a
 promise('the file of a statement gives the same paper, whose foot names entry, block, key and root', async ({ visit }) => {
   const page = await visit(open);
   await read(page, '/ledgers/demo/accounts/sellers:bakery/statement');
-  const [saved] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Keep the file' }).click()]);
+  const [saved] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Download the file' }).click()]);
   const printed = await page.locator('.paper').innerText();
   assert.match(printed, /Entry \d+ of \S+\/demo\/0, block \d+, key [0-9a-f]{8}, root [0-9a-f]{64}/);
   await drop(page, 'statement.txt', await readFile(await saved.path(), 'utf8'));
