@@ -48,6 +48,9 @@ public sealed record ClusterPorts(
     /// <summary>A silo that answers no heartbeat for so long is demoted.</summary>
     public TimeSpan FailoverAfter { get; init; } = FailoverLimit.Default;
 
+    /// <summary>The cache of blocks that all shards share.</summary>
+    internal BlockCache Cache { get; } = new();
+
     /// <summary>Times the waits for other silos: they come and go in real time, also where a test has stopped the ledger's clock.</summary>
     internal static TimeProvider SiloTime => TimeProvider.System;
 }

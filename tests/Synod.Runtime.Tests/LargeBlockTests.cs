@@ -12,7 +12,7 @@ public class LargeBlockTests
     [Fact]
     public async Task Transactions_that_are_far_apart_are_read_in_parts_and_a_damaged_part_is_not_believed()
     {
-        await using var machine = new Machine { Clock = Simulated.Time };
+        await using var machine = new Machine();
         var server = await machine.StartWithBankAsync();
         for (var block = 0; block < Blocks; block++)
         {
@@ -30,8 +30,9 @@ public class LargeBlockTests
             }
         };
 
-        // Each block is read whole once, and remembered.
+        // Each block is read whole once, and its outline outlasts it in the cache.
         await AssertListAsync(server, "0");
+        machine.Time.Advance(TimeSpan.FromMinutes(1));
         (bytes, parts) = (0, 0);
         await AssertListAsync(server, "700");
         Assert.InRange(parts, Blocks / 2, 2 * Blocks);

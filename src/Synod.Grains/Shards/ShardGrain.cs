@@ -64,6 +64,7 @@ internal sealed partial class ShardGrain(
             },
             new ShardPorts(Acceptors(key), ports.Index, ports.Signer, ports.Entropy, ports.Time)
             {
+                Cache = ports.Cache,
                 Format = ports.Format,
                 FirstSet = info.FirstSet,
                 Witnesses = ports.Witnesses,

@@ -165,6 +165,20 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
     }
 
     /// <summary>
+    /// Looks for the votes of consecutive slots that match a predicate, which also gets each slot's offset. Returns the leading matches of
+    /// the first acceptor that has any; empty if none has, for whatever reason.
+    /// </summary>
+    internal async ValueTask<Vote[]> FindVotesAsync(Slot first, int limit, Func<Vote, int, bool> isWanted)
+    {
+        var states = await FindAsync(
+            (acceptor, token) => acceptor.ReadAsync(first, limit, token), states => states.TakeWhile(Matches).Any(), [],
+            CancellationToken.None);
+        return [.. (states ?? []).TakeWhile(Matches).Select(state => state.Vote!)];
+
+        bool Matches(SlotState state, int offset) => state.Vote is { } vote && isWanted(vote, offset);
+    }
+
+    /// <summary>
     /// Looks for parts of votes' values that match a predicate. Null if no acceptor has all of them, or if reading parts is no cheaper than
     /// reading whole values.
     /// </summary>

@@ -20,6 +20,10 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
     {
         var places = await PlacesAsync(commands, ahead, cancellationToken);
         var transactions = new Dictionary<TransactionId, KnownTransaction>(places.Count);
+        if (places.Count > 1)
+        {
+            await blocks.PrefetchAsync(places.Values, cancellationToken);
+        }
 
         // In the order of the chain, so that each block is read once however the batch is ordered.
         foreach (var (id, place) in places.Where(p => p.Value.Creation < state.TreeSize).OrderBy(p => p.Value.Creation))
@@ -36,22 +40,13 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
             transactions.TryAdd(known.Creation.Id, known);
         }
 
-        // Commands in columns never need an account's metadata.
         var metadata = new Dictionary<AccountId, Metadata?>();
         var newest = new Dictionary<AccountId, Metadata?>();
-        foreach (var (source, first, count) in commands.Where(taken => !taken.Source.AreColumns))
+        if (NeededMetadata(commands, state) is { } needed)
         {
-            for (var i = first; i < first + count; i++)
+            await foreach (var (id, entry, isNewest) in blocks.ReadAheadAsync(needed, one => one.Entry, cancellationToken))
             {
-                if (History.NeededAccount(source[i]) is { } id && state.TryGetAccount(id, out var account))
-                {
-                    metadata[id] = (await blocks.OfEntryAsync(account.OpenedAt, cancellationToken)).MetadataOf(account.OpenedAt);
-                }
-                else if (source[i] is ChangeAccount change && state.TryGetAccount(change.Id, out account))
-                {
-                    var index = account.Change?.MetadataIndex ?? account.OpenedAt;
-                    newest[change.Id] = (await blocks.OfEntryAsync(index, cancellationToken)).MetadataOf(index);
-                }
+                (isNewest ? newest : metadata)[id] = (await blocks.OfEntryAsync(entry, cancellationToken)).MetadataOf(entry);
             }
         }
 
@@ -132,6 +127,28 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
         }
 
         return aborts;
+    }
+
+    // The entries with accounts' first or newest metadata; null for none. Commands in columns never need any.
+    private static List<(AccountId Id, ulong Entry, bool IsNewest)>? NeededMetadata(IReadOnlyList<TakenCommands> commands, ShardState state)
+    {
+        List<(AccountId, ulong, bool)>? needed = null;
+        foreach (var (source, first, count) in commands.Where(taken => !taken.Source.AreColumns))
+        {
+            for (var i = first; i < first + count; i++)
+            {
+                if (History.NeededAccount(source[i]) is { } id && state.TryGetAccount(id, out var account))
+                {
+                    (needed ??= []).Add((id, account.OpenedAt, false));
+                }
+                else if (source[i] is ChangeAccount change && state.TryGetAccount(change.Id, out account))
+                {
+                    (needed ??= []).Add((change.Id, account.Change?.MetadataIndex ?? account.OpenedAt, true));
+                }
+            }
+        }
+
+        return needed;
     }
 
     private static void AddNeeded(TakenCommands commands, List<TransactionId> ids)
@@ -258,7 +275,9 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
         }
 
         var transactions = new List<KnownTransaction>(ids.Count);
-        foreach (var place in (await index.FindTransactionsAsync(shard, ids, cancellationToken)).Values.OrderBy(place => place.Creation))
+        var found = (await index.FindTransactionsAsync(shard, ids, cancellationToken)).Values;
+        await blocks.PrefetchAsync(found, cancellationToken);
+        foreach (var place in found.OrderBy(place => place.Creation))
         {
             transactions.Add(await LoadAsync(Before(place, size), cancellationToken));
         }

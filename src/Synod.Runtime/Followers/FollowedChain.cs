@@ -30,6 +30,7 @@ internal sealed partial class FollowedChain
             key, new ShardIdentity(ledger.Shards, Origin: "") { Together = ledger.Together },
             new ShardPorts([new StoredAcceptor(key, ports.Votes)], ports.Index, ports.Signer, ports.Entropy, ports.Time)
             {
+                Cache = ports.Cache,
                 CopiedSignature = height => _signed.GetValueOrDefault(height)?.Signatures[0].Signature.ToArray(),
             },
             options, log);

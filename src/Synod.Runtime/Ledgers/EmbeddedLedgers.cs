@@ -13,6 +13,7 @@ namespace Synod.Runtime;
 public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
 {
     private readonly EmbeddedPorts _ports;
+    private readonly BlockCache _cache = new();
     private readonly ShardOptions _options;
     private readonly ILoggerFactory _logs;
     private readonly CancellationTokenSource _crash = new();
@@ -302,6 +303,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         },
         new ShardPorts(_ports.Store, _ports.Index, _ports.Signer, _ports.Entropy, _ports.Time)
         {
+            Cache = _cache,
             FirstSet = firstSet,
             Format = _ports.Format,
             Witnesses = _ports.Witnesses,

@@ -14,6 +14,9 @@ public sealed record FollowerPorts(
     IReadOnlyList<IBlockSource> Sources, ISlotStore Votes, IShardIndex Index, IFollowerNotes Notes, ICheckpointSigner Signer,
     IEntropy Entropy, TimeProvider Time)
 {
+    /// <summary>The cache of blocks that all shards share.</summary>
+    internal BlockCache Cache { get; } = new();
+
     /// <summary>The store's declared format; null for a store that declares none.</summary>
     public IStoreFormat? Format { get; init; }
 

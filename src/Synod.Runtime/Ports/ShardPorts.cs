@@ -57,6 +57,9 @@ public sealed record ShardPorts(
     /// <summary>The witnesses; null for a service that has none.</summary>
     public IWitnesses? Witnesses { get; init; }
 
+    /// <summary>The cache of blocks. A host gives all its shards the same one.</summary>
+    public BlockCache Cache { get; init; } = new();
+
     /// <summary>In a follower, finds the source's signature of a block's checkpoint by its height; otherwise null.</summary>
     internal Func<ulong, byte[]?>? CopiedSignature { get; init; }
 }

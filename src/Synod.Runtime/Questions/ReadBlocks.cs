@@ -7,9 +7,6 @@ namespace Synod.Runtime;
 public sealed record ReadBlocks(int Shard, ulong From, TimeSpan Wait = default)
     : ShardQuestion<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
 {
-    // On tables each block is a round trip.
-    private const int BlocksAtOnce = 8;
-
     /// <inheritdoc/>
     public string Kind => "read-blocks";
 
@@ -45,15 +42,9 @@ public sealed record ReadBlocks(int Shard, ulong From, TimeSpan Wait = default)
         }
 
         var page = new List<SignedBlock>();
-        for (var next = From; next <= height && !BlockPage.IsFull(page); next += BlocksAtOnce)
+        for (var next = From; next <= height && !BlockPage.IsFull(page); next++)
         {
-            var first = next;
-            var read = await Task.WhenAll(Enumerable.Range(0, (int)Math.Min(BlocksAtOnce, height - first + 1))
-                .Select(i => shard.Blocks.SignedAsync(first + (ulong)i, cancellationToken)));
-            foreach (var block in read.TakeWhile(_ => !BlockPage.IsFull(page)))
-            {
-                page.Add(block);
-            }
+            page.Add(await shard.Blocks.SignedAsync(next, cancellationToken));
         }
 
         return BlockPage.Encode(page);

@@ -75,7 +75,8 @@ internal sealed class AccountSearch(ShardReads shard, AccountsById accounts, Acc
     private async ValueTask<IEnumerable<ListedAccount>> MatchesAsync(List<Candidate> candidates, CancellationToken cancellationToken)
     {
         var matches = new ListedAccount?[candidates.Count];
-        foreach (var i in Enumerable.Range(0, candidates.Count).OrderBy(i => candidates[i].Position))
+        var order = Enumerable.Range(0, candidates.Count).OrderBy(i => candidates[i].Position);
+        await foreach (var i in shard.Blocks.ReadAheadAsync(order, i => candidates[i].Position, cancellationToken))
         {
             var (place, position, isTextInId, _) = candidates[i];
             var metadata = (await shard.Blocks.OfEntryAsync(position, cancellationToken)).MetadataOf(position);

@@ -8,6 +8,16 @@ internal sealed class OriginalReferences(ShardReads shard)
 {
     private readonly Dictionary<TransactionId, Reference> _earlier = [];
 
+    /// <summary>Reads ahead the parents of entries, and their parents: a refund of a capture has both.</summary>
+    public async ValueTask PrefetchAsync(IEnumerable<TransactionEntry?> entries, CancellationToken cancellationToken)
+    {
+        var parents = await shard.CreationsOfAsync(UnknownParentsOf(entries), cancellationToken);
+        await shard.CreationsOfAsync(UnknownParentsOf(parents.Values), cancellationToken);
+
+        TransactionId[] UnknownParentsOf(IEnumerable<TransactionEntry?> children) =>
+            [.. children.Select(child => child?.Parent).OfType<TransactionId>().Where(id => !_earlier.ContainsKey(id)).Distinct()];
+    }
+
     /// <summary>The reference, which may be empty; null if the entry is neither a capture nor a refund.</summary>
     public async ValueTask<Reference?> OfAsync(TransactionEntry entry, CancellationToken cancellationToken)
     {

@@ -27,13 +27,14 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
 
         var end = Math.Min(size, From + (ulong)MostLookedAt);
         var (next, last, events) = (From, (ChainPlace?)null, new List<LedgerEvent>());
-        var originals = new OriginalReferences(shard);
-        while (next < end && events.Count < Limit)
+        var (originals, budget) = (new OriginalReferences(shard), shard.BeginPage());
+        while (next < end && events.Count < Limit && !budget.IsSpent)
         {
             var candidates = new List<EntryInBlock>();
-            for (; next < end && candidates.Count < Limit - events.Count; next++)
+            for (; next < end && candidates.Count < Limit - events.Count && !budget.IsSpent; next++)
             {
                 var found = new EntryInBlock(next, await shard.Blocks.OfEntryAsync(next, cancellationToken));
+                budget.Count(found.Block);
                 if (Filter.Takes(LedgerEvent.KindOf(found.Entry)))
                 {
                     candidates.Add(found);
@@ -42,7 +43,9 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
                 last = ChainPlace.Of(found.Block.Place(shard.Key.Number, next));
             }
 
-            foreach (var happened in (await EventsOfAsync(candidates, shard, cancellationToken)).Where(Filter.Fits))
+            var fitting = (await EventsOfAsync(candidates, shard, cancellationToken)).Where(Filter.Fits).ToArray();
+            await originals.PrefetchAsync(fitting.Select(happened => happened.Creation), cancellationToken);
+            foreach (var happened in fitting)
             {
                 var balances = Filter.HasBalances
                     ? await shard.BalanceChangesAsync(happened.Place.Index, happened.Accounts, cancellationToken)
@@ -98,6 +101,7 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
         // These entries do not repeat the details of their transaction's own entry.
         TransactionId[] ids = [.. entries.Select(found => found.Transaction).OfType<TransactionId>()];
         var places = ids.Length == 0 ? null : await shard.PlacesOfAsync(ids, cancellationToken);
+        await shard.Blocks.PrefetchAsync(places?.Values ?? [], cancellationToken);
         var events = new List<LedgerEvent>(entries.Count);
 
         // In the order of the transactions' own entries, so that each of their blocks is read once.

@@ -75,13 +75,20 @@ public sealed partial class Shard
         while (true)
         {
             var (plan, votes) = (_acceptors.Store.Plan, new VoteErasure(DrawProposerId(_ports.Entropy)));
-            foreach (var (row, positions) in blocks)
+            try
             {
-                var set = await _acceptors.FindAsync(Read(state => _acceptors.NamedIn(state, row.FirstIndex)), CancellationToken.None);
-                await votes.EraseAsync(set, row.Height, row.Hash, positions, CancellationToken.None);
+                foreach (var (row, positions) in blocks)
+                {
+                    var set = await _acceptors.FindAsync(Read(state => _acceptors.NamedIn(state, row.FirstIndex)), CancellationToken.None);
+                    await votes.EraseAsync(set, row.Height, row.Hash, positions, CancellationToken.None);
+                }
+            }
+            finally
+            {
+                // An erasure that fails may have erased some of the votes.
+                _blocks.Forget();
             }
 
-            _blocks.Forget();
             await votes.DestroyReplacedAsync(_acceptors.Holders, CancellationToken.None);
 
             // A change that this process did not know of may have copied the metadata to a new acceptor.

@@ -19,6 +19,7 @@ public sealed partial class Shard
 
         // Waits for all writes, since the host closes the stores next.
         await _chain.EndAsync();
+        _blocks.Forget();
         _member?.Given.Dispose();
     }
 

@@ -87,7 +87,7 @@ public sealed partial class Shard : IShard, ILeadership
             IsOfConsortium ? height => _member?.Given.Journal.FindDecision(height) : ports.CopiedSignature);
         _member = OpenMember();
         _proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain);
-        _blocks = new ChosenBlocks(key, _acceptors, _chain.Index);
+        _blocks = new ChosenBlocks(key, _acceptors, _chain.Index, ports.Cache, ports.Time);
         _earlier = new EarlierTransactions(key, _chain.Index, _blocks);
         _pauses = new ShardPauses(ports.Time);
         _reads = new ShardReads(key, _chain, _blocks, _earlier, this, _pauses, ports.Time);

@@ -34,8 +34,9 @@ internal sealed partial class ShardReads
     {
         await ReadyAsync(ReadConsistency.Strong, cancellationToken);
         var (found, seen, size) = _chain.Read(s => (
-            accounts.Select(id => s.TryGetAccount(id, out var a) ? (a, Place: s.PlaceOf(id), Holds: s.HoldsOf([id])) : default).ToArray(),
+            accounts.Select(id => s.TryGetAccount(id, out var a) ? (Account: a, s.PlaceOf(id), s.HoldsOf([id])) : default).ToArray(),
             SeenIn(s), s.TreeSize));
+        await PrefetchAsync(found.Select(one => one.Account), cancellationToken);
         var versions = new List<AccountVersion>(accounts.Count);
         foreach (var (account, place, holds) in found)
         {
@@ -69,6 +70,10 @@ internal sealed partial class ShardReads
         var salt = block.AttachmentOf(index)?.Salt.ToArray();
         return new AccountView(account, openedAt, block.MetadataOf(index), salt, seen);
     }
+
+    private ValueTask<int> PrefetchAsync(IEnumerable<Account?> accounts, CancellationToken cancellationToken) => _blocks.PrefetchAsync(
+        [.. accounts.SelectMany(account => new[] { account?.OpenedAt, account?.Change?.MetadataIndex }).OfType<ulong>()],
+        cancellationToken);
 
     /// <summary>The account with the terms that it had at a given size of the tree, found by following its changes backwards.</summary>
     private async ValueTask<Account> AsItWasAsync(Account account, ulong size, CancellationToken cancellationToken)

@@ -22,6 +22,8 @@ internal sealed partial class ShardReads
             return null;
         }
 
+        await _blocks.PrefetchAsync([.. originals.Entries], cancellationToken);
+
         // A refund may have the reference of its original: it is then both found by the term and a descendant.
         var (parents, descendants) = (new Queue<ulong>(originals.Entries), new HashSet<ulong>());
         while (parents.TryDequeue(out var parent))

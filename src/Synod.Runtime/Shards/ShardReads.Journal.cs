@@ -30,17 +30,20 @@ internal sealed partial class ShardReads
         // All shards of a ledger share the limits of one request.
         var shards = _chain.Read(s => s.Shards);
         var (postings, lookedAt, transfers) = (new List<Posting>(), 0, 0);
-        var (last, next) = (default(ChainPlace), default(ChainPlace?));
+        var (last, next, budget) = (default(ChainPlace), default(ChainPlace?), BeginPage());
         await foreach (var place in places)
         {
-            if (postings.Count == limit || transfers * shards >= MostJournalTransfers || lookedAt * shards >= MostLookedAt)
+            if (postings.Count == limit || transfers * shards >= MostJournalTransfers || lookedAt * shards >= MostLookedAt
+                || budget.IsSpent)
             {
                 next = last;
                 break;
             }
 
             (last, lookedAt) = (new ChainPlace(place.Time, Key.Number, place.Index), lookedAt + 1);
-            if (Posting.At(last, (await _blocks.OfEntryAsync(place.Index, cancellationToken)).Entry(place.Index)) is { } posting)
+            var block = await _blocks.OfEntryAsync(place.Index, cancellationToken);
+            budget.Count(block);
+            if (Posting.At(last, block.Entry(place.Index)) is { } posting)
             {
                 postings.Add(posting);
                 transfers += posting.Transfers.Count;
@@ -61,6 +64,7 @@ internal sealed partial class ShardReads
         }
 
         var places = await _chain.Index.FindTransactionsAsync(Key, [.. postings.Select(posting => posting.Id)], cancellationToken);
+        await _blocks.PrefetchAsync(places.Values, cancellationToken);
         await foreach (var (place, id, transfers) in _blocks.ReadAheadAsync(postings, p => places[p.Id].Creation, cancellationToken))
         {
             var view = await ViewAsync(await AsItWasAsync(places[id], size, cancellationToken), seen, size, cancellationToken);

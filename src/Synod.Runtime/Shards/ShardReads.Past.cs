@@ -34,6 +34,7 @@ internal sealed partial class ShardReads
             : accounts.Select(id => s.TryGetAccount(id, out var a) ? (Account: a, Place: s.PlaceOf(id)) : default).ToArray());
         var row = (await _blocks.OfEntryAsync(size - 1, cancellationToken)).Row;
         var seen = new Seen(Key.Number, row.Height, row.Hash);
+        await PrefetchAsync(found.Select(one => one.Account), cancellationToken);
         var views = new List<AccountView?>(accounts.Count);
         foreach (var (account, place) in found)
         {
@@ -60,7 +61,11 @@ internal sealed partial class ShardReads
             ? new DatedPlace((await _blocks.OfEntryAsync(end, cancellationToken)).Entry(end).EffectiveAt, end)
             : dates.End;
         var (totals, recorded, dated) = await BeforeAsync(head.Named, start, head.Size, limit + 1, cancellationToken);
-        await using var recordedOnes = UndatedAsync(head.Named, recorded, limit, cancellationToken).GetAsyncEnumerator(cancellationToken);
+        await _blocks.PrefetchAsync([.. dated.Select(posted => posted.At.Index)], cancellationToken);
+
+        // One more line shows whether there is a next page.
+        await using var recordedOnes = UndatedAsync(head.Named, recorded, limit + 1, cancellationToken)
+            .GetAsyncEnumerator(cancellationToken);
         var hasRecorded = await recordedOnes.MoveNextAsync();
         var (entries, next) = (new List<StatementEntry>(limit), 0);
         while (entries.Count < limit && (hasRecorded || next < dated.Count))
@@ -143,10 +148,9 @@ internal sealed partial class ShardReads
 
             var lines = await _chain.Index.StatementAsync(Key, account, before, atOnce + 1, cancellationToken);
             hasMore = lines.Count > atOnce;
-            for (var i = 0; i < Math.Min(atOnce, lines.Count); i++)
+            await foreach (var line in LinesAsync(lines, Math.Min(atOnce, lines.Count), cancellationToken))
             {
-                before = lines[i].Index;
-                var line = await LineAsync(lines, i, cancellationToken);
+                before = line.Place.Index;
                 if (line.Entry.EffectiveAt != line.Entry.Timestamp)
                 {
                     dated++;

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Synod.Runtime;
 
 /// <content>Statements of accounts, in either direction, with the details of their lines' transactions.</content>
@@ -76,28 +78,33 @@ internal sealed partial class ShardReads
         AccountId account, IReadOnlyList<StatementLine> lines, int count, CancellationToken cancellationToken)
     {
         var entries = new List<StatementEntry>(count);
-        for (var i = 0; i < count; i++)
+        await foreach (var line in LinesAsync(lines, count, cancellationToken))
         {
-            entries.Add(await LineAsync(lines, i, cancellationToken));
+            entries.Add(line);
         }
 
         return await DescribeAsync(account, entries, cancellationToken);
     }
 
-    // The next line in the list is the older one, and has the totals before this entry.
-    private async ValueTask<StatementEntry> LineAsync(
-        IReadOnlyList<StatementLine> lines, int number, CancellationToken cancellationToken)
+    private async IAsyncEnumerable<StatementEntry> LinesAsync(
+        IReadOnlyList<StatementLine> lines, int count, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var (index, after) = lines[number];
-        var block = await _blocks.OfEntryAsync(index, cancellationToken);
-        return new StatementEntry(
-            block.Place(Key.Number, index), block.Entry(index), number + 1 < lines.Count ? lines[number + 1].Totals : default, after);
+        await foreach (var i in _blocks.ReadAheadAsync(Enumerable.Range(0, count), i => lines[i].Index, cancellationToken))
+        {
+            // The next line in the list is the older one, and has the totals before this entry.
+            var (index, after) = lines[i];
+            var block = await _blocks.OfEntryAsync(index, cancellationToken);
+            yield return new StatementEntry(
+                block.Place(Key.Number, index), block.Entry(index), i + 1 < lines.Count ? lines[i + 1].Totals : default, after);
+        }
     }
 
     /// <summary>Adds the details of their transactions to an account's lines.</summary>
     private async ValueTask<List<StatementEntry>> DescribeAsync(
         AccountId account, List<StatementEntry> entries, CancellationToken cancellationToken)
     {
+        await _blocks.PrefetchAsync(
+            [.. entries.Select(line => line.Entry).OfType<HoldCommitted>().Select(leg => leg.Position)], cancellationToken);
         for (var i = 0; i < entries.Count; i++)
         {
             if (entries[i].Entry is HoldCommitted committed)
@@ -140,7 +147,8 @@ internal sealed partial class ShardReads
         if (ids.Count > 0)
         {
             var places = await _chain.Index.FindTransactionsAsync(Key, ids, cancellationToken);
-            foreach (var (id, place) in places.OrderBy(place => place.Value.Creation))
+            await foreach (var (id, place) in _blocks.ReadAheadAsync(
+                places.OrderBy(place => place.Value.Creation), place => place.Value.Creation, cancellationToken))
             {
                 creations[id] = (TransactionEntry)(await _blocks.OfEntryAsync(place.Creation, cancellationToken)).Entry(place.Creation);
             }

@@ -36,24 +36,29 @@ internal sealed partial class ShardReads
         // The shards of a ledger share one request's budget of entries.
         var mostLookedAt = _chain.Read(s => Math.Max(1, MostLookedAt / s.Shards));
         var originals = new OriginalReferences(this);
-        var (found, fitting, lookedAt, last) = (new List<TransactionView>(), new List<TransactionId>(), 0, default(ChainPlace));
+        var (found, fitting, lookedAt, last) = (new List<TransactionView>(), new List<TransactionEntry>(), 0, default(ChainPlace));
+
+        // Callers that name their transactions expect all of them on one page.
+        var budget = filter.Ids is null && filter.Reference == default && filter.OriginalReference == default ? BeginPage() : null;
         await foreach (var (place, creation) in filter.Dates is { } dates
-            ? DatedCandidatesAsync(filter, dates, after, size, cancellationToken)
-            : RecordedCandidatesAsync(filter, after, size, cancellationToken))
+            ? DatedCandidatesAsync(filter, dates, after, size, limit + 1, cancellationToken)
+            : RecordedCandidatesAsync(filter, after, size, limit + 1, cancellationToken))
         {
-            if (lookedAt == mostLookedAt || found.Count + fitting.Count == limit)
+            var isSpent = lookedAt == mostLookedAt || budget is { IsSpent: true };
+            if (isSpent || found.Count + fitting.Count == limit)
             {
                 await AddFittingAsync();
-                if (lookedAt == mostLookedAt || found.Count == limit)
+                if (isSpent || found.Count == limit)
                 {
                     return PageOf(last);
                 }
             }
 
             (last, lookedAt) = (place, lookedAt + 1);
-            if (creation is { } entry && await FitsAsync(filter, entry, originals, cancellationToken) is { } id)
+            budget?.Count(await _blocks.OfEntryAsync(place.Index, cancellationToken));
+            if (creation is { } entry && await FitsAsync(filter, entry, originals, cancellationToken) is { } made)
             {
-                fitting.Add(id);
+                fitting.Add(made);
             }
 
             if (fitting.Count == ChosenBlocks.ReadAhead)
@@ -70,8 +75,10 @@ internal sealed partial class ShardReads
         // Looks up several transactions at once, while their blocks are still cached. Status and metadata are known only after that.
         async ValueTask AddFittingAsync()
         {
-            var places = fitting.Count == 0 ? null : await _chain.Index.FindTransactionsAsync(Key, fitting, cancellationToken);
-            foreach (var id in fitting)
+            var places = fitting.Count == 0 ? null : await PlacesOfAsync(fitting.ConvertAll(made => made.Id), cancellationToken);
+            await _blocks.PrefetchAsync(places?.Values ?? [], cancellationToken);
+            await originals.PrefetchAsync(fitting, cancellationToken);
+            foreach (var id in fitting.Select(made => made.Id))
             {
                 var view = await ViewAsync(await AsItWasAsync(places![id], size, cancellationToken), seen, size, cancellationToken);
                 if (filter.Fits(view))
@@ -86,7 +93,7 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>The transaction that an entry created; null if it created none, or if that does not match the filter.</summary>
-    private async ValueTask<TransactionId?> FitsAsync(
+    private async ValueTask<TransactionEntry?> FitsAsync(
         TransactionFilter filter, ulong entry, OriginalReferences originals, CancellationToken cancellationToken)
     {
         var block = await _blocks.OfEntryAsync(entry, cancellationToken);
@@ -94,7 +101,7 @@ internal sealed partial class ShardReads
             && filter.Fits(made, filter.Asset is null ? null : await AssetsOfAsync(made, cancellationToken))
             && (filter.OriginalReference == default || filter.OriginalReference == await originals.OfAsync(made, cancellationToken))
             && (filter.Authors is not { } authors || authors.Contains(await AuthorOfAsync(block.Row, entry, cancellationToken)))
-            ? made.Id
+            ? made
             : null;
     }
 
@@ -105,10 +112,11 @@ internal sealed partial class ShardReads
             : AuthorId.None;
 
     private async IAsyncEnumerable<(ChainPlace Place, ulong? Creation)> RecordedCandidatesAsync(
-        TransactionFilter filter, ChainPlace? after, ulong size, [EnumeratorCancellation] CancellationToken cancellationToken)
+        TransactionFilter filter, ChainPlace? after, ulong size, int expected, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var end = after is { } place ? Math.Min(size, await EndBeforeAsync(place, cancellationToken)) : size;
-        await foreach (var entry in CandidatesAsync(filter, end, size, cancellationToken))
+        var candidates = CandidatesAsync(filter, end, size, cancellationToken);
+        await foreach (var entry in _blocks.ReadAheadAsync(candidates, entry => entry, expected, cancellationToken))
         {
             var block = await _blocks.OfEntryAsync(entry, cancellationToken);
             yield return (ChainPlace.Of(block.Place(Key.Number, entry)), entry);
@@ -138,7 +146,7 @@ internal sealed partial class ShardReads
             do
             {
                 entries = await _chain.Index.FindEntriesAsync(Key, term, before, PlacesAtOnce, cancellationToken);
-                await foreach (var entry in _blocks.ReadAheadAsync(entries.Entries, entry => entry, cancellationToken))
+                foreach (var entry in entries.Entries)
                 {
                     yield return before = entry;
                 }
@@ -250,7 +258,7 @@ internal sealed partial class ShardReads
     /// The entries that may have posted a transaction in the range of dates, each with the entry that created the transaction.
     /// </summary>
     private async IAsyncEnumerable<(ChainPlace Place, ulong? Creation)> DatedCandidatesAsync(
-        TransactionFilter filter, DateRange dates, ChainPlace? after, ulong size,
+        TransactionFilter filter, DateRange dates, ChainPlace? after, ulong size, int expected,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         if (filter.Status is not (null or TransactionStatus.Posted))
@@ -262,7 +270,17 @@ internal sealed partial class ShardReads
         var before = after is { } last ? DatedBefore(last) : dates.End;
         var places = await FewByDateAsync(filter, before, size, cancellationToken) is { } few
             ? few.ToAsyncEnumerable()
-            : ByDateAsync(filter.Account is { } account && IsHere(account) ? account : null, before, size, cancellationToken);
+            : ByDateAsync(filter.Account is { } account && IsHere(account) ? account : null, before, size, expected, cancellationToken);
+        var candidates = WithCreationsAsync(places, dates, cancellationToken);
+        await foreach (var one in _blocks.ReadAheadAsync(candidates, one => one.Creation ?? one.Place.Index, expected, cancellationToken))
+        {
+            yield return one;
+        }
+    }
+
+    private async IAsyncEnumerable<(ChainPlace Place, ulong? Creation)> WithCreationsAsync(
+        IAsyncEnumerable<DatedPlace> places, DateRange dates, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
         await foreach (var place in places.WithCancellation(cancellationToken))
         {
             if (place.Time < dates.From)
@@ -298,20 +316,27 @@ internal sealed partial class ShardReads
             return null;
         }
 
-        var places = new List<DatedPlace>(entries.Count);
+        var (places, reserved) = (new List<DatedPlace>(entries.Count), new List<TransactionId>());
         await foreach (var creation in _blocks.ReadAheadAsync(entries, entry => entry, cancellationToken))
         {
-            var (index, entry) = (creation, (await _blocks.OfEntryAsync(creation, cancellationToken)).Entry(creation));
-            if (entry is TransactionReserved { Id: var id }
-                && (await PlaceOfAsync(id, cancellationToken))?.Resolution is { } resolution && resolution < size)
+            switch ((await _blocks.OfEntryAsync(creation, cancellationToken)).Entry(creation))
             {
-                (index, entry) = (resolution, (await _blocks.OfEntryAsync(resolution, cancellationToken)).Entry(resolution));
+                case TransactionPosted posted:
+                    places.Add(new DatedPlace(posted.EffectiveAt, creation));
+                    break;
+                case TransactionReserved reservation:
+                    reserved.Add(reservation.Id);
+                    break;
             }
+        }
 
-            // The last part of a reservation ends it, and is a transaction of its own.
-            if (entry is PendingPosted || (entry is TransactionPosted && index == creation))
+        var ends = (await PlacesOfAsync(reserved, cancellationToken)).Values.Select(place => place.Resolution).OfType<ulong>();
+        await foreach (var end in _blocks.ReadAheadAsync(ends.Where(end => end < size).Order(), end => end, cancellationToken))
+        {
+            // The last part of a reservation ends it too, but is a transaction of its own.
+            if ((await _blocks.OfEntryAsync(end, cancellationToken)).Entry(end) is PendingPosted posted)
             {
-                places.Add(new DatedPlace(entry.EffectiveAt, index));
+                places.Add(new DatedPlace(posted.EffectiveAt, end));
             }
         }
 
@@ -323,18 +348,20 @@ internal sealed partial class ShardReads
     /// the backdated ones.
     /// </summary>
     private IAsyncEnumerable<DatedPlace> ByDateAsync(
-        AccountId? account, DatedPlace before, ulong size, CancellationToken cancellationToken) => MergeAsync(
-            RecordedAsync(account, before, size, cancellationToken), CorrectedAsync(account, before, size, cancellationToken),
+        AccountId? account, DatedPlace before, ulong size, int expected, CancellationToken cancellationToken) => MergeAsync(
+            RecordedAsync(account, before, size, expected, cancellationToken),
+            _blocks.ReadAheadAsync(CorrectedAsync(account, before, size, cancellationToken), at => at.Index, expected, cancellationToken),
             isOldestFirst: false, cancellationToken);
 
     private async IAsyncEnumerable<DatedPlace> RecordedAsync(
-        AccountId? account, DatedPlace before, ulong size, [EnumeratorCancellation] CancellationToken cancellationToken)
+        AccountId? account, DatedPlace before, ulong size, int expected, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var end = await RecordedBeforeAsync(before, size, cancellationToken);
         for (var dated = MostPassed; dated == MostPassed;)
         {
             dated = 0;
-            await foreach (var index in EntriesAsync(account, end, cancellationToken))
+            var entries = EntriesAsync(account, end, cancellationToken);
+            await foreach (var index in _blocks.ReadAheadAsync(entries, index => index, expected, cancellationToken))
             {
                 var block = await _blocks.OfEntryAsync(index, cancellationToken);
                 yield return new DatedPlace(block.Row.Timestamp, index);
@@ -361,7 +388,7 @@ internal sealed partial class ShardReads
         do
         {
             newest = (await _chain.Index.CorrectionsAsync(Key, of, before, size, PlacesAtOnce, cancellationToken)).Newest;
-            await foreach (var correction in _blocks.ReadAheadAsync(newest, correction => correction.At.Index, cancellationToken))
+            foreach (var correction in newest)
             {
                 yield return before = correction.At;
             }

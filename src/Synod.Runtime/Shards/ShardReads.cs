@@ -27,6 +27,9 @@ internal sealed partial class ShardReads(
     /// <summary>The chain's blocks.</summary>
     public ChosenBlocks Blocks => _blocks;
 
+    /// <summary>Starts the time of a page.</summary>
+    public PageBudget BeginPage() => new(_time);
+
     /// <summary>Reads something of the state between two blocks.</summary>
     public T Read<T>(Func<ShardState, T> read) => _chain.Read(read);
 

@@ -27,6 +27,9 @@ internal sealed class FaultySlotStore : ISlotStore
     /// <summary>Called with the parts of values that are read, before the reader gets them.</summary>
     public Action<IReadOnlyList<byte[]>> ReadParts { get; set; } = _ => { };
 
+    /// <summary>Called with a range that was read; the reader gets its result.</summary>
+    public Func<IReadOnlyList<StoredSlot>, Task<IReadOnlyList<StoredSlot>>> AfterRange { get; set; } = Task.FromResult;
+
     /// <summary>Called before a read.</summary>
     public Action BeforeRead { get; set; } = () => { };
 
@@ -37,12 +40,12 @@ internal sealed class FaultySlotStore : ISlotStore
         return _rows.ReadAsync(shard, slot, cancellationToken);
     }
 
-    public ValueTask<IReadOnlyList<StoredSlot>> ReadRangeAsync(
+    public async ValueTask<IReadOnlyList<StoredSlot>> ReadRangeAsync(
         ShardKey shard, Slot first, int limit, CancellationToken cancellationToken)
     {
         BeforeRead();
         Interlocked.Increment(ref _reads);
-        return _rows.ReadRangeAsync(shard, first, limit, cancellationToken);
+        return await AfterRange(await _rows.ReadRangeAsync(shard, first, limit, cancellationToken));
     }
 
     public async ValueTask<IReadOnlyList<byte[]>> ReadPartsAsync(

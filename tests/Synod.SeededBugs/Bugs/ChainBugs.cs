@@ -160,7 +160,7 @@ internal static class ChainBugs
             Harm = "A block is read from whichever acceptor answers first, also from one that voted for a block that lost.",
             Edits =
             [
-                new(Blocks, "v => BlockCodec.TryReadHash(v.Value, out var hash) && hash == row.Hash", "_ => true"),
+                new(Blocks, "BlockCodec.TryReadHash(vote.Value, out var hash) && hash == row.Hash", "true"),
             ],
         },
     ];

@@ -1,0 +1,137 @@
+using Synod.Consensus;
+
+namespace Synod.Runtime;
+
+/// <content>
+/// Ranges of blocks, one request each. A range only fills the cache: if it fails, the reader asks for its block alone, and learns why.
+/// </content>
+internal sealed partial class ChosenBlocks
+{
+    private const int FirstRangeBlocks = 16;
+    private const int MostRangeBlocks = 128;
+    private const int MostRangeEntries = 1_024;
+    private const int MostRangeBytes = 1 << 20;
+
+    // An export has this many requests in flight, so the last block that it received is this far from the one that it asks for.
+    private const int ScanDistance = 8;
+
+    private readonly Lock _lock = new();
+
+    // Guarded by _lock.
+    private readonly List<(ulong First, ulong Last, Task<bool> Read)> _running = [];
+
+    /// <summary>Reads a block as a part of a range, if one is in flight or a cached neighbour suggests a scan; otherwise null.</summary>
+    private async ValueTask<ReadBlock?> ScanAsync(BlockRow row, CancellationToken cancellationToken)
+    {
+        // A range in flight may end before this block, as at the tip. The block then begins the next one.
+        for (var ranges = 0; ranges < 2 && _cached.At(row.Height) is null; ranges++)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            Task<bool>? read;
+            lock (_lock)
+            {
+                read = FindRunning(row.Height, row.Height) ?? (EndOfScan(row.Height) is { } end ? BeginRange([row], end) : null);
+            }
+
+            if (read is null || !await read.WaitAsync(cancellationToken))
+            {
+                break;
+            }
+        }
+
+        return _cached.At(row.Height);
+    }
+
+    // A scan moves away from the nearest cached block, in ranges that grow. The index has no sizes: the neighbour's is the estimate.
+    private ulong? EndOfScan(ulong height)
+    {
+        for (var distance = 1UL; distance <= ScanDistance; distance++)
+        {
+            if (((distance < height ? _cached.At(height - distance) : null) ?? _cached.At(height + distance)) is not { } near)
+            {
+                continue;
+            }
+
+            var fitting = Math.Min(MostRangeBytes / near.Bytes.Length, MostRangeEntries / Math.Max(1, near.Row.EntryCount));
+            var more = (ulong)Math.Clamp(fitting, 1, Math.Clamp(4 * near.RangeLength, FirstRangeBlocks, MostRangeBlocks)) - 1;
+            var end = near.Row.Height < height ? height + more : height - Math.Min(more, height - 1);
+            while (end != height && (_cached.At(end) is not null || FindRunning(end, end) is not null))
+            {
+                end = Towards(end, height);
+            }
+
+            return end;
+        }
+
+        return null;
+    }
+
+    private static ulong Towards(ulong height, ulong goal) => height < goal ? height + 1 : height - 1;
+
+    private Task<bool>? FindRunning(ulong first, ulong last)
+    {
+        _running.RemoveAll(range => range.Read.IsCompleted);
+        return _running.Find(range => range.First <= first && last <= range.Last).Read;
+    }
+
+    /// <summary>Reads from the first known row up or down to a height. Readers share the range, so none of them can cancel it.</summary>
+    /// <returns>False if it failed.</returns>
+    private Task<bool> BeginRange(List<BlockRow> known, ulong end)
+    {
+        var read = ReadRangeAsync(known, end, _cached.Generation);
+        _running.Add((Math.Min(known[0].Height, end), Math.Max(known[0].Height, end), read));
+        return read;
+    }
+
+    private async Task<bool> ReadRangeAsync(List<BlockRow> known, ulong end, int generation)
+    {
+        // Yields first, since the caller holds the lock.
+        await Task.Yield();
+        try
+        {
+            var rows = await RowsAsync(known, end);
+
+            // A store may answer with fewer slots than it was asked for, and an acceptor may lack some.
+            for (var done = 0; done < rows.Count;)
+            {
+                var first = done;
+                var votes = await acceptors.Holders.FindVotesAsync(
+                    new Slot(rows[first].Height), rows.Count - first, (vote, i) => IsChosen(vote, rows[first + i]));
+                if (votes.Length == 0)
+                {
+                    return false;
+                }
+
+                foreach (var vote in votes)
+                {
+                    Keep(rows[done++], vote, generation, rows.Count);
+                }
+            }
+
+            return true;
+        }
+        catch (Exception e) when (e is StoreException or FormatException)
+        {
+            return false;
+        }
+    }
+
+    // In the order of the chain. They end early at the tip, and before large blocks.
+    private async ValueTask<List<BlockRow>> RowsAsync(List<BlockRow> known, ulong end)
+    {
+        var (rows, entries) = (new List<BlockRow> { known[0] }, known[0].EntryCount);
+        while (rows[^1].Height != end)
+        {
+            var height = Towards(rows[^1].Height, end);
+            var row = known.Find(one => one.Height == height) ?? await index.BlockAsync(shard, height, CancellationToken.None);
+            if (row is null || (entries += row.EntryCount) > MostRangeEntries)
+            {
+                break;
+            }
+
+            rows.Add(row);
+        }
+
+        return [.. rows.OrderBy(row => row.Height)];
+    }
+}

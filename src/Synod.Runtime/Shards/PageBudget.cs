@@ -1,0 +1,22 @@
+namespace Synod.Runtime;
+
+/// <summary>
+/// Ends a page that has read blocks for a second, so that its caller gets a cursor instead of a time-out. A page first gets a number of
+/// blocks, so that it advances on the slowest store, and a page of 100 is full.
+/// </summary>
+internal sealed class PageBudget(TimeProvider time)
+{
+    private const int LeastBlocks = 128;
+
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(1);
+
+    private readonly long _start = time.GetTimestamp();
+    private readonly HashSet<ulong> _heights = [];
+
+    /// <summary>True if the page must end.</summary>
+    public bool IsSpent { get; private set; }
+
+    /// <summary>Counts the block of an entry that the page has examined.</summary>
+    public void Count(ReadBlock block) =>
+        IsSpent |= _heights.Add(block.Row.Height) && _heights.Count >= LeastBlocks && time.GetElapsedTime(_start) >= Limit;
+}
