@@ -48,6 +48,9 @@ internal sealed class PemKey : ICheckpointSigner, IDisposable
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> PublicKey => _publicKey;
 
+    /// <inheritdoc/>
+    public bool IsRemote => _place is not null;
+
     /// <summary>SHA-256 of the public half, in hex. It begins with the key id of signed notes.</summary>
     public string Hash => Convert.ToHexStringLower(SHA256.HashData(_publicKey));
 

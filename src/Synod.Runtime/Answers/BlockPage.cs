@@ -5,7 +5,7 @@ namespace Synod.Runtime;
 
 /// <summary>A block's bytes, and its signed checkpoint.</summary>
 /// <param name="Bytes">The block.</param>
-/// <param name="Checkpoint">The signed note; empty if the key that had to sign it is gone.</param>
+/// <param name="Checkpoint">The signed note; empty if only a later block's checkpoint covers it.</param>
 public readonly record struct SignedBlock(ReadOnlyMemory<byte> Bytes, string Checkpoint);
 
 /// <summary>Consecutive blocks as a follower gets them (docs/formats.md, "Page of blocks").</summary>

@@ -3,7 +3,7 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Signs a shard's blocks and appends them to its index. One block at a time, in order; a block that failed is appended again
+/// Signs a shard's blocks and appends them to its index. Appends run one at a time, in order; a block that failed is appended again
 /// before any other.
 /// </summary>
 /// <param name="shard">The shard.</param>
@@ -13,23 +13,40 @@ namespace Synod.Runtime;
 internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpointSigner signer, Func<ulong, byte[]?>? decisionOf)
 {
     // Cached, since validating a key costs as much as signing with it.
-    private VerifierKey? _key;
+    private volatile VerifierKey? _key;
 
     /// <summary>Appends a chosen block atomically. It may have been appended before.</summary>
     /// <param name="draft">The block.</param>
     /// <param name="lookUp">The index's answer about the block's transactions; null if it was not asked.</param>
+    /// <param name="next">The next block, if it is known to be chosen.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <returns>The block's checkpoint.</returns>
+    /// <returns>The block's checkpoint; empty if it is not signed.</returns>
     /// <exception cref="StoreException">Whether it is appended is unknown.</exception>
     public async Task<string> AppendAsync(
-        BlockDraft draft, IReadOnlyDictionary<TransactionId, TransactionPlace>? lookUp, CancellationToken cancellationToken)
+        BlockDraft draft, IReadOnlyDictionary<TransactionId, TransactionPlace>? lookUp, ReadOnlyMemory<byte>? next,
+        CancellationToken cancellationToken)
     {
-        var header = draft.Block.Header;
+        // Followers and members cannot sign again, so they keep every checkpoint.
+        var (header, isOptional) = (draft.Block.Header, decisionOf is null && KeptCheckpoints.IsOptional(draft));
         var row = new BlockRow(
             header.Height, header.Hash(), draft.FirstIndex, draft.EntryCount, header.Timestamp,
-            await SignAsync(draft, cancellationToken));
-        await index.AppendAsync(shard, IndexEntries.Of(row, draft, lookUp), cancellationToken);
+            isOptional && next is { } bytes && KeptCheckpoints.KeepsSigner(bytes) ? "" : await SignAsync(draft, cancellationToken));
+        await index.AppendAsync(shard, IndexEntries.Of(row, draft, lookUp) with { IsCheckpointOptional = isOptional }, cancellationToken);
         return row.Checkpoint;
+    }
+
+    /// <summary>Signs a chosen block with the key that the chain names for it; empty without that key. Any thread may call it.</summary>
+    /// <exception cref="StoreException">The key cannot sign now.</exception>
+    public async ValueTask<string> SignAsync(BlockHeader header, ShardSigner named, CancellationToken cancellationToken)
+    {
+        if (signer.Keys.Find(named.Key)?.Signer is not { } itsSigner)
+        {
+            return "";
+        }
+
+        var (text, key) = Describe(header, named);
+        var signature = await itsSigner.SignAsync(System.Text.Encoding.UTF8.GetBytes(text), cancellationToken);
+        return SignedNote.Compose(text, key, signature).ToString();
     }
 
     /// <summary>Checks that the signer knows the chain's key, since receipts are verified with the keys that the chain names.</summary>
@@ -44,29 +61,29 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
         }
     }
 
+    // Empty if the block's key or decision is gone. A later block's checkpoint covers it.
     private async ValueTask<string> SignAsync(BlockDraft draft, CancellationToken cancellationToken)
     {
         CheckSigner(draft.SignerKey);
-        var (itsSigner, decision) = (signer.Keys.Find(draft.SignerKey)?.Signer, decisionOf?.Invoke(draft.Height));
-        if (itsSigner is null && decision is null)
+        var (header, named) = (draft.Block.Header, draft.Signers.Newest!);
+        var signed = await SignAsync(header, named, cancellationToken);
+        if (signed.Length > 0 || decisionOf?.Invoke(draft.Height) is not { } decision)
         {
-            // The block's key or decision is gone, so it cannot be signed again. A later block's checkpoint covers it.
-            return "";
+            return signed;
         }
 
-        var header = draft.Block.Header;
-        if (_key?.Name != draft.Origin || !_key.PublicKey.Span.SequenceEqual(draft.SignerKey.Span))
+        var (text, key) = Describe(header, named);
+        return new SignedNote(text, [new NoteSignature(key.Name, key.KeyId, decision)]).ToString();
+    }
+
+    private (string Text, VerifierKey Key) Describe(BlockHeader header, ShardSigner named)
+    {
+        var key = _key;
+        if (key?.Name != named.Origin || !key.PublicKey.Span.SequenceEqual(named.Key.Span))
         {
-            _key = VerifierKey.For(draft.Origin, draft.SignerKey);
+            _key = key = VerifierKey.For(named.Origin, named.Key);
         }
 
-        var text = new Checkpoint(_key.Name, header.TreeSize, header.TreeRoot, header.Height, header.Hash()).ToText();
-        if (itsSigner is null)
-        {
-            return new SignedNote(text, [new NoteSignature(_key.Name, _key.KeyId, decision)]).ToString();
-        }
-
-        var signature = await itsSigner.SignAsync(System.Text.Encoding.UTF8.GetBytes(text), cancellationToken);
-        return SignedNote.Compose(text, _key, signature).ToString();
+        return (new Checkpoint(key.Name, header.TreeSize, header.TreeRoot, header.Height, header.Hash()).ToText(), key);
     }
 }

@@ -53,6 +53,11 @@ internal sealed class ChainReading(AcceptorSet acceptors, Slot first, ShardOptio
         return (slots, true);
     }
 
+    /// <summary>The states of the first slot that <see cref="NextAsync"/> will return; null if it was not asked for yet.</summary>
+    /// <exception cref="NoQuorumException">No majority answered.</exception>
+    public async ValueTask<SlotState?[]?> PeekAsync() =>
+        _asked.TryPeek(out var next) ? [.. (await next.Answers).Select(answer => answer is [var state, ..] ? state : null)] : null;
+
     private void Ask()
     {
         _asked.Enqueue((_limit, acceptors.ReadAsync(new Slot(_next), _limit, cancellationToken).AsTask()));

@@ -161,14 +161,15 @@ internal sealed class ShardChain(
         while (true)
         {
             var (slots, areFull) = await reading.NextAsync();
-            foreach (var states in slots)
+            foreach (var (i, states) in slots.Index())
             {
-                if (open is not null && !await TryApplyAsync(NamedBlock.Find(open, states)))
+                if (open is not null && !await TryApplyAsync(NamedBlock.Find(open, states), states))
                 {
                     return HighestOf(open);
                 }
 
-                open = HasMoved() || await TryApplyAsync(Quorum.FindChosen(states)) ? null : states;
+                var next = i + 1 < slots.Length ? slots[i + 1] : await reading.PeekAsync();
+                open = HasMoved() || await TryApplyAsync(Quorum.FindChosen(states), next) ? null : states;
                 if (HasMoved())
                 {
                     return null;
@@ -187,12 +188,13 @@ internal sealed class ShardChain(
 
         static Ballot HighestOf(SlotState?[] states) => states.Max(s => s?.Promised) ?? Ballot.None;
 
-        async ValueTask<bool> TryApplyAsync(Vote? vote)
+        async ValueTask<bool> TryApplyAsync(Vote? vote, SlotState?[]? next)
         {
             if (vote is not null)
             {
                 stop.ThrowIfCancellationRequested();
-                await ApplyAsync(vote.Value, cancellationToken);
+                await CommitAsync(
+                    _state.Replay(BlockCodec.Decode(vote.Value)), null, next is null ? null : Quorum.FindChosen(next), cancellationToken);
             }
 
             return vote is not null;
@@ -212,16 +214,21 @@ internal sealed class ShardChain(
     /// <param name="lookUp">The index's answer about the block's transactions; null if it was not asked.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     /// <exception cref="StoreException">An earlier block cannot be appended; nothing changed.</exception>
-    public async ValueTask CommitAsync(
-        BlockDraft draft, IReadOnlyDictionary<TransactionId, TransactionPlace>? lookUp, CancellationToken cancellationToken)
+    public ValueTask CommitAsync(
+        BlockDraft draft, IReadOnlyDictionary<TransactionId, TransactionPlace>? lookUp, CancellationToken cancellationToken) =>
+        CommitAsync(draft, lookUp, next: null, cancellationToken);
+
+    // A block whose successor is known to be chosen may stay unsigned.
+    private async ValueTask CommitAsync(
+        BlockDraft draft, IReadOnlyDictionary<TransactionId, TransactionPlace>? lookUp, Vote? next, CancellationToken cancellationToken)
     {
         var header = draft.Block.Header;
         if (header.Height > _indexHeight)
         {
             _indexing.CheckSigner(draft.SignerKey);
             var erasures = Index.Recent.Erasures;
-            await Index.AppendBehindAsync(
-                draft, async () => Index.Recent.Add(draft.Block, await _indexing.AppendAsync(draft, lookUp, cancellationToken), erasures));
+            await Index.AppendBehindAsync(draft, async () =>
+                Index.Recent.Add(draft.Block, await _indexing.AppendAsync(draft, lookUp, next?.Value, cancellationToken), erasures));
             _indexHeight = header.Height;
         }
         else if (header.Height == _indexHeight)
@@ -258,6 +265,14 @@ internal sealed class ShardChain(
     /// <summary>Checks that the signer knows the newest key that the chain names, since receipts are verified with that key.</summary>
     /// <exception cref="CorruptRecordException">The signer has another key.</exception>
     public void CheckSigner() => _indexing.CheckSigner(_state.SignerKey);
+
+    /// <summary>Signs a block of the state again; empty without its key. The caller has checked its hash against the index.</summary>
+    /// <exception cref="StoreException">The key cannot sign now.</exception>
+    public ValueTask<string> SignAsync(ReadOnlyMemory<byte> block, CancellationToken cancellationToken)
+    {
+        var header = BlockCodec.FindHeader(block.Span)!;
+        return _indexing.SignAsync(header, Read(state => state.Signers).Of(header.TreeSize)!, cancellationToken);
+    }
 
     /// <summary>Saves a snapshot, so that the next start need not replay the blocks before it.</summary>
     public async ValueTask SnapshotAsync(CancellationToken cancellationToken)

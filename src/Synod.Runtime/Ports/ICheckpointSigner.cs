@@ -8,6 +8,9 @@ public interface ICheckpointSigner
     /// <summary>The public key: SubjectPublicKeyInfo (RFC 5280), DER.</summary>
     ReadOnlyMemory<byte> PublicKey { get; }
 
+    /// <summary>True if each signature is a request to another service.</summary>
+    bool IsRemote => false;
+
     /// <summary>The DER signature over SHA-256 of <paramref name="message"/>.</summary>
     /// <exception cref="StoreException">It cannot sign now. The caller tries again later.</exception>
     ValueTask<byte[]> SignAsync(ReadOnlyMemory<byte> message, CancellationToken cancellationToken);

@@ -183,6 +183,9 @@ public sealed record IndexedBlock(
     /// <summary>The search terms of the block's transactions. Most transactions have none.</summary>
     public IReadOnlyList<TermFact> Terms { get; init; } = [];
 
+    /// <summary>True if the index may drop the block's checkpoint, provided that the next block's is optional too.</summary>
+    public bool IsCheckpointOptional { get; init; }
+
     /// <summary>The statement lines one by one, each with its account.</summary>
     public IEnumerable<AccountLine> AccountLines => Lines.SelectMany(
         entry => entry.Accounts,
@@ -195,7 +198,7 @@ public sealed record IndexedBlock(
 /// <param name="FirstIndex">The position in the tree of its first entry.</param>
 /// <param name="EntryCount">How many entries it has.</param>
 /// <param name="Timestamp">Its timestamp.</param>
-/// <param name="Checkpoint">The signed checkpoint of the tree after it, text; empty if the key that had to sign it is gone.</param>
+/// <param name="Checkpoint">The signed checkpoint of the tree after it, text; empty if none is stored.</param>
 public sealed record BlockRow(
     ulong Height, Hash256 Hash, ulong FirstIndex, int EntryCount, Timestamp Timestamp, string Checkpoint);
 

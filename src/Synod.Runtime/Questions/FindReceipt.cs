@@ -38,7 +38,7 @@ public sealed record FindReceipt(TransactionId Id, ReceiptOf Of = ReceiptOf.Late
         foreach (var entry in Of == ReceiptOf.Metadata ? await shard.VersionsOfAsync(place, cancellationToken)
             : [Of == ReceiptOf.Creation ? place.Creation : place.Resolution ?? place.Creation])
         {
-            parts.Add(await shard.ReceiptAsync(entry, cancellationToken));
+            parts.Add(await shard.ReceiptAsync(entry, isOneOfMany: false, cancellationToken));
         }
 
         return string.Concat(parts);
@@ -114,6 +114,8 @@ internal sealed record FindEntryReceipt(ulong Position) : ShardQuestion<string?>
     internal override async ValueTask<string?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
-        return Position < shard.Read(state => state.TreeSize) ? await shard.ReceiptAsync(Position, cancellationToken) : null;
+        return Position < shard.Read(state => state.TreeSize)
+            ? await shard.ReceiptAsync(Position, isOneOfMany: true, cancellationToken)
+            : null;
     }
 }

@@ -41,12 +41,6 @@ public sealed record ReadBlocks(int Shard, ulong From, TimeSpan Wait = default)
             height = shard.Read(state => state.Height);
         }
 
-        var page = new List<SignedBlock>();
-        for (var next = From; next <= height && !BlockPage.IsFull(page); next++)
-        {
-            page.Add(await shard.Blocks.SignedAsync(next, cancellationToken));
-        }
-
-        return BlockPage.Encode(page);
+        return BlockPage.Encode(await shard.ReadPageAsync(From, height, cancellationToken));
     }
 }

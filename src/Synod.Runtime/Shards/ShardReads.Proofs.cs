@@ -2,39 +2,22 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <content>Proofs: checkpoints, receipts of entries, and stated balances.</content>
+/// <content>Proofs: receipts of entries, and stated balances.</content>
 internal sealed partial class ShardReads
 {
-    /// <summary>The checkpoint of the newest block.</summary>
-    public async ValueTask<string> CheckpointAsync(CancellationToken cancellationToken)
-    {
-        _leadership.ThrowIfUnavailable();
-        var height = _chain.Read(s => s.Height);
-        var row = await _chain.Index.BlockAsync(Key, height, cancellationToken);
-        return Signed(row ?? throw new CorruptRecordException($"The index of {Key} lacks block {height}.")).Checkpoint;
-    }
-
-    /// <summary>The checkpoint of a block; that of the newest one if the block's key is gone.</summary>
-    /// <exception cref="NotYetException">The shard has no such block.</exception>
-    public async ValueTask<string> CheckpointAsync(ulong height, CancellationToken cancellationToken) =>
-        height <= _chain.Read(s => s.Height) && await _chain.Index.BlockAsync(Key, height, cancellationToken) is { } row
-            ? (await SignedFromAsync(row, cancellationToken)).Checkpoint
-            : throw new NotYetException($"Shard {Key.Number} has no block {height}.");
-
     /// <summary>The receipt of an entry, a tlog-proof.</summary>
-    public async ValueTask<string> ReceiptAsync(ulong entry, CancellationToken cancellationToken)
+    /// <param name="entry">The entry.</param>
+    /// <param name="isOneOfMany">True if it is not worth a request to a remote key: a later block's checkpoint proves it too.</param>
+    /// <param name="cancellationToken">Stops the reading.</param>
+    public async ValueTask<string> ReceiptAsync(ulong entry, bool isOneOfMany, CancellationToken cancellationToken)
     {
         var block = await _blocks.OfEntryAsync(entry, cancellationToken);
 
         // All parts of a file must have one origin, so entries of earlier timelines are proved in the present one. A consortium keeps
         // its origin.
         var isEarlier = _chain.Read(s => s.Signers.Members is null && s.Signers.TimelineOf(entry + 1) != s.Signers.Newest!.Timeline);
-
-        // The present key's first checkpoint stands in for the block's own. A setback is more likely to lose a later one.
-        var proving = isEarlier || block.Row.Checkpoint.Length == 0
-            ? await _blocks.OfEntryAsync(Math.Max(entry, _chain.Read(s => s.Signers.Newest!.Position)), cancellationToken)
-            : block;
-        var signed = Signed(await SignedFromAsync(proving.Row, cancellationToken));
+        var row = isEarlier ? await FirstOfPresentKeyAsync(cancellationToken) : block.Row;
+        var signed = await ProvingAsync(row, isOneOfMany, cancellationToken);
         return await ReceiptAsync(block, entry, EndOf(signed), SignedNote.Parse(signed.Checkpoint), cancellationToken);
     }
 
@@ -86,18 +69,4 @@ internal sealed partial class ShardReads
         var path = InclusionProof.Build(entry, size, await TilesAsync(InclusionProof.TilesFor(entry, size), cancellationToken));
         return new Receipt(block.BytesOf(entry), entry, path, checkpoint).ToString();
     }
-
-    // Only in a consortium ledger can the newest block lack a checkpoint: block 1, or that of a restored copy.
-    private BlockRow Signed(BlockRow row) => row.Checkpoint.Length > 0 ? row : throw new UnavailableException(
-        UnavailableReason.NoQuorum, $"This store has no signature of the members under block {row.Height} of {Key}, its newest one.");
-
-    /// <summary>
-    /// Returns the block if it has a checkpoint. A block whose key is gone has none, and the newest block is used instead.
-    /// </summary>
-    private ValueTask<BlockRow> SignedFromAsync(BlockRow row, CancellationToken cancellationToken) =>
-        row.Checkpoint.Length > 0 ? new(row) : NewestRowAsync(cancellationToken);
-
-    private async ValueTask<BlockRow> NewestRowAsync(CancellationToken cancellationToken) =>
-        await _chain.Index.BlockAsync(Key, _chain.Read(s => s.Height), cancellationToken)
-            ?? throw new CorruptRecordException($"The index of {Key} lacks its newest block.");
 }

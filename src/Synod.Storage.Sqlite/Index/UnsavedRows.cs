@@ -14,6 +14,7 @@ internal sealed class UnsavedRows(AbortFilter? filter)
     private const int MaxAborts = 1 << 15;
 
     private readonly List<BlockRow> _blocks = [];
+    private readonly HashSet<ulong> _optionalCheckpoints = [];
     private readonly Dictionary<TransactionId, ulong> _aborts = [];
 
     /// <summary>True if the rows should be written to the tables.</summary>
@@ -35,6 +36,11 @@ internal sealed class UnsavedRows(AbortFilter? filter)
     public void Add(IndexedBlock block)
     {
         _blocks.Add(block.Row);
+        if (block.IsCheckpointOptional)
+        {
+            _optionalCheckpoints.Add(block.Row.Height);
+        }
+
         foreach (ref readonly var fact in Items.Of(block.Transactions))
         {
             if (fact.Kind == TransactionFactKind.Aborted)
@@ -45,13 +51,14 @@ internal sealed class UnsavedRows(AbortFilter? filter)
         }
     }
 
-    /// <summary>Writes the rows into the tables.</summary>
+    /// <summary>Writes the rows into the tables. A full group loses its optional checkpoints, but never its last one.</summary>
     /// <exception cref="FormatException">The rows contradict the tables.</exception>
     public void Write(SqliteSession session, long shard)
     {
         foreach (var row in _blocks)
         {
-            IndexWriter.AppendRow(session, shard, row);
+            var isDropped = IsFull && _optionalCheckpoints.Contains(row.Height) && _optionalCheckpoints.Contains(row.Height + 1);
+            IndexWriter.AppendRow(session, shard, isDropped ? row with { Checkpoint = "" } : row);
         }
 
         foreach (var (id, entry) in _aborts)
@@ -69,6 +76,7 @@ internal sealed class UnsavedRows(AbortFilter? filter)
     public void Clear()
     {
         _blocks.Clear();
+        _optionalCheckpoints.Clear();
         _aborts.Clear();
     }
 

@@ -29,8 +29,8 @@ internal static class ChainBugs
             [
                 new(
                     Chain,
-                    "await TryApplyAsync(Quorum.FindChosen(states)) ? null : states;",
-                    "await TryApplyAsync(Quorum.FindChosen(states)) || states != slots[^1] ? null : states;"),
+                    "await TryApplyAsync(Quorum.FindChosen(states), next) ? null : states;",
+                    "await TryApplyAsync(Quorum.FindChosen(states), next) || states != slots[^1] ? null : states;"),
             ],
         },
 

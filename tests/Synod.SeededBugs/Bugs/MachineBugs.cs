@@ -71,7 +71,7 @@ internal static class MachineBugs
                     "Synod.Runtime.ShardChain",
                     "return HighestOf(open ?? []);",
                     """
-                    await TryApplyAsync(open?.Select(s => s?.Vote).MaxBy(vote => vote?.Ballot));
+                    await TryApplyAsync(open?.Select(s => s?.Vote).MaxBy(vote => vote?.Ballot), null);
                     return HighestOf(open ?? []);
                     """),
             ],

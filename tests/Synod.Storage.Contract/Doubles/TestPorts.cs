@@ -13,8 +13,16 @@ internal sealed class TestSigner : ICheckpointSigner, IDisposable
     /// <summary>By default only this key. A test sets more for a store that changes its key.</summary>
     public SigningKeys Keys { get => field ??= new SigningKeys(this, []); set; }
 
-    public ValueTask<byte[]> SignAsync(ReadOnlyMemory<byte> message, CancellationToken cancellationToken) =>
-        new(_key.SignData(message.Span, HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence));
+    public bool IsRemote { get; set; }
+
+    /// <summary>Called before each signature.</summary>
+    public Action BeforeSign { get; set; } = () => { };
+
+    public ValueTask<byte[]> SignAsync(ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
+    {
+        BeforeSign();
+        return new(_key.SignData(message.Span, HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence));
+    }
 
     public byte[] SecretFor(string purpose) => SHA256.HashData([.. _key.ExportPkcs8PrivateKey(), .. Encoding.UTF8.GetBytes(purpose)]);
 

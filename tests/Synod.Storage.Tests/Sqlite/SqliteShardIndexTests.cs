@@ -24,6 +24,25 @@ public sealed class SqliteShardIndexTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_full_group_of_rows_keeps_its_last_checkpoint_and_those_at_and_before_a_required_one()
+    {
+        await using (var written = SqliteShardIndex.Open(Path, StoreId))
+        {
+            for (var height = 1UL; height <= 130; height++)
+            {
+                await written.AppendAsync(Shard, Sample.Empty(height) with { IsCheckpointOptional = height is not (1 or 100) }, default);
+            }
+        }
+
+        await using var index = SqliteShardIndex.Open(Path, StoreId);
+        for (var height = 1UL; height <= 130; height++)
+        {
+            var (row, isKept) = (Sample.Row(height), height is 1 or 64 or 99 or 100 or >= 128);
+            Assert.Equal(isKept ? row : row with { Checkpoint = "" }, await index.BlockAsync(Shard, height, default));
+        }
+    }
+
+    [Fact]
     public async Task A_full_disk_stops_appends_and_leaves_whole_blocks()
     {
         ulong height = 0;

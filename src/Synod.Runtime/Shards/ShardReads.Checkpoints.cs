@@ -1,0 +1,131 @@
+namespace Synod.Runtime;
+
+/// <content>Checkpoints: the stored ones, and the others signed on demand (<see cref="KeptCheckpoints"/>).</content>
+internal sealed partial class ShardReads
+{
+    // A follower that is this close to the tip gets every checkpoint, so it has one for its newest block at all times.
+    private const ulong SignedForFollowers = 1_024;
+
+    // With a remote key each signature is a round trip.
+    private const int SignaturesAtOnce = 16;
+
+    /// <summary>The checkpoint of the newest block.</summary>
+    public async ValueTask<string> CheckpointAsync(CancellationToken cancellationToken)
+    {
+        _leadership.ThrowIfUnavailable();
+        return (await SignedNewestAsync(cancellationToken)).Checkpoint;
+    }
+
+    /// <summary>The checkpoint of a block; that of a later one if it is not stored and this process lacks its key.</summary>
+    /// <exception cref="NotYetException">The shard has no such block.</exception>
+    public async ValueTask<string> CheckpointAsync(ulong height, CancellationToken cancellationToken) =>
+        height <= _chain.Read(s => s.Height) && await _chain.Index.BlockAsync(Key, height, cancellationToken) is { } row
+            ? (await SignAsync(row, cancellationToken) ?? await CoveringAsync(row, cancellationToken)).Checkpoint
+            : throw new NotYetException($"Shard {Key.Number} has no block {height}.");
+
+    /// <summary>A follower's page of the blocks from a height up to the newest. It ends with a signed block if it has one.</summary>
+    public async ValueTask<List<SignedBlock>> ReadPageAsync(ulong from, ulong newest, CancellationToken cancellationToken)
+    {
+        var page = new List<SignedBlock>();
+        for (var next = from; next <= newest && !BlockPage.IsFull(page); next++)
+        {
+            page.Add(await _blocks.SignedAsync(next, cancellationToken));
+        }
+
+        var unsigned = Enumerable.Range(0, page.Count)
+            .Where(i => page[i].Checkpoint.Length == 0 && (i == page.Count - 1 || newest - from - (ulong)i < SignedForFollowers));
+        try
+        {
+            foreach (var some in unsigned.Chunk(SignaturesAtOnce))
+            {
+                var notes = await Task.WhenAll(some.Select(i => _chain.SignAsync(page[i].Bytes, cancellationToken).AsTask()));
+                foreach (var (i, note) in some.Zip(notes))
+                {
+                    page[i] = page[i] with { Checkpoint = note };
+                }
+            }
+        }
+        catch (StoreException)
+        {
+            // The key's vault is away, or has disabled a former key. The stored checkpoints are enough for a follower.
+        }
+
+        return page.FindLastIndex(block => block.Checkpoint.Length > 0) is >= 0 and var last ? page[..(last + 1)] : page;
+    }
+
+    /// <summary>The signed row that proves a block's entries: its own if possible, or a later one.</summary>
+    private async ValueTask<BlockRow> ProvingAsync(BlockRow row, bool isOneOfMany, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if ((row.Checkpoint.Length > 0 || !isOneOfMany || KeyOf(row) is { IsRemote: false })
+                && await SignAsync(row, cancellationToken) is { } signed)
+            {
+                return signed;
+            }
+        }
+        catch (StoreException e) when (e is not CorruptRecordException)
+        {
+            // Receipts must not depend on the key's vault.
+        }
+
+        return await CoveringAsync(row, cancellationToken);
+    }
+
+    /// <summary>A row with its checkpoint; null if none is stored and this process lacks the key.</summary>
+    private async ValueTask<BlockRow?> SignAsync(BlockRow row, CancellationToken cancellationToken) =>
+        row.Checkpoint.Length > 0 ? row
+        : KeyOf(row) is null ? null
+        : await _chain.SignAsync((await _blocks.WholeAsync(row, cancellationToken)).Bytes, cancellationToken) is { Length: > 0 } note
+            ? row with { Checkpoint = note }
+            : null;
+
+    /// <summary>
+    /// The next kept checkpoint of a block's key, or else the present key's first, or else the newest. A setback is more likely to lose a
+    /// later one.
+    /// </summary>
+    private async ValueTask<BlockRow> CoveringAsync(BlockRow row, CancellationToken cancellationToken)
+    {
+        var (signers, last) = _chain.Read(s => (s.Signers, s.Height));
+        if (row.Height > last)
+        {
+            throw new UnavailableException(UnavailableReason.Starting, $"{Key} is catching up with block {row.Height}.");
+        }
+
+        if (signers.FirstOrDefault(signer => signer.Position >= EndOf(row)) is { } next)
+        {
+            last = (await _chain.Index.BlockOfEntryAsync(Key, next.Position, cancellationToken))!.Height - 1;
+        }
+
+        var kept = await _chain.Index.BlockAsync(Key, Math.Min(last, KeptCheckpoints.NextFrom(row.Height)), cancellationToken);
+        if (signers.Members is null && kept is { Checkpoint.Length: > 0 })
+        {
+            return kept;
+        }
+
+        var first = await FirstOfPresentKeyAsync(cancellationToken);
+        return first.Height > row.Height && first.Checkpoint.Length > 0 ? first : await SignedNewestAsync(cancellationToken);
+    }
+
+    private async ValueTask<BlockRow> FirstOfPresentKeyAsync(CancellationToken cancellationToken) =>
+        await _chain.Index.BlockOfEntryAsync(Key, _chain.Read(s => s.Signers.Newest!.Position), cancellationToken)
+            ?? throw new CorruptRecordException($"The index of {Key} lacks the block that names its key.");
+
+    // It may be unsigned in a follower that is catching up, and in a consortium ledger: block 1, or that of a restored copy.
+    private async ValueTask<BlockRow> SignedNewestAsync(CancellationToken cancellationToken)
+    {
+        var row = await _chain.Index.BlockAsync(Key, _chain.Read(s => s.Height), cancellationToken)
+            ?? throw new CorruptRecordException($"The index of {Key} lacks its newest block.");
+        return await SignAsync(row, cancellationToken) ?? throw (_chain.Read(s => s.Signers.Members) is null
+            ? new UnavailableException(UnavailableReason.Starting, $"This copy of {Key} is catching up: block {row.Height} is not signed.")
+            : new UnavailableException(
+                UnavailableReason.NoQuorum,
+                $"This store has no signature of the members under block {row.Height} of {Key}, its newest one."));
+    }
+
+    // The index may be ahead of the state, which then may not know the block's key.
+    private ICheckpointSigner? KeyOf(BlockRow row) =>
+        _chain.Read(s => row.Height <= s.Height ? s.Signers.Of(EndOf(row)) : null) is { } named
+            ? _leadership.Keys.Find(named.Key)?.Signer
+            : null;
+}
