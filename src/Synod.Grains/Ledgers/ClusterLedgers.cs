@@ -1,15 +1,16 @@
 using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
 
 namespace Synod.Grains;
 
 /// <summary>The ledgers of a cluster as one silo sees them: shards are grains, wherever they are.</summary>
 internal sealed class ClusterLedgers(
     IGrainFactory grains, ShardOptions options, ClusterPorts ports, ShardLocations places, SiloReadiness readiness, SiloShards shards,
-    SiloReport report, ClusterReport cluster, ClusterWrites writes, ClusterLag lag, SiloSuccession fencing)
+    SiloReport report, ClusterReport cluster, ClusterWrites writes, ClusterLag lag, SiloSuccession fencing, ILogger<GrainShard> log)
     : LedgerService
 {
     private readonly ConcurrentDictionary<LedgerName, LedgerShards> _open = new();
-    private readonly GrainShard _directory = new(grains, places, ShardKey.Directory, options);
+    private readonly GrainShard _directory = new(grains, places, ShardKey.Directory, options, log);
 
     public override UnavailableException? Unavailable => fencing.Fence ?? readiness.Unavailable;
 
@@ -67,5 +68,5 @@ internal sealed class ClusterLedgers(
     }
 
     private Func<int, GrainShard> NewShard(LedgerInfo info) =>
-        number => new GrainShard(grains, places, new ShardKey(info.Name, number), options);
+        number => new GrainShard(grains, places, new ShardKey(info.Name, number), options, log);
 }

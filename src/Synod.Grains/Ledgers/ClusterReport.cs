@@ -54,9 +54,9 @@ internal sealed class ClusterReport(
             return await grains.GetGrain<ISiloGrain>(silo.ToParsableString()).ReportAsync(cancellationToken)
                 .WaitAsync(_timeout, ports.Time, cancellationToken);
         }
-        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception) when (!cancellationToken.IsCancellationRequested)
         {
-            return Silent(silo, UnavailableReason.Stopped, $"It does not answer this silo: {e.Message}");
+            return Silent(silo, UnavailableReason.Stopped, "It does not answer this silo.");
         }
     }
 

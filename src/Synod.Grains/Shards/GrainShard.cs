@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+
 namespace Synod.Grains;
 
 /// <summary>
@@ -5,7 +7,8 @@ namespace Synod.Grains;
 /// and fail only if that takes too long. Questions change nothing; <see cref="CommandSender"/> has the rules for a command's second copy.
 /// </summary>
 /// <remarks>The grain of shard 0 also has the ledger's register of ids.</remarks>
-internal sealed class GrainShard(IGrainFactory grains, ShardLocations places, ShardKey key, ShardOptions options) : IShard, IIdRegister
+internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations places, ShardKey key, ShardOptions options, ILogger log)
+    : IShard, IIdRegister
 {
     private static readonly TimeProvider Time = ClusterPorts.SiloTime;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
@@ -154,8 +157,11 @@ internal sealed class GrainShard(IGrainFactory grains, ShardLocations places, Sh
             {
                 if (Time.GetElapsedTime(start) > options.SubmitTimeout)
                 {
-                    throw new UnavailableException(
-                        UnavailableReason.Starting, $"Shard {key} has no silo that answers for it yet. {e.Message}", e);
+                    // Orleans' message lists activations and addresses: it is for operators.
+                    LogNoAnswer(log, key, e.Message);
+                    throw e is TimeoutException
+                        ? new UnavailableException(UnavailableReason.Overloaded, $"Shard {key} did not answer in time.", e)
+                        : new UnavailableException(UnavailableReason.Starting, $"Shard {key} has no silo that answers for it yet.", e);
                 }
             }
 
@@ -168,4 +174,7 @@ internal sealed class GrainShard(IGrainFactory grains, ShardLocations places, Sh
     private static bool IsMoving(Exception e) =>
         e is UnavailableException { Reason: UnavailableReason.Draining } or OrleansException or TimeoutException
             or OperationCanceledException;
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Shard} did not answer: {Reason}")]
+    private static partial void LogNoAnswer(ILogger log, ShardKey shard, string reason);
 }

@@ -28,9 +28,8 @@ internal sealed partial class ShardGrain
 
     public Task ReleaseAsync(IdRelease release) => _register!.ReleaseAsync(release).AsTask();
 
-    public Task<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) => question.IsLong
-        ? AnswerBesideAsync(s => s.AskAsync(question, cancellationToken), cancellationToken)
-        : AnswerAsync(s => s.AskAsync(question, cancellationToken), cancellationToken);
+    public Task<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) =>
+        question.ReadsHistory ? AnswerInTimeAsync(question, cancellationToken) : AnswerAsync(question, cancellationToken);
 
     public Task<ulong> ConfirmAsync(CancellationToken cancellationToken) =>
         HeightAfterAsync(s => s.ConfirmAsync(cancellationToken), cancellationToken);
@@ -85,6 +84,26 @@ internal sealed partial class ShardGrain
         await fencing.FindRefusalAsync(cancellationToken) is { } refusal
             ? throw refusal
             : await AnswerAsync(s => s.EraseMetadataAsync(owner, cancellationToken), cancellationToken);
+
+    private Task<T> AnswerAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) => question.IsLong
+        ? AnswerBesideAsync(s => s.AskAsync(question, cancellationToken), cancellationToken)
+        : AnswerAsync(s => s.AskAsync(question, cancellationToken), cancellationToken);
+
+    private async Task<T> AnswerInTimeAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken)
+    {
+        using var late = new CancellationTokenSource(options.ReadTimeout, ClusterPorts.SiloTime);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        try
+        {
+            return await AnswerAsync(question, either.Token);
+        }
+        catch (OperationCanceledException) when (late.IsCancellationRequested)
+        {
+            // The caller would take a cancellation for a lost message, and ask again.
+            throw new UnavailableException(
+                UnavailableReason.Overloaded, $"Shard {_shard!.Key} could not read the blocks in time. Ask again, or for a smaller page.");
+        }
+    }
 
     private Task<ulong> HeightAfterAsync(Func<Shard, ValueTask> step, CancellationToken cancellationToken) => AnswerAsync(
         async shard =>

@@ -139,14 +139,14 @@ internal sealed partial class ShardGrain(
         return new AcceptorView(ports.Acceptors, (number, _) => Open(number) is { } one ? new TellingAcceptor(one, teller) : null);
 
         IAcceptor? Open(int number) => ports.Acceptors.VotesOf(number) is not { } votes ? null
-            : ports.SlotStorages.ContainsKey(number) ? new GrainAcceptor(GrainFactory, key, number, votes)
+            : ports.SlotStorages.ContainsKey(number) ? new GrainAcceptor(GrainFactory, key, number, votes, _log)
             : new StoredAcceptor(key, votes);
     }
 
     // Looks up a ledger that was created a moment ago. Leadership is confirmed first, since a deposed leader may not know the ledger.
     private async Task<LedgerInfo> AskLedgerAsync(LedgerName ledger, CancellationToken cancellationToken)
     {
-        var directory = new GrainShard(GrainFactory, places, ShardKey.Directory, options);
+        var directory = new GrainShard(GrainFactory, places, ShardKey.Directory, options, _log);
         await directory.ConfirmAsync(cancellationToken);
         var ledgers = await directory.LedgersAsync(cancellationToken);
         return ledgers.SingleOrDefault(l => l.Name == ledger) ?? throw new LedgerNotFoundException(ledger.Value);
@@ -157,7 +157,7 @@ internal sealed partial class ShardGrain(
     [
         .. Enumerable.Range(0, shards).Select(number => number == shard.Key.Number
             ? (IShard)shard
-            : new GrainShard(GrainFactory, places, new ShardKey(shard.Key.Ledger, number), options)),
+            : new GrainShard(GrainFactory, places, new ShardKey(shard.Key.Ledger, number), options, _log)),
     ];
 
     private async Task ReportAsync(Shard shard)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Microsoft.Extensions.Logging;
 using Orleans.GrainDirectory;
 using Synod.Consensus;
 
@@ -91,7 +92,8 @@ internal readonly record struct SlotGrainKey(ShardKey Shard, int Acceptor, Slot 
 /// <param name="shard">The shard.</param>
 /// <param name="number">Its number, from 1.</param>
 /// <param name="votes">Its votes.</param>
-internal sealed class GrainAcceptor(IGrainFactory grains, ShardKey shard, int number, ISlotStore votes) : IAcceptor
+/// <param name="log">Gets the details of failed calls, which callers do not see.</param>
+internal sealed partial class GrainAcceptor(IGrainFactory grains, ShardKey shard, int number, ISlotStore votes, ILogger log) : IAcceptor
 {
     private readonly VoteReader _votes = new(shard, votes);
 
@@ -105,10 +107,14 @@ internal sealed class GrainAcceptor(IGrainFactory grains, ShardKey shard, int nu
         catch (Exception e) when (e is not (OperationCanceledException or StoreException))
         {
             // Every failure, of the call or of the storage, counts as an acceptor that did not answer.
-            throw new StoreException($"Acceptor {number} of {shard}: {e.Message}", e);
+            LogNoAnswer(log, number, shard, e.Message);
+            throw new StoreException($"Acceptor {number} of {shard} did not answer.", e);
         }
     }
 
     public ValueTask<IReadOnlyList<SlotState>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken) =>
         _votes.ReadAsync(first, limit, cancellationToken);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Acceptor {Number} of {Shard} did not answer: {Reason}")]
+    private static partial void LogNoAnswer(ILogger log, int number, ShardKey shard, string reason);
 }

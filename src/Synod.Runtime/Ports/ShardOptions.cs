@@ -9,6 +9,9 @@ public sealed record ShardOptions
     /// <summary>How long a submission may wait before it is answered "unknown" or "unavailable".</summary>
     public TimeSpan SubmitTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
+    /// <summary>How long a silo reads history for one question. Its caller in another silo gives up after 30 s.</summary>
+    public TimeSpan ReadTimeout { get; init; } = TimeSpan.FromSeconds(25);
+
     /// <summary>
     /// The shortest pause after a failed leader recovery. Each pause is random, between a base and twice the base. The base doubles with
     /// each failure.

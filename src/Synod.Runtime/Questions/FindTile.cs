@@ -60,6 +60,9 @@ public sealed record FindEntryBundle(int Shard, ulong Number, int Width, Timelin
     /// <inheritdoc/>
     public string Kind => "find-entry-bundle";
 
+    /// <inheritdoc/>
+    public override bool ReadsHistory => true;
+
     async ValueTask<ReadOnlyMemory<byte>?> ILedgerQuestion<ReadOnlyMemory<byte>?>.AnswerAsync(
         LedgerShards ledger, CancellationToken cancellationToken) =>
         ledger.FindShard(Shard) is { } shard ? await shard.AskAsync(this, cancellationToken) : null;

@@ -16,6 +16,9 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
     /// <inheritdoc/>
     public override bool IsLong => true;
 
+    /// <inheritdoc/>
+    public override bool ReadsHistory => true;
+
     async ValueTask<AccountList> ILedgerQuestion<AccountList>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
         AccountList.Merge(await Task.WhenAll(ledger.Shards.Select(shard => AskAsync(shard, ledger.Across, cancellationToken))), Limit);
 

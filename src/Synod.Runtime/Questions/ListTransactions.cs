@@ -16,6 +16,9 @@ public sealed record ListTransactions(TransactionFilter Filter, ChainPlace? Afte
     /// <inheritdoc/>
     public override bool IsLong => true;
 
+    /// <inheritdoc/>
+    public override bool ReadsHistory => true;
+
     async ValueTask<TransactionList> ILedgerQuestion<TransactionList>.AnswerAsync(
         LedgerShards ledger, CancellationToken cancellationToken) =>
         TransactionList.Merge(await ledger.AskEachAsync(this, cancellationToken), isByDate: Filter.Dates is not null, Limit);

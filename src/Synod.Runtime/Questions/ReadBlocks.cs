@@ -10,6 +10,9 @@ public sealed record ReadBlocks(int Shard, ulong From, TimeSpan Wait = default)
     /// <inheritdoc/>
     public string Kind => "read-blocks";
 
+    /// <inheritdoc/>
+    public override bool ReadsHistory => true;
+
     async ValueTask<ReadOnlyMemory<byte>?> ILedgerQuestion<ReadOnlyMemory<byte>?>.AnswerAsync(
         LedgerShards ledger, CancellationToken cancellationToken)
     {

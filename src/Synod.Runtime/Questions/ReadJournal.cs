@@ -17,6 +17,9 @@ public sealed record ReadJournal(DateRange Dates, ChainPlace? After, int Limit, 
     /// <inheritdoc/>
     public override bool IsLong => true;
 
+    /// <inheritdoc/>
+    public override bool ReadsHistory => true;
+
     async ValueTask<JournalPage> ILedgerQuestion<JournalPage>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(Limit);

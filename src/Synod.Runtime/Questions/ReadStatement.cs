@@ -24,6 +24,9 @@ public sealed record ReadStatement(
     /// <inheritdoc/>
     public string Kind => Dates is null ? "read-statement" : "read-dated-statement";
 
+    /// <inheritdoc/>
+    public override bool ReadsHistory => true;
+
     async ValueTask<StatementPage?> ILedgerQuestion<StatementPage?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         var shard = ledger.ShardOf(Id);
@@ -68,6 +71,8 @@ public sealed record ReadStatement(
 /// <param name="Ids">The transactions.</param>
 internal sealed record FindReferences(IReadOnlyList<TransactionId> Ids) : ShardQuestion<IReadOnlyList<Reference>>
 {
+    public override bool ReadsHistory => true;
+
     internal override async ValueTask<IReadOnlyList<Reference>> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);

@@ -16,6 +16,8 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
 {
     public override bool IsLong => true;
 
+    public override bool ReadsHistory => true;
+
     internal override async ValueTask<ShardEvents> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);

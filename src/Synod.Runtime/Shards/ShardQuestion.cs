@@ -11,6 +11,9 @@ public abstract record ShardQuestion
     /// <summary>True if the answer takes much processor time. A silo then computes it off the thread of the shard's loop.</summary>
     public virtual bool IsLong => false;
 
+    /// <summary>True if the answer may need many blocks. A silo then ends it after <see cref="ShardOptions.ReadTimeout"/>.</summary>
+    public virtual bool ReadsHistory => false;
+
     /// <summary>True if question and answer are small and quick, so that it may share a message (<see cref="Gathering"/>).</summary>
     public virtual bool IsSmall => false;
 }

@@ -1,5 +1,6 @@
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Ledger;
 using Synod.Runtime;
 
@@ -38,7 +39,7 @@ public class DeposedLeaderTests
         Assert.IsType<CommandResult.Done>(paid[0]);
         var grains = DispatchProxy.Create<IGrainFactory, Switch>();
         var places = newer.Silos[0].ServiceProvider.GetRequiredService<ShardLocations>();
-        var shard = new GrainShard(grains, places, new ShardKey(LedgerCluster.Bank, 0), new ShardOptions());
+        var shard = new GrainShard(grains, places, new ShardKey(LedgerCluster.Bank, 0), new ShardOptions(), NullLogger.Instance);
 
         ((Switch)grains).To = newer.Client;
         await shard.ConfirmAsync(default);

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
 using Orleans.Runtime.GrainDirectory;
 using Orleans.TestingHost;
 using Synod.Ledger;
@@ -216,7 +217,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
         Eventually.TrueAsync(() => Follows(silo) && Get<SiloShards>(silo).Health.FollowsAll);
 
     private static GrainShard ShardSeenFrom(InProcessSiloHandle silo) =>
-        new(Get<IGrainFactory>(silo), Get<ShardLocations>(silo), Key, new ShardOptions { SubmitTimeout = Timeout });
+        new(Get<IGrainFactory>(silo), Get<ShardLocations>(silo), Key, new ShardOptions { SubmitTimeout = Timeout }, NullLogger.Instance);
 
     private static Task FillDiskAsync(InProcessSiloHandle silo)
     {
