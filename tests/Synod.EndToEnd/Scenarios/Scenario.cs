@@ -59,6 +59,12 @@ public sealed class OnASiloOfTablesThatDoesNotLead(Tables setting) : Scenario(se
     public static string? SkipReason => ThisMachine.Lacks(Has.Azurite);
 }
 
+[Trait("Tier", "Long")]
+public sealed class AtAzuresLatency(DistantTables setting) : Scenario(setting), IClassFixture<DistantTables>
+{
+    public static string? SkipReason => ThisMachine.Lacks(Has.Azurite);
+}
+
 [Trait("Tier", "Thorough")]
 public sealed class ThroughAClientApp(OrleansClient setting) : Scenario(setting), IClassFixture<OrleansClient>;
 

@@ -101,3 +101,18 @@ public sealed class Tables : Silos
         await StartAsync(2, [azurite.ConnectionString], (_, silo) => silo);
     }
 }
+
+/// <summary>Two silos on Azurite, behind a proxy with Azure's latency and throttling.</summary>
+public sealed class DistantTables : Silos
+{
+    internal TablesProxy Proxy { get; private set; } = null!;
+
+    public override async Task InitializeAsync()
+    {
+        var azurite = await AzuriteServer.StartAsync();
+        AtTheEnd(azurite.DisposeAsync);
+        Proxy = new TablesProxy(azurite.Endpoint);
+        AtTheEnd(Proxy.DisposeAsync);
+        await StartAsync(2, [await Proxy.StartAsync(azurite.ConnectionString)], (_, silo) => silo);
+    }
+}

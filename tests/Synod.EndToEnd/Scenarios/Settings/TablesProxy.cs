@@ -1,0 +1,89 @@
+using System.Collections.Concurrent;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Synod.Scenarios;
+
+/// <summary>
+/// Makes the emulator behave as Azure's tables do: a request takes 5 to 20 ms, one in 100 takes 200 ms, and one in 100 is throttled.
+/// </summary>
+internal sealed class TablesProxy : IAsyncDisposable
+{
+    private const string Busy = """{"odata.error":{"code":"ServerBusy","message":{"lang":"en-US","value":"The server is busy."}}}""";
+
+    // The emulator closes idle connections after five seconds.
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false, PooledConnectionIdleTimeout = new(0, 0, 1) });
+    private readonly WebApplication _app;
+    private readonly string _emulator;
+    private int _requests;
+
+    public TablesProxy(Uri emulator)
+    {
+        _emulator = emulator.GetLeftPart(UriPartial.Authority);
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
+        _app = builder.Build();
+        _app.Run(AnswerAsync);
+    }
+
+    /// <summary>The path and query of each read that was passed on.</summary>
+    public ConcurrentQueue<string> Reads { get; } = new();
+
+    /// <summary>Starts it, and returns the emulator's connection string with the proxy's address.</summary>
+    public async Task<string> StartAsync(string connection)
+    {
+        await _app.StartAsync();
+        return connection.Replace(_emulator, _app.Urls.Single(), StringComparison.Ordinal);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _app.DisposeAsync();
+        _http.Dispose();
+    }
+
+    private async Task AnswerAsync(HttpContext http)
+    {
+        var number = Interlocked.Increment(ref _requests);
+        using var latency = new PeriodicTimer(TimeSpan.FromMilliseconds(number % 100 == 50 ? 200 : 5 + (number * 7 % 16)));
+        await latency.WaitForNextTickAsync();
+        if (number % 100 == 0)
+        {
+            (http.Response.StatusCode, http.Response.ContentType) = (StatusCodes.Status503ServiceUnavailable, "application/json");
+            http.Response.Headers["x-ms-error-code"] = "ServerBusy";
+            await http.Response.WriteAsync(Busy);
+            return;
+        }
+
+        var target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+        if (HttpMethods.IsGet(http.Request.Method))
+        {
+            Reads.Enqueue(target);
+        }
+
+        using var request = new HttpRequestMessage(new HttpMethod(http.Request.Method), _emulator + target);
+        request.Content = http.Request.ContentLength > 0 ? new StreamContent(http.Request.Body) : null;
+        foreach (var (name, values) in http.Request.Headers)
+        {
+            if (!request.Headers.TryAddWithoutValidation(name, values.ToString()))
+            {
+                request.Content?.Headers.TryAddWithoutValidation(name, values.ToString());
+            }
+        }
+
+        using var response = await _http.SendAsync(request);
+        http.Response.StatusCode = (int)response.StatusCode;
+        foreach (var (name, values) in response.Headers.NonValidated.Concat(response.Content.Headers.NonValidated)
+            .Where(header => header.Key is not ("Transfer-Encoding" or "Connection" or "Keep-Alive")))
+        {
+            http.Response.Headers[name] = values.ToString();
+        }
+
+        if (await response.Content.ReadAsByteArrayAsync() is { Length: > 0 } body)
+        {
+            await http.Response.Body.WriteAsync(body);
+        }
+    }
+}
