@@ -54,8 +54,7 @@ internal sealed class ReadyGateways(IReadOnlyList<SynodMachine> machines, HttpMe
 
     private readonly HttpClient _http = new(transport ?? new SocketsHttpHandler { UseProxy = false }, disposeHandler: transport is null)
     {
-        // A machine that is ready answers within half a second, even while another one stands still.
-        Timeout = TimeSpan.FromSeconds(1),
+        Timeout = Timeouts.MachineProbe,
     };
 
     public TimeSpan MaxStaleness => Period;

@@ -29,7 +29,7 @@ public sealed class HttpFollowerProbe(TimeSpan? timeout = null) : IFollowerProbe
     public async Task<string?> GetAsync(string url, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(timeout ?? TimeSpan.FromSeconds(3));
+        limit.CancelAfter(timeout ?? Timeouts.FollowerProbe);
         try
         {
             return await Http.Value.GetStringAsync(new Uri(url), limit.Token);

@@ -20,7 +20,7 @@ public sealed class HttpWitnesses : IWitnesses
     })
     {
         MaxResponseContentBufferSize = 1 << 16,
-        Timeout = TimeSpan.FromSeconds(10),
+        Timeout = Timeouts.Witness,
     });
 
     private readonly string _path;

@@ -14,7 +14,7 @@ internal sealed class FollowerHost : IAsyncDisposable
     private readonly HttpClient _http = new(new SocketsHttpHandler
     {
         AllowAutoRedirect = false,
-        ConnectTimeout = TimeSpan.FromSeconds(5),
+        ConnectTimeout = Timeouts.SourceConnect,
         PooledConnectionLifetime = TimeSpan.FromMinutes(5),
     })
     {

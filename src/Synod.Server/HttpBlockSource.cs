@@ -18,9 +18,6 @@ internal sealed class HttpBlockSource(HttpClient http, FollowedService source, s
 
     private const int LongestDetail = 300;
 
-    // Added to the time that a request asks the source to wait.
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
-
     public string Name { get; } = source.Url.GetLeftPart(UriPartial.Path).TrimEnd('/');
 
     public ValueTask<ReadOnlyMemory<byte>> ReadBlocksAsync(
@@ -40,7 +37,7 @@ internal sealed class HttpBlockSource(HttpClient http, FollowedService source, s
         }
 
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        end.CancelAfter(wait + AnswerTimeout);
+        end.CancelAfter(wait + Timeouts.SourceAnswer);
         try
         {
             using var answer = await http.SendAsync(request, end.Token);

@@ -14,7 +14,6 @@ internal static class WitnessEndpoints
 
     private const int LongestRequest = 1 << 16;
 
-    private static readonly TimeSpan LongestRead = TimeSpan.FromSeconds(10);
     private static readonly WitnessAnswer Starting = new(HttpStatusCode.ServiceUnavailable, "This follower is starting.\n");
 
     /// <param name="routes">The application.</param>
@@ -31,7 +30,7 @@ internal static class WitnessEndpoints
 
     private static async Task<WitnessAnswer> AddAsync(FollowerWitness witness, HttpRequest request)
     {
-        using var limit = new CancellationTokenSource(LongestRead);
+        using var limit = new CancellationTokenSource(Timeouts.Witness);
         try
         {
             var body = new byte[Math.Min(request.ContentLength ?? LongestRequest, LongestRequest) + 1];

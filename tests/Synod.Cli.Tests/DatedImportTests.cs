@@ -64,7 +64,7 @@ public sealed class DatedImportTests : IAsyncLifetime, IDisposable
         Assert.True(LedgerCalendar.TryFind("Europe/Prague", out var calendar));
         Assert.True(calendar.TryParse(month, out var before));
         using var http = new HttpClient { BaseAddress = new Uri(_server.Url) };
-        var client = new SynodClient(http);
+        var client = Patient.Client(http);
         var balances = new SortedDictionary<string, BigInteger>();
         foreach (var ids in bank.Balances.Keys.Select(AccountId.Parse).Chunk(SynodClient.MaxAccounts))
         {

@@ -123,7 +123,7 @@ public sealed class ImportTests : IAsyncLifetime, IDisposable
         await _server.RunAsync("ledger create bank");
 
         var run = await ImportAsync(
-            () => new FlakyTransport(loseEvery: 3), new Client.RetryPolicy { FirstDelay = TimeSpan.Zero }, Excerpt, Map, "--batch", "100");
+            () => new FlakyTransport(loseEvery: 3), Patient.Retry with { FirstDelay = TimeSpan.Zero }, Excerpt, Map, "--batch", "100");
 
         Assert.Equal(ExitCode.LinesRefused, run.Code);
         var entries = (await _server.RunAsync("ledger show bank --json")).Json.GetProperty("heads")[0].GetProperty("entries").GetInt32();
@@ -137,7 +137,7 @@ public sealed class ImportTests : IAsyncLifetime, IDisposable
         await _server.RunAsync("ledger create bank");
 
         var cut = await ImportAsync(
-            () => new FlakyTransport(loseFrom: 8), new Client.RetryPolicy { MaxAttempts = 2, FirstDelay = TimeSpan.Zero },
+            () => new FlakyTransport(loseFrom: 8), Patient.Retry with { MaxAttempts = 2, FirstDelay = TimeSpan.Zero },
             Excerpt, Map, "--batch", "100");
         var whole = await ImportAsync(Excerpt, Map);
 

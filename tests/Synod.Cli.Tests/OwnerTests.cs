@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Synod.Client;
 using Synod.Hosting;
 using Synod.Ledger;
 
@@ -30,7 +29,7 @@ public sealed class OwnerTests : IDisposable
 
             // A block so large that it has a file of its own.
             using var http = new HttpClient { BaseAddress = new Uri(server.Url) };
-            await new SynodClient(http).OpenAccountsAsync(LedgerName.Parse("bank"), [.. Enumerable.Range(0, ManyAccounts).Select(i =>
+            await Patient.Client(http).OpenAccountsAsync(LedgerName.Parse("bank"), [.. Enumerable.Range(0, ManyAccounts).Select(i =>
                 new OpenAccount(AccountId.Parse($"customers:of:the:bank:{i}"), Asset.Parse("USD/2")))]);
             await RunAsync("backup", "--data", _directory.Data, "-o", _directory["backup"]);
             await RunAsync("signing-key", "change", "--data", _directory.Data);

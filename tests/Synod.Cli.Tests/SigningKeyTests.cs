@@ -23,7 +23,7 @@ public sealed class SigningKeyTests : IDisposable
         await server.OpenBankAsync();
         using var http = new HttpClient { BaseAddress = new Uri(server.Url) };
         await File.WriteAllTextAsync(keys, await http.GetStringAsync("/v1/ledgers/bank/key"));
-        var client = new SynodClient(http);
+        var client = Patient.Client(http);
         var before = await RunAsync("receipt", "get", "t-1", "-o", _directory["before"], "--key", keys);
 
         using var isChanged = new CancellationTokenSource();

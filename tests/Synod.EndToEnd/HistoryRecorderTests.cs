@@ -114,7 +114,7 @@ public class HistoryRecorderTests
     private static LedgerCaller Caller(Scripted script) => new(
         new SynodClient(
             new HttpClient(script) { BaseAddress = new Uri("http://nowhere.example") },
-            new SynodClientOptions { Retry = new RetryPolicy { MaxAttempts = 1 } }),
+            new SynodClientOptions { Retry = Patient.Retry with { MaxAttempts = 1 } }),
         MortalServer.Ledger);
 
     /// <summary>A server that says the same to everything; without a status it hangs up.</summary>

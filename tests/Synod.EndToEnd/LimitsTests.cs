@@ -22,7 +22,7 @@ public sealed class LimitsTests
             using var http = new HttpClient { BaseAddress = new Uri(server.Url) };
             for (var i = 0; i < Ledgers; i++)
             {
-                await new SynodClient(http).CreateLedgerAsync(LedgerName.Parse($"l{i}"), 1);
+                await Patient.Client(http).CreateLedgerAsync(LedgerName.Parse($"l{i}"), 1);
             }
 
             // Each keeps its connection.
@@ -38,7 +38,7 @@ public sealed class LimitsTests
 
         await using var again = await ServerProcess.StartWithFewFilesAsync(scratch.Data, MaxFiles);
         using var after = new HttpClient { BaseAddress = new Uri(again.Url) };
-        Assert.Equal(Ledgers, (await new SynodClient(after).ListLedgersAsync()).Count);
+        Assert.Equal(Ledgers, (await Patient.Client(after).ListLedgersAsync()).Count);
         await CliRun.AssertAuditAsync(scratch.Data);
     }
 
@@ -50,7 +50,7 @@ public sealed class LimitsTests
         using var scratch = new Scratch();
         await using var server = await ServerProcess.StartWithLittleMemoryAsync(scratch.Data, mebibytes: 64);
         using var http = new HttpClient { BaseAddress = new Uri(server.Url) };
-        var client = new SynodClient(http);
+        var client = Patient.Client(http);
         var ledger = LedgerName.Parse("bank");
         await client.CreateLedgerAsync(ledger);
         foreach (var some in Enumerable.Range(0, Accounts).Chunk(8_000))
@@ -82,14 +82,7 @@ public sealed class LimitsTests
         using var http = UnixHttp.Client(socket);
 
         // The server cannot print that it is ready, so the client retries until it is.
-        var limit = TimeSpan.FromMinutes(4);
-        var retry = new RetryPolicy
-        {
-            MaxAttempts = int.MaxValue,
-            TotalTime = limit,
-            AttemptTime = limit,
-            MaxDelay = TimeSpan.FromMilliseconds(250),
-        };
+        var retry = Patient.Retry with { MaxAttempts = int.MaxValue, MaxDelay = TimeSpan.FromMilliseconds(250) };
         var client = new SynodClient(http, new SynodClientOptions { Retry = retry });
         Assert.True((await client.CreateLedgerAsync(LedgerName.Parse("bank"))).IsNew);
         Assert.Equal(0, await server.StopAsync());

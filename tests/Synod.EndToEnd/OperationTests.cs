@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text;
 using System.Text.Json;
-using Synod.Client;
 using Synod.Ledger;
 
 namespace Synod.EndToEnd;
@@ -56,7 +55,7 @@ public class OperationTests
 
         await second.KillAsync();
         await first.UntilReadyAsync();
-        Assert.True((await new SynodClient(http).CreateLedgerAsync(LedgerName.Parse("shop"))).IsNew);
+        Assert.True((await Patient.Client(http).CreateLedgerAsync(LedgerName.Parse("shop"))).IsNew);
         Assert.Equal(HttpStatusCode.OK, (await TransferAsync(first, "t1")).StatusCode);
     }
 

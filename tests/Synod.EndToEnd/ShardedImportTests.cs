@@ -1,4 +1,3 @@
-using Synod.Client;
 using Synod.Ledger;
 
 namespace Synod.EndToEnd;
@@ -27,7 +26,7 @@ public class ShardedImportTests
         Assert.Equal((file.Transactions, 0), await BankImport.RunAsync(server.Url, file));
 
         // A participant posts its leg after the client has its answer.
-        var watch = new LedgerWatch(new SynodClient(http), Bank, Shards);
+        var watch = new LedgerWatch(Patient.Client(http), Bank, Shards);
         using var limit = new CancellationTokenSource(NoProgress);
         var report = await watch.NothingIsHeldAsync(limit.Token);
 

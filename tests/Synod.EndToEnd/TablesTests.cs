@@ -1,6 +1,5 @@
 using System.Net;
 using Synod.Azurite;
-using Synod.Client;
 using Synod.Ledger;
 
 namespace Synod.EndToEnd;
@@ -52,7 +51,7 @@ public class TablesTests
 
         Assert.Equal(0, await second.StopAsync());
         await first.UntilReadyAsync();
-        Assert.True((await new SynodClient(http).CreateLedgerAsync(LedgerName.Parse("shop"))).IsNew);
+        Assert.True((await Patient.Client(http).CreateLedgerAsync(LedgerName.Parse("shop"))).IsNew);
     }
 
     [Theory]

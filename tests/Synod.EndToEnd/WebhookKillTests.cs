@@ -17,7 +17,7 @@ public class WebhookKillTests
         await using var receiver = await WebhookReceiver.StartAsync();
         var url = "http://127.0.0.1:" + Ports.Free();
         using var http = new HttpClient { BaseAddress = new Uri(url) };
-        var client = new SynodClient(http);
+        var client = Patient.Client(http);
         var missing = new HashSet<string>();
         for (var life = 0; life <= Lives; life++)
         {

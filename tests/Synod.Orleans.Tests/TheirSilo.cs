@@ -20,7 +20,7 @@ internal sealed class TheirSilo(IHost host) : IAsyncDisposable
         StartAsync(primary, silo =>
         {
             configure?.Invoke(silo);
-            silo.AddSynodLedger(options => options.Data = data);
+            silo.AddSynodLedger(options => (options.Data, options.FailoverAfter) = (data, FailoverLimit.Longest));
         });
 
     /// <param name="primary">The silo that keeps the list of silos; null for the first one.</param>
@@ -47,6 +47,7 @@ internal sealed class TheirSilo(IHost host) : IAsyncDisposable
     {
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder.UseOrleansClient(client => client.UseLocalhostClustering(Details.GatewayAddress.Endpoint.Port));
+        builder.Services.LiftOrleansTimeouts();
         var app = builder.Build();
         await app.StartAsync();
         return app;

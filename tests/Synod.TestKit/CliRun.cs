@@ -31,7 +31,7 @@ internal sealed record CliRun(ExitCode Code, string Out, string Error)
             Clock = new StandingClock(),
             Environment = name => environment?.GetValueOrDefault(name),
         };
-        host = host with { Transport = transport ?? host.Transport, Retry = retry ?? host.Retry };
+        host = host with { Transport = transport ?? host.Transport, Retry = retry ?? Patient.Retry };
         var code = await SynodCli.RunAsync([.. args], host, interrupt.Token);
         return new CliRun((ExitCode)code, output.ToString(), error.ToString());
     }

@@ -11,7 +11,7 @@ namespace Synod.Cli;
 internal sealed class NewerFollowers(RestoreRun backup, ICheckpointSigner signer, TimeProvider clock)
 {
     /// <summary>The probe of a command, which asks only once and has more time than a start.</summary>
-    public static HttpFollowerProbe Probe { get; } = new(TimeSpan.FromSeconds(10));
+    public static HttpFollowerProbe Probe { get; } = new(Timeouts.CommandFollowerProbe);
 
     /// <summary>A sentence about each follower that has later blocks or may have them, and whether the backup's keys prove it.</summary>
     public async Task<(string Text, bool IsProved)[]> FindAsync(CancellationToken cancellationToken) =>

@@ -20,7 +20,6 @@ internal sealed record AcceptorReport(int Number, string Status, string At, stri
 /// <summary><c>synod acceptors</c>: shows the copies of a store, and asks its service to change them (docs/acceptors.md).</summary>
 internal sealed class AcceptorCommands
 {
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private readonly TablesOption _tables = new();
@@ -208,8 +207,8 @@ internal sealed class AcceptorCommands
     /// <returns>False if no service has begun the change.</returns>
     private static async Task<bool> WaitAsync(CommandSession session, StoreAcceptors store, AcceptorPlan requested)
     {
-        var (clock, timeout) = (TimeProvider.System, AnswerTimeout + (2 * store.PollInterval));
-        var (start, check) = (clock.GetTimestamp(), new AcceptorCheck(store, AnswerTimeout, clock));
+        var (clock, timeout) = (TimeProvider.System, Timeouts.Acceptor + (2 * store.PollInterval));
+        var (start, check) = (clock.GetTimestamp(), new AcceptorCheck(store, Timeouts.Acceptor, clock));
         while (store.Plan is var plan && plan.Set == requested.Set)
         {
             if (!plan.Next.SequenceEqual(requested.Next))
@@ -260,7 +259,7 @@ internal sealed class AcceptorCommands
     private static async Task ShowAsync(CommandSession session, StoreAcceptors store)
     {
         var plan = store.Plan;
-        var copies = await new AcceptorCheck(store, AnswerTimeout, TimeProvider.System).ReadAsync(session.Cancel);
+        var copies = await new AcceptorCheck(store, Timeouts.Acceptor, TimeProvider.System).ReadAsync(session.Cancel);
         var acceptors = plan.All.Zip(copies.Acceptors, (place, one) => new AcceptorReport(
             place.Number,
             one.Problem is not null ? "lost"

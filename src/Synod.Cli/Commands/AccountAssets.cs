@@ -1,13 +1,11 @@
 using Synod.Client;
+using Synod.Runtime;
 
 namespace Synod.Cli;
 
 /// <summary>The assets of accounts, each fetched from the service once.</summary>
 internal sealed class AccountAssets(CommandSession session)
 {
-    // After a write, amounts are shown in major units only if the assets arrive within this time. The write is done either way.
-    private static readonly TimeSpan MostAfterwards = TimeSpan.FromSeconds(5);
-
     private readonly Dictionary<AccountId, Asset> _known = [];
 
     /// <summary>An account's asset, or the one that the chart would open it with.</summary>
@@ -25,7 +23,7 @@ internal sealed class AccountAssets(CommandSession session)
     /// <summary>The asset of each transfer; null if the service does not answer in time, or refuses.</summary>
     public async Task<IReadOnlyList<Asset>?> TryOfAsync(IReadOnlyList<Transfer> transfers)
     {
-        using var soon = new CancellationTokenSource(MostAfterwards, session.Host.Clock);
+        using var soon = new CancellationTokenSource(Timeouts.DisplayLookUp, session.Host.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(soon.Token, session.Cancel);
         try
         {

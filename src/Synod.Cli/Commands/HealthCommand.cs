@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Synod.Runtime;
 
 namespace Synod.Cli;
 
@@ -11,7 +12,6 @@ internal static class HealthCommand
 {
     private const int LongestWaitSeconds = 7 * 24 * 3600;
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     public static Command Build(CommonOptions options)
@@ -26,7 +26,7 @@ internal static class HealthCommand
             "health", "Check that each server address is ready. No API key is needed.") { options.Server, whole, wait };
         return command.Does(options, async session =>
         {
-            using var http = new HttpClient(session.Host.Transport()) { Timeout = Timeout };
+            using var http = new HttpClient(session.Host.Transport()) { Timeout = Timeouts.HealthCommand };
             var check = session.Get(whole) ? "whole" : "ready";
             await RepeatAsync(
                 () => Task.WhenAll(session.Get(options.Server).Select(server => RequireAsync(http, server, check, session.Cancel))),

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Synod.Client;
+using Synod.Runtime;
 
 namespace Synod.Cli;
 
@@ -10,9 +11,6 @@ namespace Synod.Cli;
 /// </summary>
 internal static partial class LedgerTimes
 {
-    // If the service does not return the ledger's time zone within this time, times are shown in UTC.
-    private static readonly TimeSpan MostWaited = TimeSpan.FromSeconds(5);
-
     /// <summary>The calendar by which the command's ledger shows times to a person.</summary>
     public static async Task<LedgerCalendar> ShownCalendarAsync(this CommandSession session)
     {
@@ -21,7 +19,7 @@ internal static partial class LedgerTimes
             return LedgerCalendar.OfUtc;
         }
 
-        using var soon = new CancellationTokenSource(MostWaited, session.Host.Clock);
+        using var soon = new CancellationTokenSource(Timeouts.DisplayLookUp, session.Host.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(soon.Token, session.Cancel);
         try
         {

@@ -4,16 +4,13 @@ namespace Synod.Gateway;
 /// <param name="note">Returns the store's note; null while the store is not open.</param>
 public sealed class LastBackup(Func<IBackupNote?> note)
 {
-    // The status must answer while a storage hangs.
-    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
-
     /// <summary>When the last backup began, or a warning if that cannot be read; neither if there was none.</summary>
     internal async Task<(Timestamp? Began, string? Warning)> ReadAsync(TimeProvider time, CancellationToken cancellationToken)
     {
         try
         {
             var reading = note()?.ReadAsync(cancellationToken) ?? default;
-            return (await reading.AsTask().WaitAsync(ReadTimeout, time, cancellationToken), null);
+            return (await reading.AsTask().WaitAsync(Timeouts.BackupNote, time, cancellationToken), null);
         }
         catch (Exception e) when (e is StoreException or TimeoutException)
         {

@@ -29,9 +29,6 @@ internal sealed class WebhookTargets(
     // All other IPv6 addresses are local to a machine or network, or embed an IPv4 address.
     private static readonly IPNetwork Global6 = IPNetwork.Parse("2000::/3");
 
-    // This time-out plus the pause between attempts is under eight seconds, so delivery resumes that soon after a network outage.
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(4);
-
     /// <summary>Creates the targets for these options, with the system's DNS resolver.</summary>
     public static WebhookTargets Of(GatewayOptions options) => new(options.AllowsPrivateWebhooks, Dns.GetHostAddressesAsync, ConnectAsync);
 
@@ -54,7 +51,7 @@ internal sealed class WebhookTargets(
         AllowAutoRedirect = false,
         UseProxy = false,
         UseCookies = false,
-        ConnectTimeout = ConnectTimeout,
+        ConnectTimeout = Timeouts.WebhookConnect,
         PooledConnectionLifetime = TimeSpan.FromMinutes(5),
         ConnectCallback = async (context, cancellationToken) => await connect(
             await FindAsync(context.DnsEndPoint.Host, cancellationToken), context.DnsEndPoint.Port, cancellationToken),

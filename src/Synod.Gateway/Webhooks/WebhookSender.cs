@@ -25,7 +25,6 @@ internal sealed class WebhookSender(HttpMessageInvoker http, TimeProvider time)
     // Error messages are stored in settings, whose size is limited.
     private const int MostRunes = 200;
 
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestPause = TimeSpan.FromDays(1);
 
@@ -51,7 +50,7 @@ internal sealed class WebhookSender(HttpMessageInvoker http, TimeProvider time)
     private async Task<WebhookFailure?> PostAsync(
         string url, IReadOnlyList<byte[]> secrets, WebhookMessage message, CancellationToken cancellationToken)
     {
-        using var late = new CancellationTokenSource(AnswerTimeout, time);
+        using var late = new CancellationTokenSource(Timeouts.WebhookAnswer, time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
         try
         {
@@ -62,7 +61,7 @@ internal sealed class WebhookSender(HttpMessageInvoker http, TimeProvider time)
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
             return new WebhookFailure(late.IsCancellationRequested
-                ? $"It did not answer within {AnswerTimeout.TotalSeconds} seconds."
+                ? $"It did not answer within {Timeouts.WebhookAnswer.TotalSeconds} seconds."
                 : string.Concat(e.GetBaseException().Message.EnumerateRunes().Take(MostRunes)));
         }
     }

@@ -3,9 +3,6 @@ namespace Synod.Grains;
 /// <summary>Checks whether any ledger accepts writes, on any silo. If none does, no silo is ready.</summary>
 internal sealed class ClusterWrites
 {
-    /// <summary>Shorter than a load balancer's time-out.</summary>
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(0.5);
-
     private readonly IGrainFactory _grains;
     private readonly LedgerSilos _silos;
     private readonly ShardLocations _places;
@@ -40,7 +37,7 @@ internal sealed class ClusterWrites
     {
         try
         {
-            return await _grains.GetGrain<ISiloGrain>(silo.ToParsableString()).LedAsync().WaitAsync(AnswerTimeout, _time);
+            return await _grains.GetGrain<ISiloGrain>(silo.ToParsableString()).LedAsync().WaitAsync(Timeouts.SiloReport, _time);
         }
         catch (Exception)
         {

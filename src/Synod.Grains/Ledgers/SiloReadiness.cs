@@ -14,9 +14,6 @@ internal sealed partial class SiloReadiness : IDisposable
 {
     private static readonly TimeSpan Beat = TimeSpan.FromSeconds(1);
 
-    /// <summary>Shorter than the time that other silos may take to declare a silo dead.</summary>
-    private static readonly TimeSpan LongestStandstill = TimeSpan.FromSeconds(2.5);
-
     private readonly IClusterMembershipService _members;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
@@ -77,7 +74,7 @@ internal sealed partial class SiloReadiness : IDisposable
         }
     }
 
-    private bool StoodStill() => _time.GetElapsedTime(Volatile.Read(ref _lastBeat)) > LongestStandstill;
+    private bool StoodStill() => _time.GetElapsedTime(Volatile.Read(ref _lastBeat)) > Timeouts.Standstill;
 
     private async Task BeatAsync()
     {

@@ -38,7 +38,7 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
     internal string? Trouble { get; set; }
 
     /// <summary>How long an acceptor may take to answer before a change, or once it is retired.</summary>
-    protected static TimeSpan AnswerTimeout { get; } = TimeSpan.FromSeconds(5);
+    protected static TimeSpan AnswerTimeout { get; } = Timeouts.Acceptor;
 
     /// <summary>The clock for <see cref="AnswerTimeout"/>.</summary>
     [SuppressMessage("ApiDesign", "RS0030", Justification = "The stores that are simulated override it.")]

@@ -29,7 +29,7 @@ public sealed class MachineRefusedException(string message, Exception? inner = n
 internal static class MachineCalls
 {
     /// <summary>How long one machine may take for one request.</summary>
-    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan Timeout = Timeouts.Acceptor;
 
     /// <summary>The pause of a start before it asks again.</summary>
     public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);

@@ -4,10 +4,10 @@ namespace Synod.Runtime;
 public sealed record ShardOptions
 {
     /// <summary>How long one acceptor may take for one request.</summary>
-    public TimeSpan AcceptorTimeout { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan AcceptorTimeout { get; init; } = Timeouts.Acceptor;
 
     /// <summary>How long a submission may wait before it is answered "unknown" or "unavailable".</summary>
-    public TimeSpan SubmitTimeout { get; init; } = TimeSpan.FromSeconds(20);
+    public TimeSpan SubmitTimeout { get; init; } = Timeouts.Submit;
 
     /// <summary>How long a silo reads history for one question. Its caller in another silo gives up after 30 s.</summary>
     public TimeSpan ReadTimeout { get; init; } = TimeSpan.FromSeconds(25);

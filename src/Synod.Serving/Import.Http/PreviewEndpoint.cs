@@ -17,8 +17,6 @@ public static class PreviewEndpoint
     // Each preview keeps its upload and its answer in temporary files. Only one is processed at a time, so previews use one core at most.
     private const int MaxUnderWay = 8;
 
-    private static readonly TimeSpan MaxWork = TimeSpan.FromSeconds(20);
-
     /// <summary>Adds the previews of an import and of a reconciliation to an application that has the gateway.</summary>
     public static void MapImportPreview(this WebApplication app)
     {
@@ -97,8 +95,8 @@ public static class PreviewEndpoint
             {
                 late = new Problem(
                     ProblemType.TooLarge,
-                    $"The file takes longer than {MaxWork.TotalSeconds} seconds to read. The terminal has no such limit.");
-                limit.CancelAfter(MaxWork);
+                    $"The file takes longer than {Timeouts.ImportPreview.TotalSeconds} seconds to read. The terminal has no such limit.");
+                limit.CancelAfter(Timeouts.ImportPreview);
 
                 // This computes for seconds, so it gets its own thread. On a pool thread it would hold up other requests.
                 answer = await Task.Factory.StartNew(

@@ -16,7 +16,6 @@ namespace Synod.Tokens;
 /// </summary>
 internal sealed class TokenVerifier : BackgroundService, ITokenVerifier
 {
-    private static readonly TimeSpan ProviderTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan UntilAskedAgain = TimeSpan.FromSeconds(10);
 
     private readonly ProviderOptions _options;
@@ -40,7 +39,7 @@ internal sealed class TokenVerifier : BackgroundService, ITokenVerifier
             Authority = options.Issuer,
             Audience = options.Audience,
             RequireHttpsMetadata = options.Issuer.StartsWith(Uri.UriSchemeHttps, StringComparison.OrdinalIgnoreCase),
-            BackchannelTimeout = ProviderTimeout,
+            BackchannelTimeout = Timeouts.TokenProvider,
         };
         new JwtBearerPostConfigureOptions().PostConfigure(JwtBearerDefaults.AuthenticationScheme, bearer);
         _parameters = bearer.TokenValidationParameters;

@@ -16,7 +16,7 @@ internal sealed class GatheredVotes(MachineLink link, string store, int acceptor
     // With their places, so many records stay under the port's limit.
     private const int MostVotes = 100;
 
-    private static readonly TimeSpan Timeout = new ShardOptions().AcceptorTimeout;
+    private static readonly TimeSpan Timeout = Timeouts.Acceptor;
 
     private Gathering<(byte[] Place, byte[] Record), VoteOutcome> Requests => field ??= new(SendAsync, TimeProvider.System, MostVotes);
 

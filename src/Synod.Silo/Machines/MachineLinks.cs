@@ -31,6 +31,6 @@ internal sealed class MachineLinks(PemCheckpointSigner signer, TimeSpan? longest
     public void Dispose() => _links.Values.ToList().ForEach(link => link.Value.Dispose());
 
     private MachineLink Create(string address) => new(
-        address, new PeerCertificates(signer), longestSilence ?? TimeSpan.FromSeconds(12),
+        address, new PeerCertificates(signer), longestSilence ?? Timeouts.MachineSilence,
         here?.Machines.NamedLikeThisHost(here.Own.Port) == address ? here.Own.Address : null);
 }

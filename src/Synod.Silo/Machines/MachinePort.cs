@@ -17,6 +17,7 @@ internal static class MachinePort
     {
         var tls = new TlsHandshakeCallbackOptions
         {
+            HandshakeTimeout = Timeouts.MachineHandshake,
             OnConnection = _ => new(new SslServerAuthenticationOptions
             {
                 ServerCertificate = certificates.Create(),

@@ -36,9 +36,6 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
     // The first format whose programs know machines. Every description has at least this one.
     private const int FirstFormat = 3;
 
-    // Signs of life only delay a joining silo, so a slow machine is not waited for.
-    private static readonly TimeSpan AliveTimeout = TimeSpan.FromSeconds(1);
-
     private readonly PemCheckpointSigner _signer;
     private readonly MachineDirectory _directory;
     private readonly MachineLinks _links;
@@ -164,7 +161,7 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
         var own = _signs.Hear(silo);
         var (heard, _) = await AskMajorityAsync(async (link, place) =>
         {
-            using var limit = new CancellationTokenSource(AliveTimeout);
+            using var limit = new CancellationTokenSource(Timeouts.SignOfLife);
             return place == Description.Place ? own : await link.AliveAsync(Id, silo, limit.Token);
         });
         return heard.Append(own).SelectMany(ages => ages).GroupBy(age => age.Key, age => age.Value)

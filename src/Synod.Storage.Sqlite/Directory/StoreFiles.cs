@@ -80,7 +80,6 @@ internal sealed record StoreFiles(string Root)
 /// </summary>
 internal static class DirectoryLock
 {
-    private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Takes the lock. Disposing of the stream releases it, as does the end of the process.</summary>
@@ -103,7 +102,7 @@ internal static class DirectoryLock
 
                 return file;
             }
-            catch (IOException error) when (IsHeld(error) && TimeProvider.System.GetElapsedTime(start) < LockTimeout)
+            catch (IOException error) when (IsHeld(error) && TimeProvider.System.GetElapsedTime(start) < Timeouts.DirectoryLock)
             {
                 // Polls: the operating system does not signal the release of a file lock.
                 Thread.Sleep(Pause);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Synod.Client;
 using Synod.Ledger;
 
 namespace Synod.Cli.Tests;
@@ -170,7 +169,7 @@ public sealed class MirrorTests : IDisposable
     {
         using var http = new HttpClient { BaseAddress = new Uri(url) };
         var accounts = new List<string>();
-        await foreach (var account in new SynodClient(http).ListAccountsAsync(LedgerName.Parse("bank")))
+        await foreach (var account in Patient.Client(http).ListAccountsAsync(LedgerName.Parse("bank")))
         {
             accounts.Add(string.Join('|', new object[]
             {

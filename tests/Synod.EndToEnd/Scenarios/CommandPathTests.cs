@@ -77,7 +77,7 @@ public sealed class CommandPathTests(RecordedApplication application) : IClassFi
     public async Task From_the_client_over_HTTP_as_JSON_and_as_bytes()
     {
         using var http = new HttpClient { BaseAddress = application.Address };
-        var client = new SynodClient(http);
+        var client = Patient.Client(http);
         await client.CreateLedgerAsync(Ledger);
         foreach (var property in OfClients)
         {

@@ -24,7 +24,8 @@ public partial class Scenario
         await bank.GetAsync(Ada + "/proof").Is(200);
         await using var witness = await TestWitness.StartAsync();
         var policy = witness.WritePolicy(setting.Policy, logs);
-        var receipt = await Eventually.ReadAsync(() => bank.GetAsync(Receipt + Witnessed), answer => answer.Status != 400).Is(200);
+        var receipt = await Eventually.ReadAsync(
+            () => bank.GetAsync(Receipt + Witnessed), answer => answer.Status != 400 && answer.Problem != "503 not-witnessed").Is(200);
 
         Assert.Equal(bank.Shards, policy.Origins.Count);
         Assert.Equal(LedgerReceipt.Verify(ordinary, keys).Subject.Entry, LedgerReceipt.Verify(receipt.Text, keys, policy).Subject.Entry);

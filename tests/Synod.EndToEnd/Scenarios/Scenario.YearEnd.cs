@@ -44,7 +44,7 @@ public partial class Scenario
     private static async Task<string> ReportAsync(Bank bank, string year, Func<Task>? afterSums = null)
     {
         using var http = new HttpClient(new BankReads(bank, afterSums)) { BaseAddress = new Uri("http://localhost") };
-        var (client, ledger) = (new SynodClient(http), LedgerName.Parse(bank.Name));
+        var (client, ledger) = (Patient.Client(http), LedgerName.Parse(bank.Name));
         var report = Assert.Single(await client.ReadReportAsync(
             ledger, await client.ReadPeriodAsync(ledger, year), new ChartOfAccounts { Income = ["my:ada"], Assets = ["my:cash"] }));
         Assert.Equal(report.DebitSide, report.CreditSide);

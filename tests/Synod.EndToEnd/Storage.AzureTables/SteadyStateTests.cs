@@ -62,7 +62,7 @@ public sealed class SteadyStateTests(AzuriteTables azurite) : IDisposable
                 [.. Enumerable.Range(1, Acceptors).Select(number => AcceptorOver(new AzureTablesSlotStore(table, "synod", number)))],
                 new MemoryShardIndex(),
                 signer, new CryptographicEntropy(), TimeProvider.System, "test.example"),
-            new ShardOptions { AcceptorTimeout = PatientRequests.Timeout, SubmitTimeout = PatientRequests.Timeout },
+            new ShardOptions(),
             NullLoggerFactory.Instance);
         await ledgers.StartAsync(default);
         await ledgers.CreateLedgerAsync(Bank, 1, default);

@@ -217,7 +217,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
         Eventually.TrueAsync(() => Follows(silo) && Get<SiloShards>(silo).Health.FollowsAll);
 
     private static GrainShard ShardSeenFrom(InProcessSiloHandle silo) =>
-        new(Get<IGrainFactory>(silo), Get<ShardLocations>(silo), Key, new ShardOptions { SubmitTimeout = Timeout }, NullLogger.Instance);
+        new(Get<IGrainFactory>(silo), Get<ShardLocations>(silo), Key, new ShardOptions(), NullLogger.Instance);
 
     private static Task FillDiskAsync(InProcessSiloHandle silo)
     {

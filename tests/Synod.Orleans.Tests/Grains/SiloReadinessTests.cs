@@ -23,7 +23,7 @@ public class SiloReadinessTests
         Assert.Null(readiness.Unavailable);
 
         members.AreReadable = false;
-        await clock.PassAsync(TimeSpan.FromSeconds(10));
+        await clock.PassAsync(4 * Runtime.Timeouts.Standstill);
         await clock.UntilWaitingAsync();
         Assert.NotNull(readiness.Unavailable);
 

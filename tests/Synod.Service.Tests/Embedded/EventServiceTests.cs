@@ -174,7 +174,7 @@ public sealed class EventServiceTests : IAsyncLifetime
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddSingleton(_database).AddSingleton<TimeProvider>(_time).AddSynodEvents<Handler>(Shop);
-        builder.Services.AddSynodClient(_service.Url, new SynodClientOptions { Retry = new RetryPolicy { MaxAttempts = 1 } })
+        builder.Services.AddSynodClient(_service.Url, new SynodClientOptions { Retry = Patient.Retry with { MaxAttempts = 1 } })
             .AddHttpMessageHandler(() => new Line(() => _isCutOff));
         var host = builder.Build();
         await host.StartAsync();

@@ -24,7 +24,7 @@ internal sealed class TestApplication : IAsyncDisposable
     public ISynodClient Ledger => _app.Services.GetRequiredService<ISynodClient>();
 
     /// <summary>The same ledger as others see it.</summary>
-    public ISynodClient OverHttp => new SynodClient(_http);
+    public ISynodClient OverHttp => Patient.Client(_http);
 
     public HttpClient Http => _http;
 

@@ -23,7 +23,7 @@ public sealed class ReceiptTests : IAsyncLifetime
         await using var server = await SynodServer.StartAsync(
             new ServerOptions(Path.Combine(_root, "data"), "http://127.0.0.1:0", Origin: "synod/test"), TextWriter.Null, default);
         using var http = new HttpClient { BaseAddress = new Uri(server.Addresses.Single()) };
-        var client = new SynodClient(http);
+        var client = Patient.Client(http);
         await client.CreateLedgerAsync(Bank, Shards);
         await client.OpenAccountsAsync(
             Bank, [.. Accounts.Select(id => new OpenAccount(id, Usd, NormalSide.Credit, Overdraft.Unlimited, Metadata.None))]);

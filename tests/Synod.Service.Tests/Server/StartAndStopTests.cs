@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using Synod.Client;
 using Synod.Ledger;
 using Synod.Storage.Sqlite;
 
@@ -23,7 +22,7 @@ public sealed class StartAndStopTests : IDisposable
         await using (var first = await StartAsync(Options with { Acceptors = 3, Origin = "test.example" }))
         {
             using var http = HttpOf(first);
-            await new SynodClient(http).CreateLedgerAsync(Bank, 2);
+            await Patient.Client(http).CreateLedgerAsync(Bank, 2);
             await first.StopAsync();
         }
 
@@ -47,8 +46,8 @@ public sealed class StartAndStopTests : IDisposable
         await using var server = await StartAsync(Options);
         using var http = HttpOf(server);
 
-        Assert.Null(await new SynodClient(http).WhyNotReadyAsync());
-        Assert.Empty(await new SynodClient(http).ListLedgersAsync());
+        Assert.Null(await Patient.Client(http).WhyNotReadyAsync());
+        Assert.Empty(await Patient.Client(http).ListLedgersAsync());
     }
 
     [Fact]
@@ -66,7 +65,7 @@ public sealed class StartAndStopTests : IDisposable
         using var http = HttpOf(server);
 
         Assert.Contains($"Warning: '{copy}' is a copy", _output.ToString(), StringComparison.Ordinal);
-        Assert.StartsWith($"'{copy}' is a copy", Assert.Single((await new SynodClient(http).ReadStatusAsync()).Warnings));
+        Assert.StartsWith($"'{copy}' is a copy", Assert.Single((await Patient.Client(http).ReadStatusAsync()).Warnings));
         Assert.Contains("is a copy", await http.GetStringAsync("/health/ready"), StringComparison.Ordinal);
     }
 
@@ -75,7 +74,7 @@ public sealed class StartAndStopTests : IDisposable
     {
         await using var server = await StartAsync(Options);
         using var http = HttpOf(server);
-        await new SynodClient(http).CreateLedgerAsync(Bank);
+        await Patient.Client(http).CreateLedgerAsync(Bank);
 
         var metrics = await http.GetStringAsync("/metrics");
 
@@ -131,7 +130,7 @@ public sealed class StartAndStopTests : IDisposable
     {
         await using var first = await StartAsync(Options);
         using var http = HttpOf(first);
-        var client = new SynodClient(http);
+        var client = Patient.Client(http);
         var address = first.Addresses.Single();
 
         await Assert.ThrowsAsync<ServerStartException>(

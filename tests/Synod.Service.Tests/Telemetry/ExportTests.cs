@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text;
-using Synod.Client;
 using Synod.Ledger;
 using Synod.Server;
 
@@ -72,7 +71,7 @@ public sealed class ExportTests : IDisposable
         await using var server = await SynodServer.StartAsync(
             new ServerOptions(_data, "http://127.0.0.1:0"), TextWriter.Null, CancellationToken.None);
         using var http = new HttpClient { BaseAddress = new Uri(server.Addresses.Single()) };
-        var client = new SynodClient(http);
+        var client = Patient.Client(http);
         var (bank, ada) = (AccountId.Parse("bank"), AccountId.Parse("wallets:ada"));
         await client.CreateLedgerAsync(Shop);
         await client.OpenAccountsAsync(Shop, [

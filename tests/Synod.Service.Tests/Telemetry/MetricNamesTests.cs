@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging.Abstractions;
-using Synod.Client;
 using Synod.Ledger;
 using Synod.Runtime;
 using Synod.Server;
@@ -94,7 +93,7 @@ public sealed partial class MetricNamesTests : IDisposable
         using var tokens = new TroubleGauge(BackgroundWork.Tokens, () => null);
         using var gauges = new ShardGauges(() => [], () => [follower], () => false);
         using var http = new HttpClient { BaseAddress = new Uri(server.Addresses.Single()) };
-        await new SynodClient(http).CreateLedgerAsync(bank);
+        await Patient.Client(http).CreateLedgerAsync(bank);
         await http.GetStringAsync("/v1/ledgers/bank/events?wait=0");
         await http.GetAsync("/v1/ledgers/none");
         var metrics = await http.GetStringAsync("/metrics");

@@ -33,15 +33,12 @@ public abstract class Silos : Setting
         return created;
     }
 
-    // By design, a silo that stood still for seconds is not ready until its next beat, and the status lacks the shards of a silo that
-    // reports late. Busy processors cause both. A machine is voting, and whole, only after it has compared its votes.
+    // A machine is voting, and whole, only after it has compared its votes.
     internal override Task<Answer> SendAsync(Request request) => request.Path.Split('/') switch
     {
         [_, "v1", "ledgers", var ledger, ..] => SendAsync(_urlOfLedger.GetValueOrDefault(ledger, Url), request, Key),
-        [_, "health", "ready" or "voting"] =>
-            Eventually.ReadAsync(() => SendAsync(Url, request, Key), answer => answer.Problem != "503 starting"),
+        [_, "health", "voting"] => Eventually.ReadAsync(() => SendAsync(Url, request, Key), answer => answer.Problem != "503 starting"),
         [_, "health", "whole"] => Eventually.ReadAsync(() => SendAsync(Url, request, Key), whole => whole.Status != 503),
-        [_, "v1", "status"] => Eventually.ReadAsync(() => SendAsync(Url, request, Key), status => status.Status != 200 || AreReady(status)),
         _ => SendAsync(Url, request, Key),
     };
 

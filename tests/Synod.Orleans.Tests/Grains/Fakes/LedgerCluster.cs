@@ -31,10 +31,20 @@ internal sealed class LedgerCluster : IAsyncDisposable
 
     public static async Task<LedgerCluster> StartAsync(
         ClusterStore disks, short silos = 3, ShardOptions? options = null, Action<ISiloBuilder>? configure = null,
-        AccessControl? access = null, bool probesFast = false)
+        AccessControl? access = null, bool probesFast = false, bool losesNoSilo = false)
     {
         var builder = new InProcessTestClusterBuilder(silos);
         builder.ConfigureHost(host => host.Logging.SetMinimumLevel(LogLevel.Error));
+        if (losesNoSilo)
+        {
+            builder.ConfigureHost(host => host.Services.LiftOrleansTimeouts());
+        }
+        else
+        {
+            // A silo that is killed inside this process is disposed of only when its calls have given up.
+            options = (options ?? new ShardOptions()) with { SubmitTimeout = TimeSpan.FromSeconds(20) };
+        }
+
         builder.ConfigureSilo((_, silo) =>
         {
             silo.Configure<ClusterMembershipOptions>(membership =>

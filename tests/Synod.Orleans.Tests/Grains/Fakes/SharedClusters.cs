@@ -31,7 +31,7 @@ public sealed class SharedClusters : IAsyncLifetime
     }
 
     private static async Task<LedgerCluster> StartAsync(StoreKind store) =>
-        await LedgerCluster.StartAsync(await ClusterStore.OpenAsync(store));
+        await LedgerCluster.StartAsync(await ClusterStore.OpenAsync(store), losesNoSilo: true);
 }
 
 /// <summary>The classes that use <see cref="SharedClusters"/>.</summary>
