@@ -37,6 +37,9 @@ public sealed partial class LeaderStandby(
     // Null while this process stands by.
     private volatile OpenLedgers? _open;
 
+    /// <summary>The open ledgers; null while this process stands by.</summary>
+    public EmbeddedLedgers? Ledgers => _open?.Ledgers;
+
     /// <summary>The shards that this process leads, or is about to.</summary>
     public IEnumerable<Shard> Shards => _open?.Ledgers.Shards ?? [];
 

@@ -51,6 +51,9 @@ public sealed class SynodServer : IAsyncDisposable
     /// <summary>The addresses that it listens on, with the ports actually bound.</summary>
     public IReadOnlyCollection<string> Addresses => [.. _app.Urls];
 
+    /// <inheritdoc cref="LeaderStandby.Ledgers"/>
+    internal EmbeddedLedgers? Ledgers => _standby.Ledgers;
+
     /// <summary>
     /// Listens, opens the store and recovers all ledgers. Until that is done, requests are refused as <c>starting</c>.
     /// </summary>

@@ -140,8 +140,8 @@ public sealed class BackupOfSurvivorsTests : IDisposable
             }
 
             // The posted leg is written in the background.
-            await Eventually.TrueAsync(
-                async () => (await server.RunAsync($"account show {ada} --json")).Json.GetProperty("balance").GetString() == "3");
+            await server.WhenIdleAsync();
+            Assert.Equal("3", (await server.RunAsync($"account show {ada} --json")).Json.GetProperty("balance").GetString());
             await AllVotes.InFilesAsync(server, acceptors: 3);
             await server.StopAsync();
         }

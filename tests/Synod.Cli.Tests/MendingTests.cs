@@ -64,7 +64,7 @@ public sealed class MendingTests : IDisposable
         {
             await first.OpenBankAsync();
             await PayAsync(first, 10);
-            await AllVotes.InTablesAsync(azurite.ConnectionString, slot: 11);
+            await AllVotes.InTablesAsync(first, azurite.ConnectionString, slot: 11);
             await first.StopAsync();
         }
 

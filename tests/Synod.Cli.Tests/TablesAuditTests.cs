@@ -71,7 +71,7 @@ public sealed class TablesAuditTests(TablesBank bank) : IClassFixture<TablesBank
         await using (var server = await RunningServer.StartOnTablesAsync(azurite.ConnectionString, directory["key"], acceptors: 3))
         {
             await server.OpenBankAsync();
-            await AllVotes.InTablesAsync(azurite.ConnectionString, slot: 4);
+            await AllVotes.InTablesAsync(server, azurite.ConnectionString, slot: 4);
             await server.StopAsync();
         }
 

@@ -28,6 +28,9 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
     /// </summary>
     internal bool YieldsAtOnce { get; init; }
 
+    /// <summary>Counts the requests under way, including those that a majority has overtaken.</summary>
+    internal WorkCount? Requests { get; init; }
+
     /// <summary>
     /// Sends a proposer's request to every acceptor, and passes the answers to the proposer until its phase is decided.
     /// </summary>
@@ -229,6 +232,7 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
         // acceptor.
         using var limit = new CancellationTokenSource(timeout, time);
         using var caller = cancellationToken.UnsafeRegister(static limit => ((CancellationTokenSource)limit!).Cancel(), limit);
+        Requests?.Begin();
         try
         {
             // A store that hangs on its disk ignores the token, so the wait is cancelled instead.
@@ -247,6 +251,7 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
         finally
         {
             ShardMetrics.CountVote(Numbers[number], isAnswered, time.GetElapsedTime(start));
+            Requests?.End();
         }
     }
 

@@ -22,6 +22,9 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
 
     public IStoreAcceptors Store => store;
 
+    /// <inheritdoc cref="AcceptorSet.Requests"/>
+    public WorkCount Requests { get; } = new();
+
     /// <inheritdoc cref="AcceptorSet.YieldsAtOnce"/>
     public bool YieldsAtOnce { get; init; }
 
@@ -98,6 +101,7 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
                     Numbers = [.. places.Select(place => place.Number)],
                     Incoming = incoming,
                     YieldsAtOnce = YieldsAtOnce,
+                    Requests = Requests,
                 };
         }
     }

@@ -63,7 +63,7 @@ internal sealed class CrossShardBatch
             await TakeAsync(LegsByShard(Step.Prepare), PrepareAsync);
             Advance(Step.Prepare, AfterVotes);
             await TakeAsync(RowsByHome(Step.Decide), (home, rows) => DecideAsync(home, rows, validity));
-            CrossShardLedger.InBackground(() => TakeAsync(LegsByShard(Step.Commit), CommitAsync));
+            _ledger.InBackground(() => TakeAsync(LegsByShard(Step.Commit), CommitAsync));
             await RunAloneAsync([.. Enumerable.Range(0, _rows.Length).Where(row => _rows[row].Next == Step.Alone)], validity);
         }
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
@@ -153,7 +153,7 @@ internal sealed class CrossShardBatch
             {
                 // The earlier decision may name other votes: the home is asked about these holds.
                 var (id, legs) = (_batch.Transactions.IdOf(row.Number), _legs[row.Legs]);
-                CrossShardLedger.InBackground(
+                _ledger.InBackground(
                     () => Task.WhenAll(legs.Select(leg => _ledger.Resolver.ResolveAsync(_ledger.Shards[leg.Shard], id))));
             }
         }

@@ -19,6 +19,9 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     /// <summary>Limits the pauses that readers of sums ask of the shards.</summary>
     public PauseBudget Pauses { get; } = new(time);
 
+    /// <summary>Counts the work of <see cref="InBackground"/>.</summary>
+    public WorkCount Background { get; } = new();
+
     /// <summary>How long a read is repeated while writes invalidate it.</summary>
     public TimeSpan Patience => options.SubmitTimeout;
 
@@ -112,8 +115,9 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     }
 
     /// <summary>Starts work that has no waiting caller. If it fails, a later read or the hold keeper does it.</summary>
-    public static void InBackground(Func<Task> work)
+    public void InBackground(Func<Task> work)
     {
+        Background.Begin();
         _ = RunAsync();
 
         async Task RunAsync()
@@ -125,6 +129,10 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
             catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
             {
                 // The participants ask by themselves (HoldExpiry).
+            }
+            finally
+            {
+                Background.End();
             }
         }
     }

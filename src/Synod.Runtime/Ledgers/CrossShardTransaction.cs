@@ -210,7 +210,7 @@ internal sealed class CrossShardTransaction(
             switch (result)
             {
                 case CommandResult.Done done:
-                    CrossShardLedger.InBackground(() => FollowAsync(done));
+                    ledger.InBackground(() => FollowAsync(done));
                     return done;
                 case CommandResult.Previewed or CommandResult.Failed { Why: OutcomeUnknownException }:
                     return result;
@@ -220,7 +220,7 @@ internal sealed class CrossShardTransaction(
                 case CommandResult.Refused { Why.Code: RefusalCode.Undecided } refused:
                     // Another coordinator aborted this attempt, and may be running the next. A retry here could execute a transaction whose
                     // refusal that coordinator has already reported.
-                    CrossShardLedger.InBackground(ResolveOwnAsync);
+                    ledger.InBackground(ResolveOwnAsync);
                     return new CommandResult.Failed(new OutcomeUnknownException(
                         refused.Why.Detail + " Repeat it with the same id to learn."));
                 case CommandResult.Refused refused:
@@ -339,12 +339,12 @@ internal sealed class CrossShardTransaction(
         if (result is CommandResult.Done { IsRepeat: false } aborted)
         {
             var votes = _votes.ToArray();
-            CrossShardLedger.InBackground(() => Task.WhenAll(votes.Select(v => SubmitAsync(
+            ledger.InBackground(() => Task.WhenAll(votes.Select(v => SubmitAsync(
                 ledger.Shards[v.Key], new ReleaseHold(id, v.Value.Position, ReferenceTo(aborted))))));
         }
         else
         {
-            CrossShardLedger.InBackground(ResolveOwnAsync);
+            ledger.InBackground(ResolveOwnAsync);
         }
 
         _votes.Clear();

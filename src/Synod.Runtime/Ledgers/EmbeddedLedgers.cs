@@ -178,6 +178,13 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         }
     }
 
+    /// <summary>Waits for the work that follows answered commands: the legs on other shards, and then the votes of a minority.</summary>
+    internal async Task WhenIdleAsync()
+    {
+        await Task.WhenAll(_ledgers.Values.Select(ledger => ledger.Router.Across.Background.WhenIdleAsync()));
+        await Task.WhenAll(Shards.Select(shard => shard.AcceptorRequests.WhenIdleAsync()));
+    }
+
     /// <summary>Answers the waiting commands, takes snapshots, and ends. New requests are refused.</summary>
     public Task DrainAsync() => DrainAsync(new(UnavailableReason.Draining, "The server is shutting down."));
 

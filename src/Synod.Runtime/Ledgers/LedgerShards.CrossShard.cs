@@ -160,7 +160,7 @@ public sealed partial class LedgerShards
         };
         if (reservation is { } id && result is CommandResult.Done)
         {
-            CrossShardLedger.InBackground(() => FollowAsync(home, id));
+            _across.InBackground(() => FollowAsync(home, id));
         }
     }
 

@@ -116,6 +116,9 @@ public sealed partial class Shard : IShard, ILeadership
     /// <summary>How many commands are not answered yet.</summary>
     internal int Waiting => _mailbox.Waiting;
 
+    /// <inheritdoc cref="AcceptorSet.Requests"/>
+    internal WorkCount AcceptorRequests => _acceptors.Requests;
+
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
         SubmitAsync(commands, default, cancellationToken);

@@ -5,9 +5,10 @@ namespace Synod.Cli.Tests;
 /// <summary>Waits for the votes of slow acceptors. A block needs only a majority, and a server that stops drops the late votes.</summary>
 internal static class AllVotes
 {
-    /// <summary>Waits until each acceptor in a running server's directory has a row for each block so far.</summary>
+    /// <summary>Asserts that each acceptor in a running server's directory has a row for each block so far.</summary>
     public static async Task InFilesAsync(RunningServer server, int acceptors)
     {
+        await server.WhenIdleAsync();
         var shards = (await server.RunAsync("status --json")).Json.GetProperty("shards");
         foreach (var acceptor in Enumerable.Range(1, acceptors))
         {
@@ -20,19 +21,20 @@ internal static class AllVotes
                 command.Parameters.AddWithValue("$ledger", shard.GetProperty("ledger").GetString());
                 command.Parameters.AddWithValue("$shard", shard.GetProperty("shard").GetInt32());
                 command.Parameters.AddWithValue("$height", height);
-                await Eventually.TrueAsync(() => (long)command.ExecuteScalar()! == height, $"all votes of acceptor {acceptor}");
+                Assert.Equal(height, (long)command.ExecuteScalar()!);
             }
         }
     }
 
-    /// <summary>Waits until each of three acceptors in tables has a row for a slot of bank/0.</summary>
-    public static async Task InTablesAsync(string connection, int slot)
+    /// <summary>Asserts that each of three acceptors in tables has a row for a slot of bank/0.</summary>
+    public static async Task InTablesAsync(RunningServer server, string connection, int slot)
     {
+        await server.WhenIdleAsync();
         var votes = new TableClient(connection, "SynodVotes");
         foreach (var acceptor in Enumerable.Range(1, 3))
         {
             var key = $"synod_slot_bank_0_{acceptor}_{slot:D20}";
-            await Eventually.TrueAsync(async () => (await votes.GetEntityIfExistsAsync<TableEntity>(key, "vote")).HasValue, key);
+            Assert.True((await votes.GetEntityIfExistsAsync<TableEntity>(key, "vote")).HasValue, key);
         }
     }
 }

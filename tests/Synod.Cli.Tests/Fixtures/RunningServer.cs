@@ -65,7 +65,14 @@ internal sealed class RunningServer : IAsyncDisposable
 
     public Task RunUntilStoppedAsync() => _server.RunUntilStoppedAsync(CancellationToken.None);
 
-    public Task StopAsync() => _server.StopAsync();
+    public Task WhenIdleAsync() => _server.WhenIdleAsync();
+
+    /// <summary>Stops once it is idle. A server that stops sooner drops late votes and legs, so its files would differ by chance.</summary>
+    public async Task StopAsync()
+    {
+        await WhenIdleAsync();
+        await _server.StopAsync();
+    }
 
     public static async Task<RunningServer> StartAsync(ServerOptions options) =>
         new(await SynodServer.StartAsync(options, TextWriter.Null, CancellationToken.None), options.Data ?? "");

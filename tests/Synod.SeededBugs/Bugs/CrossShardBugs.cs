@@ -48,7 +48,7 @@ internal static class CrossShardBugs
                     Transaction,
                     "var votes = new ValueList<LegVote>([.. _votes.Select(v => new LegVote(v.Key, v.Value))]);",
                     "var votes = new ValueList<LegVote>([.. _votes.Select(v => new LegVote(v.Key, v.Value))]);\n"
-                    + "CrossShardLedger.InBackground(() => FollowAsync(new CommandResult.Done(default, false)));"),
+                    + "ledger.InBackground(() => FollowAsync(new CommandResult.Done(default, false)));"),
             ],
         },
         new()

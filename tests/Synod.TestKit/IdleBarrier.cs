@@ -1,0 +1,10 @@
+using Synod.Server;
+
+namespace Synod.TestKit;
+
+/// <summary>Lets a test inspect a server's state without overtaking its background work.</summary>
+internal static class IdleBarrier
+{
+    /// <inheritdoc cref="Runtime.EmbeddedLedgers.WhenIdleAsync"/>
+    public static Task WhenIdleAsync(this SynodServer server) => server.Ledgers?.WhenIdleAsync() ?? Task.CompletedTask;
+}
