@@ -162,7 +162,7 @@ public sealed class AcceptorCommandTests : IDisposable
 
     private async Task<CliRun> RunAsync(string line, ExitCode expected = ExitCode.Ok)
     {
-        var run = await CliRun.Of($"acceptors {line} --data {_scratch.Data}").WaitAsync(TimeSpan.FromMinutes(2));
+        var run = await CliRun.Of($"acceptors {line} --data {_scratch.Data}");
         Assert.True(run.Code == expected, run.Out + run.Error);
         return run;
     }

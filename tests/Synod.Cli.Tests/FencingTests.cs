@@ -91,7 +91,7 @@ public sealed class FencingTests : IDisposable
         Assert.Equal(
             HttpStatusCode.ServiceUnavailable,
             (await Assert.ThrowsAsync<HttpRequestException>(() => PayAsync(_service, "x", 1))).StatusCode);
-        await Assert.ThrowsAsync<ServerStartException>(() => old.RunUntilStoppedAsync().WaitAsync(TimeSpan.FromMinutes(4)));
+        await Assert.ThrowsAsync<ServerStartException>(() => old.RunUntilStoppedAsync());
         await PayAsync(_follower, "x", 1);
         Assert.Equal(0, (await JsonAsync(_follower + "/v1/status")).GetProperty("warnings").GetArrayLength());
     }

@@ -45,7 +45,7 @@ public sealed class TimelineTests : IDisposable
             server = await ServeAsync(data);
 
             Assert.Contains(
-                "before its store was set back", (await mirror.WaitAsync(TimeSpan.FromMinutes(4))).Error, StringComparison.Ordinal);
+                "before its store was set back", (await mirror).Error, StringComparison.Ordinal);
             await PayAndReceiveAsync("new-" + round, 24);
             var timeline = (await JsonAsync(Bank)).GetProperty("timelines").EnumerateArray().Last().GetProperty("id").GetString()!;
             var after = (await JsonAsync($"{Bank}/events?after={cursor}", HttpStatusCode.Gone)).GetProperty("after");

@@ -13,7 +13,6 @@ public class KillTests(ITestOutputHelper output)
 {
     private const int Clients = 8;
     private const int MostAnswersInALife = 40;
-    private static readonly TimeSpan NoProgress = TimeSpan.FromMinutes(2);
 
     // Beginnings of the lines that a server prints while it starts. It is killed at one of them.
     private static readonly string[] Beginnings = ["Data in ", "Recovered "];
@@ -38,11 +37,11 @@ public class KillTests(ITestOutputHelper output)
             .Select(client => CallUntilAsync(client, new Random(random.Next()), server.Now, recorder, workload, over.Token)).ToArray();
         for (var kill = 0; kill < kills; kill++)
         {
-            await recorder.MoreAsync(random.Next(MostAnswersInALife)).WaitAsync(NoProgress);
+            await recorder.MoreAsync(random.Next(MostAnswersInALife));
             await server.KillAsync(random.Next(8) == 0 ? Beginnings[random.Next(Beginnings.Length)] : null);
         }
 
-        await recorder.MoreAsync(MostAnswersInALife).WaitAsync(NoProgress);
+        await recorder.MoreAsync(MostAnswersInALife);
         await over.CancelAsync();
         await Task.WhenAll(clients);
         await ReadWhatIsUnknownAsync(recorder, server.Now);

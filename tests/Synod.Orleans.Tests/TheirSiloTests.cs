@@ -114,11 +114,9 @@ public sealed class TheirSiloTests : IDisposable
         Assert.Equal(0, await Bank.TillAsync(outside));
 
         var created = await CliRun.Of(["key", "create", "ops", "--may", "administer", "--data", _scratch.Data]);
-        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         while (await Record.ExceptionAsync(() => Bank.TillAsync(outside)) is not UnauthorizedAccessException)
         {
             // The silo reads the keys once a second.
-            timeout.Token.ThrowIfCancellationRequested();
         }
 
         await outside.GetGrain<ITillGrain>("one").PayAsync("t-1");

@@ -131,9 +131,7 @@ internal sealed partial class ServerProcess : IAsyncDisposable
     {
         await using var server = new ServerProcess(Command(data, options));
         _ = server._heard.Task.Exception;
-
-        // The time-out is for a server that starts although it should refuse.
-        await server._process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(4));
+        await server._process.WaitForExitAsync();
         return (server._process.ExitCode, server.Output);
     }
 

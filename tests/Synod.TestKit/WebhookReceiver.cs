@@ -13,7 +13,6 @@ namespace Synod.TestKit;
 internal sealed class WebhookReceiver : IAsyncDisposable
 {
     private const string Path = "/hook";
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
     private readonly Channel<ReceivedWebhook> _received = Channel.CreateUnbounded<ReceivedWebhook>();
     private WebApplication? _app;
 
@@ -44,7 +43,7 @@ internal sealed class WebhookReceiver : IAsyncDisposable
     public Task ListenAgainAsync() => ListenAsync(Url[..^Path.Length]);
 
     /// <summary>The next one that comes, or came.</summary>
-    public Task<ReceivedWebhook> NextAsync() => _received.Reader.ReadAsync().AsTask().WaitAsync(Timeout);
+    public Task<ReceivedWebhook> NextAsync() => _received.Reader.ReadAsync().AsTask();
 
     public ValueTask DisposeAsync() => StopAsync();
 

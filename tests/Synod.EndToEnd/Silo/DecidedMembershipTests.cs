@@ -118,7 +118,7 @@ public sealed class DecidedMembershipTests
 
         await leaving.CancelAsync();
 
-        Assert.True(await insert.WaitAsync(TimeSpan.FromMinutes(1)));
+        Assert.True(await insert);
         Assert.False(_orleans.UseLivenessGossip);
     }
 

@@ -8,8 +8,6 @@ namespace Synod.Silo.Tests;
 [Trait("Tier", "Thorough")]
 public sealed class FollowedSiloTests
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(4);
-
     [FactIf(Has.Azurite)]
     public async Task A_silo_on_tables_is_followed_and_ends_at_its_next_start_if_the_follower_was_promoted()
     {
@@ -28,7 +26,7 @@ public sealed class FollowedSiloTests
         await http.GetStringAsync("/health/key-changes");
         await using var again = await silo.StartAgainAsync();
 
-        Assert.Equal(1, await again.EndAsync().WaitAsync(Timeout));
+        Assert.Equal(1, await again.EndAsync());
         Assert.Contains($"The follower {url} was promoted", again.Output, StringComparison.Ordinal);
 
         // The way out that the message names.

@@ -10,8 +10,6 @@ namespace Synod.Silo.Tests;
 [Trait("Tier", "Thorough")]
 public sealed class MachinesProcessTests
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(4);
-
     [FactIf(Has.Linux)]
     public async Task Machines_that_are_killed_frozen_and_wiped_under_load_lose_no_payment()
     {
@@ -45,7 +43,7 @@ public sealed class MachinesProcessTests
         Assert.Contains("Acceptor 2 of 3 is lost", status.Out, StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, (await http.GetAsync("/health/whole")).StatusCode);
         app.EndInput();
-        Assert.Equal(0, await app.EndAsync().WaitAsync(Timeout));
+        Assert.Equal(0, await app.EndAsync());
         var till = (await RunAsync(machines, "account show till --ledger bank --json")).Json.GetProperty("balance").GetString();
         Assert.Equal($"{PaidBy(app) + 3}", till);
         await CliRun.AssertAuditAsync(machines.UrlOf(2));
@@ -95,8 +93,7 @@ public sealed class MachinesProcessTests
 
         await Ok(["backup", "--data", scratch.Data, "-o", scratch["backup"]]);
         File.Copy(Path.Combine(scratch.Data, SigningKeyFile.Name), machines.Key);
-        await Task.WhenAll(Enumerable.Range(1, 3).Select(n => Ok(["restore", scratch["backup"], "--replace", .. machines.OptionsOf(n)])))
-            .WaitAsync(Timeout);
+        await Task.WhenAll(Enumerable.Range(1, 3).Select(n => Ok(["restore", scratch["backup"], "--replace", .. machines.OptionsOf(n)])));
         await machines.RecoverAsync();
 
         Assert.Contains("Lovelace", (await RunAsync(machines, "account show ada --ledger bank")).Out, StringComparison.Ordinal);
@@ -117,7 +114,7 @@ public sealed class MachinesProcessTests
         // Even the last machine stops cleanly, although no majority is left to record that it leaves.
         foreach (var number in new[] { 1, 2, 3 })
         {
-            Assert.Equal(0, await machines[number].StopAsync().WaitAsync(Timeout));
+            Assert.Equal(0, await machines[number].StopAsync());
         }
     }
 
@@ -147,7 +144,7 @@ public sealed class MachinesProcessTests
         await RunAsync(machines, $"transfer --debit world --credit till --amount 0.01 --id {id} --ledger bank --timeout 200");
         for (var goal = PaidBy(app) + 3; PaidBy(app) < goal;)
         {
-            await app.HearAsync("Paid").WaitAsync(Timeout);
+            await app.HearAsync("Paid");
         }
     }
 

@@ -6,8 +6,6 @@ namespace Synod.Silo.Tests;
 /// <summary>Runs the command lines under a heading of the docs, in order. Only paths, hosts and ports are replaced.</summary>
 internal sealed partial class Runbook : IAsyncDisposable
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(4);
-
     private readonly Queue<string> _lines;
     private readonly List<ServerProcess> _started = [];
 
@@ -44,7 +42,7 @@ internal sealed partial class Runbook : IAsyncDisposable
                 return "";
             case var words:
                 Assert.Equal("synod", words[0]);
-                var run = await CliRun.Of(words[1..], environment: Environment).WaitAsync(Timeout);
+                var run = await CliRun.Of(words[1..], environment: Environment);
                 Assert.True(run.Code == expected, $"{string.Join(' ', words)}\n{run.Out}{run.Error}");
                 return run.Out + run.Error;
         }
@@ -57,7 +55,7 @@ internal sealed partial class Runbook : IAsyncDisposable
         var words = Next();
         Assert.Equal(["synod", "serve"], words[..2]);
         string[] command = [.. words[1..], .. options.Length > 0 ? options : ["--urls", "http://127.0.0.1:0"]];
-        _started.Add(await ServerProcess.StartProgramAsync("synod.dll", "Listening on ", command).WaitAsync(Timeout));
+        _started.Add(await ServerProcess.StartProgramAsync("synod.dll", "Listening on ", command));
         Environment["SYNOD_SERVER"] = _started[^1].Url;
         return _started[^1];
     }

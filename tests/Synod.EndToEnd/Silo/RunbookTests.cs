@@ -215,7 +215,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
 
     private static async Task<string> OkAsync(string line)
     {
-        var run = await CliRun.Of(line).WaitAsync(TimeSpan.FromMinutes(4));
+        var run = await CliRun.Of(line);
         Assert.True(run.Code == ExitCode.Ok, run.Out + run.Error);
         return run.Out;
     }

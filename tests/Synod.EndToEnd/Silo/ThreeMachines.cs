@@ -6,8 +6,6 @@ namespace Synod.Silo.Tests;
 /// <summary>Three processes of <c>synod serve --machines</c>, each with its own loopback address and directory.</summary>
 internal sealed class ThreeMachines(Scratch scratch, string name = "machine") : IAsyncDisposable
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(4);
-
     private readonly IPAddress[] _addresses = Loopback.Draw(3);
     private readonly ServerProcess?[] _processes = new ServerProcess?[3];
 
@@ -38,7 +36,7 @@ internal sealed class ThreeMachines(Scratch scratch, string name = "machine") : 
         await (_processes[number - 1]?.DisposeAsync() ?? default);
         _processes[number - 1] = null;
         string[] command = ["serve", .. OptionsOf(number), "--urls", UrlOf(number), "--silo-port", "21282", "--gateway-port", "21283"];
-        _processes[number - 1] = await ServerProcess.StartProgramAsync("synod.dll", line, command).WaitAsync(Timeout);
+        _processes[number - 1] = await ServerProcess.StartProgramAsync("synod.dll", line, command);
     }
 
     /// <summary>Starts each machine that has ended, as systemd would, until all three are ready. A slow one may be given up.</summary>

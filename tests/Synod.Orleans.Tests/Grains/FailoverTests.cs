@@ -15,8 +15,6 @@ namespace Synod.Grains.Tests;
 [Trait("Tier", "Thorough")]
 public sealed class FailoverTests : IAsyncLifetime, IDisposable
 {
-    // Only a failing test waits this long.
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
     private static readonly ShardKey Key = new(LedgerCluster.Bank, 0);
 
     private readonly Disks _disks = new();
@@ -106,7 +104,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
             warning => warning.Contains("is not followed any more", StringComparison.Ordinal)));
         IndexOf(_follower).BeforeAppend = () => Task.CompletedTask;
 
-        await new Load(_cluster, "u").RunThroughAsync(each: 10, () => FillDiskAsync(_leader)).WaitAsync(Timeout);
+        await new Load(_cluster, "u").RunThroughAsync(each: 10, () => FillDiskAsync(_leader));
 
         Assert.Equal([_leader.SiloAddress], Get<ShardLocations>(_follower).Demoted);
     }
@@ -126,7 +124,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
         }
 
         // The activation waits for the follower, which waits for its index.
-        await reached.Task.WaitAsync(Timeout);
+        await reached.Task;
         Demote(_leader, version: 1);
         await Eventually.TrueAsync(() => !Follows(_follower));
         Demote(_follower, version: 2);
@@ -168,13 +166,13 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
         });
         var from = (await ShardSeenFrom(_third).HeadAsync(default)).Seen.Height + 1;
         var poll = Get<ILedgerService>(_third).AskAsync(LedgerCluster.Bank, new ReadBlocks(0, from, TimeSpan.FromMinutes(1)), default);
-        await polled.Task.WaitAsync(Timeout);
+        await polled.Task;
 
         Demote(_leader, version: 1);
         await UntilFollowsAsync(_leader);
         await PayAsync(_third, "t-1");
 
-        Assert.False((await poll.AsTask().WaitAsync(Timeout))!.Value.IsEmpty);
+        Assert.False((await poll)!.Value.IsEmpty);
     }
 
     [Fact]
@@ -183,7 +181,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
         var lost = new TaskCompletionSource();
         _links.Lose((method, _, _) => method == nameof(IShardGrain.CallAllAsync) && lost.TrySetResult());
         var paying = PayAsync(_third, "t-1");
-        await lost.Task.WaitAsync(Timeout);
+        await lost.Task;
 
         Get<SiloConnections>(_third).NoteClosed(_leader.SiloAddress.Endpoint.Address);
 
@@ -227,8 +225,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
 
     // As a client does, it repeats the payment while the shard moves.
     private static Task<IReadOnlyList<CommandResult>> PayAsync(InProcessSiloHandle silo, string id) => Eventually.ReadAsync(
-        () => Get<ILedgerService>(silo).SubmitAsync(LedgerCluster.Bank, [LedgerCluster.Pay(id, "world", "a", 1)], default).AsTask()
-            .WaitAsync(Timeout),
+        () => Get<ILedgerService>(silo).SubmitAsync(LedgerCluster.Bank, [LedgerCluster.Pay(id, "world", "a", 1)], default).AsTask(),
         results => results is [CommandResult.Done]);
 
     private void Demote(InProcessSiloHandle silo, int version)

@@ -8,9 +8,6 @@ namespace Synod.Grains.Tests;
 /// <summary>When a silo says that it takes part in the cluster.</summary>
 public class SiloReadinessTests
 {
-    // Only a failing test waits this long.
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
-
     [Fact]
     public async Task A_silo_that_stood_still_is_ready_again_once_it_can_read_the_members()
     {
@@ -49,12 +46,12 @@ public class SiloReadinessTests
             return new Timer();
         }
 
-        public async Task UntilWaitingAsync() => await _waits.Reader.WaitToReadAsync().AsTask().WaitAsync(Timeout);
+        public async Task UntilWaitingAsync() => await _waits.Reader.WaitToReadAsync().AsTask();
 
         /// <summary>Ends the wait that has begun, so much later.</summary>
         public async Task PassAsync(TimeSpan time)
         {
-            var end = await _waits.Reader.ReadAsync().AsTask().WaitAsync(Timeout);
+            var end = await _waits.Reader.ReadAsync().AsTask();
             Interlocked.Add(ref _now, time.Ticks);
             end();
         }

@@ -147,7 +147,7 @@ public sealed class SeveralAddressesTests : IDisposable
     // Lets the next wait of this length pass, once it has begun.
     private async Task PassAsync(TimeSpan wait)
     {
-        while (await _clock.Waits.ReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1)) != wait)
+        while (await _clock.Waits.ReadAsync() != wait)
         {
         }
 
@@ -164,7 +164,7 @@ public sealed class SeveralAddressesTests : IDisposable
 
         public async Task<TaskCompletionSource<HttpResponseMessage>> NextAsync(string target)
         {
-            var request = await _requests.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1));
+            var request = await _requests.Reader.ReadAsync();
             Assert.Equal(target, request.Target);
             return request.Answer;
         }

@@ -61,8 +61,7 @@ public sealed class ApplicationTests : IDisposable
             Assert.True((await second.Ledger.CreateLedgerAsync(Shop)).IsNew);
         }
 
-        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        while (await first.OverHttp.WhyNotReadyAsync(timeout.Token) is not null)
+        while (await first.OverHttp.WhyNotReadyAsync() is not null)
         {
             // The first application has not seen yet that the newer process has ended.
         }

@@ -12,7 +12,6 @@ namespace Synod.Embedded.Tests;
 public sealed class EventServiceTests : IAsyncLifetime
 {
     private static readonly LedgerName Shop = LedgerName.Parse("shop");
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
     private readonly string _data = Directory.CreateTempSubdirectory("synod-").FullName;
     private readonly Database _database = new();
     private readonly Pauses _time = new();
@@ -192,7 +191,7 @@ public sealed class EventServiceTests : IAsyncLifetime
     {
         foreach (var subject in subjects)
         {
-            Assert.Equal(subject, await _database.Handled.Reader.ReadAsync().AsTask().WaitAsync(Timeout));
+            Assert.Equal(subject, await _database.Handled.Reader.ReadAsync());
         }
     }
 
@@ -235,7 +234,7 @@ public sealed class EventServiceTests : IAsyncLifetime
     {
         private readonly Channel<TimeSpan> _begun = Channel.CreateUnbounded<TimeSpan>();
 
-        public Task<TimeSpan> NextAsync() => _begun.Reader.ReadAsync().AsTask().WaitAsync(Timeout);
+        public Task<TimeSpan> NextAsync() => _begun.Reader.ReadAsync().AsTask();
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {

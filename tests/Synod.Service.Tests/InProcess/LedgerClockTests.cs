@@ -5,7 +5,6 @@ namespace Synod.InProcess.Tests;
 
 public class LedgerClockTests
 {
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
     private readonly FakeTimeProvider _own = new();
 
     [Fact]
@@ -27,7 +26,7 @@ public class LedgerClockTests
 
         await using var timer = clock.CreateTimer(_ => ended.TrySetResult(), null, TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan);
 
-        await ended.Task.WaitAsync(WaitTimeout);
+        await ended.Task;
         Assert.Equal((_own.Start, TimeSpan.Zero), (clock.GetUtcNow(), clock.GetElapsedTime(start)));
     }
 

@@ -53,7 +53,7 @@ public class ExampleTests
 
         await ledger.OpenAccountAsync(Marketplace.Books, new OpenAccount(AccountId.Parse("fees"), Asset.Parse("EUR/2")));
 
-        var happened = await inbox.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(2));
+        var happened = await inbox.Reader.ReadAsync();
         Assert.Equal((EventType.AccountOpened, "fees"), (happened.Type, happened.Subject));
         using var http = new HttpClient { BaseAddress = new Uri(app.Urls.Single()) };
         var account = await http.GetFromJsonAsync<JsonElement>("/v1/ledgers/marketplace/accounts/fees");

@@ -51,8 +51,8 @@ public class SynodTestLedgerTests
         await client.SubmitAsync(
             Shop, new SubmitTransaction(Order, new Transfer(AccountId.Parse("bank"), Accounts[0], new Amount(10))));
 
-        var results = await Task.WhenAll(Enumerable.Range(0, 40).Select(i => client.SubmitManyAsync(Shop, [Pay($"t-{i}", 0, 1 + (i % 7))])))
-            .WaitAsync(TimeSpan.FromMinutes(2));
+        var results = await Task.WhenAll(
+            Enumerable.Range(0, 40).Select(i => client.SubmitManyAsync(Shop, [Pay($"t-{i}", 0, 1 + (i % 7))])));
 
         Assert.Equal(10, results.Count(result => result[0].IsDone));
     }

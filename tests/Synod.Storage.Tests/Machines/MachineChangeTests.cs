@@ -216,7 +216,8 @@ public sealed class MachineChangeTests
         using var stop = new CancellationTokenSource();
         await machine.Acceptors.RequestChangeAsync(removed, added, default);
         var change = new AcceptorChange(
-            machine.Acceptors, _ => AsyncEnumerable.Empty<IMovingChain>(), Trio.Timeout, new CryptographicEntropy(), TimeProvider.System);
+            machine.Acceptors, _ => AsyncEnumerable.Empty<IMovingChain>(), Timeouts.Acceptor, new CryptographicEntropy(),
+            TimeProvider.System);
         var changing = change.RunAsync(() => true, NullLogger.Instance, stop.Token);
         await Eventually.TrueAsync(() => Task.FromResult(machine.Acceptors.Plan.Stage == ChangeStage.None));
         await stop.CancelAsync();

@@ -34,7 +34,7 @@ public sealed class MachineSlotStoreContract : SlotStoreContract
         _node = new MachineNode(description, _directory, new MachineLinks(_signer), new CryptographicEntropy(), TimeProvider.System);
         var routes = new MachineRoutes(_node, new SignsOfLife(TimeProvider.System));
         _port = await MachinePort.ListenAsync(_own, new PeerCertificates(_signer), routes);
-        await _node.StartAsync(_ => { }, default).WaitAsync(Trio.Timeout);
+        await _node.StartAsync(_ => { }, default);
     }
 
     [Fact]

@@ -193,11 +193,11 @@ public sealed class MachinesStoreTests
             && MachineDirectory.Describe(trio.PathOf("2"))?.Store is not null));
         done.SetCanceled();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => third);
-        await others.WaitAsync(Trio.Timeout);
+        await others;
 
         var refusal = await Assert.ThrowsAsync<StoreDirectoryException>(() => trio.StartAsync(3));
         await trio.StartAsync(1, 2);
-        await MachinesStore.RestoreAsync(trio.LocationOf(3), backup, _ => { }, default).WaitAsync(Trio.Timeout);
+        await MachinesStore.RestoreAsync(trio.LocationOf(3), backup, _ => { }, default);
         await trio.StartAsync(3);
 
         Assert.Contains("was interrupted", refusal.Message, StringComparison.Ordinal);

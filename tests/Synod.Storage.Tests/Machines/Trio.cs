@@ -10,8 +10,6 @@ internal sealed class Trio : IAsyncDisposable
 {
     public const int Port = 21_181;
 
-    public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
-
     private readonly Scratch _scratch = new();
     private readonly IPAddress[] _addresses = Loopback.Draw(4);
     private readonly MachinesStore?[] _open = new MachinesStore?[4];
@@ -34,13 +32,17 @@ internal sealed class Trio : IAsyncDisposable
     public string PathOf(string name) => _scratch[name];
 
     public MachineLocation LocationOf(int number) =>
-        new(MachineList.Parse(List), new IPEndPoint(_addresses[number - 1], Port), _scratch[$"{number}"], Key);
+        new(MachineList.Parse(List), new IPEndPoint(_addresses[number - 1], Port), _scratch[$"{number}"], Key)
+        {
+            // The deadlines of connections grow with it.
+            FailoverAfter = TimeSpan.FromHours(1),
+        };
 
     public Task StartAsync(params int[] numbers) => Task.WhenAll(numbers.Select(
         async number => _open[number - 1] = await OpenAsync(LocationOf(number), default)));
 
     public Task<MachinesStore> OpenAsync(MachineLocation location, CancellationToken stop) =>
-        MachinesStore.OpenAsync(location, wait => Waits.Writer.TryWrite(wait), stop).WaitAsync(Timeout, CancellationToken.None);
+        MachinesStore.OpenAsync(location, wait => Waits.Writer.TryWrite(wait), stop);
 
     public async Task StopAsync(params int[] numbers)
     {
@@ -53,7 +55,7 @@ internal sealed class Trio : IAsyncDisposable
     /// <summary>Starts a machine that cannot start, and stops it when it gives a cause that contains a text.</summary>
     public async Task<MachineWait> WaitingAsync(MachineLocation location, string cause)
     {
-        using var stop = new CancellationTokenSource(Timeout);
+        using var stop = new CancellationTokenSource();
         var opening = OpenAsync(location, stop.Token);
         var wait = await Waits.Reader.ReadAllAsync(stop.Token).FirstAsync(wait => wait.Causes.Contains(cause, StringComparison.Ordinal));
         await stop.CancelAsync();

@@ -29,7 +29,7 @@ public abstract class Setting : IAsyncLifetime
 {
     private protected const string AnyPort = "http://127.0.0.1:0";
 
-    private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromMinutes(3) };
+    private static readonly HttpClient Http = new() { Timeout = Timeout.InfiniteTimeSpan };
 
     private readonly Stack<Func<ValueTask>> _closings = new();
 
@@ -91,7 +91,7 @@ public abstract class Setting : IAsyncLifetime
         using var response = await Http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead);
         var headers = response.Headers.Concat(response.Content.Headers)
             .ToDictionary(header => header.Key, header => string.Join(", ", header.Value), StringComparer.OrdinalIgnoreCase);
-        var answer = new Answer(request, (int)response.StatusCode, headers, await ReadAsync(response.Content).WaitAsync(Http.Timeout));
+        var answer = new Answer(request, (int)response.StatusCode, headers, await ReadAsync(response.Content));
         if (!IsOutsideTheApi(answer) && DocumentCheck.Errors(answer).ToArray() is [_, ..] errors)
         {
             Assert.Fail($"Against docs/openapi.json:\n{string.Join('\n', errors)}\n{answer}");

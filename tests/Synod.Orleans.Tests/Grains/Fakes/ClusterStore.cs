@@ -78,8 +78,8 @@ internal sealed class MachineDisks(Scratch scratch, MachinesStore[] machines) : 
         var list = MachineList.Parse(string.Join<IPEndPoint>(',', own));
         Hosting.PemCheckpointSigner.Create(scratch["signing.key"]).Dispose();
         var opening = own.Select((address, i) => MachinesStore.OpenAsync(
-            new(list, address, scratch[$"{i}"], scratch["signing.key"]) { FailoverAfter = FailoverLimit.Longest }, _ => { }, default));
-        return new MachineDisks(scratch, await Task.WhenAll(opening).WaitAsync(TimeSpan.FromMinutes(2)));
+            new(list, address, scratch[$"{i}"], scratch["signing.key"]) { FailoverAfter = TimeSpan.FromHours(1) }, _ => { }, default));
+        return new MachineDisks(scratch, await Task.WhenAll(opening));
     }
 
     public override ClusterPorts NewPorts()

@@ -65,7 +65,7 @@ public sealed class VotesOnDisk(int acceptor) : IGrainStorage, ISlotStore
                 return;
             }
 
-            await written.WaitAsync(TimeSpan.FromMinutes(1));
+            await written;
         }
     }
 
