@@ -1,6 +1,6 @@
-using System.Threading.Channels;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Client.Tests;
 using Synod.Storage.Memory;
 
 namespace Synod.Grains.Tests;
@@ -11,7 +11,7 @@ public class SiloReadinessTests
     [Fact]
     public async Task A_silo_that_stood_still_is_ready_again_once_it_can_read_the_members()
     {
-        var (clock, members) = (new Clock(), new Members());
+        var (clock, members) = (new ManualTimeProvider(), new Members());
         using var signer = new TestSigner();
         var none = Runtime.StoreAcceptors.Fixed([]);
         var ports = new ClusterPorts(none, new MemoryShardIndex(), signer, new SeededEntropy(1), clock, "test") { Store = "test" };
@@ -20,52 +20,16 @@ public class SiloReadinessTests
         Assert.Null(readiness.Unavailable);
 
         members.AreReadable = false;
-        await clock.PassAsync(4 * Runtime.Timeouts.Standstill);
-        await clock.UntilWaitingAsync();
+        await clock.Waits.ReadAsync();
+        clock.Advance(4 * Runtime.Timeouts.Standstill);
+        await clock.Waits.WaitToReadAsync();
         Assert.NotNull(readiness.Unavailable);
 
         members.AreReadable = true;
-        await clock.PassAsync(TimeSpan.FromSeconds(1));
-        await clock.UntilWaitingAsync();
+        await clock.Waits.ReadAsync();
+        clock.Advance(TimeSpan.FromSeconds(1));
+        await clock.Waits.WaitToReadAsync();
         Assert.Null(readiness.Unavailable);
-    }
-
-    /// <summary>A clock that moves when somebody waits for it.</summary>
-    private sealed class Clock : TimeProvider
-    {
-        private readonly Channel<Action> _waits = Channel.CreateUnbounded<Action>();
-        private long _now;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Interlocked.Read(ref _now);
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            _waits.Writer.TryWrite(() => callback(state));
-            return new Timer();
-        }
-
-        public async Task UntilWaitingAsync() => await _waits.Reader.WaitToReadAsync().AsTask();
-
-        /// <summary>Ends the wait that has begun, so much later.</summary>
-        public async Task PassAsync(TimeSpan time)
-        {
-            var end = await _waits.Reader.ReadAsync().AsTask();
-            Interlocked.Add(ref _now, time.Ticks);
-            end();
-        }
-
-        private sealed class Timer : ITimer
-        {
-            public bool Change(TimeSpan dueTime, TimeSpan period) => true;
-
-            public void Dispose()
-            {
-            }
-
-            public ValueTask DisposeAsync() => default;
-        }
     }
 
     private sealed class Members : IClusterMembershipService

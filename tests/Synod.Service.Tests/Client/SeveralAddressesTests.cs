@@ -57,7 +57,7 @@ public sealed class SeveralAddressesTests : IDisposable
         }
 
         var slow = await _machines.NextAsync("a/v1/ledgers");
-        await PassAsync(TimeSpan.FromSeconds(0.6));
+        await _clock.PassAsync(TimeSpan.FromSeconds(0.6));
         var probe = await _machines.NextAsync("a/health/ready");
         _clock.Advance(TimeSpan.FromSeconds(3));
         probe.SetResult(Answer(200, "{}"));
@@ -73,7 +73,7 @@ public sealed class SeveralAddressesTests : IDisposable
         var call = NewClient().ListLedgersAsync();
         await _machines.NextAsync("a/v1/ledgers");
         await ProbeAsync(0.6, 503);
-        await PassAsync(TimeSpan.FromMilliseconds(100));
+        await _clock.PassAsync(TimeSpan.FromMilliseconds(100));
         (await _machines.NextAsync("b/v1/ledgers")).SetResult(Answer(200, Ledgers));
 
         Assert.Empty(await call);
@@ -87,7 +87,7 @@ public sealed class SeveralAddressesTests : IDisposable
             default);
         var call = NewClient().SubmitAsync(LedgerName.Parse("shop"), payment);
         (await _machines.NextAsync("a/v1/ledgers/shop/transactions")).SetResult(Answer(504, "{}"));
-        await PassAsync(TimeSpan.FromMilliseconds(100));
+        await _clock.PassAsync(TimeSpan.FromMilliseconds(100));
         (await _machines.NextAsync("b/v1/ledgers/shop/transactions"))
             .SetResult(Answer(422, """{"type":"urn:synod:problem:insufficient-funds","title":"Insufficient funds"}"""));
 
@@ -131,27 +131,17 @@ public sealed class SeveralAddressesTests : IDisposable
 
     private async Task ProbeAsync(double afterSeconds, int status)
     {
-        await PassAsync(TimeSpan.FromSeconds(afterSeconds));
+        await _clock.PassAsync(TimeSpan.FromSeconds(afterSeconds));
         (await _machines.NextAsync("a/health/ready")).SetResult(Answer(status, "{}"));
     }
 
     // The machine answers no probe, and the client pauses for so many milliseconds before its next attempt.
     private async Task StandStillAsync(string machine, int pause)
     {
-        await PassAsync(TimeSpan.FromSeconds(0.6));
+        await _clock.PassAsync(TimeSpan.FromSeconds(0.6));
         await _machines.NextAsync($"{machine}/health/ready");
         _clock.Advance(TimeSpan.FromSeconds(0.5));
-        await PassAsync(TimeSpan.FromMilliseconds(pause));
-    }
-
-    // Lets the next wait of this length pass, once it has begun.
-    private async Task PassAsync(TimeSpan wait)
-    {
-        while (await _clock.Waits.ReadAsync() != wait)
-        {
-        }
-
-        _clock.Advance(wait);
+        await _clock.PassAsync(TimeSpan.FromMilliseconds(pause));
     }
 
     /// <summary>Machines that answer when the test does.</summary>

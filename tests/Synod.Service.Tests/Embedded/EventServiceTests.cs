@@ -2,8 +2,8 @@ using System.Threading.Channels;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Time.Testing;
 using Synod.Client;
+using Synod.Client.Tests;
 using Synod.Ledger;
 
 namespace Synod.Embedded.Tests;
@@ -14,7 +14,7 @@ public sealed class EventServiceTests : IAsyncLifetime
     private static readonly LedgerName Shop = LedgerName.Parse("shop");
     private readonly string _data = Directory.CreateTempSubdirectory("synod-").FullName;
     private readonly Database _database = new();
-    private readonly Pauses _time = new();
+    private readonly ManualTimeProvider _time = new();
     private TestApplication _service = null!;
     private volatile bool _isCutOff;
 
@@ -54,7 +54,7 @@ public sealed class EventServiceTests : IAsyncLifetime
         var waits = new List<TimeSpan>();
         for (var i = 0; i < 20; i++)
         {
-            waits.Add(await _time.NextAsync());
+            waits.Add(await _time.Waits.ReadAsync());
             Assert.Equal(HealthStatus.Degraded, (await HealthAsync(host)).Status);
             _isCutOff = i < 19;
             _time.Advance(waits[^1]);
@@ -72,7 +72,7 @@ public sealed class EventServiceTests : IAsyncLifetime
     public async Task A_ledger_that_is_created_later_is_waited_for()
     {
         using var host = await StartAsync();
-        var wait = await _time.NextAsync();
+        var wait = await _time.Waits.ReadAsync();
         Assert.Contains("waits for the ledger 'shop'", (await HealthAsync(host)).Description, StringComparison.Ordinal);
 
         await OpenAsync("a");
@@ -92,7 +92,7 @@ public sealed class EventServiceTests : IAsyncLifetime
 
         for (var i = 0; i < 3; i++)
         {
-            var wait = await _time.NextAsync();
+            var wait = await _time.Waits.ReadAsync();
             var health = await HealthAsync(host);
             Assert.Equal((HealthStatus.Unhealthy, 0), (health.Status, _database.Handled.Reader.Count));
             Assert.Matches(@"^Handler fails at the event 0\.\d+ of 'shop': The database is gone\.$", health.Description);
@@ -112,7 +112,7 @@ public sealed class EventServiceTests : IAsyncLifetime
         _database.FailsAfter = "a";
         using var host = await StartAsync();
 
-        _time.Advance(await _time.NextAsync());
+        _time.Advance(await _time.Waits.ReadAsync());
 
         await HandledAsync("a", "b");
         await host.StopAsync();
@@ -125,7 +125,7 @@ public sealed class EventServiceTests : IAsyncLifetime
         _database.Position = "17";
         using var host = await StartAsync();
 
-        await _time.NextAsync();
+        await _time.Waits.ReadAsync();
 
         Assert.Equal((HealthStatus.Unhealthy, 0), ((await HealthAsync(host)).Status, _database.Handled.Reader.Count));
         await host.StopAsync();
@@ -138,8 +138,8 @@ public sealed class EventServiceTests : IAsyncLifetime
         _database.Position = new Gateway.ListCursor(Shop, "events").Write(Runtime.ShardPositions.Join([new(1, new Proofs.Timeline(7))]));
         using var host = await StartAsync();
 
-        _time.Advance(await _time.NextAsync());
-        await _time.NextAsync();
+        _time.Advance(await _time.Waits.ReadAsync());
+        await _time.Waits.ReadAsync();
 
         var health = await HealthAsync(host);
         Assert.Equal((HealthStatus.Unhealthy, 0), (health.Status, _database.Handled.Reader.Count));
@@ -226,21 +226,6 @@ public sealed class EventServiceTests : IAsyncLifetime
             database.Handlers.Add(this);
             database.Handled.Writer.TryWrite(happened.Subject);
             return happened.Subject == database.FailsAfter ? throw failure : Task.CompletedTask;
-        }
-    }
-
-    /// <summary>A clock that tells the test of each pause that begins.</summary>
-    private sealed class Pauses : FakeTimeProvider
-    {
-        private readonly Channel<TimeSpan> _begun = Channel.CreateUnbounded<TimeSpan>();
-
-        public Task<TimeSpan> NextAsync() => _begun.Reader.ReadAsync().AsTask();
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            var timer = base.CreateTimer(callback, state, dueTime, period);
-            _begun.Writer.TryWrite(dueTime);
-            return timer;
         }
     }
 

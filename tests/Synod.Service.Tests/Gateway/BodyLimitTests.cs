@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
-using System.Threading.Channels;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Synod.Client.Tests;
 
 namespace Synod.Gateway.Tests;
 
@@ -44,14 +44,14 @@ public class BodyLimitTests
     [Fact]
     public async Task A_large_body_that_does_not_end_is_408()
     {
-        var time = new ManualTimers();
+        var time = new ManualTimeProvider();
         await using var host = await GatewayHost.StartAsync(onKestrel: true, time: time);
         await host.OpenBankAsync();
         var calls = host.Ledgers.Calls;
         var rest = new TaskCompletionSource();
         var request = host.Client.PostAsync(Bank + "/accounts", new PausingContent(new byte[LargeBody], rest.Task));
 
-        (await time.Started.ReadAsync())();
+        await time.PassAsync(new GatewayOptions().BodyTimeout);
         rest.SetResult();
         var response = await request;
         await response.ProblemAsync(408, "request-timeout");
@@ -62,14 +62,14 @@ public class BodyLimitTests
     [Fact]
     public async Task A_large_answer_that_is_not_read_is_broken_off()
     {
-        var time = new ManualTimers();
+        var time = new ManualTimeProvider();
         await using var host = await GatewayHost.StartAsync(time: time);
         await host.OpenBankAsync();
         host.Ledgers.Block = new byte[10_000_000];
         using var request = BlockRequest();
         var response = await host.Client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
 
-        (await time.Started.ReadAsync())();
+        await time.PassAsync(new GatewayOptions().BodyTimeout);
         await Assert.ThrowsAnyAsync<Exception>(() => response.Content.ReadAsByteArrayAsync());
     }
 
@@ -99,36 +99,6 @@ public class BodyLimitTests
     {
         using var request = BlockRequest();
         return await client.SendAsync(request);
-    }
-
-    /// <summary>A clock whose timers run out when a test says so.</summary>
-    private sealed class ManualTimers : TimeProvider
-    {
-        private readonly Channel<Action> _started = Channel.CreateUnbounded<Action>();
-
-        /// <summary>What makes each timer run out, as they are started.</summary>
-        public ChannelReader<Action> Started => _started.Reader;
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            if (dueTime != AnswerTurns.Longest)
-            {
-                _started.Writer.TryWrite(() => callback(state));
-            }
-
-            return new Stopped();
-        }
-
-        private sealed class Stopped : ITimer
-        {
-            public bool Change(TimeSpan dueTime, TimeSpan period) => true;
-
-            public void Dispose()
-            {
-            }
-
-            public ValueTask DisposeAsync() => ValueTask.CompletedTask;
-        }
     }
 
     /// <summary>A body whose last byte waits.</summary>

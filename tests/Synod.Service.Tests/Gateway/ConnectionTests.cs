@@ -56,7 +56,8 @@ public sealed class ConnectionTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_connection_waits_until_one_that_was_asked_to_end_is_closed()
     {
-        var room = new ConnectionRoom(2, new HastyClock());
+        // A second passes at every reading, so that every connection is old enough to be asked to close.
+        var room = new ConnectionRoom(2, new FakeTimeProvider { AutoAdvanceAmount = TimeSpan.FromSeconds(1) });
         using var first = new OpenConnection();
         using var second = new OpenConnection();
         using var third = new OpenConnection();
@@ -181,15 +182,5 @@ public sealed class ConnectionTests : IAsyncLifetime, IDisposable
         public void RequestClose() => Asked.SetResult();
 
         public void Dispose() => Closed.Dispose();
-    }
-
-    // Advances a second at every read, so that every connection is old enough to be asked to close.
-    private sealed class HastyClock : TimeProvider
-    {
-        private long _seconds;
-
-        public override long TimestampFrequency => 1;
-
-        public override long GetTimestamp() => Interlocked.Increment(ref _seconds);
     }
 }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Synod.Hosting.Tests;
 
@@ -9,7 +10,7 @@ public sealed class CertificateFileTests : IDisposable
 
     private readonly string _root = Directory.CreateTempSubdirectory("synod-").FullName;
     private readonly List<string> _warnings = [];
-    private readonly Clock _clock = new();
+    private readonly FakeTimeProvider _clock = new(StartOf(2027));
     private int _written;
 
     private string PathOfCertificate => Path.Combine(_root, "tls.crt");
@@ -73,7 +74,7 @@ public sealed class CertificateFileTests : IDisposable
 
         Assert.Equal("CN=good", file.Current.TargetCertificate.Subject);
         Assert.Contains("it is not valid before 2028-01-01", Assert.Single(_warnings), StringComparison.Ordinal);
-        _clock.Now = StartOf(2028);
+        _clock.SetUtcNow(StartOf(2028));
         Assert.Equal("CN=next", file.Current.TargetCertificate.Subject);
         Assert.Single(_warnings);
     }
@@ -144,12 +145,5 @@ public sealed class CertificateFileTests : IDisposable
     {
         File.WriteAllText(path, text);
         File.SetLastWriteTimeUtc(path, new DateTime(2026, 1, 1, 0, 0, ++_written, DateTimeKind.Utc));
-    }
-
-    private sealed class Clock : TimeProvider
-    {
-        public DateTimeOffset Now { get; set; } = StartOf(2027);
-
-        public override DateTimeOffset GetUtcNow() => Now;
     }
 }

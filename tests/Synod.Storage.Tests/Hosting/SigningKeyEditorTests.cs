@@ -1,4 +1,5 @@
 using System.Text;
+using Microsoft.Extensions.Time.Testing;
 using Synod.Runtime;
 
 namespace Synod.Hosting.Tests;
@@ -15,15 +16,15 @@ public sealed class SigningKeyEditorTests : IDisposable
     public async Task A_running_process_goes_over_to_the_new_key_and_keeps_the_old_one()
     {
         PemCheckpointSigner.Create(Key).Dispose();
-        var (clock, editor) = (new SteppedTime(), new SigningKeyEditor(Key));
+        var (clock, editor) = (new FakeTimeProvider(), new SigningKeyEditor(Key));
         using var signer = PemCheckpointSigner.Load(Key, clock);
         var (old, secret) = (signer.PublicKey, signer.SecretFor("silos"));
 
         var next = editor.Add();
-        clock.Step();
+        clock.Advance(TimeSpan.FromSeconds(1));
         Assert.Equal(old.ToArray(), signer.PublicKey.ToArray());
         editor.Use(next);
-        clock.Step();
+        clock.Advance(TimeSpan.FromSeconds(1));
 
         Assert.NotEqual(old.ToArray(), signer.PublicKey.ToArray());
         Assert.NotNull(signer.Keys.Find(old)?.Signer);
@@ -31,7 +32,7 @@ public sealed class SigningKeyEditorTests : IDisposable
         Assert.NotEmpty(await signer.SignAsync(Encoding.UTF8.GetBytes("text"), default));
 
         editor.Forget(editor.List()[1].Id);
-        clock.Step();
+        clock.Advance(TimeSpan.FromSeconds(1));
         Assert.Null(signer.Keys.Find(old)!.Value.Signer);
         Assert.Equal([(true, true), (false, false)], editor.List().Select(key => (key.Signs, key.CanSign)));
     }
@@ -40,14 +41,14 @@ public sealed class SigningKeyEditorTests : IDisposable
     public void A_file_that_a_running_process_cannot_use_changes_nothing()
     {
         PemCheckpointSigner.Create(Key).Dispose();
-        var clock = new SteppedTime();
+        var clock = new FakeTimeProvider();
         using var signer = PemCheckpointSigner.Load(Key, clock);
         var old = signer.PublicKey.ToArray();
         foreach (var replace in (Action[])
             [() => File.WriteAllText(Key, "garbage"), () => File.Delete(Key), () => PemCheckpointSigner.Create(Key).Dispose()])
         {
             replace();
-            clock.Step();
+            clock.Advance(TimeSpan.FromSeconds(1));
             Assert.Equal(old, signer.PublicKey.ToArray());
         }
     }
@@ -82,17 +83,5 @@ public sealed class SigningKeyEditorTests : IDisposable
         }
 
         Assert.Null(SigningKeyFile.Warning(Key));
-    }
-
-    // A second at each step, so that the file is looked at again.
-    private sealed class SteppedTime : TimeProvider
-    {
-        private long _now;
-
-        public override long TimestampFrequency => 1;
-
-        public override long GetTimestamp() => _now;
-
-        public void Step() => _now++;
     }
 }

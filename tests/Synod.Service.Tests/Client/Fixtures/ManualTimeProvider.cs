@@ -11,6 +11,17 @@ internal sealed class ManualTimeProvider() : FakeTimeProvider(new DateTimeOffset
     /// <summary>The waits between attempts. Time-outs of attempts, which a cancellation source owns, are not among them.</summary>
     public ChannelReader<TimeSpan> Waits => _waits.Reader;
 
+    /// <summary>Waits until a wait of this length has begun, and moves the clock to its end.</summary>
+    public async Task PassAsync(TimeSpan wait)
+    {
+        while (await Waits.ReadAsync() != wait)
+        {
+            // Another wait, which may have been cancelled since.
+        }
+
+        Advance(wait);
+    }
+
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
         var timer = base.CreateTimer(callback, state, dueTime, period);
