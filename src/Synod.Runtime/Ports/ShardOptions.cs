@@ -10,7 +10,7 @@ public sealed record ShardOptions
     public TimeSpan SubmitTimeout { get; init; } = Timeouts.Submit;
 
     /// <summary>How long a silo reads history for one question. Its caller in another silo gives up after 30 s.</summary>
-    public TimeSpan ReadTimeout { get; init; } = TimeSpan.FromSeconds(25);
+    public TimeSpan ReadTimeout { get; init; } = Timeouts.HistoryRead;
 
     /// <summary>
     /// The shortest pause after a failed leader recovery. Each pause is random, between a base and twice the base. The base doubles with

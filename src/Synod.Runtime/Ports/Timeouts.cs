@@ -15,6 +15,9 @@ public static class Timeouts
     /// <summary>A command, or a read that needs a leader.</summary>
     public static TimeSpan Submit => Seconds(20);
 
+    /// <summary>A silo's read of history for one query.</summary>
+    public static TimeSpan HistoryRead => Seconds(25);
+
     /// <summary>The wait for the lock of a data directory.</summary>
     public static TimeSpan DirectoryLock => Seconds(10);
 
