@@ -95,7 +95,6 @@ public class ErasureTests
         {
             if (meanwhile is null && machine.Stores[0].Peek(shard, slot.Number)?.Vote is not null)
             {
-                machine.Time.Advance(TimeSpan.FromMilliseconds(1));
                 meanwhile = await server.AskAsync(Bank, new FindAccount(Ada.Account!.Value, Consistency: ReadConsistency.Local), default);
             }
         };

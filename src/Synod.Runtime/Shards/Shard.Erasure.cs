@@ -63,7 +63,7 @@ public sealed partial class Shard
         var left = await EraseEntriesAsync(entries);
 
         // Forces a new block. An answer from before the erasure names the newest block, and would otherwise still count as current.
-        await ConfirmAsync(IsOfConsortium ? new(Read(s => s.HeadTimestamp).Microseconds + 1) : Now(), CancellationToken.None);
+        await ConfirmAsync(new Timestamp(Read(s => s.HeadTimestamp).Microseconds + 1), CancellationToken.None);
         return left;
     }
 
