@@ -62,7 +62,6 @@ public class PastTests
     [Trait("Tier", "Thorough")]
     public async Task Sums_over_all_shards_come_to_zero_at_any_moment_under_load()
     {
-        const int Moments = 100;
         await using var bank = await StartAsync(RealThreads.Time);
         var start = RealThreads.Time.GetUtcNow();
         using var end = new CancellationTokenSource();
@@ -78,7 +77,7 @@ public class PastTests
         })).ToArray();
 
         var moments = new Random(7);
-        for (var i = 0; i < Moments; i++)
+        for (var i = 0; i < Effort.Of(20, 100); i++)
         {
             var before = Timestamp.From(start + ((RealThreads.Time.GetUtcNow() - start) * moments.NextDouble()));
             var views = (await bank.Ledger.AskAsync(new ReadPast(Accounts, new Past(before, [])), default)).Accounts;

@@ -25,7 +25,8 @@ public class AccountTests(QuietHost quiet) : IClassFixture<QuietHost>
             "metadata":{"name":"Ada"},
             "metadataSalt":"{{{{WatchedLedgers.Salt}}}}","openedAt":"2026-01-31T12:00:00.000002Z",
             "debitsPosted":"0","creditsPosted":"0","debitsPending":"0","creditsPending":"0","balance":"0",
-            "held":{"debits":"0","credits":"0"},"seen":{"shard":0,"height":2,"hash":"{{{{await host.Ledgers.HashAsync(2)}}}}"},"available":"0"}
+            "held":{"debits":"0","credits":"0"},
+            "seen":{"shard":0,"height":2,"hash":"{{{{await host.Ledgers.HashAsync(2)}}}}"},"available":"0"}
             """.ReplaceLineEndings(""),
             await created.TextAsync());
         Assert.Equal(ReadConsistency.Local, host.Ledgers.LastConsistency);
