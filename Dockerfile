@@ -8,7 +8,7 @@ RUN dotnet publish src/Synod.Cli -c Release --use-current-runtime -p:PublishProf
 
 FROM mcr.microsoft.com/dotnet/runtime-deps:10.0
 WORKDIR /app
-COPY --from=build /publish/synod /publish/libe_sqlite3.so /source/infra/entrypoint.sh ./
+COPY --from=build /publish/synod /publish/libe_sqlite3.so /publish/THIRD-PARTY-NOTICES.txt /source/infra/entrypoint.sh ./
 RUN ln -s /app/synod /usr/local/bin/synod && install -d -o "$APP_UID" -g "$APP_UID" /app/data
 # The program says itself where it listens: the base image's variable would only make it warn that it is overridden.
 # SYNOD_SERVER is for the health check, and for commands that are typed in the container.

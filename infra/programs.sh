@@ -1,5 +1,5 @@
 #!/bin/sh
-# programs.sh [SYSTEM...]: makes synod as one file for each system, in artifacts/programs, with SHA256SUMS.
+# programs.sh [SYSTEM...]: makes synod as one file for each system, in artifacts/programs, with its notices and SHA256SUMS.
 set -eu
 cd "$(dirname "$0")/.."
 [ $# -gt 0 ] || set -- linux-x64 linux-arm64 osx-arm64 win-x64
@@ -17,6 +17,7 @@ for system in "$@"; do
   case $system in win-*) suffix=.exe ;; *) suffix= ;; esac
   dotnet publish src/Synod.Cli -c Release --runtime "$system" -p:PublishProfile=SingleFile -p:RunAnalyzers=false -o "artifacts/publish/$system"
   mv "artifacts/publish/$system/synod$suffix" "artifacts/programs/synod-$system$suffix"
+  mv "artifacts/publish/$system/THIRD-PARTY-NOTICES.txt" "artifacts/programs/THIRD-PARTY-NOTICES-$system.txt"
 done
 
 cd artifacts/programs
