@@ -72,6 +72,27 @@ public class ClosingTests
         Assert.Equal((1, 0, 1), (open.Settled, open.Refused.Count, open.Reserved.Count));
     }
 
+    [Fact]
+    public async Task A_reservation_that_ends_while_its_home_is_asked_hides_no_earlier_part()
+    {
+        await using var bank = await StartAsync();
+        var (order, part) = (Pay("order", default(PendingTerms), (On(0, 0), On(1, 1), 100)), TransactionId.Parse("part"));
+        await bank.SubmitAsync(order);
+        var holds = await bank.HoldsAsync();
+        IShard home = bank.Shards[0];
+        Assert.IsType<CommandResult.Done>(await bank.SubmitAsync(new CapturePending(part, order.Id, [new Amount(3)])));
+        await Simulated.RunUntilIdleAsync();
+        bank.Index.AfterFind = async () =>
+        {
+            bank.Index.AfterFind = () => Task.CompletedTask;
+            Assert.IsType<CommandResult.Done>(Assert.Single(await home.SubmitAsync([new VoidPending(order.Id)], default)));
+        };
+
+        var decision = Assert.Single(await home.DecisionsAsync(1, holds, default));
+
+        Assert.Equal((HoldOutcome.Committed, new CapturedPart(part, false)), (decision.Outcome, decision.Part));
+    }
+
     private static Task Lost => throw new OutcomeUnknownException("The answer was lost.");
 
     private static RefusalCode Refusal(CommandResult result) => Assert.IsType<CommandResult.Refused>(result).Why.Code;

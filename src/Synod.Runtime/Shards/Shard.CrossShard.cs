@@ -27,12 +27,15 @@ public sealed partial class Shard
         await ExpireAsync(holds, cancellationToken);
         await ConfirmAsync(cancellationToken);
         var ids = holds.Select(h => h.Id).ToHashSet();
+
+        // The state before the index: a reservation that ends between the two reads must be in one of them, or its parts would be missed.
+        var captures = _chain.Read(s => ids.ToDictionary(id => id, id => s.TryGetPending(id, out var open) ? open.LastCapture : null));
         var places = await _chain.Index.FindTransactionsAsync(Key, ids, cancellationToken);
         var decisions = new List<HoldDecision>(holds.Count);
         foreach (var hold in holds)
         {
             decisions.Add(places.TryGetValue(hold.Id, out var place)
-                ? await DecisionAsync(participant, hold, place, cancellationToken)
+                ? await DecisionAsync(participant, hold, place, captures[hold.Id], cancellationToken)
                 : await AbortOfAsync(hold, cancellationToken));
         }
 
@@ -85,7 +88,7 @@ public sealed partial class Shard
     }
 
     private async ValueTask<HoldDecision> DecisionAsync(
-        int participant, Hold hold, TransactionPlace place, CancellationToken cancellationToken)
+        int participant, Hold hold, TransactionPlace place, ulong? lastCapture, CancellationToken cancellationToken)
     {
         var known = await _earlier.LoadAsync(place, cancellationToken);
         if (known.Creation.Agreement?.Names(participant, hold.Position) != true)
@@ -94,7 +97,8 @@ public sealed partial class Shard
             return await ReleasedAsync(place.Creation, cancellationToken);
         }
 
-        if (known.Creation is TransactionReserved && await NextPartAsync(hold, place, cancellationToken) is { } position)
+        if (known.Creation is TransactionReserved
+            && await NextPartAsync(hold, place.Resolution ?? lastCapture, cancellationToken) is { } position)
         {
             var part = (TransactionPosted)(await _blocks.OfEntryAsync(position, cancellationToken)).Entry(position);
             return await CommittedAsync(position, part, part.Transfers, participant, cancellationToken) with
@@ -115,9 +119,9 @@ public sealed partial class Shard
     }
 
     /// <summary>The first part of a reservation that a participant has not recorded yet; null for none.</summary>
-    private async ValueTask<ulong?> NextPartAsync(Hold hold, TransactionPlace place, CancellationToken cancellationToken)
+    private async ValueTask<ulong?> NextPartAsync(Hold hold, ulong? newest, CancellationToken cancellationToken)
     {
-        var at = place.Resolution ?? _chain.Read(s => s.TryGetPending(hold.Id, out var reservation) ? reservation.LastCapture : null);
+        var at = newest;
         ulong? next = null;
         while (at is { } position && (hold.LastCapture is not { } last || position > last))
         {

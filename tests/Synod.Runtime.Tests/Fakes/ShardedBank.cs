@@ -13,7 +13,6 @@ internal sealed class ShardedBank : IAsyncDisposable
     public const int Count = 3;
     private readonly Shard[] _shards;
     private readonly TestSigner _signer = new();
-    private readonly MemoryShardIndex _index = new();
     private readonly CancellationTokenSource _end = new();
     private readonly Task[] _loops;
 
@@ -30,6 +29,8 @@ internal sealed class ShardedBank : IAsyncDisposable
     }
 
     public ManualTime Time { get; } = new();
+
+    public FaultyShardIndex Index { get; } = new();
 
     public ShardOptions Options { get; }
 
@@ -114,7 +115,7 @@ internal sealed class ShardedBank : IAsyncDisposable
         return new Shard(
             key,
             new ShardIdentity(Count, $"test.example/{key}"),
-            new ShardPorts([new StoredAcceptor(key, new MemorySlotStore())], _index, _signer, new SeededEntropy(number), _clock),
+            new ShardPorts([new StoredAcceptor(key, new MemorySlotStore())], Index, _signer, new SeededEntropy(number), _clock),
             Options,
             NullLogger.Instance);
     }
