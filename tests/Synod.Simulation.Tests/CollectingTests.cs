@@ -91,6 +91,7 @@ public sealed class CollectingTests
     [InlineData(404, "", "does not know the log")]
     [InlineData(409, "999\n", "has a larger tree of .*: 999 entries, and this service has 7")]
     [InlineData(409, "7\n", "has another tree")]
+    [InlineData(409, "", "has another tree")]
     [InlineData(409, "-1\n", "with status 409")]
     [InlineData(422, "", "has another tree")]
     [InlineData(500, "a\u001b\nb", "with status 500: \"a  b\"")]

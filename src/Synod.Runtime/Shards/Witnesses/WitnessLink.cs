@@ -98,8 +98,9 @@ internal sealed class WitnessLink(Witness witness, ShardReads shard, IWitnesses 
             HttpStatusCode.NotFound => $"does not know the log {origin}, or its URL is wrong. {register}",
             HttpStatusCode.Forbidden => $"knows none of the keys that sign {origin}. {register}",
 
-            // Older versions of the protocol report another root of the same size as a conflict.
-            var status when status == HttpStatusCode.UnprocessableEntity || SizeIn(answer) == _size =>
+            // Older versions of the protocol report another root of the same size as a conflict, with that size or with no body.
+            var status when status == HttpStatusCode.UnprocessableEntity || SizeIn(answer) == _size
+                || (status == HttpStatusCode.Conflict && answer.Body.Length == 0) =>
                 $"has another tree of {origin}. {Fork}",
             var status => $"has answered for {origin} with status {(int)status}: \"{quote}\"",
         });
