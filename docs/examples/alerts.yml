@@ -1,4 +1,4 @@
-# Alerts for Prometheus. What the metrics are: docs/operations.md, "Metrics".
+# Alerts for Prometheus. What the metrics are: docs/operate/monitoring.md, "Metrics".
 groups:
   - name: synod
     rules:
@@ -11,13 +11,13 @@ groups:
         for: 1m
         annotations:
           summary: "{{ $labels.shard }} is answered for by nobody"
-          action: "GET /health/ready says why; docs/operations.md has what to do."
+          action: "GET /health/ready says why; docs/operate/runbooks.md has what to do."
       - alert: SynodShardTakesNoWrites
         expr: max by (shard) (synod_shard_writable) < max by (shard) (synod_shard_available)
         for: 1m
         annotations:
           summary: "{{ $labels.shard }} is read and not written"
-          action: "synod status says why; docs/operations.md has what to do."
+          action: "synod status says why; docs/operate/runbooks.md has what to do."
       - alert: SynodSiloIsDemoted
         expr: synod_silo_demoted > 0
         for: 10m

@@ -48,6 +48,7 @@ podAnnotations: {}
 
 backup:
   # An existing volume claim for the backup. For three machines it must be ReadWriteMany. Without one there is no CronJob.
+  # User 1654 must be able to write to it: by default, drivers apply fsGroup only to ReadWriteOnce volumes.
   claim: ''
   schedule: '0 * * * *'
   # The backup's folder on that volume. A restored service needs a new one.

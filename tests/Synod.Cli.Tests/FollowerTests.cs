@@ -320,7 +320,7 @@ public sealed class FollowerTests : IDisposable
 
         File.Move(Path.Combine(_scratch.Data, "signing.key"), _scratch["signing.key"]);
         Directory.Delete(_scratch.Data, recursive: true);
-        var page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "data", "operations.md"));
+        var page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "data", "runbooks.md"));
         var lines = new Queue<string>(page.Split("### A whole site is gone")[1].Split("```")[1].Split('\n')[1..^1]);
 
         await RunAsync("", Next());

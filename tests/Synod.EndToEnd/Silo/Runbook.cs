@@ -9,7 +9,7 @@ internal sealed partial class Runbook : IAsyncDisposable
     private readonly Queue<string> _lines;
     private readonly List<ServerProcess> _started = [];
 
-    public Runbook(string heading, string page = "operations.md") =>
+    public Runbook(string heading, string page = "runbooks.md") =>
         _lines = new(SectionsOf(page).Single(section => section.Heading == heading).Lines);
 
     /// <summary>Words of the lines, and what stands for each here.</summary>

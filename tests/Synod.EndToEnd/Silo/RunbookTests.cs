@@ -14,7 +14,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
 
     private const string File = "A file or a disk is lost";
     private const string DataDisk = "The disk of the data directory is lost";
-    private const string Machine = "A machine is lost";
+    private const string Machine = "A node is lost";
     private const string Account = "A storage account is lost";
     private const string Home = "The first storage account is lost";
     private const string Majority = "Too many copies are lost";
@@ -29,8 +29,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public void Every_part_has_its_test() => Assert.Equal(
         [File, DataDisk, Machine, Account, Home, Majority, Site],
-        Runbook.SectionsOf("operations.md").TakeWhile(section => section.Heading != "Starting and stopping")
-            .Where(section => section.Lines.Length > 0).Select(section => section.Heading));
+        Runbook.SectionsOf("runbooks.md").Where(section => section.Lines.Length > 0).Select(section => section.Heading));
 
     [FactIf(Has.Azurite)]
     public async Task A_lost_disk_is_replaced_and_so_is_that_of_the_data_directory()
@@ -102,7 +101,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
         await using var payers = await Payers.StartAsync(urls[0], shards: 2, clients: 4);
         await payers.GoOnAsync();
 
-        await using var runbook = Open("From one machine to three, and back", page: "acceptors.md");
+        await using var runbook = Open("Convert a server to a cluster and back", page: "acceptors.md");
         (runbook.Places["a.lan"], runbook.Places["b.lan"], runbook.Places["c.lan"]) =
             ($"{hosts[0]}:21281", $"{hosts[1]}:21281", $"{hosts[2]}:21281");
         System.IO.File.Copy(Path.Combine(_scratch.Data, "signing.key"), _scratch["signing.key"]);
@@ -228,7 +227,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
         return (long)(await command.ExecuteScalarAsync())!;
     }
 
-    private Runbook Open(string heading, string? server = null, string page = "operations.md", AzuriteServer[]? accounts = null)
+    private Runbook Open(string heading, string? server = null, string page = "runbooks.md", AzuriteServer[]? accounts = null)
     {
         var runbook = new Runbook(heading, page)
         {

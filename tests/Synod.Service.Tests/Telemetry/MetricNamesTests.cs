@@ -22,7 +22,7 @@ public sealed partial class MetricNamesTests : IDisposable
     {
         var metrics = await ReadMetricsAsync();
         var docs = Path.Combine(Checkout.Root, "docs");
-        foreach (var file in new[] { "examples/alerts.yml", "examples/dashboard.json", "operations.md" })
+        foreach (var file in new[] { "examples/alerts.yml", "examples/dashboard.json", "operate/monitoring.md" })
         {
             var text = await File.ReadAllTextAsync(Path.Combine(docs, file));
             Assert.NotEmpty(NamePattern().Matches(text));
@@ -64,7 +64,7 @@ public sealed partial class MetricNamesTests : IDisposable
         var (metrics, docs) = (await ReadMetricsAsync(), Path.Combine(Checkout.Root, "docs"));
         var alerts = (await File.ReadAllTextAsync(Path.Combine(docs, "examples/alerts.yml"))).Split("- alert: ").Skip(1)
             .ToDictionary(rule => rule.Split('\n')[0].Trim(), rule => rule.Split("annotations:")[0]);
-        var rows = RowPattern().Matches(await File.ReadAllTextAsync(Path.Combine(docs, "operations.md")))
+        var rows = RowPattern().Matches(await File.ReadAllTextAsync(Path.Combine(docs, "operate/monitoring.md")))
             .Select(row => (Gauge: row.Groups[1].Value, Alert: row.Groups[2].Value)).ToArray();
         var works = Enum.GetNames<BackgroundWork>().Select(work => $"synod_background_trouble{{work=\"{work.ToLowerInvariant()}\"}}");
 
