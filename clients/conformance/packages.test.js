@@ -1,4 +1,4 @@
-// Installs each client as a package in an empty folder, and there type-checks and runs the examples of the READMEs.
+// Installs each client as a package in an empty folder, and there type-checks and runs the examples of its README and the quick start.
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -11,7 +11,7 @@ import { inCheckout } from './drivers.js';
 
 let server;
 
-// The main README goes on from its quick start.
+// The quick start's examples use the accounts that its first commands open.
 before(async () => {
   server = await serve('examples', '--private-webhooks');
   await server.send('PUT', '/ledgers/shop');
@@ -32,7 +32,7 @@ function project(language) {
 const blocksOf = (page, fence) =>
   [...readFileSync(inCheckout(page), 'utf8').matchAll(new RegExp(`\`\`\`${fence}\n(.*?)\`\`\``, 'gs'))].map(match => match[1]).join('\n');
 
-const examplesOf = (language, fence) => [`clients/${language}/README.md`, 'README.md']
+const examplesOf = (language, fence) => [`clients/${language}/README.md`, 'docs/quickstart.md']
   .map(page => blocksOf(page, fence).replaceAll('http://127.0.0.1:5080', server.url).replaceAll('billing', language));
 
 function assertPrints(example, output) {

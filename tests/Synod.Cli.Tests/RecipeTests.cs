@@ -2,13 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace Synod.Cli.Tests;
 
-/// <summary>docs/recipes.md, line by line, and the mistakes that its commands can be typed with.</summary>
+/// <summary>docs/guides/recipes.md, line by line, and the mistakes that its commands can be typed with.</summary>
 public sealed partial class RecipeTests : IAsyncLifetime, IDisposable
 {
     private const string Transfer = "transfer --id t --debit a --credit b ";
 
     private static readonly Dictionary<string, string> Scripts = Recipe()
-        .Matches(File.ReadAllText(Path.Combine(Checkout.Root, "docs", "recipes.md")).ReplaceLineEndings("\n"))
+        .Matches(File.ReadAllText(Path.Combine(Checkout.Root, "docs", "guides", "recipes.md")).ReplaceLineEndings("\n"))
         .ToDictionary(recipe => recipe.Groups[1].Value, recipe => recipe.Groups[2].Value);
 
     private readonly Scratch _directory = new();

@@ -11,8 +11,8 @@ public partial class QuoteTests
 
     [Theory]
     [InlineData("README.md")]
-    [InlineData("docs/dotnet.md")]
-    [InlineData("docs/own-silo.md")]
+    [InlineData("docs/guides/dotnet.md")]
+    [InlineData("docs/guides/own-silo.md")]
     [InlineData("src/Synod.Client/README.md")]
     [InlineData("src/Synod.Embedded/README.md")]
     [InlineData("src/Synod.Testing/README.md")]
@@ -32,7 +32,7 @@ public partial class QuoteTests
     {
         var source = Repository.Files
             .Where(f => f.EndsWith(".cs", StringComparison.Ordinal)).Select(f => Flat(Repository.Read(f))).ToArray();
-        var quotes = Code().Matches(Repository.Read("docs/changing.md")).Select(match => Flat(match.Groups[1].Value)).ToArray();
+        var quotes = Code().Matches(Repository.Read("docs/internals/changing.md")).Select(match => Flat(match.Groups[1].Value)).ToArray();
 
         Assert.NotEmpty(quotes);
         Assert.All(quotes, quote => Assert.Contains(source, file => file.Contains(quote, StringComparison.Ordinal)));
