@@ -233,10 +233,13 @@ type ItemResult struct {
 	// The status that the item would have had in its own request.
 	Status int `json:"status"`
 
+	// The shard of the item's entry.
 	Shard int `json:"shard,omitzero"`
 
+	// That entry's block.
 	Height int64 `json:"height,omitzero"`
 
+	// That entry's position in the tree.
 	Index int64 `json:"index,omitzero"`
 
 	Problem *ItemProblem `json:"problem,omitzero"`
@@ -672,6 +675,7 @@ type Problem struct {
 	// The same for every problem of this type.
 	Title string `json:"title"`
 
+	// The HTTP status.
 	Status int `json:"status"`
 
 	// What happened this time.
@@ -953,6 +957,7 @@ type AccountChangeRequest struct {
 
 // AccountRequest: An account to open. Repeating the request is harmless.
 type AccountRequest struct {
+	// The account's id, unique in the ledger.
 	ID string `json:"id"`
 
 	// Its asset, CODE/scale: USD/2 counts cents.
@@ -979,13 +984,13 @@ type ChartRequest struct {
 
 // LedgerRequest: How to create a ledger.
 type LedgerRequest struct {
-	// How many shards it is split into, for good; 1 if left out.
+	// How many shards it is split into, permanently; 1 if left out.
 	Shards int `json:"shards,omitzero"`
 
-	// 1 to keep accounts whose ids are the same up to the first colon on one shard, for good.
+	// 1 to keep accounts whose ids are the same up to the first colon on one shard, permanently.
 	Together int `json:"together,omitzero"`
 
-	// The time zone of its days and months, by its name in the IANA database, for good; UTC if left out.
+	// The time zone of its days and months, by its name in the IANA database; UTC if left out. It cannot change.
 	TimeZone string `json:"timeZone,omitzero"`
 
 	// To join a consortium: its member list, as text. It goes with 'as' and 'trust', and with no other field.
@@ -1009,10 +1014,10 @@ type MetadataChangeRequest struct {
 
 // PostRequest: How to post a reservation.
 type PostRequest struct {
-	// Makes a transaction of its own of this name, which can be refunded by itself. The rest stays reserved.
+	// Creates a separate transaction with this id, which can be refunded by itself. The rest stays reserved.
 	ID string `json:"id,omitzero"`
 
-	// One amount for each transfer; without it, all of it.
+	// One amount for each transfer; by default, all that remains.
 	Amounts []Amount `json:"amounts,omitzero"`
 
 	// Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order.
@@ -1022,7 +1027,7 @@ type PostRequest struct {
 	EffectiveAt When `json:"effectiveAt,omitzero"`
 }
 
-// PendingRefund: A part of the API.
+// PendingRefund: Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires.
 type PendingRefund struct {
 	// Seconds of block time until it expires; without it, never.
 	Timeout int64 `json:"timeout,omitzero"`
@@ -1033,8 +1038,10 @@ type ReverseRequest struct {
 	// Chosen by the caller. It makes a repeat harmless.
 	ID string `json:"id"`
 
+	// The refund's own reference. It cannot be erased.
 	Reference string `json:"reference,omitzero"`
 
+	// The refund's own metadata: at most 64 pairs and 4,096 bytes.
 	Metadata map[string]string `json:"metadata,omitzero"`
 
 	// The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded.
@@ -1046,6 +1053,7 @@ type ReverseRequest struct {
 	// True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft.
 	PastOverdraft bool `json:"pastOverdraft,omitzero"`
 
+	// Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires.
 	Pending *PendingRefund `json:"pending,omitzero"`
 }
 
@@ -1061,7 +1069,7 @@ type Formula struct {
 	AtMost *Amount `json:"atMost,omitzero"`
 }
 
-// Pending: A part of the API.
+// Pending: Reserves the amounts instead of posting them.
 type Pending struct {
 	// Seconds of block time until it expires; without it, never.
 	Timeout int64 `json:"timeout,omitzero"`
@@ -1075,14 +1083,16 @@ type TransactionRequest struct {
 	// Chosen by the caller. It makes a repeat harmless.
 	ID string `json:"id"`
 
+	// The transfers, which all succeed or all fail.
 	Transfers []Transfer `json:"transfers"`
 
+	// Reserves the amounts instead of posting them.
 	Pending *Pending `json:"pending,omitzero"`
 
 	// At most 64 pairs and 4,096 bytes. The chain holds only a salted hash of it.
 	Metadata map[string]string `json:"metadata,omitzero"`
 
-	// The client's own reference, in the clear and for good.
+	// The client's own reference. It is stored as plain text, and cannot be erased.
 	Reference string `json:"reference,omitzero"`
 
 	// The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded.
@@ -1124,10 +1134,10 @@ type WebhookRequest struct {
 type PostItem struct {
 	Transaction string `json:"transaction"`
 
-	// Makes a transaction of its own of this name, which can be refunded by itself. The rest stays reserved.
+	// Creates a separate transaction with this id, which can be refunded by itself. The rest stays reserved.
 	ID string `json:"id,omitzero"`
 
-	// One amount for each transfer; without it, all of it.
+	// One amount for each transfer; by default, all that remains.
 	Amounts []Amount `json:"amounts,omitzero"`
 
 	// Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order.
@@ -1149,8 +1159,10 @@ type ReverseItem struct {
 	// Chosen by the caller. It makes a repeat harmless.
 	ID string `json:"id"`
 
+	// The refund's own reference. It cannot be erased.
 	Reference string `json:"reference,omitzero"`
 
+	// The refund's own metadata: at most 64 pairs and 4,096 bytes.
 	Metadata map[string]string `json:"metadata,omitzero"`
 
 	// The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded.
@@ -1162,6 +1174,7 @@ type ReverseItem struct {
 	// True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft.
 	PastOverdraft bool `json:"pastOverdraft,omitzero"`
 
+	// Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires.
 	Pending *PendingRefund `json:"pending,omitzero"`
 }
 
@@ -1180,9 +1193,9 @@ type BatchItem struct {
 	Reverse *ReverseItem `json:"reverse,omitzero"`
 }
 
-// BatchRequest: Several requests in one. Without a switch they are independent.
+// BatchRequest: Several requests in one. By default they are independent.
 type BatchRequest struct {
-	// At most 1,000 with a switch.
+	// The writes; at most 1,000 with atomic or preview.
 	Items []BatchItem `json:"items"`
 
 	// True if all items take effect, in order, or none. They have to concern one shard.

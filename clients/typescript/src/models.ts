@@ -258,8 +258,11 @@ export interface ItemResult {
   id: string | null;
   /** The status that the item would have had in its own request. */
   status: number;
+  /** The shard of the item's entry. */
   shard?: number | null;
+  /** That entry's block. */
   height?: number | null;
+  /** That entry's position in the tree. */
   index?: number | null;
   problem?: ItemProblem | null;
   /** In a preview: the amounts that it would post or reserve. */
@@ -595,6 +598,7 @@ export interface Problem {
   type: string;
   /** The same for every problem of this type. */
   title: string;
+  /** The HTTP status. */
   status: number;
   /** What happened this time. */
   detail: string;
@@ -797,6 +801,7 @@ export interface AccountChangeRequest {
 
 /** An account to open. Repeating the request is harmless. */
 export interface AccountRequest {
+  /** The account's id, unique in the ledger. */
   id: string;
   /** Its asset, CODE/scale: USD/2 counts cents. */
   asset: string;
@@ -818,11 +823,11 @@ export interface ChartRequest {
 
 /** How to create a ledger. */
 export interface LedgerRequest {
-  /** How many shards it is split into, for good; 1 if left out. */
+  /** How many shards it is split into, permanently; 1 if left out. */
   shards?: number | null;
-  /** 1 to keep accounts whose ids are the same up to the first colon on one shard, for good. */
+  /** 1 to keep accounts whose ids are the same up to the first colon on one shard, permanently. */
   together?: number | null;
-  /** The time zone of its days and months, by its name in the IANA database, for good; UTC if left out. */
+  /** The time zone of its days and months, by its name in the IANA database; UTC if left out. It cannot change. */
   timeZone?: string | null;
   /** To join a consortium: its member list, as text. It goes with 'as' and 'trust', and with no other field. */
   members?: string | null;
@@ -842,9 +847,9 @@ export interface MetadataChangeRequest {
 
 /** How to post a reservation. */
 export interface PostRequest {
-  /** Makes a transaction of its own of this name, which can be refunded by itself. The rest stays reserved. */
+  /** Creates a separate transaction with this id, which can be refunded by itself. The rest stays reserved. */
   id?: string | null;
-  /** One amount for each transfer; without it, all of it. */
+  /** One amount for each transfer; by default, all that remains. */
   amounts?: readonly bigint[] | null;
   /** Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order. */
   total?: bigint | null;
@@ -852,6 +857,7 @@ export interface PostRequest {
   effectiveAt?: When | null;
 }
 
+/** Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires. */
 export interface PendingRefund {
   /** Seconds of block time until it expires; without it, never. */
   timeout?: number | null;
@@ -861,7 +867,9 @@ export interface PendingRefund {
 export interface ReverseRequest {
   /** Chosen by the caller. It makes a repeat harmless. */
   id: string;
+  /** The refund's own reference. It cannot be erased. */
   reference?: string | null;
+  /** The refund's own metadata: at most 64 pairs and 4,096 bytes. */
   metadata?: Record<string, string> | null;
   /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded. */
   effectiveAt?: When | null;
@@ -869,6 +877,7 @@ export interface ReverseRequest {
   amounts?: readonly bigint[] | null;
   /** True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft. */
   pastOverdraft?: boolean | null;
+  /** Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires. */
   pending?: PendingRefund | null;
 }
 
@@ -887,9 +896,11 @@ export interface TransferRequest {
   debit: string;
   /** The account that is credited; another one. */
   credit: string;
+  /** Minor units, at least 1; or a formula: a share of an account's free balance. Left out only with a total. */
   amount?: bigint | Formula | null;
 }
 
+/** Reserves the amounts instead of posting them. */
 export interface Pending {
   /** Seconds of block time until it expires; without it, never. */
   timeout?: number | null;
@@ -901,11 +912,13 @@ export interface Pending {
 export interface TransactionRequest {
   /** Chosen by the caller. It makes a repeat harmless. */
   id: string;
+  /** The transfers, which all succeed or all fail. */
   transfers: readonly TransferRequest[];
+  /** Reserves the amounts instead of posting them. */
   pending?: Pending | null;
   /** At most 64 pairs and 4,096 bytes. The chain holds only a salted hash of it. */
   metadata?: Record<string, string> | null;
-  /** The client's own reference, in the clear and for good. */
+  /** The client's own reference. It is stored as plain text, and cannot be erased. */
   reference?: string | null;
   /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded.
    * Not for a reservation. */
@@ -936,9 +949,9 @@ export interface WebhookRequest {
 
 export interface PostItem {
   transaction: string;
-  /** Makes a transaction of its own of this name, which can be refunded by itself. The rest stays reserved. */
+  /** Creates a separate transaction with this id, which can be refunded by itself. The rest stays reserved. */
   id?: string | null;
-  /** One amount for each transfer; without it, all of it. */
+  /** One amount for each transfer; by default, all that remains. */
   amounts?: readonly bigint[] | null;
   /** Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order. */
   total?: bigint | null;
@@ -954,7 +967,9 @@ export interface ReverseItem {
   transaction: string;
   /** Chosen by the caller. It makes a repeat harmless. */
   id: string;
+  /** The refund's own reference. It cannot be erased. */
   reference?: string | null;
+  /** The refund's own metadata: at most 64 pairs and 4,096 bytes. */
   metadata?: Record<string, string> | null;
   /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded. */
   effectiveAt?: When | null;
@@ -962,6 +977,7 @@ export interface ReverseItem {
   amounts?: readonly bigint[] | null;
   /** True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft. */
   pastOverdraft?: boolean | null;
+  /** Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires. */
   pending?: PendingRefund | null;
 }
 
@@ -976,9 +992,9 @@ export interface BatchItem {
   reverse?: ReverseItem | null;
 }
 
-/** Several requests in one. Without a switch they are independent. */
+/** Several requests in one. By default they are independent. */
 export interface BatchRequest {
-  /** At most 1,000 with a switch. */
+  /** The writes; at most 1,000 with atomic or preview. */
   items: readonly BatchItem[];
   /** True if all items take effect, in order, or none. They have to concern one shard. */
   atomic?: boolean | null;

@@ -45,6 +45,7 @@ internal static class BodySchemas
             return written;
         }
 
+        generated.Description ??= declared.GetCustomAttribute<DescriptionAttribute>()?.Description;
         generated.Format ??= declared.GetCustomAttribute<DataTypeAttribute>()?.CustomDataType;
         generated.Enum ??= declared.GetCustomAttribute<AllowedValuesAttribute>()?.Values.Select(word => (JsonNode)(string)word!).ToList();
         return generated;

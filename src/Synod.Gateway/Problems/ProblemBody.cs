@@ -7,7 +7,7 @@ namespace Synod.Gateway;
 internal sealed record ProblemBody(
     [property: Description("urn:synod:problem: and the problem's name.")] string Type,
     [property: Description("The same for every problem of this type.")] string Title,
-    int Status,
+    [property: Description("The HTTP status.")] int Status,
     [property: Description("What happened this time.")] string Detail,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description("The errors in the request, with their locations.")]
     IReadOnlyList<InputError>? Errors,

@@ -8,17 +8,17 @@ namespace Synod.Gateway;
 
 [Description("A block: the value that was chosen in a slot.")]
 internal sealed record BlockBody(
-    [property: RegularExpression(Patterns.Ledger)] string Ledger,
-    int Shard,
-    ulong Height,
+    [property: RegularExpression(Patterns.Ledger), Description("The ledger's name.")] string Ledger,
+    [property: Description("The shard's number.")] int Shard,
+    [property: Description("The block's position in the chain, from 1.")] ulong Height,
     [property: RegularExpression(Patterns.Hash), Description("SHA-256 of the header's bytes.")] string Hash,
     [property: RegularExpression(Patterns.Hash), Description("The hash of the block below; zeros at height 1.")] string Previous,
     [property: Description("How many entries the tree has after this block.")] ulong TreeSize,
-    [property: RegularExpression(Patterns.Hash)] string Root,
-    [property: RegularExpression(Patterns.Hash)] string StateDigest,
-    Timestamp Timestamp,
+    [property: RegularExpression(Patterns.Hash), Description("The root hash of that tree.")] string Root,
+    [property: RegularExpression(Patterns.Hash), Description("The digest of the state after this block.")] string StateDigest,
+    [property: Description("The block's time.")] Timestamp Timestamp,
     [property: Description("The incarnation that made it, 32 hex digits.")] string Proposer,
-    IReadOnlyList<EntryBody> Entries)
+    [property: Description("The block's entries, in order.")] IReadOnlyList<EntryBody> Entries)
 {
     public static BlockBody From(Block block)
     {

@@ -18,9 +18,9 @@ internal sealed record ItemProblemBody(
 internal sealed record ItemResultBody(
     [property: Description("The item's id; null if it could not be read.")] string? Id,
     [property: Description("The status that the item would have had in its own request.")] int Status,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] int? Shard,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] ulong? Height,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] ulong? Index,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description("The shard of the item's entry.")] int? Shard,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description("That entry's block.")] ulong? Height,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description("That entry's position in the tree.")] ulong? Index,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] ItemProblemBody? Problem)
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description("In a preview: the amounts that it would post or reserve.")]
@@ -73,7 +73,8 @@ internal sealed record RoleBody(
 internal sealed record ProtectedResourceBody(
     [property: Description("The address of this service.")] string Resource,
     [property: JsonPropertyName("authorization_servers"), Description("The issuer.")] IReadOnlyList<string> AuthorizationServers,
-    [property: JsonPropertyName("bearer_methods_supported")] IReadOnlyList<string> BearerMethodsSupported,
+    [property: JsonPropertyName("bearer_methods_supported"), Description("How a token is sent.")]
+    IReadOnlyList<string> BearerMethodsSupported,
     [property: Description("The audience that tokens for this service name.")] string Audience)
 {
     [JsonPropertyName("console_client_id"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -7,13 +7,13 @@ namespace Synod.Gateway;
 [Description("How to create a ledger.")]
 internal sealed record LedgerRequestBody
 {
-    [Range(1, ShardKey.MaxShards), Description("How many shards it is split into, for good; 1 if left out.")]
+    [Range(1, ShardKey.MaxShards), Description("How many shards it is split into, permanently; 1 if left out.")]
     public int? Shards { get; init; }
 
-    [Range(1, 1), Description("1 to keep accounts whose ids are the same up to the first colon on one shard, for good.")]
+    [Range(1, 1), Description("1 to keep accounts whose ids are the same up to the first colon on one shard, permanently.")]
     public int? Together { get; init; }
 
-    [Description("The time zone of its days and months, by its name in the IANA database, for good; UTC if left out.")]
+    [Description("The time zone of its days and months, by its name in the IANA database; UTC if left out. It cannot change.")]
     public string? TimeZone { get; init; }
 
     [Description("To join a consortium: its member list, as text. It goes with 'as' and 'trust', and with no other field.")]
@@ -47,7 +47,7 @@ internal sealed record ClosingRequestBody
 [Description("An account to open. Repeating the request is harmless.")]
 internal sealed record AccountRequestBody
 {
-    [RegularExpression(Patterns.Id)]
+    [RegularExpression(Patterns.Id), Description("The account's id, unique in the ledger.")]
     public required string Id { get; init; }
 
     [RegularExpression(Patterns.Asset), Description("Its asset, CODE/scale: USD/2 counts cents.")]
@@ -85,10 +85,10 @@ internal sealed record AccountChangeRequestBody
 [Description("A transaction to submit: its transfers happen all or not at all. Repeating the request is harmless.")]
 internal sealed record TransactionRequestBody
 {
-    [RegularExpression(Patterns.Id), Description("May stand in the header Idempotency-Key instead.")]
+    [RegularExpression(Patterns.Id), Description("The transaction's id. Required unless the Idempotency-Key header has it.")]
     public string? Id { get; init; }
 
-    [MinLength(1), MaxLength(Transfer.MaxPerTransaction)]
+    [MinLength(1), MaxLength(Transfer.MaxPerTransaction), Description("The transfers, which all succeed or all fail.")]
     public required IReadOnlyList<TransferRequestBody> Transfers { get; init; }
 
     [Description("Reserves the amounts instead of posting them.")]
@@ -97,7 +97,7 @@ internal sealed record TransactionRequestBody
     [Description("At most 64 pairs and 4,096 bytes. The chain holds only a salted hash of it.")]
     public IReadOnlyDictionary<string, string>? Metadata { get; init; }
 
-    [MaxLength(Ledger.Reference.MaxBytes), Description("The client's own reference, in the clear and for good.")]
+    [MaxLength(Ledger.Reference.MaxBytes), Description("The client's own reference. It is stored as plain text, and cannot be erased.")]
     public string? Reference { get; init; }
 
     [DataType(Formats.LedgerTime), Description(EffectiveDates.Request + " Not for a reservation.")]
@@ -133,7 +133,7 @@ internal sealed record TransferRequestBody
 [Description("A range for an account of a transaction, with at least one end.")]
 internal sealed record BoundRequestBody
 {
-    [RegularExpression(Patterns.Id)]
+    [RegularExpression(Patterns.Id), Description("An account of the transaction.")]
     public required string Account { get; init; }
 
     [RegularExpression(Patterns.Amount), Description("The least available amount.")]
@@ -156,10 +156,10 @@ internal sealed record PendingRequestBody
 internal record PostRequestBody
 {
     [RegularExpression(Patterns.Id)]
-    [Description("Makes a transaction of its own of this name, which can be refunded by itself. The rest stays reserved.")]
+    [Description("Creates a separate transaction with this id, which can be refunded by itself. The rest stays reserved.")]
     public string? Id { get; init; }
 
-    [MinLength(1), MaxLength(Transfer.MaxPerTransaction), Description("One amount for each transfer; without it, all of it.")]
+    [MinLength(1), MaxLength(Transfer.MaxPerTransaction), Description("One amount for each transfer; by default, all that remains.")]
     public IReadOnlyList<Amount>? Amounts { get; init; }
 
     [RegularExpression(Patterns.Amount)]
@@ -173,12 +173,13 @@ internal record PostRequestBody
 [Description("The transaction that undoes another, or a part of it.")]
 internal record ReverseRequestBody
 {
-    [RegularExpression(Patterns.Id), Description("The new transaction's id. May stand in the header Idempotency-Key instead.")]
+    [RegularExpression(Patterns.Id), Description("The new transaction's id. Required unless the Idempotency-Key header has it.")]
     public string? Id { get; init; }
 
-    [MaxLength(Ledger.Reference.MaxBytes)]
+    [MaxLength(Ledger.Reference.MaxBytes), Description("The refund's own reference. It cannot be erased.")]
     public string? Reference { get; init; }
 
+    [Description("The refund's own metadata: at most 64 pairs and 4,096 bytes.")]
     public IReadOnlyDictionary<string, string>? Metadata { get; init; }
 
     [DataType(Formats.LedgerTime), Description(EffectiveDates.Request)]
@@ -201,10 +202,10 @@ internal sealed record PendingRefundRequestBody
     public long? Timeout { get; init; }
 }
 
-[Description("Several requests in one. Without a switch they are independent.")]
+[Description("Several requests in one. By default they are independent.")]
 internal sealed record BatchRequestBody
 {
-    [MinLength(1), MaxLength(Client.SynodClient.MaxBatch), Description("At most 1,000 with a switch.")]
+    [MinLength(1), MaxLength(Client.SynodClient.MaxBatch), Description("The writes; at most 1,000 with atomic or preview.")]
     public required IReadOnlyList<ItemRequestBody> Items { get; init; }
 
     [Description("True if all items take effect, in order, or none. They have to concern one shard.")]

@@ -317,8 +317,11 @@ class ItemResult:
     status: int
     """The status that the item would have had in its own request."""
     shard: int | None = None
+    """The shard of the item's entry."""
     height: int | None = None
+    """That entry's block."""
     index: int | None = None
+    """That entry's position in the tree."""
     problem: ItemProblem | None = None
     transfers: list[Transfer] | None = None
     """In a preview: the amounts that it would post or reserve."""
@@ -706,6 +709,7 @@ class Problem:
     title: str
     """The same for every problem of this type."""
     status: int
+    """The HTTP status."""
     detail: str
     """What happened this time."""
     errors: list[InputError] | None = None
@@ -945,6 +949,7 @@ class AccountRequest:
     """An account to open. Repeating the request is harmless."""
 
     id: str
+    """The account's id, unique in the ledger."""
     asset: str
     """Its asset, CODE/scale: USD/2 counts cents."""
     normal_side: Literal["credit", "debit"] | None = None
@@ -988,11 +993,11 @@ class LedgerRequest:
     """How to create a ledger."""
 
     shards: int | None = None
-    """How many shards it is split into, for good; 1 if left out."""
+    """How many shards it is split into, permanently; 1 if left out."""
     together: int | None = None
-    """1 to keep accounts whose ids are the same up to the first colon on one shard, for good."""
+    """1 to keep accounts whose ids are the same up to the first colon on one shard, permanently."""
     time_zone: str | None = None
-    """The time zone of its days and months, by its name in the IANA database, for good; UTC if left out."""
+    """The time zone of its days and months, by its name in the IANA database; UTC if left out. It cannot change."""
     members: str | None = None
     """To join a consortium: its member list, as text. It goes with 'as' and 'trust', and with no other field."""
     as_: str | None = None
@@ -1005,11 +1010,11 @@ class LedgerOptions(TypedDict, total=False):
     """The optional fields of `LedgerRequest`, as keyword arguments."""
 
     shards: int | None
-    """How many shards it is split into, for good; 1 if left out."""
+    """How many shards it is split into, permanently; 1 if left out."""
     together: int | None
-    """1 to keep accounts whose ids are the same up to the first colon on one shard, for good."""
+    """1 to keep accounts whose ids are the same up to the first colon on one shard, permanently."""
     time_zone: str | None
-    """The time zone of its days and months, by its name in the IANA database, for good; UTC if left out."""
+    """The time zone of its days and months, by its name in the IANA database; UTC if left out. It cannot change."""
     members: str | None
     """To join a consortium: its member list, as text. It goes with 'as' and 'trust', and with no other field."""
     as_: str | None
@@ -1040,9 +1045,9 @@ class PostRequest:
     """How to post a reservation."""
 
     id: str | None = None
-    """Makes a transaction of its own of this name, which can be refunded by itself. The rest stays reserved."""
+    """Creates a separate transaction with this id, which can be refunded by itself. The rest stays reserved."""
     amounts: Sequence[Amount] | None = None
-    """One amount for each transfer; without it, all of it."""
+    """One amount for each transfer; by default, all that remains."""
     total: Amount | None = None
     """Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order."""
     effective_at: When | None = None
@@ -1053,9 +1058,9 @@ class PostOptions(TypedDict, total=False):
     """The optional fields of `PostRequest`, as keyword arguments."""
 
     id: str | None
-    """Makes a transaction of its own of this name, which can be refunded by itself. The rest stays reserved."""
+    """Creates a separate transaction with this id, which can be refunded by itself. The rest stays reserved."""
     amounts: Sequence[Amount] | None
-    """One amount for each transfer; without it, all of it."""
+    """One amount for each transfer; by default, all that remains."""
     total: Amount | None
     """Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order."""
     effective_at: When | None
@@ -1064,6 +1069,8 @@ class PostOptions(TypedDict, total=False):
 
 @dataclass(kw_only=True, slots=True)
 class PendingRefund:
+    """Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires."""
+
     timeout: int | None = None
     """Seconds of block time until it expires; without it, never."""
 
@@ -1075,7 +1082,9 @@ class ReverseRequest:
     id: str
     """Chosen by the caller. It makes a repeat harmless."""
     reference: str | None = None
+    """The refund's own reference. It cannot be erased."""
     metadata: Mapping[str, str] | None = None
+    """The refund's own metadata: at most 64 pairs and 4,096 bytes."""
     effective_at: When | None = None
     """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded."""
     amounts: Sequence[Amount] | None = None
@@ -1083,13 +1092,16 @@ class ReverseRequest:
     past_overdraft: bool | None = None
     """True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft."""
     pending: PendingRefund | None = None
+    """Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires."""
 
 
 class ReverseOptions(TypedDict, total=False):
     """The optional fields of `ReverseRequest`, as keyword arguments."""
 
     reference: str | None
+    """The refund's own reference. It cannot be erased."""
     metadata: Mapping[str, str] | None
+    """The refund's own metadata: at most 64 pairs and 4,096 bytes."""
     effective_at: When | None
     """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded."""
     amounts: Sequence[Amount] | None
@@ -1097,6 +1109,7 @@ class ReverseOptions(TypedDict, total=False):
     past_overdraft: bool | None
     """True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft."""
     pending: PendingRefund | None
+    """Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1118,10 +1131,13 @@ class TransferRequest:
     credit: str
     """The account that is credited; another one."""
     amount: Amount | Formula | None = None
+    """Minor units, at least 1; or a formula: a share of an account's free balance. Left out only with a total."""
 
 
 @dataclass(kw_only=True, slots=True)
 class Pending:
+    """Reserves the amounts instead of posting them."""
+
     timeout: int | None = None
     """Seconds of block time until it expires; without it, never."""
     post_at: When | None = None
@@ -1135,11 +1151,13 @@ class TransactionRequest:
     id: str
     """Chosen by the caller. It makes a repeat harmless."""
     transfers: Sequence[Transfer | TransferRequest]
+    """The transfers, which all succeed or all fail."""
     pending: Pending | None = None
+    """Reserves the amounts instead of posting them."""
     metadata: Mapping[str, str] | None = None
     """At most 64 pairs and 4,096 bytes. The chain holds only a salted hash of it."""
     reference: str | None = None
-    """The client's own reference, in the clear and for good."""
+    """The client's own reference. It is stored as plain text, and cannot be erased."""
     effective_at: When | None = None
     """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded.
     Not for a reservation."""
@@ -1157,7 +1175,7 @@ class TransactionOptions(TypedDict, total=False):
     metadata: Mapping[str, str] | None
     """At most 64 pairs and 4,096 bytes. The chain holds only a salted hash of it."""
     reference: str | None
-    """The client's own reference, in the clear and for good."""
+    """The client's own reference. It is stored as plain text, and cannot be erased."""
     effective_at: When | None
     """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded.
     Not for a reservation."""
@@ -1206,9 +1224,9 @@ class WebhookOptions(TypedDict, total=False):
 class PostItem:
     transaction: str
     id: str | None = None
-    """Makes a transaction of its own of this name, which can be refunded by itself. The rest stays reserved."""
+    """Creates a separate transaction with this id, which can be refunded by itself. The rest stays reserved."""
     amounts: Sequence[Amount] | None = None
-    """One amount for each transfer; without it, all of it."""
+    """One amount for each transfer; by default, all that remains."""
     total: Amount | None = None
     """Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order."""
     effective_at: When | None = None
@@ -1226,7 +1244,9 @@ class ReverseItem:
     id: str
     """Chosen by the caller. It makes a repeat harmless."""
     reference: str | None = None
+    """The refund's own reference. It cannot be erased."""
     metadata: Mapping[str, str] | None = None
+    """The refund's own metadata: at most 64 pairs and 4,096 bytes."""
     effective_at: When | None = None
     """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded."""
     amounts: Sequence[Amount] | None = None
@@ -1234,6 +1254,7 @@ class ReverseItem:
     past_overdraft: bool | None = None
     """True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft."""
     pending: PendingRefund | None = None
+    """Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1251,10 +1272,10 @@ class BatchItem:
 
 @dataclass(kw_only=True, slots=True)
 class BatchRequest:
-    """Several requests in one. Without a switch they are independent."""
+    """Several requests in one. By default they are independent."""
 
     items: Sequence[BatchItem]
-    """At most 1,000 with a switch."""
+    """The writes; at most 1,000 with atomic or preview."""
     atomic: bool | None = None
     """True if all items take effect, in order, or none. They have to concern one shard."""
     preview: bool | None = None
