@@ -3,10 +3,10 @@ using System.Text.RegularExpressions;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, the OpenAPI document and the code say the same.</summary>
+/// <summary>docs/reference/api/errors.md, the OpenAPI document and the code say the same.</summary>
 public sealed partial class DocumentTests : IAsyncLifetime
 {
-    private readonly string _api = File.ReadAllText(Path.Combine(Checkout.Root, "docs", "api.md"));
+    private readonly string _errors = File.ReadAllText(Path.Combine(Checkout.Root, "docs", "reference", "api", "errors.md"));
     private JsonElement _document;
 
     public async Task InitializeAsync()
@@ -25,38 +25,6 @@ public sealed partial class DocumentTests : IAsyncLifetime
         {
             var target = match.Groups[1].Value.Split('/').Aggregate(_document, (node, name) => node.GetProperty(name));
             Assert.Equal(JsonValueKind.Object, target.ValueKind);
-        }
-    }
-
-    [Fact]
-    public void Every_route_of_the_page_is_in_the_document_and_no_other()
-    {
-        var page = RowPattern().Matches(_api)
-            .Select(row => (row.Groups[1].Value, Shape(row.Groups[2].Value.Split('[')[0]))).ToHashSet();
-        var document = Operations().Select(o => (o.Method, Shape(o.Path))).ToHashSet();
-        Assert.Equal(73, page.Count);
-        Assert.Equal(page.Order(), document.Order());
-    }
-
-    [Fact]
-    public void Every_status_and_query_of_the_page_is_in_the_document()
-    {
-        foreach (Match row in RowPattern().Matches(_api))
-        {
-            var path = row.Groups[2].Value.Split('[');
-            var operation = Operations()
-                .Single(o => o.Method == row.Groups[1].Value && Shape(o.Path) == Shape(path[0])).Operation;
-            foreach (Match status in StatusPattern().Matches(row.Groups[3].Value))
-            {
-                Assert.True(operation.GetProperty("responses").TryGetProperty(status.Value, out _), $"{row.Value} {status.Value}");
-            }
-
-            foreach (Match query in QueryPattern().Matches(path.Length > 1 ? path[1] : ""))
-            {
-                Assert.Contains(
-                    query.Groups[1].Value,
-                    operation.GetProperty("parameters").EnumerateArray().Select(p => p.GetProperty("name").GetString()));
-            }
         }
     }
 
@@ -86,7 +54,7 @@ public sealed partial class DocumentTests : IAsyncLifetime
     [Fact]
     public void Every_problem_of_the_page_is_in_the_code_and_no_other()
     {
-        var page = ProblemRowPattern().Matches(_api)
+        var page = ProblemRowPattern().Matches(_errors)
             .SelectMany(row => WordPattern().Matches(row.Groups[2].Value)
                 .Select(word => (int.Parse(row.Groups[1].Value, null), word.Groups[1].Value)))
             .ToList();
@@ -157,20 +125,8 @@ public sealed partial class DocumentTests : IAsyncLifetime
         from operation in path.Value.EnumerateObject()
         select (operation.Name.ToUpperInvariant(), path.Name, operation.Value);
 
-    // A placeholder's name does not matter.
-    private static string Shape(string path) => PlaceholderPattern().Replace(path, "{}");
-
     [GeneratedRegex("\"\\$ref\": ?\"#/([^\"]+)\"")]
     private static partial Regex ReferencePattern();
-
-    [GeneratedRegex(@"^\| `(GET|PUT|POST|PATCH|DELETE) (/[^` ]*(?:\[[^`]*\])?)` \| (.*) \|$", RegexOptions.Multiline)]
-    private static partial Regex RowPattern();
-
-    [GeneratedRegex(@"\b[2-5][0-9][0-9]\b")]
-    private static partial Regex StatusPattern();
-
-    [GeneratedRegex(@"[?&]([A-Za-z.]+)=")]
-    private static partial Regex QueryPattern();
 
     [GeneratedRegex(@"\{[a-z]+\}")]
     private static partial Regex PlaceholderPattern();

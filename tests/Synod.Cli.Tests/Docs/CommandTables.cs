@@ -1,0 +1,79 @@
+using System.CommandLine;
+
+namespace Synod.Cli.Tests;
+
+/// <summary>The commands and options of docs/reference/cli.md, from the parser's own definitions.</summary>
+internal sealed class CommandTables
+{
+    private readonly RootCommand _root;
+    private readonly Option[] _common;
+
+    public CommandTables()
+    {
+        var options = new CommonOptions(new CliHost { Out = TextWriter.Null, Error = TextWriter.Null, Environment = _ => null });
+        _root = SynodCli.BuildRoot(options);
+        _common = [options.Server, options.OptionalLedger, options.Ledger, options.ApiKey, options.Timeout, options.Json];
+    }
+
+    public IEnumerable<string> Names => _root.Subcommands.Where(command => !command.Hidden).Select(command => command.Name);
+
+    public string Common() => Table(_common.DistinctBy(option => option.Name).Select(Row));
+
+    /// <summary>These commands and their subcommands. An option that several of them share is described once.</summary>
+    public string Commands(IEnumerable<string> names)
+    {
+        var described = new Dictionary<string, string[]>();
+        return string.Join('\n', names.SelectMany(name => Sections(_root.Subcommands.Single(command => command.Name == name), "synod")));
+
+        IEnumerable<string> Sections(Command command, string parent)
+        {
+            var path = $"{parent} {command.Name}";
+            var below = command.Subcommands.Where(inner => !inner.Hidden).SelectMany(inner => Sections(inner, path));
+            return command.Action is null ? below : below.Prepend(Section(command, path, described));
+        }
+    }
+
+    private static string Table(IEnumerable<string[]> rows) => Markdown.Table(["Argument or option", "Description"], rows);
+
+    private static string Usage(Argument argument)
+    {
+        var name = (argument.HelpName ?? argument.Name).ToUpperInvariant() + (argument.Arity.MaximumNumberOfValues > 1 ? "..." : "");
+        return argument.Arity.MinimumNumberOfValues == 0 || argument.HasDefaultValue ? $"[{name}]" : name;
+    }
+
+    private static string[] Row(Option option)
+    {
+        var isFlag = (Nullable.GetUnderlyingType(option.ValueType) ?? option.ValueType) == typeof(bool);
+
+        // One amount can be two words, as in 25 USD. Several servers are one word, with commas.
+        var isList = option.Arity.MaximumNumberOfValues > 2 && option is not Option<Uri[]>;
+        var value = isFlag ? "" : $" {option.HelpName ?? "VALUE"}{(isList ? "..." : "")}";
+        var names = Markdown.Codes(option.Aliases.Order(StringComparer.Ordinal).Prepend(option.Name + value));
+
+        // A text default can come from the environment, and be a connection string.
+        var preset = option is Option<int?> { HasDefaultValue: true } ? $"{option.GetDefaultValue()}" : "";
+        return [names, (option.Required ? "Required. " : "") + option.Description + (preset.Length == 0 ? "" : $" Default: `{preset}`.")];
+    }
+
+    private string Section(Command command, string path, Dictionary<string, string[]> described)
+    {
+        var rows = command.Arguments.Select(argument => new[] { $"`{Usage(argument)}`", $"{argument.Description}" }).ToList();
+        var repeated = new List<string>();
+        foreach (var option in command.Options.Except(_common).Where(option => !option.Hidden))
+        {
+            var row = Row(option);
+            if (described.TryGetValue(option.Name, out var earlier) && earlier.SequenceEqual(row))
+            {
+                repeated.Add(option.Name);
+            }
+            else
+            {
+                described[option.Name] = row;
+                rows.Add(row);
+            }
+        }
+
+        var also = repeated.Count == 0 ? "" : $" Takes {Markdown.Codes(repeated)} as above.";
+        return $"### {path}\n\n{Markdown.Paragraph(command.Description + also)}{(rows.Count == 0 ? "" : "\n" + Table(rows))}";
+    }
+}
