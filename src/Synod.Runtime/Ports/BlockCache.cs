@@ -8,12 +8,18 @@ namespace Synod.Runtime;
 /// </summary>
 /// <param name="mostBytes">Its size.</param>
 [SuppressMessage("Reliability", "CA1001", Justification = "No wait handle of the semaphore is used.")]
-public sealed class BlockCache(long mostBytes = 64 << 20)
+public sealed class BlockCache(long mostBytes)
 {
     private const int MostPrefetches = 128;
 
     // The most recently used comes first.
     private readonly LinkedList<IItem> _items = new();
+
+    /// <summary>A cache of 64 MiB, or a sixteenth of the memory of a process that has less than 1 GiB.</summary>
+    public BlockCache()
+        : this(Math.Min(64 << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16))
+    {
+    }
 
     /// <summary>A cached block, or a part of one.</summary>
     internal interface IItem
