@@ -1,8 +1,8 @@
 namespace Synod.Gateway;
 
 /// <summary>
-/// Sends the events of one webhook, up to 32 at a time, until the receiver accepts them. Progress is saved in the chain periodically. After
-/// a crash, the events since the last save are sent again.
+/// Sends the events of one webhook, up to 32 at a time, until the receiver accepts them. Progress is saved in the chain at whole minutes.
+/// After a crash, the events since the last save are sent again.
 /// </summary>
 /// <remarks>
 /// A receiver that accepts no new event is <em>away</em>: it gets one event every few seconds, until it accepts one. An event that fails
@@ -15,11 +15,14 @@ internal sealed class WebhookDelivery(
     // The most entries that are read again after a crash, if none of them was an event for this webhook.
     private const long MostUnnoted = 100_000;
 
+    // After this many events the progress is saved before the minute ends, though at most once in a BusyNotePeriod.
+    private const int ManyEvents = 1_000;
+
     // When later events have passed the oldest one in this many rounds, an answer that postpones it is about the event, not the load.
     private const int MostPassings = 5;
 
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan NotePeriod = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan BusyNotePeriod = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(3);
     private static readonly WebhookFailure Overtaken = new("It does not answer.");
 
@@ -35,9 +38,17 @@ internal sealed class WebhookDelivery(
     private Timestamp? _failingSince = state.Progress.FailingSince;
     private bool _isAway = state.Progress.FailingSince is not null;
     private int _turn;
-    private bool _hasSent;
     private long? _accepted;
     private long _noted = time.GetTimestamp();
+
+    // The events that were accepted or set aside since the last save, and the minute at whose end they are saved.
+    private int _unnoted;
+    private long _unnotedMinute;
+
+    private long Minute => time.GetUtcNow().UtcTicks / TimeSpan.TicksPerMinute;
+
+    // A wait ends with the minute, so that the saves of a ledger's webhooks can share a block.
+    private TimeSpan ReadWait => time.GetUtcNow() is { Second: 59 } now ? TimeSpan.FromMilliseconds(1_000 - now.Millisecond) : LookPeriod;
 
     // The positions at which another process would resume.
     private ValueList<ulong> Next => _waiting is [var oldest, ..] ? oldest.Before : _read;
@@ -76,7 +87,7 @@ internal sealed class WebhookDelivery(
                 }
             }
         }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested && _hasSent)
+        catch (OperationCanceledException) when (stop.IsCancellationRequested && _unnoted > 0)
         {
             await NoteAsync(_state.Progress with { Next = Next }, CancellationToken.None);
         }
@@ -93,7 +104,7 @@ internal sealed class WebhookDelivery(
         if (now.Noted != _state.Noted)
         {
             _waiting.Clear();
-            (_read, _failingSince, _hasSent) = (now.Progress.Next, now.Progress.FailingSince, false);
+            (_read, _failingSince, _unnoted) = (now.Progress.Next, now.Progress.FailingSince, 0);
             _isAway = _failingSince is not null;
             sender.Reset();
         }
@@ -120,7 +131,7 @@ internal sealed class WebhookDelivery(
 
         try
         {
-            var wait = _waiting.Count == 0 ? LookPeriod : TimeSpan.Zero;
+            var wait = _waiting.Count == 0 ? ReadWait : TimeSpan.Zero;
             var page = await ledgers.AskAsync(ledger, new ReadEvents(_state.Webhook.Filter, _read, room, wait), stop);
             var (before, read) = (new ValueList<ulong>(page.From), new List<Outgoing>());
             foreach (var happened in page.Events)
@@ -204,9 +215,10 @@ internal sealed class WebhookDelivery(
         {
             _waiting[0].Passings++;
             _waiting.RemoveAll(taken.Contains);
+            CountUnnoted(taken.Length);
 
             // A later request was accepted, so a failure of those still in flight does not mean that the receiver is away.
-            (_hasSent, _accepted) = (true, time.GetTimestamp());
+            _accepted = time.GetTimestamp();
             _waiting.ForEach(one => one.Failure ??= one.Attempt is null ? null : Overtaken);
         }
 
@@ -233,7 +245,7 @@ internal sealed class WebhookDelivery(
             var now = Timestamp.From(time.GetUtcNow());
             var count = await webhooks.AddFailedAsync(ledger, _state, [.. refused.Select(one => one.ToFailed(now))], stop);
             _waiting.RemoveAll(refused.Take(count).Contains);
-            _hasSent |= count > 0;
+            CountUnnoted(count);
             return count;
         }
         catch (Exception e) when (e is UnavailableException or OutcomeUnknownException)
@@ -268,7 +280,9 @@ internal sealed class WebhookDelivery(
         var isWell = !_isAway && !_waiting.Exists(one => one.Failure is not null);
         _failingSince = isWell ? null : _failingSince;
         var (next, noted) = (Next, _state.Progress);
-        var isDue = (_hasSent && time.GetElapsedTime(_noted) > NotePeriod) || Sum(next) - Sum(noted.Next) > MostUnnoted;
+        var isDue = (_unnoted > 0 && Minute != _unnotedMinute)
+            || (_unnoted >= ManyEvents && time.GetElapsedTime(_noted) > BusyNotePeriod)
+            || Sum(next) - Sum(noted.Next) > MostUnnoted;
         if ((isDue && !next.Equals(noted.Next)) || (isWell && noted.FailingSince is not null))
         {
             await NoteAsync(isWell ? new WebhookProgress(next) : noted with { Next = next }, stop);
@@ -278,18 +292,24 @@ internal sealed class WebhookDelivery(
     /// <summary>Saves the progress, unless the webhook has changed. The next reload finds such a change.</summary>
     private async Task NoteAsync(WebhookProgress progress, CancellationToken stop)
     {
-        _noted = time.GetTimestamp();
+        (_noted, _unnotedMinute) = (time.GetTimestamp(), Minute);
         try
         {
             if (await webhooks.NoteAsync(ledger, _state, progress, stop) is { } noted)
             {
-                (_state, _hasSent) = (noted, false);
+                (_state, _unnoted) = (noted, 0);
             }
         }
         catch (Exception e) when (e is UnavailableException or OutcomeUnknownException)
         {
             // The ledger accepts no writes now. The next save includes this progress.
         }
+    }
+
+    private void CountUnnoted(int events)
+    {
+        _unnotedMinute = _unnoted == 0 ? Minute : _unnotedMinute;
+        _unnoted += events;
     }
 
     private static long Sum(ValueList<ulong> positions) => ShardPositions.Split(positions).Sum(position => (long)position.Entries);
