@@ -59,9 +59,8 @@ internal static class EventEndpoints
             do
             {
                 page = await cursors.NameLossAsync(poll.ReadAsync(new ReadEvents(filter, next, most)));
-                next = page.Next;
             }
-            while (page.Events.Count == 0 && await poll.WaitAsync(left => new AwaitEntries(next, left)));
+            while (page.Events.Count == 0 && await poll.WaitAsync(left => new AwaitEvents(filter, page, left), at => next = at));
 
             return page;
         }

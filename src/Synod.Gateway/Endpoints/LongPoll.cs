@@ -22,8 +22,9 @@ internal sealed class LongPoll(GatewayCall call, LedgerName ledger, TimeSpan wai
 
     /// <summary>Waits until it is worth reading again; false, at once, if the time is over.</summary>
     /// <param name="question">Creates the waiting question from the remaining time.</param>
+    /// <param name="answered">Gets its answer.</param>
     /// <exception cref="UnavailableException">The host began to stop meanwhile.</exception>
-    public async Task<bool> WaitAsync(Func<TimeSpan, ILedgerQuestion<bool>> question)
+    public async Task<bool> WaitAsync<T>(Func<TimeSpan, ILedgerQuestion<T>> question, Action<T>? answered = null)
     {
         var left = _firstWait is { } start ? wait - call.Time.GetElapsedTime(start) : wait;
         _firstWait ??= call.Time.GetTimestamp();
@@ -35,7 +36,8 @@ internal sealed class LongPoll(GatewayCall call, LedgerName ledger, TimeSpan wai
         }
 
         call.Turn.End();
-        await call.AskUntilStopAsync(ledger, question(left));
+        var answer = await call.AskUntilStopAsync(ledger, question(left));
+        answered?.Invoke(answer);
         return true;
     }
 }

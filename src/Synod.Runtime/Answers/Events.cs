@@ -137,7 +137,11 @@ public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry
 /// <param name="From">The <see cref="ShardPositions"/> at which the reading began.</param>
 /// <param name="Events">The events. Those of one shard are in the order of its chain.</param>
 /// <param name="Next">Those at which the next page begins. Keep the whole list.</param>
-public sealed record EventPage(IReadOnlyList<ulong> From, IReadOnlyList<LedgerEvent> Events, IReadOnlyList<ulong> Next);
+public sealed record EventPage(IReadOnlyList<ulong> From, IReadOnlyList<LedgerEvent> Events, IReadOnlyList<ulong> Next)
+{
+    /// <summary>True if this process has read every shard to its end for the page.</summary>
+    internal bool IsAtEnd { get; init; }
+}
 
 /// <summary>Events of one shard, in the order of its chain.</summary>
 /// <param name="Events">The events.</param>

@@ -3,6 +3,9 @@ namespace Synod.Runtime;
 /// <content>Questions: the records say how the shards answer them together.</content>
 public sealed partial class LedgerShards
 {
+    /// <summary>The readers of events that wait in this process.</summary>
+    internal EventWatch Watch { get; } = new();
+
     /// <summary>Answers a client's question.</summary>
     public ValueTask<T> AskAsync<T>(ILedgerQuestion<T> question, CancellationToken cancellationToken)
     {
@@ -42,6 +45,16 @@ public sealed partial class LedgerShards
         {
             After = ShardPositions.Join([.. read.Zip(from, (page, at) => page.IsLost ? page.Position : at)]),
         };
+    }
+
+    /// <summary>Waits until any shard has more entries or fails, at most as long as one question to a shard may take.</summary>
+    internal async Task GrowthAsync(IReadOnlyList<ulong> sizes, TimeSpan wait, CancellationToken cancellationToken)
+    {
+        using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        await Task.WhenAny(shards.Select(
+            (shard, number) => shard.AskAsync(new AwaitGrowth(sizes[number], AwaitGrowth.Shorten(wait)), enough.Token).AsTask()));
+        enough.Cancel();
+        cancellationToken.ThrowIfCancellationRequested();
     }
 
     /// <summary>The ledger with its newest blocks and its timelines.</summary>

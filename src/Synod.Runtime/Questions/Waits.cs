@@ -1,17 +1,20 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Waits for new entries in any shard without reading them, so that a waiting caller holds no memory. False if there were none in time.
+/// Waits until a reader may have new events, without returning them, so that a waiting caller holds no memory. The answer is the
+/// <see cref="ShardPositions"/> at which to read next.
 /// </summary>
-/// <param name="Sizes">How many entries the caller knows of each shard: an <see cref="EventPage.Next"/>.</param>
+/// <param name="Filter">Which events.</param>
+/// <param name="Empty">The reader's last page, which had none.</param>
 /// <param name="Wait">How long to wait at most. It may end earlier.</param>
-public sealed record AwaitEntries(IReadOnlyList<ulong> Sizes, TimeSpan Wait) : ILedgerQuestion<bool>
+public sealed record AwaitEvents(EventFilter Filter, EventPage Empty, TimeSpan Wait) : ILedgerQuestion<IReadOnlyList<ulong>>
 {
     /// <summary>The same kind as the read that this wait serves, since latency alerts exclude that kind.</summary>
     public string Kind => "read-events";
 
-    ValueTask<bool> ILedgerQuestion<bool>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
-        ReadEvents.GrowthAsync(ledger, Sizes, AwaitGrowth.Shorten(Wait), cancellationToken);
+    ValueTask<IReadOnlyList<ulong>> ILedgerQuestion<IReadOnlyList<ulong>>.AnswerAsync(
+        LedgerShards ledger, CancellationToken cancellationToken) =>
+        ledger.Watch.WaitAsync(ledger, Filter, Empty, Wait, cancellationToken);
 }
 
 /// <summary>Waits for a shard's next block without reading it, unless it has the given one. False if there was none in time.</summary>

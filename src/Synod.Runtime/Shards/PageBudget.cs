@@ -8,7 +8,8 @@ internal sealed class PageBudget(TimeProvider time)
 {
     private const int LeastBlocks = 128;
 
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(1);
+    /// <summary>How long a page may read.</summary>
+    public static readonly TimeSpan Limit = TimeSpan.FromSeconds(1);
 
     private readonly long _start = time.GetTimestamp();
     private readonly HashSet<ulong> _heights = [];

@@ -23,6 +23,9 @@ internal sealed class InterceptedShard(IShard inner) : IShard
     /// <summary>Called before a question is asked.</summary>
     public Func<object, Task> BeforeQuestion { get; set; } = _ => Task.CompletedTask;
 
+    /// <summary>Replaces the answer to a question.</summary>
+    public Func<object?, object?> Altered { get; set; } = answer => answer;
+
     /// <summary>True for an entry that this process has not seen yet.</summary>
     public Func<ulong, bool> Lacks { get; set; } = _ => false;
 
@@ -75,7 +78,7 @@ internal sealed class InterceptedShard(IShard inner) : IShard
         await BeforeQuestion(question);
         return question is FindEntryReceipt { Position: var position } && Lacks(position)
             ? default!
-            : await inner.AskAsync(question, cancellationToken);
+            : (T)Altered(await inner.AskAsync(question, cancellationToken))!;
     }
 
     public ValueTask<ShardHead> HeadAsync(CancellationToken cancellationToken) => inner.HeadAsync(cancellationToken);

@@ -34,12 +34,13 @@ public class EventTests(QuietHost quiet) : IClassFixture<QuietHost>
     {
         await using var host = await StartAsync();
         var waiting = host.Client.GetAsync(Events + "?after=now&prefix=cash&kind=posted&kind=reserved&wait=60");
-        await PayUntilAsync(host, waiting);
+        await Eventually.TrueAsync(() => host.Ledgers.All<AwaitEvents>().Any());
+        Assert.Equal(TimeSpan.FromSeconds(60), host.Ledgers.All<AwaitEvents>().First().Wait);
+        await PayAsync(host, "t-1");
 
         var page = await (await waiting).JsonAsync();
-        Assert.StartsWith("t-", page.GetProperty("events")[0].GetProperty("subject").GetString(), StringComparison.Ordinal);
+        Assert.Equal("t-1", Assert.Single(page.GetProperty("events").EnumerateArray()).GetProperty("subject").GetString());
         Assert.Equal(new EventFilter("cash", EventKinds.Posted | EventKinds.Reserved), host.Ledgers.Last<ReadEvents>().Filter);
-        Assert.Equal(TimeSpan.FromSeconds(60), host.Ledgers.Last<AwaitEntries>().Wait);
     }
 
     [Fact]
@@ -166,15 +167,6 @@ public class EventTests(QuietHost quiet) : IClassFixture<QuietHost>
     private static async Task<string?> CursorAsync(GatewayHost host, string subject) =>
         (await (await host.Client.GetAsync(Events)).JsonAsync()).GetProperty("events").EnumerateArray()
             .Single(happened => happened.GetProperty("subject").GetString() == subject).GetProperty("cursor").GetString();
-
-    // The request may come to the ledger after the first payments.
-    private static async Task PayUntilAsync(GatewayHost host, Task answered)
-    {
-        for (var i = 0; !answered.IsCompleted; i++)
-        {
-            await PayAsync(host, $"t-{i}");
-        }
-    }
 
     private static async Task PayAsync(GatewayHost host, string id) => (await host.PostAsync(
         "/v1/ledgers/bank/transactions",

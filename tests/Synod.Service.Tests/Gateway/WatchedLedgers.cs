@@ -81,6 +81,9 @@ internal sealed class WatchedLedgers : ILedgerService, IAsyncDisposable
     /// <summary>The time of the block at a height.</summary>
     public static Timestamp Time(ulong height) => Timestamp.From(Epoch.AddMicroseconds(height));
 
+    /// <summary>The questions of a kind, in order.</summary>
+    public IEnumerable<T> All<T>() => _questions.OfType<T>();
+
     /// <summary>The last question of a kind.</summary>
     public T Last<T>() => _questions.OfType<T>().Last();
 

@@ -52,7 +52,7 @@ public sealed partial class MetricNamesTests : IDisposable
         var queries = Array.FindAll(lines, line => line.Contains("request_duration_seconds_bucket", StringComparison.Ordinal));
 
         Assert.NotEmpty(queries);
-        foreach (var kind in new[] { new AwaitEntries([], default).Kind, new AwaitBlock(0, 1, default).Kind })
+        foreach (var kind in new[] { new AwaitEvents(new("", default), new([], [], []), default).Kind, new AwaitBlock(0, 1, default).Kind })
         {
             Assert.All(queries, query => Assert.Matches($"kind!~[^}}]*{kind}", query));
         }

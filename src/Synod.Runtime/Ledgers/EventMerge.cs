@@ -1,0 +1,104 @@
+namespace Synod.Runtime;
+
+/// <summary>
+/// Makes one page of a ledger's events. A page is complete only up to the earliest place at which a shard's answer ends. So the shards that
+/// limit it are asked again, each time for twice as many entries.
+/// </summary>
+internal sealed class EventMerge
+{
+    private static readonly Comparer<ChainPlace> OldestFirst = Comparer<ChainPlace>.Create((one, other) => other.CompareTo(one));
+
+    private readonly LedgerShards _ledger;
+    private readonly EventFilter _filter;
+    private readonly ShardPosition[] _from;
+    private readonly int _limit;
+    private ShardEvents[] _read = [];
+
+    private EventMerge(LedgerShards ledger, EventFilter filter, ShardPosition[] from, int limit) =>
+        (_ledger, _filter, _from, _limit) = (ledger, filter, from, limit);
+
+    private int FirstAllowance => Math.Max(1, ShardReads.MostLookedAt / _from.Length);
+
+    private IEnumerable<int> Shards => Enumerable.Range(0, _from.Length);
+
+    /// <summary>Reads the page that begins at the given positions, without waiting.</summary>
+    /// <exception cref="HistoryLostException">A position is not in its shard's history.</exception>
+    public static Task<EventPage> ReadAsync(
+        LedgerShards ledger, EventFilter filter, ShardPosition[] from, int limit, CancellationToken cancellationToken) =>
+        new EventMerge(ledger, filter, from, limit).ReadAsync(cancellationToken);
+
+    private async Task<EventPage> ReadAsync(CancellationToken cancellationToken)
+    {
+        var start = _ledger.Time.GetTimestamp();
+        do
+        {
+            _read = await _ledger.ReadEventsAsync(_filter, _from, _limit, FirstAllowance, cancellationToken);
+        }
+        while (_read.Length > 1 && !await TryFillAsync(start, cancellationToken));
+
+        var merged = SortedPage<LedgerEvent, ChainPlace>.Merge(
+            [.. _read.Select(page => new SortedPage<LedgerEvent, ChainPlace>(page.Events, page.Last))], PlaceOf, OldestFirst, _limit);
+
+        // Events after the page's end are read again for the next page.
+        var next = _read.Select(page =>
+            page.Events.FirstOrDefault(e => merged.Next is { } end && OldestFirst.Compare(PlaceOf(e), end) > 0) is { } later
+                ? new ShardPosition(later.Place.Index, later.Timeline)
+                : page.Position);
+        return new EventPage(ShardPositions.Join(_from), merged.Items, ShardPositions.Join([.. next])) { IsAtEnd = merged.Next is null };
+    }
+
+    /// <summary>Reads on until the page is full or a budget is spent; false if a setback has voided the answers so far.</summary>
+    private async Task<bool> TryFillAsync(long start, CancellationToken cancellationToken)
+    {
+        var (end, hasReadOn) = (Shards.Sum(EntriesRead) + ShardReads.MostLookedAt, false);
+        while (_ledger.Time.GetElapsedTime(start) < PageBudget.Limit && PlanRound(end - Shards.Sum(EntriesRead)) is { Count: > 0 } round)
+        {
+            hasReadOn = true;
+            if (!await TryReadOnAsync(round, cancellationToken))
+            {
+                return false;
+            }
+        }
+
+        // A shard that was at its end may have grown meanwhile. Later events of the others must not overtake its new ones.
+        return !hasReadOn || await TryReadOnAsync(
+            [.. Shards.Where(shard => _read[shard].Last is null).Select(shard => (shard, FirstAllowance))], cancellationToken);
+    }
+
+    /// <summary>Divides entries among the shards whose answers end before a full page would, the earliest first.</summary>
+    private List<(int Shard, int Allowance)> PlanRound(int budget)
+    {
+        var last = _read.SelectMany(page => page.Events).OrderBy(PlaceOf, OldestFirst).ElementAtOrDefault(_limit - 1);
+        var limiting = Shards
+            .Where(shard => _read[shard].Last is { } end && (last is null || OldestFirst.Compare(end, PlaceOf(last)) < 0))
+            .OrderBy(shard => _read[shard].Last!.Value, OldestFirst);
+
+        // Half of the budget is kept for later rounds, since the busiest shard needs several.
+        var (round, left) = (new List<(int, int)>(), budget);
+        foreach (var shard in limiting.TakeWhile(_ => left > budget / 2))
+        {
+            var allowance = Math.Min(left, EntriesRead(shard) + FirstAllowance);
+            round.Add((shard, allowance));
+            left -= allowance;
+        }
+
+        return round;
+    }
+
+    private async Task<bool> TryReadOnAsync(List<(int Shard, int Allowance)> round, CancellationToken cancellationToken)
+    {
+        await Task.WhenAll(round.Select(async one =>
+        {
+            var known = _read[one.Shard];
+            var room = Math.Max(1, _limit - known.Events.Count);
+            var more = await _ledger.Shards[one.Shard].AskAsync(
+                new ReadShardEvents(_filter, known.Next, room, one.Allowance, known.Timeline), cancellationToken);
+            _read[one.Shard] = more with { Events = [.. known.Events, .. more.Events] };
+        }));
+        return !_read.Any(page => page.IsLost);
+    }
+
+    private int EntriesRead(int shard) => (int)(_read[shard].Next - _from[shard].Entries);
+
+    private static ChainPlace PlaceOf(LedgerEvent happened) => ChainPlace.Of(happened.Place);
+}
