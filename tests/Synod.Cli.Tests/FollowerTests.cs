@@ -20,6 +20,7 @@ public sealed class FollowerTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_follower_ends_equal_to_the_byte_after_kills_of_either_side_an_absence_and_a_forked_source()
     {
         var (url, fork) = ("http://127.0.0.1:" + Ports.Free(), _scratch["fork"]);

@@ -17,6 +17,7 @@ public class ImportTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_server_killed_three_times_during_an_import_loses_nothing_and_posts_nothing_twice()
     {
         const int Kills = 3;

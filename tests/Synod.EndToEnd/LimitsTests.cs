@@ -10,6 +10,7 @@ namespace Synod.EndToEnd;
 public sealed class LimitsTests
 {
     [FactIf(Has.Linux)]
+    [Trait("Tier", "Long")]
     public async Task More_ledgers_and_connections_than_open_files_are_served_and_served_again_after_a_restart()
     {
         // .NET itself has 270 open.

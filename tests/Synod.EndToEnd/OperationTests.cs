@@ -122,6 +122,7 @@ public class OperationTests
     }
 
     [FactIf(Has.Linux)]
+    [Trait("Tier", "Long")]
     public async Task A_store_with_a_file_of_another_store_or_version_or_without_its_key_is_refused_in_words()
     {
         using var scratch = new Scratch();

@@ -35,6 +35,7 @@ public class TablesTests
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task A_second_server_on_the_same_tables_leads_until_it_ends_and_the_first_stands_by()
     {
         using var scratch = new Scratch();

@@ -8,7 +8,7 @@ namespace Synod.Silo.Tests;
 public sealed class ReplicaTests
 {
     [FactIf(Has.Azurite)]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task A_second_replica_waits_for_the_exclusive_index_until_the_first_is_killed()
     {
         using var scratch = new Scratch();

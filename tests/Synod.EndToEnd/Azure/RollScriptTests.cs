@@ -52,6 +52,7 @@ public sealed class RollScriptTests
     }
 
     [TheoryIf(Has.Linux)]
+    [Trait("Tier", "Long")]
     [InlineData("group validate")]
     [InlineData("job start")]
     [InlineData("revision deactivate --name silo-1")]

@@ -9,6 +9,7 @@ namespace Synod.Silo.Tests;
 public sealed class FollowedSiloTests
 {
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task A_silo_on_tables_is_followed_and_ends_at_its_next_start_if_the_follower_was_promoted()
     {
         using var scratch = new Scratch();

@@ -70,6 +70,7 @@ public sealed class LockedClusterTests : IAsyncLifetime, IDisposable
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task A_silo_without_tls_does_not_join_one_with_it_and_says_why()
     {
         await using var first = await SiloProcess.StartAsync(_azurite.ConnectionString, _scratch["signing.key"], "--silo-tls");

@@ -22,6 +22,7 @@ public sealed class SiloProcessTests : IAsyncLifetime
     public async Task DisposeAsync() => await _azurite.DisposeAsync();
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task Of_three_silos_one_killed_under_load_is_only_a_wait()
     {
         using var scratch = new Scratch();
@@ -67,6 +68,7 @@ public sealed class SiloProcessTests : IAsyncLifetime
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task A_silo_opens_what_a_server_wrote_and_the_reverse()
     {
         using var scratch = new Scratch();
@@ -112,6 +114,7 @@ public sealed class SiloProcessTests : IAsyncLifetime
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task The_same_command_typed_twice_ends_and_leaves_the_first_silo_alone()
     {
         using var scratch = new Scratch();
@@ -125,6 +128,7 @@ public sealed class SiloProcessTests : IAsyncLifetime
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task An_index_is_found_again_where_it_was_and_a_lost_one_is_read_from_the_votes()
     {
         using var scratch = new Scratch();

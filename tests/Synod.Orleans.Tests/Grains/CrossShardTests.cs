@@ -81,7 +81,7 @@ public class CrossShardTests(SharedClusters clusters)
     }
 
     [Theory]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     [OnEachStore]
     public async Task A_silo_killed_under_transactions_across_shards_leaves_none_of_them_half_done(StoreKind store)
     {

@@ -75,6 +75,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_silo_whose_index_fails_is_demoted_and_one_that_cannot_be_demoted_leaves()
     {
         var load = new Load(_cluster, "t");

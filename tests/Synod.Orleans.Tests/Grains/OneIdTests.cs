@@ -10,7 +10,7 @@ namespace Synod.Grains.Tests;
 public class OneIdTests
 {
     [Fact]
-    public async Task Of_two_silos_that_get_one_id_at_the_same_moment_one_counts_a_thousand_times()
+    public async Task Of_two_silos_that_get_one_id_at_the_same_moment_one_counts_each_time()
     {
         var times = (ushort)Effort.Of(100, 1_000);
         await using var disks = new Disks(acceptors: 1);
