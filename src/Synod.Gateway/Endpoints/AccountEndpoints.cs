@@ -119,15 +119,9 @@ internal static class AccountEndpoints
             return new BatchAnswer<OpenAccount>(submission, results);
         }
 
-        if (results[0] is not CommandResult.Done { Place: var place })
-        {
-            return new ProblemAnswer(Outcomes.ProblemOf(results[0])!);
-        }
-
         var id = accounts[0].Id;
-        var view = await call.ReadBackAsync<AccountView>(
-            name, place, consistency => new FindAccount(id, null, consistency), v => v.Seen);
-        return Answers.Written(call.Http, results[0], Details.Of(view), $"/v1/ledgers/{name}/accounts/{Answers.Segment(id.Value)}");
+        var opened = await call.ReadBackAsync(name, id, results[0]);
+        return Answers.Written(call.Http, results[0], opened, $"/v1/ledgers/{name}/accounts/{Answers.Segment(id.Value)}");
     }
 
     private static Task<IResult> ReadAsync(string ledger, GatewayCall call) =>
@@ -177,26 +171,9 @@ internal static class AccountEndpoints
         call.Caller.RequireFor(ids.Select(id => id.Value), Right.Read, name);
         var past = call.Query.Past(name, call.Dates);
         past = await call.LearnCalendarAsync() ? call.Query.Past(name, call.Dates) : past;
-        var read = past is null
-            ? new PastAccounts(await call.AskAsync(name, new ReadAccounts(ids)), [])
-            : await call.AskAsync(name, new ReadPast(ids, past));
-        var views = read.Accounts;
-        for (var i = 0; i < ids.Count; i++)
-        {
-            if (views[i] is null)
-            {
-                return new ProblemAnswer(Missing.Account(name, ids[i]));
-            }
-        }
-
-        var listed = views.Select(view => new ListedAccount(view!.Seen.Shard, view.Account, view.Holds));
-        return Answers.PrefersCsv(call.Http)
-            ? Answers.Csv(call.Http, CsvTables.Accounts, listed)
-            : Answers.Json(new Client.AccountList([.. views.Select(view => Details.Of(view!))])
-            {
-                EffectiveBefore = past?.Before,
-                Known = past is null ? null : KnownText.Write(name, read.Known),
-            });
+        var (views, list) = await call.ReadAccountsAsync(name, ids, past);
+        var listed = views.Select(view => new ListedAccount(view.Seen.Shard, view.Account, view.Holds));
+        return Answers.PrefersCsv(call.Http) ? Answers.Csv(call.Http, CsvTables.Accounts, listed) : Answers.Json(list);
     }
 
     private static async Task<IResult> FindAsync(string ledger, string id, GatewayCall call)
@@ -218,17 +195,10 @@ internal static class AccountEndpoints
     {
         var (name, account) = (call.Path.Ledger(ledger), call.Path.Account(id));
         var command = await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadChange(ref json, errors, account));
-        switch (await call.SendAsync(new SubmitOne("change-account", name, command)))
-        {
-            case CommandResult.Done { Place: var place }:
-                var view = await call.ReadBackAsync<AccountView>(
-                    name, place, consistency => new FindAccount(account, null, consistency), v => v.Seen);
-                return Answers.Json(Details.Of(view));
-            case CommandResult.Refused { Why.Code: RefusalCode.AccountNotFound }:
-                return new ProblemAnswer(Missing.Account(name, account));
-            case var result:
-                return new ProblemAnswer(Outcomes.ProblemOf(result)!);
-        }
+        var result = await call.SendAsync(new SubmitOne("change-account", name, command));
+        return result is CommandResult.Refused { Why.Code: RefusalCode.AccountNotFound }
+            ? new ProblemAnswer(Missing.Account(name, account))
+            : Answers.Json(await call.ReadBackAsync(name, account, result));
     }
 
     private static async Task<IResult> StatementAsync(string ledger, string id, GatewayCall call)
@@ -240,15 +210,7 @@ internal static class AccountEndpoints
 
         var order = query.Order(ListOrders.OfStatements, dates != default);
         var cursors = query.CursorsOf(name, account, order);
-        var place = query.Place(cursors);
-        var question = new ReadStatement(
-            account, place?.Position, query.Limit(), order == ListOrders.OldestFirst, order == ListOrders.NewestDateFirst ? dates : null,
-            query.Consistency(), place?.Height);
-        if (await call.AskInTurnAsync(name, question) is not { } page)
-        {
-            return new ProblemAnswer(Missing.Account(name, account));
-        }
-
+        var page = await call.ReadStatementAsync(name, account, order, dates, query.Place(cursors), query.Limit(), query.Consistency());
         if (!call.Caller.May(Right.Read, name))
         {
             page = page with { Lines = [.. page.Lines.Select(line => line with { OtherSide = [] })] };
@@ -256,7 +218,7 @@ internal static class AccountEndpoints
 
         var next = cursors.After(page);
         return Answers.PrefersCsv(call.Http)
-            ? Answers.Csv(call.Http, CsvTables.Entries(page, await call.ReadCalendarAsync()), CsvTables.RowsOf(page), next)
+            ? Answers.Csv(call.Http, CsvTables.Entries(page, await call.ReadCalendarAsync(name)), CsvTables.RowsOf(page), next)
             : Answers.IfKnown(call.Http, page.Seen)
             ?? Answers.Json(Details.Of(page, next));
     }

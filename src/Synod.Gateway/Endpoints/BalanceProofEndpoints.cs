@@ -111,15 +111,10 @@ internal static class BalanceProofEndpoints
     {
         var (name, account, isWitnessed) = (call.Path.Ledger(ledger), call.Path.Account(id), call.Query.IsWitnessed());
         call.Caller.RequireFor([account.Value], Right.Read, name);
-        switch (await call.AskInTurnAsync(name, new ProveBalance(account, from)))
-        {
-            case null:
-                return new ProblemAnswer(Missing.Account(name, account));
-            case { File: { } file }:
-                return WitnessedAnswer.If(isWitnessed, call, name, file);
-            case { Problem: var problem }:
-                return new ProblemAnswer(Problem.Malformed([new InputError("query.from", problem!)]));
-        }
+        var proof = await call.AskAboutAsync<BalanceProof>(name, account, new ProveBalance(account, from));
+        return proof.File is { } file
+            ? WitnessedAnswer.If(isWitnessed, call, name, file)
+            : new ProblemAnswer(Problem.Malformed([new InputError("query.from", proof.Problem!)]));
     }
 
     private static async Task<IResult> ListAsync(string ledger, string id, GatewayCall call)
@@ -128,9 +123,7 @@ internal static class BalanceProofEndpoints
         call.Caller.RequireFor([account.Value], Right.Read, name);
         var cursors = call.Query.CursorsOf(name, account, ListOrders.NewestFirst);
         var question = new ListStatedBalances(account, call.Query.Place(cursors)?.Position, call.Query.Limit());
-        return await call.AskInTurnAsync(name, question) is { } page
-            ? Answers.Json(
-                new StatedBalancePage(page.Account.Id, page.Account.Asset, [.. Details.StatedBalancesOf(page)], cursors.After(page)))
-            : new ProblemAnswer(Missing.Account(name, account));
+        var page = await call.AskAboutAsync<StatementPage>(name, account, question);
+        return Answers.Json(new StatedBalancePage(account, page.Account.Asset, [.. Details.StatedBalancesOf(page)], cursors.After(page)));
     }
 }

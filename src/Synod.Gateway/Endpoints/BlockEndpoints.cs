@@ -41,7 +41,7 @@ internal static class BlockEndpoints
 
     /// <summary>The "not found" answer: for the ledger or the shard if it does not exist, else the given problem.</summary>
     public static async Task<IResult> NotFoundAsync(GatewayCall call, LedgerName name, int shard, Problem otherwise) =>
-        new ProblemAnswer(await call.SendAsync(new FindLedger(name)) is not { } ledger ? Missing.Ledger(name)
+        new ProblemAnswer(await call.FindLedgerAsync(name) is not { } ledger ? Missing.Ledger(name)
             : shard >= ledger.Info.Shards ? Missing.Shard(name, shard)
             : otherwise);
 

@@ -34,8 +34,8 @@ internal static class ChartEndpoints
         });
     }
 
-    private static async Task<IResult> SetAsync(string ledger, GatewayCall call) => Answers.Json(
-        Details.Of(await call.SendAsync(new SetChartCommand(call.Path.Ledger(ledger), await call.ReadObjectAsync(ChartInput.Read)))));
+    private static async Task<IResult> SetAsync(string ledger, GatewayCall call) =>
+        Answers.Json(await call.SetChartAsync(call.Path.Ledger(ledger), await call.ReadObjectAsync(ChartInput.Read)));
 
     private static async Task<IResult> ReadAsync(string ledger, GatewayCall call) =>
         Answers.Json(Details.Of(await call.AskAsync(call.Path.Ledger(ledger), new ReadChart())));

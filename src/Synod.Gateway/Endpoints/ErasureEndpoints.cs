@@ -26,24 +26,15 @@ internal static class ErasureEndpoints
         });
     }
 
-    private static async Task<IResult> OfAccountAsync(string ledger, string id, GatewayCall call)
-    {
-        var (name, account) = (call.Path.Ledger(ledger), call.Path.Account(id));
-        return await call.SendAsync(new EraseMetadata(name, new MetadataOwner(account))) is { } erasure
-            ? await AnswerAsync(call, name, erasure)
-            : new ProblemAnswer(Missing.Account(name, account));
-    }
+    private static Task<IResult> OfAccountAsync(string ledger, string id, GatewayCall call) =>
+        EraseAsync(call, call.Path.Ledger(ledger), new MetadataOwner(call.Path.Account(id)));
 
-    private static async Task<IResult> OfTransactionAsync(string ledger, string id, GatewayCall call)
-    {
-        var (name, transaction) = (call.Path.Ledger(ledger), call.Path.Transaction(id));
-        return await call.SendAsync(new EraseMetadata(name, new MetadataOwner(transaction))) is { } erasure
-            ? await AnswerAsync(call, name, erasure)
-            : new ProblemAnswer(Missing.Transaction(name, transaction));
-    }
+    private static Task<IResult> OfTransactionAsync(string ledger, string id, GatewayCall call) =>
+        EraseAsync(call, call.Path.Ledger(ledger), new MetadataOwner(call.Path.Transaction(id)));
 
-    private static async Task<IResult> AnswerAsync(GatewayCall call, LedgerName ledger, MetadataErasure erasure)
+    private static async Task<IResult> EraseAsync(GatewayCall call, LedgerName ledger, MetadataOwner owner)
     {
+        var erasure = await call.EraseMetadataAsync(ledger, owner);
         IReadOnlyList<KnownFollower> known;
         try
         {
@@ -55,6 +46,6 @@ internal static class ErasureEndpoints
         }
 
         string[]? followers = known.Count == 0 ? null : [.. known.Select(follower => follower.Address)];
-        return Answers.Json(Details.Of(erasure) with { Followers = followers });
+        return Answers.Json(erasure with { Followers = followers });
     }
 }

@@ -1,10 +1,9 @@
-using MediatR;
 using Microsoft.AspNetCore.Http;
 
 namespace Synod.Gateway;
 
 /// <summary>The context of one HTTP request: its inputs, their errors, and the mediator that takes it to the ledger.</summary>
-internal sealed class GatewayCall
+internal sealed class GatewayCall : LedgerCall
 {
     private readonly GatewayParts _parts;
 
@@ -47,7 +46,7 @@ internal sealed class GatewayCall
     public static ValueTask<GatewayCall?> BindAsync(HttpContext context) => ValueTask.FromResult<GatewayCall?>(new GatewayCall(context));
 
     /// <summary>Sends a request to the ledger, unless something is wrong with the input so far.</summary>
-    public Task<T> SendAsync<T>(IRequest<T> request)
+    public override Task<T> SendAsync<T>(IRunnable<T> request)
     {
         Errors.ThrowIfAny();
 
@@ -57,11 +56,8 @@ internal sealed class GatewayCall
             : _parts.Mediator.Send(request, Http.RequestAborted);
     }
 
-    /// <summary>Asks a ledger, unless something is wrong with the input so far.</summary>
-    public Task<T> AskAsync<T>(LedgerName ledger, ILedgerQuestion<T> question) => SendAsync(new Ask<T>(ledger, question));
-
     /// <summary>Asks for something that may be large, in the request's <see cref="Turn"/>.</summary>
-    public async Task<T> AskInTurnAsync<T>(LedgerName ledger, ILedgerQuestion<T> question)
+    public override async Task<T> AskInTurnAsync<T>(LedgerName ledger, ILedgerQuestion<T> question)
     {
         Errors.ThrowIfAny();
         await Turn.TakeAsync(ledger);
@@ -129,36 +125,8 @@ internal sealed class GatewayCall
             return false;
         }
 
-        Dates.Know(await ReadCalendarAsync());
+        Dates.Know(await ReadCalendarAsync(Path.Named));
         return true;
-    }
-
-    /// <summary>Asks for the ledger's calendar. That needs none of the ledger's shards.</summary>
-    /// <exception cref="UnavailableException">This machine does not know the ledger's time zone.</exception>
-    public async Task<LedgerCalendar> ReadCalendarAsync() => LedgerDates.CalendarOf(Path.Named, await SendAsync(new ListLedgers()));
-
-    /// <summary>
-    /// Reads back the result of a write that has succeeded.
-    /// </summary>
-    /// <exception cref="OutcomeUnknownException">The read failed. "Unavailable" would wrongly claim that nothing happened.</exception>
-    public async Task<T> ReadBackAsync<T>(
-        LedgerName ledger, EntryPlace place, Func<ReadConsistency, ILedgerQuestion<T?>> question, Func<T, Seen> seen)
-        where T : class
-    {
-        try
-        {
-            var view = await AskAsync(ledger, question(ReadConsistency.Local));
-            if (view is null || seen(view).Height < place.Height)
-            {
-                view = await AskAsync(ledger, question(ReadConsistency.Strong));
-            }
-
-            return view ?? throw new InvalidOperationException("The item that was just written cannot be found.");
-        }
-        catch (UnavailableException e)
-        {
-            throw new OutcomeUnknownException("It was done, and cannot be read now: repeat it with the same id to see it.", e);
-        }
     }
 
     private Task<RequestBody> ReadBodyAsync(BodyTypes types) => RequestBody.ReadAsync(Http, _parts.Bodies, types);

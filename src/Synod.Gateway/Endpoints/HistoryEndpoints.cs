@@ -24,17 +24,13 @@ internal static class HistoryEndpoints
     {
         var (name, account, query) = (call.Path.Ledger(ledger), call.Path.Account(id), call.Query);
         call.Caller.RequireFor([account.Value], Right.Read, name);
-        var calendar = await call.ReadCalendarAsync();
+        var calendar = await call.ReadCalendarAsync(name);
         call.Dates.Know(calendar);
         var cursors = query.CursorsOf(name, $"history {account}");
         var place = query.Place(cursors);
         var question = new ReadBalanceHistory(
             account, query.IsByMonth(), query.EffectiveDates(call.Dates), query.Limit(), calendar.TimeZone, place?.Position, place?.Height);
-        if (await call.AskInTurnAsync(name, question) is not { } history)
-        {
-            return new ProblemAnswer(Missing.Account(name, account));
-        }
-
+        var history = await call.AskAboutAsync<BalanceHistory>(name, account, question);
         var next = history.Next is { } before ? cursors.Write(before, history.Height) : null;
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(call.Http, CsvTables.History(history.Account), history.Steps, next)

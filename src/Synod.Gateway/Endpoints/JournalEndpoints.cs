@@ -33,7 +33,7 @@ internal static class JournalEndpoints
         }
 
         // So far the dates were only validated. They are parsed again with the ledger's calendar, which says when a day begins.
-        var calendar = await call.ReadCalendarAsync();
+        var calendar = await call.ReadCalendarAsync(name);
         call.Dates.Know(calendar);
         var page = await call.AskInTurnAsync(name, question with { Dates = query.EffectiveDates(call.Dates) });
         var next = page.Next is { } last ? cursors.Write(last, page.Heights) : null;

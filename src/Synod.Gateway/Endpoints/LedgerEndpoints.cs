@@ -146,7 +146,7 @@ internal static class LedgerEndpoints
 
         var creation = joining is null
             ? await call.SendAsync(new CreateLedgerCommand(ledgerToCreate))
-            : await call.SendAsync(new JoinCommand(name, joining));
+            : await call.JoinAsync(name, joining);
         return Outcomes.ProblemOf(creation.Result) is { } problem
             ? new ProblemAnswer(problem)
             : Answers.Written(call.Http, creation.Result, Details.Of(creation.Ledger!), $"/v1/ledgers/{name}");
@@ -154,11 +154,11 @@ internal static class LedgerEndpoints
 
     // Ledgers are never deleted, so creating an existing one is a repeat or a conflict, and writes nothing.
     private static async Task<bool> IsThereForCallerAsync(GatewayCall call, LedgerName name) =>
-        call.Caller.MayForSome(Right.Read, name) && (await call.SendAsync(new ListLedgers())).Any(ledger => ledger.Name == name);
+        call.Caller.MayForSome(Right.Read, name) && (await call.ListLedgersAsync()).Any(ledger => ledger.Name == name);
 
     private static async Task<IResult> ListAsync(GatewayCall call)
     {
-        var ledgers = (await call.SendAsync(new ListLedgers())).Where(ledger => call.Caller.MayForSome(Right.Read, ledger.Name)).ToArray();
+        var ledgers = (await call.ListLedgersAsync()).Where(ledger => call.Caller.MayForSome(Right.Read, ledger.Name)).ToArray();
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(call.Http, CsvTables.Ledgers, ledgers)
             : Answers.Json(new LedgerList([.. ledgers.Select(Details.Of)]));
@@ -171,18 +171,11 @@ internal static class LedgerEndpoints
     {
         var name = call.Path.Ledger(ledger);
         var before = await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadClosing(ref json, errors, call.Dates));
-        var result = await call.SendAsync(new CloseBooksCommand(name, before));
-        return Outcomes.ProblemOf(result) is { } problem ? new ProblemAnswer(problem) : await AnswerAsync(call, name);
+        return Answers.Json(await call.CloseBooksAsync(name, before));
     }
 
-    private static Task<IResult> FindAsync(string ledger, GatewayCall call) => AnswerAsync(call, call.Path.Ledger(ledger));
-
-    private static async Task<IResult> AnswerAsync(GatewayCall call, LedgerName name)
-    {
-        return await call.SendAsync(new FindLedger(name)) is { } view
-            ? Answers.Json(Details.Of(view))
-            : new ProblemAnswer(Missing.Ledger(name));
-    }
+    private static async Task<IResult> FindAsync(string ledger, GatewayCall call) =>
+        Answers.Json(await call.ReadLedgerAsync(call.Path.Ledger(ledger)));
 
     private static Task<IResult> MembersAsync(string ledger, GatewayCall call) =>
         AskMemberAsync(call, call.Path.Ledger(ledger), new ListMembers());

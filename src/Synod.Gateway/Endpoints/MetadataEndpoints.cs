@@ -40,25 +40,13 @@ internal static class MetadataEndpoints
         var (name, transaction) = (call.Path.Ledger(ledger), call.Path.Transaction(id));
         var command = await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadMark(ref json, errors, transaction));
         var result = await call.SendAsync(new SubmitOne("change-metadata", name, command));
-        if (result is not CommandResult.Done done)
-        {
-            return new ProblemAnswer(Outcomes.ProblemOf(result)!);
-        }
-
-        var view = await call.ReadBackAsync<TransactionView>(
-            name, done.Place, consistency => new FindTransaction(transaction, consistency), v => v.Seen);
-        return Answers.Json(Details.Of(view));
+        return Answers.Json(Details.Of(await call.ReadBackAsync(name, transaction, result)));
     }
 
     private static async Task<IResult> VersionsAsync(string ledger, string id, GatewayCall call)
     {
         var (name, transaction) = (call.Path.Ledger(ledger), call.Path.Transaction(id));
-        if (await call.AskInTurnAsync(name, new ReadMetadataVersions(transaction)) is not { } versions)
-        {
-            return new ProblemAnswer(Missing.Transaction(name, transaction));
-        }
-
         var keys = call.Http.RequestServices.GetRequiredService<AccessControl>().Keys;
-        return Answers.Json(Details.Of(versions, keys));
+        return Answers.Json(await call.ReadMetadataHistoryAsync(name, transaction, keys));
     }
 }

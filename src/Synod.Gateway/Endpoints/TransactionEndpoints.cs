@@ -125,8 +125,7 @@ internal static class TransactionEndpoints
 
     private static async ValueTask<IResult> ReadBackAsync(
         HttpContext httpContext, Caller caller, LedgerName ledger, TransactionId id, CommandResult.Done done) =>
-        Written(httpContext, caller, ledger, done, await new GatewayCall(httpContext).ReadBackAsync<TransactionView>(
-            ledger, done.Place, consistency => new FindTransaction(id, consistency), v => v.Seen));
+        Written(httpContext, caller, ledger, done, await new GatewayCall(httpContext).ReadBackAsync(ledger, id, done));
 
     private static IResult Written(HttpContext httpContext, Caller caller, LedgerName ledger, CommandResult.Done done, TransactionView view)
     {
@@ -158,7 +157,7 @@ internal static class TransactionEndpoints
         var next = list.Next is { } last ? cursors.Write(last, list.Heights) : null;
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(
-                call.Http, CsvTables.Transactions(await call.ReadCalendarAsync()), CsvTables.RowsOf(list.Transactions), next)
+                call.Http, CsvTables.Transactions(await call.ReadCalendarAsync(name)), CsvTables.RowsOf(list.Transactions), next)
             : Answers.Json(new TransactionPage([.. list.Transactions.Select(Details.Of)], next));
     }
 
@@ -190,9 +189,7 @@ internal static class TransactionEndpoints
     private static async Task<IResult> ReceiptAsync(string ledger, string id, GatewayCall call)
     {
         var (name, transaction, isWitnessed) = (call.Path.Ledger(ledger), call.Path.Transaction(id), call.Query.IsWitnessed());
-        return await call.AskAsync(name, new FindReceipt(transaction, call.Query.ReceiptOf())) is { } receipt
-            ? WitnessedAnswer.If(isWitnessed, call, name, receipt)
-            : new ProblemAnswer(Missing.Transaction(name, transaction));
+        return WitnessedAnswer.If(isWitnessed, call, name, await call.ReadReceiptAsync(name, transaction, call.Query.ReceiptOf()));
     }
 
     private static void CheckNoKey(GatewayCall call, TransactionId? key)

@@ -116,37 +116,27 @@ internal static class WebhookEndpoints
         });
     }
 
-    private static async Task<IResult> ListAsync(string ledger, GatewayCall call)
-    {
-        var name = call.Path.Ledger(ledger);
-        var all = await call.SendAsync(new ListWebhooks(name));
-        return Answers.Json(new WebhookList([.. all.Select(state => Details.Of(state, name))]));
-    }
+    private static async Task<IResult> ListAsync(string ledger, GatewayCall call) =>
+        Answers.Json(new WebhookList(await call.ListWebhooksAsync(call.Path.Ledger(ledger))));
 
     private static async Task<IResult> FindAsync(string ledger, string id, GatewayCall call)
     {
         var (name, webhook) = (call.Path.Ledger(ledger), call.Path.Webhook(id));
-        return Answer(name, webhook, (await call.SendAsync(new ListWebhooks(name))).FirstOrDefault(known => known.Webhook.Name == webhook));
+        return Answers.Json(Details.Of(await call.ReadWebhookAsync(name, webhook), name));
     }
 
     private static async Task<IResult> CreateAsync(string ledger, string id, GatewayCall call)
     {
         var (name, webhook) = (call.Path.Ledger(ledger), call.Path.Webhook(id));
-        var creation = await call.SendAsync(new CreateWebhook(name, await call.ReadObjectAsync(
-            (ref json, errors) => WebhookInput.Read(ref json, errors, webhook, call.Options.AllowsPrivateWebhooks))));
-        if (creation.Refusal is { } refusal)
-        {
-            return new ProblemAnswer(new Problem(ProblemType.WebhookConflict, refusal));
-        }
-
-        var isNew = creation.Secret is not null;
+        var (isNew, created) = await call.CreateWebhookAsync(name, await call.ReadObjectAsync(
+            (ref json, errors) => WebhookInput.Read(ref json, errors, webhook, call.Options.AllowsPrivateWebhooks)));
         if (isNew)
         {
             call.Http.Response.Headers.Location = call.Http.Request.PathBase + $"/v1/ledgers/{name}/webhooks/{webhook}";
             call.Http.Response.Headers.CacheControl = "no-store";
         }
 
-        return Answers.Json(Details.Of(creation.State!, name) with { Secret = creation.Secret }, isNew ? 201 : 200);
+        return Answers.Json(created, isNew ? 201 : 200);
     }
 
     private static async Task<IResult> ChangeUrlAsync(string ledger, string id, GatewayCall call)
@@ -154,70 +144,36 @@ internal static class WebhookEndpoints
         var (name, webhook) = (call.Path.Ledger(ledger), call.Path.Webhook(id));
         var url = await call.ReadObjectAsync(
             (ref json, errors) => WebhookInput.ReadChange(ref json, errors, call.Options.AllowsPrivateWebhooks));
-        return Answer(name, webhook, await call.SendAsync(new ChangeWebhookUrl(name, webhook, url)));
+        return Answers.Json(await call.ChangeWebhookUrlAsync(name, webhook, url));
     }
 
     private static async Task<IResult> ChangeSecretAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, webhook) = (call.Path.Ledger(ledger), call.Path.Webhook(id));
-        if (await call.SendAsync(new ChangeWebhookSecret(name, webhook)) is not { } change)
-        {
-            return NotFound(name, webhook);
-        }
-
+        var changed = await call.ChangeWebhookSecretAsync(call.Path.Ledger(ledger), call.Path.Webhook(id));
         call.Http.Response.Headers.CacheControl = "no-store";
-        return change.Refusal is { } refusal
-            ? new ProblemAnswer(new Problem(ProblemType.WebhookConflict, refusal))
-            : Answers.Json(Details.Of(change.State!, name) with { Secret = change.Secret });
+        return Answers.Json(changed);
     }
 
-    private static async Task<IResult> DeleteAsync(string ledger, string id, GatewayCall call)
-    {
-        var (name, webhook) = (call.Path.Ledger(ledger), call.Path.Webhook(id));
-        return Answer(name, webhook, await call.SendAsync(new DeleteWebhook(name, webhook)));
-    }
+    private static async Task<IResult> DeleteAsync(string ledger, string id, GatewayCall call) =>
+        Answers.Json(await call.DeleteWebhookAsync(call.Path.Ledger(ledger), call.Path.Webhook(id)));
 
     private static async Task<IResult> ReplayAsync(string ledger, string id, GatewayCall call)
     {
         var (name, webhook) = (call.Path.Ledger(ledger), call.Path.Webhook(id));
         var cursors = new ListCursor(name, "events");
         var from = await call.ReadObjectAsync((ref json, errors) => WebhookInput.ReadReplay(ref json, errors, cursors));
-        return Answer(name, webhook, await cursors.NameLossAsync(call.SendAsync(new ReplayWebhook(name, webhook, from))));
+        return Answers.Json(await call.ReplayWebhookAsync(name, webhook, cursors, from));
     }
 
-    private static async Task<IResult> ListFailedAsync(string ledger, string id, GatewayCall call)
-    {
-        var (name, webhook) = (call.Path.Ledger(ledger), call.Path.Webhook(id));
-        var state = (await call.SendAsync(new ListWebhooks(name))).FirstOrDefault(known => known.Webhook.Name == webhook);
-        return Answer(name, webhook, state?.Failed);
-    }
+    private static async Task<IResult> ListFailedAsync(string ledger, string id, GatewayCall call) =>
+        Answers.Json(new FailedEventList(await call.ListFailedEventsAsync(call.Path.Ledger(ledger), call.Path.Webhook(id))));
 
-    private static async Task<IResult> RetryAllAsync(string ledger, string id, GatewayCall call)
-    {
-        var (name, webhook) = (call.Path.Ledger(ledger), call.Path.Webhook(id));
-        return Answer(name, webhook, await call.SendAsync(new RetryFailedEvents(name, webhook, null)));
-    }
+    private static async Task<IResult> RetryAllAsync(string ledger, string id, GatewayCall call) =>
+        Answers.Json(new FailedEventList(await call.RetryFailedEventsAsync(call.Path.Ledger(ledger), call.Path.Webhook(id), null)));
 
-    private static async Task<IResult> RetryAsync(string ledger, string id, string @event, GatewayCall call)
-    {
-        var (name, webhook) = (call.Path.Ledger(ledger), call.Path.Webhook(id));
-        return Answer(name, webhook, await call.SendAsync(new RetryFailedEvents(name, webhook, @event)), @event);
-    }
+    private static async Task<IResult> RetryAsync(string ledger, string id, string @event, GatewayCall call) =>
+        Answers.Json(new FailedEventList(await call.RetryFailedEventsAsync(call.Path.Ledger(ledger), call.Path.Webhook(id), @event)));
 
-    private static async Task<IResult> ForgetAsync(string ledger, string id, string @event, GatewayCall call)
-    {
-        var (name, webhook) = (call.Path.Ledger(ledger), call.Path.Webhook(id));
-        return Answer(name, webhook, await call.SendAsync(new ForgetFailedEvent(name, webhook, @event)), @event);
-    }
-
-    private static IResult Answer(LedgerName ledger, string webhook, IReadOnlyList<Runtime.FailedEvent>? failed, string? wanted = null) =>
-        failed is null ? NotFound(ledger, webhook)
-        : failed.Count == 0 && wanted is not null
-            ? new ProblemAnswer(Missing.Event(webhook, wanted))
-            : Answers.Json(new FailedEventList([.. failed.Select(Details.Of)]));
-
-    private static IResult Answer(LedgerName ledger, string webhook, WebhookState? state) =>
-        state is null ? NotFound(ledger, webhook) : Answers.Json(Details.Of(state, ledger));
-
-    private static ProblemAnswer NotFound(LedgerName ledger, string webhook) => new(Missing.Webhook(ledger, webhook));
+    private static async Task<IResult> ForgetAsync(string ledger, string id, string @event, GatewayCall call) =>
+        Answers.Json(new FailedEventList(await call.ForgetFailedEventAsync(call.Path.Ledger(ledger), call.Path.Webhook(id), @event)));
 }

@@ -11,12 +11,10 @@ internal sealed partial class EmbeddedClient
     {
         Failures.ThrowIfMalformed(CommandSyntax.Problem(account));
         return AskAsync(
-            async ledgers =>
+            async call =>
             {
-                var done = Failures.Done((await ledgers.SubmitAsync(ledger, [account], cancellationToken))[0]);
-                var view = await ReadBackAsync(
-                    () => ledgers.AskAsync(ledger, new FindAccount(account.Id, Consistency: ReadConsistency.Local), cancellationToken));
-                return new Written<AccountDetails>(!done.IsRepeat, Details.Of(view));
+                var done = Outcomes.Done(await call.SendAsync(new SubmitOne("open-accounts", ledger, account)));
+                return new Written<AccountDetails>(!done.IsRepeat, await call.ReadBackAsync(ledger, account.Id, done));
             },
             cancellationToken);
     }
@@ -29,21 +27,14 @@ internal sealed partial class EmbeddedClient
     {
         ArgumentNullException.ThrowIfNull(change);
         Failures.ThrowIfMalformed(CommandSyntax.Problem(change));
-        return AskAsync(
-            async ledgers =>
-            {
-                Failures.Done((await ledgers.SubmitAsync(ledger, [change], cancellationToken))[0]);
-                return Details.Of(await ReadBackAsync(
-                    () => ledgers.AskAsync(ledger, new FindAccount(change.Id, Consistency: ReadConsistency.Local), cancellationToken)));
-            },
-            cancellationToken);
+        var request = new SubmitOne("change-account", ledger, change);
+        return AskAsync(async call => await call.ReadBackAsync(ledger, change.Id, await call.SendAsync(request)), cancellationToken);
     }
 
     public Task<AccountDetails> ReadAccountAsync(
         LedgerName ledger, AccountId id, ReadPoint? at, bool local, CancellationToken cancellationToken) => AskAsync(
-            async ledgers => Details.Of(
-                await ledgers.AskAsync(
-                    ledger, new FindAccount(id, at is null ? null : new AsOf(at.Height, at.Time), ConsistencyOf(local)), cancellationToken)
+            async call => Details.Of(
+                await call.AskAsync(ledger, new FindAccount(id, at is null ? null : new AsOf(at.Height, at.Time), ConsistencyOf(local)))
                 ?? throw Failures.Of(Missing.Account(ledger, id))),
             cancellationToken);
 
@@ -53,13 +44,7 @@ internal sealed partial class EmbeddedClient
         ArgumentNullException.ThrowIfNull(ids);
         Failures.ThrowIfMalformed(
             ids.Count is 0 or > SynodClient.MaxAccounts ? $"1 to {SynodClient.MaxAccounts} accounts are read together." : null);
-        return AskAsync<IReadOnlyList<AccountDetails>>(
-            async ledgers =>
-            {
-                var views = await ledgers.AskAsync(ledger, new ReadAccounts(ids), cancellationToken);
-                return [.. views.Select((view, i) => Details.Of(view ?? throw Failures.Of(Missing.Account(ledger, ids[i]))))];
-            },
-            cancellationToken);
+        return AskAsync(async call => (await call.ReadAccountsAsync(ledger, ids, null)).List.Accounts, cancellationToken);
     }
 
     public Task<AccountList> ReadAccountsBeforeAsync(
@@ -71,18 +56,7 @@ internal sealed partial class EmbeddedClient
             ids.Count is 0 or > SynodClient.MaxAccounts ? $"1 to {SynodClient.MaxAccounts} accounts are read together."
             : cuts is null ? "Pass the value of known from an earlier answer about this ledger."
             : null);
-        return AskAsync(
-            async ledgers =>
-            {
-                var read = await ledgers.AskAsync(ledger, new ReadPast(ids, new Past(before, cuts!)), cancellationToken);
-                return new AccountList(
-                    [.. read.Accounts.Select((view, i) => Details.Of(view ?? throw Failures.Of(Missing.Account(ledger, ids[i]))))])
-                {
-                    EffectiveBefore = before,
-                    Known = KnownText.Write(ledger, read.Known),
-                };
-            },
-            cancellationToken);
+        return AskAsync(async call => (await call.ReadAccountsAsync(ledger, ids, new Past(before, cuts!))).List, cancellationToken);
     }
 
     public Task<StatementSlice> ReadStatementPageAsync(
@@ -99,13 +73,13 @@ internal sealed partial class EmbeddedClient
     {
         CheckPageSize(limit);
         return AskAsync(
-            async ledgers =>
+            async call =>
             {
-                var cursors = new StatementCursor(ledger, id, OrderOf(order), ledgers.TimelineOf(ledger));
+                var cursors = new StatementCursor(ledger, id, OrderOf(order), call.Ledgers.TimelineOf(ledger));
                 var place = default(StatementPosition);
                 Failures.ThrowIfMalformed(
                     cursor is null || cursors.TryRead(cursor, out place) ? null : "A cursor is the value of next from the previous page.");
-                var page = await StatementAsync(ledgers, ledger, id, order, dates, cursor is null ? null : place, limit, cancellationToken);
+                var page = await call.ReadStatementAsync(ledger, id, OrderOf(order), dates, cursor is null ? null : place, limit);
                 return Details.Of(page, cursors.After(page));
             },
             cancellationToken);

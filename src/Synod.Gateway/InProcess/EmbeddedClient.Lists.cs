@@ -36,8 +36,7 @@ internal sealed partial class EmbeddedClient
         var filter = new AccountFilter(query.Prefix, query.Asset) { Search = search, Text = text, Metadata = query.Metadata };
         return new EmbeddedList<AccountList, AccountSummary>(
             token => PagesAsync<AccountList, (AccountId Last, ValueList<ulong>? Heights)>(
-                (ledgers, after) => ledgers.AskAsync(
-                    ledger, new ListAccounts(filter with { Heights = after?.Heights }, after?.Last, pageSize), token),
+                (call, after) => call.AskAsync(ledger, new ListAccounts(filter with { Heights = after?.Heights }, after?.Last, pageSize)),
                 page => page.Next is { } last ? (last, page.Heights) : null, token),
             page => page.Accounts.Select(Details.Of), (page, _) => new(CsvTables.Accounts.Write(page.Accounts)), cancellationToken);
     }
@@ -58,7 +57,7 @@ internal sealed partial class EmbeddedClient
             filter.Parts is < 0 or > SumAccounts.MaxParts ? $"A group is made of 1 to {SumAccounts.MaxParts} parts of the ids." : null);
         return new EmbeddedList<IReadOnlyList<AccountSum>, T>(
             token => PagesAsync<IReadOnlyList<AccountSum>, ulong>(
-                (ledgers, _) => ledgers.AskAsync(ledger, new SumAccounts(filter), token), _ => null, token),
+                (call, _) => call.AskAsync(ledger, new SumAccounts(filter)), _ => null, token),
             sums => sums.Select(show), (sums, _) => new(table.Write(sums)), cancellationToken);
     }
 
@@ -76,8 +75,8 @@ internal sealed partial class EmbeddedClient
         CheckDates(query?.EffectiveFrom, query?.EffectiveBefore);
         return new EmbeddedList<TransactionList, TransactionDetails>(
             token => PagesAsync<TransactionList, (ChainPlace Last, ValueList<ulong>? Heights)>(
-                (ledgers, after) => ledgers.AskAsync(
-                    ledger, new ListTransactions(filter with { Heights = after?.Heights }, after?.Last, pageSize), token),
+                (call, after) => call.AskAsync(
+                    ledger, new ListTransactions(filter with { Heights = after?.Heights }, after?.Last, pageSize)),
                 page => page.Next is { } last ? (last, page.Heights) : null, token),
             page => page.Transactions.Select(Details.Of),
             async (page, token) =>
@@ -107,8 +106,7 @@ internal sealed partial class EmbeddedClient
         while (true)
         {
             var page = await AskAsync(
-                async ledgers => await cursors.NameLossAsync(
-                    ledgers.AskAsync(ledger, new ReadEvents(filter, start, SynodClient.MaxPage, EventTimeout), cancellationToken).AsTask()),
+                call => cursors.NameLossAsync(call.AskAsync(ledger, new ReadEvents(filter, start, SynodClient.MaxPage, EventTimeout))),
                 cancellationToken);
             foreach (var happened in Details.EventsOf(page, ledger, cursors))
             {
@@ -180,25 +178,15 @@ internal sealed partial class EmbeddedClient
         CheckPageSize(pageSize);
         return new EmbeddedList<StatementPage, StatementItem>(
             token => PagesAsync<StatementPage, StatementPosition>(
-                (ledgers, place) => StatementAsync(ledgers, ledger, id, order, dates, place, pageSize, token),
+                (call, place) => call.ReadStatementAsync(ledger, id, OrderOf(order), dates, place, pageSize),
                 StatementPosition.After, token),
             Details.LinesOf,
             async (page, token) => CsvTables.Entries(page, await CalendarOfAsync(ledger, token)).Write(CsvTables.RowsOf(page)),
             cancellationToken);
     }
 
-    private static async ValueTask<StatementPage> StatementAsync(
-        ILedgerService ledgers, LedgerName ledger, AccountId id, StatementOrder order, DateRange dates, StatementPosition? place, int limit,
-        CancellationToken cancellationToken)
-    {
-        var question = new ReadStatement(
-            id, place?.Position, limit, order == StatementOrder.OldestFirst, order == StatementOrder.NewestDateFirst ? dates : null,
-            Height: place?.Height);
-        return await ledgers.AskAsync(ledger, question, cancellationToken) ?? throw Failures.Of(Missing.Account(ledger, id));
-    }
-
-    private async ValueTask<LedgerCalendar> CalendarOfAsync(LedgerName ledger, CancellationToken cancellationToken) =>
-        LedgerDates.CalendarOf(ledger, await AskAsync(ledgers => ledgers.ListLedgersAsync(cancellationToken), cancellationToken));
+    private Task<LedgerCalendar> CalendarOfAsync(LedgerName ledger, CancellationToken cancellationToken) =>
+        AskAsync(call => call.ReadCalendarAsync(ledger), cancellationToken);
 
     private static void CheckPrefix(string prefix)
     {
@@ -214,14 +202,14 @@ internal sealed partial class EmbeddedClient
         limit is < 1 or > SynodClient.MaxPage ? $"A limit is a whole number from 1 to {SynodClient.MaxPage}." : null);
 
     private async IAsyncEnumerable<TPage> PagesAsync<TPage, TPlace>(
-        Func<ILedgerService, TPlace?, ValueTask<TPage>> read, Func<TPage, TPlace?> next,
+        Func<LedgerCall, TPlace?, Task<TPage>> read, Func<TPage, TPlace?> next,
         [EnumeratorCancellation] CancellationToken cancellationToken)
         where TPlace : struct
     {
         TPlace? place = null;
         do
         {
-            var page = await AskAsync(ledgers => read(ledgers, place), cancellationToken);
+            var page = await AskAsync(call => read(call, place), cancellationToken);
             yield return page;
             place = next(page);
         }

@@ -30,15 +30,14 @@ internal sealed partial class EmbeddedClient
         var dates = DatesOf(period);
         return new EmbeddedList<BalanceHistory, HistoryBalance>(
             token => PagesAsync<BalanceHistory, StatementPosition>(
-                (ledgers, place) => ReadAsync(ledgers, place, token),
-                page => page.Next is { } next ? new StatementPosition(next, page.Height) : null, token),
+                ReadAsync, page => page.Next is { } next ? new StatementPosition(next, page.Height) : null, token),
             Details.StepsOf, (page, _) => new(CsvTables.History(page.Account).Write(page.Steps)), cancellationToken);
 
-        async ValueTask<BalanceHistory> ReadAsync(ILedgerService ledgers, StatementPosition? place, CancellationToken token)
+        async Task<BalanceHistory> ReadAsync(LedgerCall call, StatementPosition? place)
         {
-            var zone = (await CalendarOfAsync(ledger, token)).TimeZone;
+            var zone = (await call.ReadCalendarAsync(ledger)).TimeZone;
             var question = new ReadBalanceHistory(id, by == HistoryStep.Month, dates, pageSize, zone, place?.Position, place?.Height);
-            return await ledgers.AskAsync(ledger, question, token) ?? throw Failures.Of(Missing.Account(ledger, id));
+            return await call.AskAboutAsync<BalanceHistory>(ledger, id, question);
         }
     }
 
@@ -48,9 +47,9 @@ internal sealed partial class EmbeddedClient
         var dates = DatesOf(period);
         return new EmbeddedList<(JournalPage Page, LedgerCalendar Calendar), JournalLine>(
             token => PagesAsync<(JournalPage Page, LedgerCalendar Calendar), (ChainPlace Last, IReadOnlyList<ulong> Heights)>(
-                async (ledgers, after) => (
-                    await ledgers.AskAsync(ledger, new ReadJournal(dates, after?.Last, pageSize, after?.Heights), token),
-                    await CalendarOfAsync(ledger, token)),
+                async (call, after) => (
+                    await call.AskAsync(ledger, new ReadJournal(dates, after?.Last, pageSize, after?.Heights)),
+                    await call.ReadCalendarAsync(ledger)),
                 read => read.Page.Next is { } last ? (last, read.Page.Heights) : null, token),
             read => Details.LinesOf(read.Page, read.Calendar),
             (read, _) => new(CsvTables.Journal(read.Calendar).Write(JournalRow.Of(read.Page))), cancellationToken);

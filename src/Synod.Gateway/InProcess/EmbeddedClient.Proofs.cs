@@ -10,11 +10,7 @@ namespace Synod.Embedded;
 internal sealed partial class EmbeddedClient
 {
     public Task<byte[]> ReadReceiptAsync(LedgerName ledger, TransactionId id, ReceiptSubject of, CancellationToken cancellationToken) =>
-        ReadProofAsync(
-            ledger,
-            async ledgers => await ledgers.AskAsync(ledger, new FindReceipt(id, EntriesOf(of)), cancellationToken)
-                ?? throw Failures.Of(Missing.Transaction(ledger, id)),
-            cancellationToken);
+        ReadProofAsync(ledger, call => call.ReadReceiptAsync(ledger, id, EntriesOf(of)), cancellationToken);
 
     public async Task<TransactionReceipt> VerifiedReceiptAsync(
         LedgerName ledger, TransactionId id, ReceiptSubject of, IReadOnlyList<VerifierKey>? trusted, CancellationToken cancellationToken)
@@ -30,8 +26,7 @@ internal sealed partial class EmbeddedClient
 
     public Task<byte[]> ProveClosedBalanceAsync(LedgerName ledger, AccountId id, DateOnly month, CancellationToken cancellationToken) =>
         ReadProofAsync(
-            ledger, async ledgers => (await new ProveMonth(ledger, id, month, MayState: true).RunAsync(ledgers, cancellationToken)).Receipt,
-            cancellationToken);
+            ledger, async call => (await call.SendAsync(new ProveMonth(ledger, id, month, MayState: true))).Receipt, cancellationToken);
 
     public Task<byte[]> ReadStatementProofAsync(LedgerName ledger, AccountId id, ulong from, CancellationToken cancellationToken) =>
         ProveAsync(ledger, id, from, cancellationToken);
@@ -41,8 +36,7 @@ internal sealed partial class EmbeddedClient
     {
         CheckPageSize(pageSize);
         await foreach (var page in PagesAsync<StatementPage, ulong>(
-            async (ledgers, before) => await ledgers.AskAsync(ledger, new ListStatedBalances(id, before, pageSize), cancellationToken)
-                ?? throw Failures.Of(Missing.Account(ledger, id)),
+            (call, before) => call.AskAboutAsync<StatementPage>(ledger, id, new ListStatedBalances(id, before, pageSize)),
             page => page.Next, cancellationToken))
         {
             foreach (var balance in Details.StatedBalancesOf(page))
@@ -54,52 +48,50 @@ internal sealed partial class EmbeddedClient
 
     public Task<IReadOnlyList<VerifierKey>> ReadKeysAsync(LedgerName ledger, CancellationToken cancellationToken) =>
         AskAsync<IReadOnlyList<VerifierKey>>(
-            async ledgers => [.. (await ledgers.AskAsync(ledger, new ListVerifierKeys(), cancellationToken)).Select(VerifierKey.Parse)],
+            async call => [.. (await call.AskAsync(ledger, new ListVerifierKeys())).Select(VerifierKey.Parse)],
             cancellationToken);
 
     public Task<string> ReadKeyChangesAsync(LedgerName ledger, CancellationToken cancellationToken) => AskAsync(
-        async ledgers => string.Concat(await ledgers.AskAsync(ledger, new ListKeyChanges(), cancellationToken)), cancellationToken);
+        async call => string.Concat(await call.AskAsync(ledger, new ListKeyChanges())), cancellationToken);
 
     public Task<string> ReadKeyHistoryAsync(LedgerName ledger, CancellationToken cancellationToken) =>
-        AskAsync(async ledgers => await ledgers.AskAsync(ledger, new ReadKeyHistory(), cancellationToken), cancellationToken);
+        AskAsync(async call => await call.AskAsync(ledger, new ReadKeyHistory()), cancellationToken);
 
     public Task<string> ReadLogKeysAsync(LedgerName ledger, CancellationToken cancellationToken) =>
-        AskAsync(async ledgers => await ledgers.AskAsync(ledger, new ListLogKeys(), cancellationToken), cancellationToken);
+        AskAsync(async call => await call.AskAsync(ledger, new ListLogKeys()), cancellationToken);
 
     public Task<string> ReadCheckpointAsync(LedgerName ledger, int shard, CancellationToken cancellationToken) => AskAsync(
-        async ledgers => await ledgers.AskAsync(
-            ledger, new FindCheckpoint(shard), cancellationToken) ?? throw Failures.Of(Missing.Shard(ledger, shard)),
+        async call => await call.AskAsync(ledger, new FindCheckpoint(shard)) ?? throw Failures.Of(Missing.Shard(ledger, shard)),
         cancellationToken);
 
     public Task<CheckpointProof> ReadCheckpointProofAsync(
         LedgerName ledger, int shard, ulong oldSize, CancellationToken cancellationToken) => AskAsync(
-        async ledgers => CheckpointProof.Parse(Encoding.UTF8.GetBytes(
-            await ledgers.AskAsync(ledger, new ProveCheckpoint(shard, oldSize), cancellationToken)
+        async call => CheckpointProof.Parse(Encoding.UTF8.GetBytes(
+            await call.AskAsync(ledger, new ProveCheckpoint(shard, oldSize))
             ?? throw Failures.Of(Missing.Shard(ledger, shard)))),
         cancellationToken);
 
     public Task<byte[]> ReadBlockAsync(LedgerName ledger, int shard, ulong height, CancellationToken cancellationToken) => AskAsync(
-        async ledgers => (await ledgers.AskAsync(ledger, new FindBlock(shard, height), cancellationToken)
+        async call => (await call.AskAsync(ledger, new FindBlock(shard, height))
             ?? throw Failures.Of(Missing.Block(ledger, shard, height))).ToArray(),
         cancellationToken);
 
     private Task<byte[]> ProveAsync(LedgerName ledger, AccountId id, ulong? from, CancellationToken cancellationToken) => ReadProofAsync(
         ledger,
-        async ledgers =>
+        async call =>
         {
-            var proof = await ledgers.AskAsync(
-                ledger, new ProveBalance(id, from), cancellationToken) ?? throw Failures.Of(Missing.Account(ledger, id));
+            var proof = await call.AskAboutAsync<BalanceProof>(ledger, id, new ProveBalance(id, from));
             Failures.ThrowIfMalformed(proof.Problem);
             return proof.File!;
         },
         cancellationToken);
 
-    private Task<byte[]> ReadProofAsync(LedgerName ledger, Func<ILedgerService, Task<string>> read, CancellationToken cancellationToken) =>
+    private Task<byte[]> ReadProofAsync(LedgerName ledger, Func<LedgerCall, Task<string>> read, CancellationToken cancellationToken) =>
         AskAsync(
-            async ledgers =>
+            async call =>
             {
-                var file = await read(ledgers);
-                var witnessed = options.Witnessed ? await ledgers.AskAsync(ledger, ProveWitnessed.Of(file), cancellationToken) : null;
+                var file = await read(call);
+                var witnessed = options.Witnessed ? await call.AskAsync(ledger, ProveWitnessed.Of(file)) : null;
                 Failures.ThrowIfMalformed(witnessed?.Problem);
                 return Encoding.UTF8.GetBytes(witnessed?.File ?? file);
             },

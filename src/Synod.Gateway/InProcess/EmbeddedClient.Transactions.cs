@@ -28,18 +28,18 @@ internal sealed partial class EmbeddedClient
     {
         var areTogether = atomic || preview;
         return RepeatedBatch.SubmitAsync(
-            commands, items => AskAsync(ledgers => RunAsync(ledgers, items), cancellationToken), Begin, cancellationToken,
+            commands, items => AskAsync(call => RunAsync(call, items), cancellationToken), Begin, cancellationToken,
             isSettled: _ => areTogether);
 
-        async ValueTask<IReadOnlyList<ItemResult>> RunAsync(ILedgerService ledgers, IReadOnlyList<Command> items)
+        async Task<IReadOnlyList<ItemResult>> RunAsync(LedgerCall call, IReadOnlyList<Command> items)
         {
             Submission.CheckCount(items.Count, gateway, areTogether);
             Failures.ThrowIfMalformed(BatchSyntax.Problem(items));
             var batch = new SubmitBatch(ledger, items, atomic, preview);
-            var results = await batch.RunAsync(ledgers, cancellationToken);
+            var results = await call.SendAsync(batch);
             if (areTogether && Outcomes.OfWhole(results) is { } whole)
             {
-                Failures.Done(whole);
+                Outcomes.Done(whole);
             }
 
             return new BatchResults(results, batch.IdOf);
@@ -48,8 +48,8 @@ internal sealed partial class EmbeddedClient
 
     public Task<TransactionDetails> ReadTransactionAsync(
         LedgerName ledger, TransactionId id, bool local, CancellationToken cancellationToken) => AskAsync(
-            async ledgers => Details.Of(
-                await ledgers.AskAsync(ledger, new FindTransaction(id, ConsistencyOf(local)), cancellationToken)
+            async call => Details.Of(
+                await call.AskAsync(ledger, new FindTransaction(id, ConsistencyOf(local)))
                 ?? throw Failures.Of(Missing.Transaction(ledger, id))),
             cancellationToken);
 
@@ -87,25 +87,19 @@ internal sealed partial class EmbeddedClient
     }
 
     public Task<MetadataHistory> ReadMetadataHistoryAsync(LedgerName ledger, TransactionId id, CancellationToken cancellationToken) =>
-        AskAsync(
-            async ledgers => Details.Of(
-                await ledgers.AskAsync(ledger, new ReadMetadataVersions(id), cancellationToken)
-                ?? throw Failures.Of(Missing.Transaction(ledger, id)),
-                keys: null),
-            cancellationToken);
+        AskAsync(call => call.ReadMetadataHistoryAsync(ledger, id, keys: null), cancellationToken);
 
     private Task<Written<TransactionDetails>> WriteAsync(
         LedgerName ledger, Command command, TransactionId id, CancellationToken cancellationToken)
     {
         Failures.ThrowIfMalformed(CommandSyntax.Problem(command));
         return AskAsync(
-            async ledgers =>
+            async call =>
             {
-                IReadOnlyList<Command> commands = command is SubmitTransaction submit ? ColumnsOf([submit]) : [command];
-                var results = await ledgers.SubmitAsync(ledger, commands, cancellationToken);
-                var done = Failures.Done(await RefundAdvice.AddAsync(ledgers, ledger, command, results[0], cancellationToken));
-                var view = FreshTransaction.Find(done) ?? await ReadBackAsync(
-                    () => ledgers.AskAsync(ledger, new FindTransaction(id, ReadConsistency.Local), cancellationToken));
+                var done = Outcomes.Done(command is SubmitTransaction submit
+                    ? (await call.Ledgers.SubmitAsync(ledger, ColumnsOf([submit]), cancellationToken))[0]
+                    : await call.SendAsync(new SubmitOne(TransactionEndpoints.Kind, ledger, command)));
+                var view = FreshTransaction.Find(done) ?? await call.ReadBackAsync(ledger, id, done);
                 return new Written<TransactionDetails>(!done.IsRepeat, Details.Of(view));
             },
             cancellationToken);
@@ -129,7 +123,7 @@ internal sealed partial class EmbeddedClient
                 var isSound = problems is null || Array.TrueForAll(problems, problem => problem is null);
                 var sound = isSound ? asked : [.. asked.Where((_, i) => problems![i] is null)];
                 IReadOnlyList<CommandResult> results = sound.Count == 0 ? [] : await AskAsync(
-                    ledgers => ledgers.SubmitAsync(ledger, prepare(sound), cancellationToken), cancellationToken);
+                    call => call.Ledgers.SubmitAsync(ledger, prepare(sound), cancellationToken).AsTask(), cancellationToken);
                 if (problems is null)
                 {
                     return new BatchResults(results, i => idOf(asked, i));
@@ -148,20 +142,6 @@ internal sealed partial class EmbeddedClient
             Begin,
             cancellationToken,
             answered => answered is BatchResults { AreFinal: true });
-
-    // A local read is enough: this process leads its ledgers, so it sees its own writes.
-    private static async Task<T> ReadBackAsync<T>(Func<ValueTask<T?>> read)
-        where T : class
-    {
-        try
-        {
-            return await read() ?? throw new InvalidOperationException("The item that was just written cannot be found.");
-        }
-        catch (UnavailableException e)
-        {
-            throw new OutcomeUnknownException("It was done, and cannot be read now: repeat it with the same id to see it.", e);
-        }
-    }
 }
 
 /// <summary>The results of a batch. Their objects are created on access, since callers keep few of the thousands.</summary>

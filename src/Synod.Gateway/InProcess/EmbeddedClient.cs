@@ -18,54 +18,40 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
         Failures.ThrowIfMalformed(CommandSyntax.Problem(ledger)
             ?? (LedgerCalendar.TryFindName(ledger.TimeZone, out _) ? null : $"There is no time zone '{ledger.TimeZone}' here."));
         return AskAsync(
-            async ledgers =>
+            async call =>
             {
-                var creation = await ledgers.CreateLedgerAsync(ledger, cancellationToken);
-                return new Written<LedgerSummary>(!Failures.Done(creation.Result).IsRepeat, Details.Of(creation.Ledger!));
+                var creation = await call.SendAsync(new CreateLedgerCommand(ledger));
+                return new Written<LedgerSummary>(!Outcomes.Done(creation.Result).IsRepeat, Details.Of(creation.Ledger!));
             },
             cancellationToken);
     }
 
     public Task<IReadOnlyList<LedgerSummary>> ListLedgersAsync(CancellationToken cancellationToken) =>
         AskAsync<IReadOnlyList<LedgerSummary>>(
-            async ledgers => [.. (await ledgers.ListLedgersAsync(cancellationToken)).Select(Details.Of)], cancellationToken);
+            async call => [.. (await call.ListLedgersAsync()).Select(Details.Of)], cancellationToken);
 
-    public Task<LedgerDetails> ReadLedgerAsync(LedgerName name, CancellationToken cancellationToken) => AskAsync(
-        async ledgers => Details.Of(
-            await ledgers.FindLedgerAsync(name, cancellationToken) ?? throw new LedgerNotFoundException(name.Value)),
-        cancellationToken);
+    public Task<LedgerDetails> ReadLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
+        AskAsync(call => call.ReadLedgerAsync(name), cancellationToken);
 
     public Task<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) =>
-        AskAsync(ledgers => ledgers.AcceptClockAsync(cancellationToken), cancellationToken);
+        AskAsync(call => call.SendAsync(new AcceptClockCommand()), cancellationToken);
 
-    public Task<LedgerDetails> CloseBooksAsync(LedgerName name, Timestamp before, CancellationToken cancellationToken) => AskAsync(
-        async ledgers =>
-        {
-            Failures.Done(await ledgers.CloseBooksAsync(name, before, cancellationToken));
-            return Details.Of((await ledgers.FindLedgerAsync(name, cancellationToken))!);
-        },
-        cancellationToken);
+    public Task<LedgerDetails> CloseBooksAsync(LedgerName name, Timestamp before, CancellationToken cancellationToken) =>
+        AskAsync(call => call.CloseBooksAsync(name, before), cancellationToken);
 
     public Task<ChartDetails> SetChartAsync(
         LedgerName ledger, IReadOnlyList<ChartRule> rules, int? revision, CancellationToken cancellationToken)
     {
         Failures.ThrowIfMalformed(
             revision < 0 ? FieldRules.Revision + "." : rules.Select(rule => rule.Problem()).FirstOrDefault(problem => problem is not null));
-        return AskAsync(
-            async ledgers => Details.Of(await ledgers.AskAsync(ledger, new ChangeChart(rules, revision), cancellationToken)),
-            cancellationToken);
+        return AskAsync(call => call.SetChartAsync(ledger, new ChangeChart(rules, revision)), cancellationToken);
     }
 
     public Task<ChartDetails> ReadChartAsync(LedgerName ledger, CancellationToken cancellationToken) =>
-        AskAsync(async ledgers => Details.Of(await ledgers.AskAsync(ledger, new ReadChart(), cancellationToken)), cancellationToken);
+        AskAsync(async call => Details.Of(await call.AskAsync(ledger, new ReadChart())), cancellationToken);
 
-    public Task<ErasureDetails> EraseMetadataAsync(LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken) => AskAsync(
-        async ledgers => await ledgers.EraseMetadataAsync(ledger, owner, cancellationToken) is { } erasure
-            ? Details.Of(erasure)
-            : throw (owner.Account is { } account
-                ? Failures.Of(Missing.Account(ledger, account))
-                : Failures.Of(Missing.Transaction(ledger, owner.Transaction!.Value))),
-        cancellationToken);
+    public Task<ErasureDetails> EraseMetadataAsync(LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken) =>
+        AskAsync(call => call.EraseMetadataAsync(ledger, owner), cancellationToken);
 
     public async Task<string?> WhyNotReadyAsync(CancellationToken cancellationToken)
     {
@@ -80,7 +66,7 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
     }
 
     /// <summary>Asks until there is an answer, within the bounds of the <see cref="RetryPolicy"/>, as a client over HTTP does.</summary>
-    private async Task<T> AskAsync<T>(Func<ILedgerService, ValueTask<T>> ask, CancellationToken cancellationToken)
+    private async Task<T> AskAsync<T>(Func<DirectCall, Task<T>> ask, CancellationToken cancellationToken)
     {
         RetrySchedule? schedule = null;
         SynodOutcomeUnknownException? unknown = null;
@@ -89,7 +75,7 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
             SynodException failure;
             try
             {
-                return await ask(await host.OpenedAsync(cancellationToken));
+                return await ask(new DirectCall(await host.OpenedAsync(cancellationToken), cancellationToken));
             }
             catch (Exception e) when (Failures.Of(e) is { } known)
             {
@@ -107,4 +93,12 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
     }
 
     private RetrySchedule Begin() => new(options.Retry, options.Clock, options.Jitter);
+
+    /// <summary>One attempt. Its requests bypass the mediator.</summary>
+    private sealed class DirectCall(ILedgerService ledgers, CancellationToken cancellationToken) : LedgerCall
+    {
+        public ILedgerService Ledgers => ledgers;
+
+        public override Task<T> SendAsync<T>(IRunnable<T> request) => request.RunAsync(ledgers, cancellationToken).AsTask();
+    }
 }

@@ -17,15 +17,6 @@ internal static class Failures
         _ => null,
     };
 
-    /// <summary>Where a command's entry is.</summary>
-    /// <exception cref="SynodException">It was refused, or failed.</exception>
-    public static CommandResult.Done Done(CommandResult result) => result switch
-    {
-        CommandResult.Done done => done,
-        CommandResult.Failed { Why: OutcomeUnknownException unknown } => throw Of(unknown)!,
-        _ => throw Of(Outcomes.ProblemOf(result)!),
-    };
-
     /// <summary>The outcome of one item of a batch.</summary>
     public static ItemResult Item(string id, CommandResult result) => result switch
     {
@@ -51,9 +42,6 @@ internal static class Failures
             throw Of(new Gateway.Problem(ProblemType.MalformedRequest, problem));
         }
     }
-
-    /// <summary>The webhook, or its new secret, cannot be created.</summary>
-    public static SynodProblemException OfWebhook(string refusal) => Of(new Gateway.Problem(ProblemType.WebhookConflict, refusal));
 
     /// <summary>True if a repeat in this process may succeed.</summary>
     public static bool IsPassing(SynodException failure) => failure

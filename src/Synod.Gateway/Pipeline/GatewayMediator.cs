@@ -21,13 +21,13 @@ internal sealed class GatewayMediator : IDisposable
             .AddMediatR(mediator =>
             {
                 mediator.Lifetime = ServiceLifetime.Singleton;
-                mediator.RegisterServicesFromAssemblyContaining<CommandHandler>();
+                mediator.RegisterServicesFromAssemblyContaining<GatewayRequest>();
                 mediator.AddOpenBehavior(typeof(ReportingBehavior<,>), ServiceLifetime.Singleton);
                 mediator.AddOpenBehavior(typeof(ValidationBehavior<,>), ServiceLifetime.Singleton);
             })
 
             // The scan leaves out generic handlers.
-            .AddSingleton(typeof(IRequestHandler<,>), typeof(AskHandler<,>))
+            .AddSingleton(typeof(IRequestHandler<,>), typeof(RunHandler<,>))
             .BuildServiceProvider();
         Mediator = _own.GetRequiredService<IMediator>();
     }

@@ -70,6 +70,14 @@ internal static class Outcomes
         _ => throw new InvalidOperationException($"There is no problem for a {result.GetType()}."),
     };
 
+    /// <summary>The result of a command that was done. Throws the problem of any other.</summary>
+    public static CommandResult.Done Done(CommandResult result) => result switch
+    {
+        CommandResult.Done done => done,
+        CommandResult.Failed { Why: OutcomeUnknownException unknown } => throw unknown,
+        _ => throw new ProblemException(ProblemOf(result)!),
+    };
+
     /// <summary>A word for logs and metrics, of a small set.</summary>
     public static string WordOf(object? response) => response switch
     {

@@ -1,10 +1,11 @@
-using MediatR;
-
 namespace Synod.Gateway;
 
 /// <summary>Creates a ledger.</summary>
-internal sealed record CreateLedgerCommand(CreateLedger Command) : LedgerCommand("create-ledger", Command.Name), IRequest<LedgerCreation>
+internal sealed record CreateLedgerCommand(CreateLedger Command) : LedgerCommand("create-ledger", Command.Name), IRunnable<LedgerCreation>
 {
+    public ValueTask<LedgerCreation> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken) =>
+        ledgers.CreateLedgerAsync(Command, cancellationToken);
+
     public override void Check(InputErrors errors)
     {
         base.Check(errors);
@@ -15,23 +16,37 @@ internal sealed record CreateLedgerCommand(CreateLedger Command) : LedgerCommand
     }
 }
 
-/// <summary>Joins a consortium.</summary>
-internal sealed record JoinCommand(LedgerName Name, Membership Membership)
-    : LedgerCommand("join-consortium", Name), IRequest<LedgerCreation>;
+/// <summary>A write that has no rules beyond those of all writes.</summary>
+internal sealed record PlainWrite<T>(string Kind, LedgerName Name, Func<ILedgerService, CancellationToken, ValueTask<T>> Run)
+    : LedgerCommand(Kind, Name), IRunnable<T>
+{
+    public ValueTask<T> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken) => Run(ledgers, cancellationToken);
+}
 
 /// <summary>Advances the ledgers' time to the machines' clocks.</summary>
-internal sealed record AcceptClockCommand() : GatewayRequest("accept-clock"), IRequest<TimeSpan>;
-
-/// <summary>Closes the books for the time before a date.</summary>
-internal sealed record CloseBooksCommand(LedgerName Name, Timestamp Before) : LedgerCommand("close-books", Name), IRequest<CommandResult>;
+internal sealed record AcceptClockCommand() : GatewayRequest("accept-clock"), IRunnable<TimeSpan>
+{
+    public ValueTask<TimeSpan> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken) =>
+        ledgers.AcceptClockAsync(cancellationToken);
+}
 
 /// <summary>Submits commands, each independently.</summary>
 internal sealed record SubmitMany(string Kind, LedgerName Name, IReadOnlyList<Command> Commands)
-    : LedgerCommand(Kind, Name), IRequest<IReadOnlyList<CommandResult>>;
+    : LedgerCommand(Kind, Name), IRunnable<IReadOnlyList<CommandResult>>
+{
+    public ValueTask<IReadOnlyList<CommandResult>> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken) =>
+        ledgers.SubmitAsync(Name, Commands, cancellationToken);
+}
 
 /// <summary>Submits one command.</summary>
-internal sealed record SubmitOne(string Kind, LedgerName Name, Command Command) : LedgerCommand(Kind, Name), IRequest<CommandResult>
+internal sealed record SubmitOne(string Kind, LedgerName Name, Command Command) : LedgerCommand(Kind, Name), IRunnable<CommandResult>
 {
+    public async ValueTask<CommandResult> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken)
+    {
+        var results = await ledgers.SubmitAsync(Name, [Command], cancellationToken);
+        return await RefundAdvice.AddAsync(ledgers, Name, Command, results[0], cancellationToken);
+    }
+
     public override void Check(InputErrors errors)
     {
         base.Check(errors);
@@ -48,58 +63,4 @@ internal sealed record SubmitOne(string Kind, LedgerName Name, Command Command) 
         ReverseTransaction undo when undo.Id == undo.Reverses => "A transaction cannot reverse itself: this is the id of the new one.",
         _ => null,
     };
-}
-
-/// <summary>Changes the chart of accounts.</summary>
-internal sealed record SetChartCommand(LedgerName Name, ChangeChart Change) : LedgerCommand(Change.Kind, Name), IRequest<ChartView>;
-
-/// <summary>Erases metadata; null if there is no such account or transaction.</summary>
-internal sealed record EraseMetadata(LedgerName Name, MetadataOwner Owner)
-    : LedgerCommand("erase-metadata", Name), IRequest<MetadataErasure?>;
-
-/// <summary>Hands commands to the ledger.</summary>
-internal sealed class CommandHandler(ILedgerService ledgers) :
-    IRequestHandler<CreateLedgerCommand, LedgerCreation>,
-    IRequestHandler<JoinCommand, LedgerCreation>,
-    IRequestHandler<AcceptClockCommand, TimeSpan>,
-    IRequestHandler<CloseBooksCommand, CommandResult>,
-    IRequestHandler<SubmitMany, IReadOnlyList<CommandResult>>,
-    IRequestHandler<SubmitOne, CommandResult>,
-    IRequestHandler<SubmitBatch, IReadOnlyList<CommandResult>>,
-    IRequestHandler<SetChartCommand, ChartView>,
-    IRequestHandler<ProveMonth, ClosedBalanceProof>,
-    IRequestHandler<EraseMetadata, MetadataErasure?>
-{
-    public Task<LedgerCreation> Handle(CreateLedgerCommand request, CancellationToken cancellationToken) =>
-        ledgers.CreateLedgerAsync(request.Command, cancellationToken).AsTask();
-
-    public Task<LedgerCreation> Handle(JoinCommand request, CancellationToken cancellationToken) =>
-        ledgers.JoinAsync(request.Membership, cancellationToken).AsTask();
-
-    public Task<TimeSpan> Handle(AcceptClockCommand request, CancellationToken cancellationToken) =>
-        ledgers.AcceptClockAsync(cancellationToken).AsTask();
-
-    public Task<CommandResult> Handle(CloseBooksCommand request, CancellationToken cancellationToken) =>
-        ledgers.CloseBooksAsync(request.Name, request.Before, cancellationToken).AsTask();
-
-    public Task<IReadOnlyList<CommandResult>> Handle(SubmitMany request, CancellationToken cancellationToken) =>
-        ledgers.SubmitAsync(request.Name, request.Commands, cancellationToken).AsTask();
-
-    public async Task<CommandResult> Handle(SubmitOne request, CancellationToken cancellationToken)
-    {
-        var results = await ledgers.SubmitAsync(request.Name, [request.Command], cancellationToken);
-        return await RefundAdvice.AddAsync(ledgers, request.Name, request.Command, results[0], cancellationToken);
-    }
-
-    public Task<IReadOnlyList<CommandResult>> Handle(SubmitBatch request, CancellationToken cancellationToken) =>
-        request.RunAsync(ledgers, cancellationToken);
-
-    public Task<ChartView> Handle(SetChartCommand request, CancellationToken cancellationToken) =>
-        ledgers.AskAsync(request.Name, request.Change, cancellationToken).AsTask();
-
-    public Task<ClosedBalanceProof> Handle(ProveMonth request, CancellationToken cancellationToken) =>
-        request.RunAsync(ledgers, cancellationToken);
-
-    public Task<MetadataErasure?> Handle(EraseMetadata request, CancellationToken cancellationToken) =>
-        ledgers.EraseMetadataAsync(request.Name, request.Owner, cancellationToken).AsTask();
 }

@@ -1,3 +1,5 @@
+using MediatR;
+
 namespace Synod.Gateway;
 
 /// <summary>The base of all requests that travel through the mediator.</summary>
@@ -29,4 +31,17 @@ internal abstract record LedgerCommand(string Kind, LedgerName Name) : LedgerReq
             errors.AddAt("path.ledger", $"The ledger '{LedgerName.Directory}' lists the ledgers. Only the service writes to it.");
         }
     }
+}
+
+/// <summary>A request that can run on the ledgers.</summary>
+internal interface IRunnable<T> : IRequest<T>
+{
+    ValueTask<T> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken);
+}
+
+/// <summary>The handler of all requests.</summary>
+internal sealed class RunHandler<TRequest, T>(ILedgerService ledgers) : IRequestHandler<TRequest, T>
+    where TRequest : IRunnable<T>
+{
+    public Task<T> Handle(TRequest request, CancellationToken cancellationToken) => request.RunAsync(ledgers, cancellationToken).AsTask();
 }

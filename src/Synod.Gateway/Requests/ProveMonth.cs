@@ -1,14 +1,13 @@
 using System.Globalization;
-using MediatR;
 
 namespace Synod.Gateway;
 
 /// <summary>Gets the proof of an account's balance at the end of a closed month of its ledger.</summary>
 internal sealed record ProveMonth(LedgerName Name, AccountId Account, DateOnly Month, bool MayState)
-    : LedgerRequest("prove-closed-balance", Name), IRequest<ClosedBalanceProof>
+    : LedgerRequest("prove-closed-balance", Name), IRunnable<ClosedBalanceProof>
 {
     /// <exception cref="ProblemException">The month is out of range, or there is no such account or proof.</exception>
-    public async Task<ClosedBalanceProof> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken)
+    public async ValueTask<ClosedBalanceProof> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken)
     {
         var month = Month.ToString("yyyy-MM", CultureInfo.InvariantCulture);
         if (!LedgerDates.CalendarOf(Name, await ledgers.ListLedgersAsync(cancellationToken)).TryParsePeriod(month, out _, out var end))

@@ -1,21 +1,17 @@
-using MediatR;
-
 namespace Synod.Gateway;
 
-/// <summary>Lists the ledgers.</summary>
-internal sealed record ListLedgers() : GatewayRequest("list-ledgers"), IRequest<IReadOnlyList<LedgerInfo>>;
-
-/// <summary>Finds a ledger; null for none.</summary>
-internal sealed record FindLedger(LedgerName Name) : LedgerRequest("find-ledger", Name), IRequest<LedgerView?>;
-
-/// <summary>Asks the ledger.</summary>
-internal sealed class QueryHandler(ILedgerService ledgers) :
-    IRequestHandler<ListLedgers, IReadOnlyList<LedgerInfo>>,
-    IRequestHandler<FindLedger, LedgerView?>
+/// <summary>Asks a ledger a question.</summary>
+internal sealed record Ask<T>(LedgerName Name, ILedgerQuestion<T> Question) : LedgerRequest(Question.Kind, Name), IRunnable<T>
 {
-    public Task<IReadOnlyList<LedgerInfo>> Handle(ListLedgers request, CancellationToken cancellationToken) =>
-        ledgers.ListLedgersAsync(cancellationToken).AsTask();
+    public ValueTask<T> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken) =>
+        ledgers.AskAsync(Name, Question, cancellationToken);
+}
 
-    public Task<LedgerView?> Handle(FindLedger request, CancellationToken cancellationToken) =>
-        ledgers.FindLedgerAsync(request.Name, cancellationToken).AsTask();
+/// <summary>Any other read; without a name, of all ledgers.</summary>
+internal sealed record PlainRead<T>(string Kind, LedgerName? Name, Func<ILedgerService, CancellationToken, ValueTask<T>> Run)
+    : GatewayRequest(Kind), IRunnable<T>
+{
+    public override LedgerName? About => Name;
+
+    public ValueTask<T> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken) => Run(ledgers, cancellationToken);
 }

@@ -1,10 +1,8 @@
-using MediatR;
-
 namespace Synod.Gateway;
 
 /// <summary>Submits a batch of mixed items.</summary>
 internal sealed record SubmitBatch(LedgerName Name, IReadOnlyList<Command> Items, bool IsAtomic, bool IsPreview)
-    : LedgerCommand("submit-batch", Name), IRequest<IReadOnlyList<CommandResult>>
+    : LedgerCommand("submit-batch", Name), IRunnable<IReadOnlyList<CommandResult>>
 {
     public override void Check(InputErrors errors)
     {
@@ -29,7 +27,7 @@ internal sealed record SubmitBatch(LedgerName Name, IReadOnlyList<Command> Items
         var reverse => ((ReverseTransaction)reverse).Id.Value,
     };
 
-    public async Task<IReadOnlyList<CommandResult>> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken)
+    public async ValueTask<IReadOnlyList<CommandResult>> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken)
     {
         var results = (await ledgers.SubmitBatchAsync(Name, Items, IsAtomic, IsPreview, cancellationToken)).ToArray();
         for (var i = 0; i < results.Length; i++)

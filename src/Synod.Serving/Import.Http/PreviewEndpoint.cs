@@ -68,7 +68,7 @@ public static class PreviewEndpoint
     private static async Task AnswerAsync(PreviewKind kind, string ledger, GatewayCall call, SemaphoreSlim places, SemaphoreSlim turn)
     {
         var name = call.Path.Ledger(ledger);
-        var ledgers = await call.SendAsync(new ListLedgers());
+        var ledgers = await call.ListLedgersAsync();
         if (!ledgers.Any(known => known.Name == name))
         {
             throw new ProblemException(new Problem(ProblemType.LedgerNotFound, $"There is no ledger '{name}'."));

@@ -1,0 +1,112 @@
+using Synod.Client;
+
+namespace Synod.Gateway;
+
+/// <summary>
+/// The operations that the endpoints and the embedded client share. They take parsed values, check no rights, and throw a
+/// <see cref="ProblemException"/> for a refusal.
+/// </summary>
+internal abstract partial class LedgerCall
+{
+    /// <summary>Sends a request to the ledgers.</summary>
+    public abstract Task<T> SendAsync<T>(IRunnable<T> request);
+
+    public Task<T> AskAsync<T>(LedgerName ledger, ILedgerQuestion<T> question) => SendAsync(new Ask<T>(ledger, question));
+
+    /// <summary>Asks for something that may be large.</summary>
+    public virtual Task<T> AskInTurnAsync<T>(LedgerName ledger, ILedgerQuestion<T> question) => AskAsync(ledger, question);
+
+    public Task<IReadOnlyList<LedgerInfo>> ListLedgersAsync() =>
+        ReadAsync("list-ledgers", null, (ledgers, token) => ledgers.ListLedgersAsync(token));
+
+    /// <summary>Asks for a ledger's calendar. That needs none of the ledger's shards.</summary>
+    /// <exception cref="UnavailableException">This machine does not know the ledger's time zone.</exception>
+    public async Task<LedgerCalendar> ReadCalendarAsync(LedgerName ledger) => LedgerDates.CalendarOf(ledger, await ListLedgersAsync());
+
+    public Task<LedgerCreation> JoinAsync(LedgerName ledger, Membership membership) =>
+        WriteAsync("join-consortium", ledger, (ledgers, token) => ledgers.JoinAsync(membership, token));
+
+    public Task<LedgerView?> FindLedgerAsync(LedgerName ledger) =>
+        ReadAsync("find-ledger", ledger, (ledgers, token) => ledgers.FindLedgerAsync(ledger, token));
+
+    public async Task<LedgerDetails> ReadLedgerAsync(LedgerName ledger) =>
+        Details.Of(await FindLedgerAsync(ledger) ?? throw new ProblemException(Missing.Ledger(ledger)));
+
+    public async Task<LedgerDetails> CloseBooksAsync(LedgerName ledger, Timestamp before)
+    {
+        Outcomes.Done(await WriteAsync("close-books", ledger, (ledgers, token) => ledgers.CloseBooksAsync(ledger, before, token)));
+        return await ReadLedgerAsync(ledger);
+    }
+
+    public async Task<ChartDetails> SetChartAsync(LedgerName ledger, ChangeChart change) =>
+        Details.Of(await WriteAsync(change.Kind, ledger, (ledgers, token) => ledgers.AskAsync(ledger, change, token)));
+
+    public async Task<ErasureDetails> EraseMetadataAsync(LedgerName ledger, MetadataOwner owner) => Details.Of(
+        await WriteAsync("erase-metadata", ledger, (ledgers, token) => ledgers.EraseMetadataAsync(ledger, owner, token))
+        ?? throw new ProblemException(
+            owner.Account is { } account ? Missing.Account(ledger, account) : Missing.Transaction(ledger, owner.Transaction!.Value)));
+
+    /// <summary>Asks for a page or a proof of an account, which must exist.</summary>
+    public async Task<T> AskAboutAsync<T>(LedgerName ledger, AccountId id, ILedgerQuestion<T?> question)
+        where T : class => await AskInTurnAsync(ledger, question) ?? throw new ProblemException(Missing.Account(ledger, id));
+
+    /// <summary>Reads accounts as of one moment. All must exist.</summary>
+    public async Task<(AccountView[] Views, Client.AccountList List)> ReadAccountsAsync(
+        LedgerName ledger, IReadOnlyList<AccountId> ids, Past? past)
+    {
+        var read = past is null
+            ? new PastAccounts(await AskAsync(ledger, new ReadAccounts(ids)), [])
+            : await AskAsync(ledger, new ReadPast(ids, past));
+        AccountView[] views = [.. read.Accounts.Select((view, i) => view ?? throw new ProblemException(Missing.Account(ledger, ids[i])))];
+        var known = past is null ? null : KnownText.Write(ledger, read.Known);
+        return (views, new([.. views.Select(Details.Of)]) { EffectiveBefore = past?.Before, Known = known });
+    }
+
+    public Task<StatementPage> ReadStatementAsync(
+        LedgerName ledger, AccountId id, string order, DateRange dates, StatementPosition? place, int limit,
+        ReadConsistency consistency = ReadConsistency.Strong) => AskAboutAsync<StatementPage>(ledger, id, new ReadStatement(
+            id, place?.Position, limit, order == ListOrders.OldestFirst, order == ListOrders.NewestDateFirst ? dates : null, consistency,
+            place?.Height));
+
+    public async Task<string> ReadReceiptAsync(LedgerName ledger, TransactionId id, ReceiptOf of) =>
+        await AskAsync(ledger, new FindReceipt(id, of)) ?? throw new ProblemException(Missing.Transaction(ledger, id));
+
+    public async Task<MetadataHistory> ReadMetadataHistoryAsync(LedgerName ledger, TransactionId id, AccessKeys? keys) => Details.Of(
+        await AskInTurnAsync(ledger, new ReadMetadataVersions(id)) ?? throw new ProblemException(Missing.Transaction(ledger, id)), keys);
+
+    /// <summary>The account after a command about it.</summary>
+    public async Task<AccountDetails> ReadBackAsync(LedgerName ledger, AccountId id, CommandResult result) => Details.Of(
+        await ReadBackAsync<AccountView>(ledger, result, consistency => new FindAccount(id, null, consistency), view => view.Seen));
+
+    /// <summary>The transaction after a command about it.</summary>
+    public Task<TransactionView> ReadBackAsync(LedgerName ledger, TransactionId id, CommandResult result) =>
+        ReadBackAsync<TransactionView>(ledger, result, consistency => new FindTransaction(id, consistency), view => view.Seen);
+
+    private async Task<T> ReadBackAsync<T>(
+        LedgerName ledger, CommandResult result, Func<ReadConsistency, ILedgerQuestion<T?>> question, Func<T, Seen> seen)
+        where T : class
+    {
+        var place = Outcomes.Done(result).Place;
+        try
+        {
+            var view = await AskAsync(ledger, question(ReadConsistency.Local));
+            if (view is null || seen(view).Height < place.Height)
+            {
+                view = await AskAsync(ledger, question(ReadConsistency.Strong));
+            }
+
+            return view ?? throw new InvalidOperationException("The item that was just written cannot be found.");
+        }
+        catch (UnavailableException e)
+        {
+            // "Unavailable" would wrongly claim that nothing happened.
+            throw new OutcomeUnknownException("It was done, and cannot be read now: repeat it with the same id to see it.", e);
+        }
+    }
+
+    private Task<T> ReadAsync<T>(string kind, LedgerName? ledger, Func<ILedgerService, CancellationToken, ValueTask<T>> run) =>
+        SendAsync(new PlainRead<T>(kind, ledger, run));
+
+    private Task<T> WriteAsync<T>(string kind, LedgerName ledger, Func<ILedgerService, CancellationToken, ValueTask<T>> run) =>
+        SendAsync(new PlainWrite<T>(kind, ledger, run));
+}
