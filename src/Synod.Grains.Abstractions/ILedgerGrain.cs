@@ -330,4 +330,56 @@ public interface ILedgerGrain : IGrainWithStringKey
     [Alias("block")]
     [Takes(Right.Read)]
     Task<ReadOnlyMemory<byte>?> FindBlockAsync(int shard, ulong height, CancellationToken cancellationToken);
+
+    /// <summary>Sets the chart of accounts. Repeating the call is harmless, and completes a change that a failure interrupted.</summary>
+    /// <param name="rules">The first rule that fits an account counts. Without rules, everything is allowed.</param>
+    /// <param name="revision">The revision that was read; null for any.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <exception cref="ArgumentException">A rule is malformed.</exception>
+    /// <exception cref="RefusedException">The revision has changed, or the chart is too long.</exception>
+    [Alias("set-chart")]
+    Task<ChartView> SetChartAsync([Immutable] IReadOnlyList<ChartRule> rules, int? revision, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This ledger has no chart of accounts.");
+
+    /// <summary>The chart of accounts.</summary>
+    [Alias("chart")]
+    [Takes(Right.Read)]
+    Task<ChartView> ReadChartAsync(CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This ledger has no chart of accounts.");
+
+    /// <summary>An account's totals for each day or month with postings, newest first; null if the account does not exist.</summary>
+    /// <param name="id">The account.</param>
+    /// <param name="byMonth">True for months, false for days, in the ledger's time zone.</param>
+    /// <param name="dates">Only postings effective in this range.</param>
+    /// <param name="before">The <see cref="BalanceHistory.Next"/> of the page before; null for the first.</param>
+    /// <param name="height">The <see cref="BalanceHistory.Height"/> of the page before; null for the first.</param>
+    /// <param name="limit">At most this many days or months, 1 to 1,000.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    [Alias("balance-history")]
+    [Takes(Right.Read)]
+    Task<BalanceHistory?> ReadBalanceHistoryAsync(
+        AccountId id, bool byMonth, DateRange dates, ulong? before, ulong? height, int limit, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This ledger has no history of balances.");
+
+    /// <summary>Whose key or token submitted a transaction; null if the transaction does not exist.</summary>
+    [Alias("author")]
+    [Takes(Right.Read)]
+    Task<TransactionAuthor?> FindAuthorAsync(TransactionId id, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This ledger knows no authors.");
+
+    /// <summary>The receipt of an account's balance at the end of a closed month, which is recorded in the chain for this.</summary>
+    /// <param name="id">The account.</param>
+    /// <param name="month">Any day of the month.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <exception cref="RefusedException">The month is not closed, or there is no such account.</exception>
+    [Alias("prove-closed-balance")]
+    [Takes(Right.Write)]
+    Task<string> ProveClosedBalanceAsync(AccountId id, DateOnly month, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This ledger proves no closed balances.");
 }
+
+/// <summary>The author of a transaction.</summary>
+/// <param name="Id">The author's id in the chain: 32 hex digits. Null if the caller needed no key.</param>
+/// <param name="Name">The name of the author's key. Null for the holder of a token, and for a name that was erased.</param>
+[GenerateSerializer, Immutable, Alias("synod.TransactionAuthor")]
+public sealed record TransactionAuthor(string? Id, string? Name);

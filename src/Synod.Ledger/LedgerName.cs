@@ -11,6 +11,9 @@ public readonly record struct LedgerName : ITextValue<LedgerName>
     /// <summary>The most characters that a name may have.</summary>
     public const int MaxLength = 63;
 
+    /// <summary>The rule for names, as a sentence.</summary>
+    public const string Rule = "A ledger's name is 1 to 63 of a-z 0-9 - and begins with a letter or a digit.";
+
     private static readonly SearchValues<char> Characters = SearchValues.Create("abcdefghijklmnopqrstuvwxyz0123456789-");
 
     private readonly string? _value;
@@ -40,7 +43,7 @@ public readonly record struct LedgerName : ITextValue<LedgerName>
     /// <exception cref="FormatException">The text is not a ledger's name.</exception>
     public static LedgerName Parse(string text) => TryParse(text, out var name)
         ? name
-        : throw new FormatException("A ledger's name is 1 to 63 of a-z 0-9 - and begins with a letter or a digit.");
+        : throw new FormatException(Rule);
 
     /// <inheritdoc/>
     public override string ToString() => Value;

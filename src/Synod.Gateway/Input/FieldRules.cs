@@ -178,17 +178,6 @@ internal sealed class LedgerDates
     /// <summary>True if a day or a month was read, and its calendar is not known yet.</summary>
     public bool IsWanting => _isWanted && _calendar is null;
 
-    /// <summary>The calendar of a ledger; UTC if it is not listed, since the next request to that ledger reports the error.</summary>
-    /// <exception cref="UnavailableException">This machine does not know the ledger's time zone.</exception>
-    public static LedgerCalendar CalendarOf(LedgerName name, IEnumerable<LedgerInfo> ledgers)
-    {
-        var zone = ledgers.FirstOrDefault(ledger => ledger.Name == name)?.TimeZone ?? LedgerCalendar.Utc;
-        return LedgerCalendar.TryFind(zone, out var calendar)
-            ? calendar
-            : throw new UnavailableException(
-                UnavailableReason.Stopped, $"This machine does not know the time zone {zone}: its tzdata is missing.");
-    }
-
     /// <summary>Sets the calendar for the days and months read from now on.</summary>
     public void Know(LedgerCalendar calendar) => _calendar = calendar;
 

@@ -6,6 +6,12 @@ internal record struct ChartSurrogate(string Text);
 [GenerateSerializer, Immutable, Alias("synod.SetChart")]
 internal record struct SetChartSurrogate(Chart Chart);
 
+[GenerateSerializer, Immutable, Alias("synod.ChartView")]
+internal record struct ChartViewSurrogate(Chart Chart, bool IsComplete);
+
+[GenerateSerializer, Immutable, Alias("synod.ChartRule")]
+internal record struct ChartRuleSurrogate(string Accounts, Asset? Asset, NormalSide? NormalSide, Overdraft? Overdraft, string[]? With);
+
 [RegisterConverter]
 internal sealed class ChartConverter : IConverter<Chart, ChartSurrogate>
 {
@@ -21,4 +27,27 @@ internal sealed class SetChartConverter : IConverter<SetChart, SetChartSurrogate
     public SetChart ConvertFromSurrogate(in SetChartSurrogate surrogate) => new(surrogate.Chart);
 
     public SetChartSurrogate ConvertToSurrogate(in SetChart value) => new(value.Chart);
+}
+
+[RegisterConverter]
+internal sealed class ChartViewConverter : IConverter<ChartView, ChartViewSurrogate>
+{
+    public ChartView ConvertFromSurrogate(in ChartViewSurrogate surrogate) => new(surrogate.Chart, surrogate.IsComplete);
+
+    public ChartViewSurrogate ConvertToSurrogate(in ChartView value) => new(value.Chart, value.IsComplete);
+}
+
+[RegisterConverter]
+internal sealed class ChartRuleConverter : IConverter<ChartRule, ChartRuleSurrogate>
+{
+    public ChartRule ConvertFromSurrogate(in ChartRuleSurrogate surrogate) => new(surrogate.Accounts)
+    {
+        Asset = surrogate.Asset,
+        NormalSide = surrogate.NormalSide,
+        Overdraft = surrogate.Overdraft,
+        With = surrogate.With,
+    };
+
+    public ChartRuleSurrogate ConvertToSurrogate(in ChartRule value) =>
+        new(value.Accounts, value.Asset, value.NormalSide, value.Overdraft, value.With?.ToArray());
 }

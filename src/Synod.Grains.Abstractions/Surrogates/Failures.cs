@@ -15,6 +15,9 @@ internal record struct LedgerNotFoundSurrogate(string Name);
 [GenerateSerializer, Immutable, Alias("synod.NotYet")]
 internal record struct NotYetSurrogate(string Message, bool IsDate);
 
+[GenerateSerializer, Immutable, Alias("synod.RefusedException")]
+internal record struct RefusedExceptionSurrogate(Refusal Why);
+
 [RegisterConverter]
 internal sealed class UnavailableConverter : IConverter<UnavailableException, UnavailableSurrogate>
 {
@@ -47,4 +50,12 @@ internal sealed class NotYetConverter : IConverter<NotYetException, NotYetSurrog
         new(surrogate.Message) { IsDate = surrogate.IsDate };
 
     public NotYetSurrogate ConvertToSurrogate(in NotYetException value) => new(value.Message, value.IsDate);
+}
+
+[RegisterConverter]
+internal sealed class RefusedExceptionConverter : IConverter<RefusedException, RefusedExceptionSurrogate>
+{
+    public RefusedException ConvertFromSurrogate(in RefusedExceptionSurrogate surrogate) => new(surrogate.Why);
+
+    public RefusedExceptionSurrogate ConvertToSurrogate(in RefusedException value) => new(value.Why);
 }

@@ -1,124 +1,126 @@
+using System.Globalization;
+using Microsoft.Extensions.DependencyInjection;
+
 namespace Synod.Grains;
 
 /// <summary>The front for client apps: <see cref="ILedgerService"/> for one ledger, on the silo that is asked.</summary>
 internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
 {
     private readonly ILedgerService _service;
-    private readonly LedgerName _name;
+
+    // Checked by each call: Orleans hides the exception of a constructor behind one of its own.
+    private LedgerName Name => this.GetPrimaryKeyString() is var key && LedgerName.TryParse(key, out var name)
+        ? name
+        : throw new LedgerNotFoundException(key);
 
     private Webhooks Webhooks => _service.Webhooks!;
 
-    protected LedgerGrain(ILedgerService service)
-    {
-        _service = service;
-        var key = this.GetPrimaryKeyString();
-        _name = LedgerName.TryParse(key, out var name) ? name : throw new LedgerNotFoundException(key);
-    }
+    protected LedgerGrain(ILedgerService service) => _service = service;
 
     public Task<LedgerCreation> CreateAsync(int shards, CancellationToken cancellationToken) =>
-        _service.CreateLedgerAsync(_name, shards, cancellationToken).AsTask();
+        _service.CreateLedgerAsync(Name, shards, cancellationToken).AsTask();
 
     public Task<LedgerCreation> CreateAsync(int shards, string timeZone, CancellationToken cancellationToken) =>
-        _service.CreateLedgerAsync(new CreateLedger(_name, shards) { TimeZone = timeZone }, cancellationToken).AsTask();
+        _service.CreateLedgerAsync(new CreateLedger(Name, shards) { TimeZone = timeZone }, cancellationToken).AsTask();
 
     public Task<LedgerCreation> CreateAsync(int shards, string timeZone, int together, CancellationToken cancellationToken) =>
         _service.CreateLedgerAsync(
-            new CreateLedger(_name, shards) { TimeZone = timeZone, Together = together }, cancellationToken).AsTask();
+            new CreateLedger(Name, shards) { TimeZone = timeZone, Together = together }, cancellationToken).AsTask();
 
     public Task<LedgerView?> FindAsync(CancellationToken cancellationToken) =>
-        _service.FindLedgerAsync(_name, cancellationToken).AsTask();
+        _service.FindLedgerAsync(Name, cancellationToken).AsTask();
 
     public Task<CommandResult> CloseBooksAsync(Timestamp before, CancellationToken cancellationToken) =>
-        _service.CloseBooksAsync(_name, before, cancellationToken).AsTask();
+        _service.CloseBooksAsync(Name, before, cancellationToken).AsTask();
 
     // As an array: apps with an older version of the packages know no other form.
     public async Task<IReadOnlyList<CommandResult>> SubmitAsync(
         IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
         ExtendedOptions.AreIn(commands)
             ? throw new ArgumentException($"Totals, bounds and dates to post at need {nameof(SubmitBatchAsync)}.", nameof(commands))
-            : (await _service.SubmitAsync(_name, commands, cancellationToken)).ToArray();
+            : (await _service.SubmitAsync(Name, commands, cancellationToken)).ToArray();
 
     public async Task<IReadOnlyList<CommandResult>> SubmitBatchAsync(
         IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
-        (await _service.SubmitBatchAsync(_name, commands, atomic, preview, cancellationToken)).ToArray();
+        (await _service.SubmitBatchAsync(Name, commands, atomic, preview, cancellationToken)).ToArray();
 
     public Task<AccountView?> FindAccountAsync(
         AccountId id, AsOf? asOf, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        _service.FindAccountAsync(_name, id, asOf, consistency, cancellationToken).AsTask();
+        _service.FindAccountAsync(Name, id, asOf, consistency, cancellationToken).AsTask();
 
     public Task<IReadOnlyList<AccountView?>> ReadAccountsAsync(
         IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
-        _service.ReadAccountsAsync(_name, accounts, cancellationToken).AsTask();
+        _service.ReadAccountsAsync(Name, accounts, cancellationToken).AsTask();
 
     public Task<PastAccounts> ReadPastAsync(
         IReadOnlyList<AccountId> accounts, Past past, CancellationToken cancellationToken) =>
-        _service.ReadPastAsync(_name, accounts, past, cancellationToken).AsTask();
+        _service.ReadPastAsync(Name, accounts, past, cancellationToken).AsTask();
 
     public Task<AccountList> ListAccountsAsync(
         AccountFilter filter, AccountId? after, int limit, CancellationToken cancellationToken) =>
-        _service.ListAccountsAsync(_name, filter, after, limit, cancellationToken).AsTask();
+        _service.ListAccountsAsync(Name, filter, after, limit, cancellationToken).AsTask();
 
     public Task<TransactionList> ListTransactionsAsync(
         TransactionFilter filter, ChainPlace? after, int limit, CancellationToken cancellationToken) =>
-        _service.ListTransactionsAsync(_name, filter, after, limit, cancellationToken).AsTask();
+        _service.ListTransactionsAsync(Name, filter, after, limit, cancellationToken).AsTask();
 
     public Task<EventPage> ReadEventsAsync(
         EventFilter filter, IReadOnlyList<ulong>? from, int limit, TimeSpan wait, CancellationToken cancellationToken) =>
-        _service.ReadEventsAsync(_name, filter, from, limit, wait, cancellationToken).AsTask();
+        _service.ReadEventsAsync(Name, filter, from, limit, wait, cancellationToken).AsTask();
 
     public Task<IReadOnlyList<AccountSum>> SumAccountsAsync(
         SumFilter filter, CancellationToken cancellationToken) =>
-        _service.SumAccountsAsync(_name, filter, cancellationToken).AsTask();
+        _service.SumAccountsAsync(Name, filter, cancellationToken).AsTask();
 
     public Task<JournalPage> ReadJournalAsync(
         DateRange dates, ChainPlace? after, IReadOnlyList<ulong>? heights, int limit, CancellationToken cancellationToken) =>
-        _service.AskAsync(_name, new ReadJournal(dates, after, limit, heights), cancellationToken).AsTask();
+        _service.AskAsync(Name, new ReadJournal(dates, after, limit, heights), cancellationToken).AsTask();
 
     public Task<StatementPage?> ReadStatementAsync(
         AccountId id, ulong? before, int limit, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        _service.ReadStatementAsync(_name, id, before, limit, consistency, cancellationToken).AsTask();
+        _service.ReadStatementAsync(Name, id, before, limit, consistency, cancellationToken).AsTask();
 
     public Task<StatementPage?> ReadDatedStatementAsync(
         AccountId id, DateRange dates, ulong? before, int limit, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        _service.ReadDatedStatementAsync(_name, id, dates, before, limit, consistency, cancellationToken).AsTask();
+        _service.ReadDatedStatementAsync(Name, id, dates, before, limit, consistency, cancellationToken).AsTask();
 
     public Task<StatementPage?> ReadStatementFromAsync(
         AccountId id, ulong from, int limit, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        _service.ReadStatementFromAsync(_name, id, from, limit, consistency, cancellationToken).AsTask();
+        _service.ReadStatementFromAsync(Name, id, from, limit, consistency, cancellationToken).AsTask();
 
     public Task<TransactionView?> FindTransactionAsync(
         TransactionId id, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        _service.FindTransactionAsync(_name, id, consistency, cancellationToken).AsTask();
+        _service.FindTransactionAsync(Name, id, consistency, cancellationToken).AsTask();
 
     public Task<IReadOnlyList<MetadataVersion>?> ReadMetadataVersionsAsync(TransactionId id, CancellationToken cancellationToken) =>
-        _service.AskAsync(_name, new ReadMetadataVersions(id), cancellationToken).AsTask();
+        _service.AskAsync(Name, new ReadMetadataVersions(id), cancellationToken).AsTask();
 
     public Task<IReadOnlyList<WebhookState>> ListWebhooksAsync(CancellationToken cancellationToken) =>
-        Webhooks.ListAsync(_name, cancellationToken).AsTask();
+        Webhooks.ListAsync(Name, cancellationToken).AsTask();
 
     public Task<WebhookCreation> CreateWebhookAsync(Webhook webhook, CancellationToken cancellationToken) =>
-        Webhooks.CreateAsync(_name, webhook, cancellationToken).AsTask();
+        Webhooks.CreateAsync(Name, webhook, cancellationToken).AsTask();
 
     public Task<WebhookState?> ChangeWebhookUrlAsync(string name, string url, CancellationToken cancellationToken) =>
-        Webhooks.ChangeUrlAsync(_name, name, url, cancellationToken).AsTask();
+        Webhooks.ChangeUrlAsync(Name, name, url, cancellationToken).AsTask();
 
     public Task<WebhookCreation?> ChangeWebhookSecretAsync(string name, CancellationToken cancellationToken) =>
-        Webhooks.ChangeSecretAsync(_name, name, cancellationToken).AsTask();
+        Webhooks.ChangeSecretAsync(Name, name, cancellationToken).AsTask();
 
     public Task<WebhookState?> DeleteWebhookAsync(string name, CancellationToken cancellationToken) =>
-        Webhooks.DeleteAsync(_name, name, cancellationToken).AsTask();
+        Webhooks.DeleteAsync(Name, name, cancellationToken).AsTask();
 
     public Task<WebhookState?> ReplayWebhookAsync(string name, IReadOnlyList<ulong>? from, CancellationToken cancellationToken) =>
-        Webhooks.ReplayAsync(_name, name, from, cancellationToken).AsTask();
+        Webhooks.ReplayAsync(Name, name, from, cancellationToken).AsTask();
 
     public Task<IReadOnlyList<FailedEvent>?> RetryFailedEventsAsync(string name, string? id, CancellationToken cancellationToken) =>
-        Webhooks.RetryFailedAsync(_name, name, id, cancellationToken).AsTask();
+        Webhooks.RetryFailedAsync(Name, name, id, cancellationToken).AsTask();
 
     public Task<IReadOnlyList<FailedEvent>?> ForgetFailedEventAsync(string name, string id, CancellationToken cancellationToken) =>
-        Webhooks.ForgetFailedAsync(_name, name, id, cancellationToken).AsTask();
+        Webhooks.ForgetFailedAsync(Name, name, id, cancellationToken).AsTask();
 
     public Task<string?> FindReceiptAsync(TransactionId id, ReceiptOf of, CancellationToken cancellationToken) =>
-        _service.FindReceiptAsync(_name, id, of, cancellationToken).AsTask();
+        _service.FindReceiptAsync(Name, id, of, cancellationToken).AsTask();
 
     public async Task<string?> FindWitnessedReceiptAsync(TransactionId id, ReceiptOf of, CancellationToken cancellationToken)
     {
@@ -127,27 +129,65 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
             return null;
         }
 
-        var proof = await _service.AskAsync(_name, ProveWitnessed.Of(receipt), cancellationToken);
+        var proof = await _service.AskAsync(Name, ProveWitnessed.Of(receipt), cancellationToken);
         return proof.File ?? throw new InvalidOperationException(proof.Problem);
     }
 
     public Task<string> LogKeysAsync(CancellationToken cancellationToken) =>
-        _service.AskAsync(_name, new ListLogKeys(), cancellationToken).AsTask();
+        _service.AskAsync(Name, new ListLogKeys(), cancellationToken).AsTask();
 
     public Task<BalanceProof?> ProveBalanceAsync(AccountId id, ulong? from, CancellationToken cancellationToken) =>
-        _service.ProveBalanceAsync(_name, id, from, cancellationToken).AsTask();
+        _service.ProveBalanceAsync(Name, id, from, cancellationToken).AsTask();
 
     public Task<IReadOnlyList<string>> VerifierKeysAsync(CancellationToken cancellationToken) =>
-        _service.VerifierKeysAsync(_name, cancellationToken).AsTask();
+        _service.VerifierKeysAsync(Name, cancellationToken).AsTask();
 
     public Task<string> KeyHistoryAsync(CancellationToken cancellationToken) =>
-        _service.AskAsync(_name, new ReadKeyHistory(), cancellationToken).AsTask();
+        _service.AskAsync(Name, new ReadKeyHistory(), cancellationToken).AsTask();
 
     public Task<string?> CheckpointAsync(int shard, CancellationToken cancellationToken) =>
-        _service.CheckpointAsync(_name, shard, cancellationToken).AsTask();
+        _service.CheckpointAsync(Name, shard, cancellationToken).AsTask();
 
     public Task<ReadOnlyMemory<byte>?> FindBlockAsync(int shard, ulong height, CancellationToken cancellationToken) =>
-        _service.FindBlockAsync(_name, shard, height, cancellationToken).AsTask();
+        _service.FindBlockAsync(Name, shard, height, cancellationToken).AsTask();
+
+    public Task<ChartView> SetChartAsync(IReadOnlyList<ChartRule> rules, int? revision, CancellationToken cancellationToken) =>
+        _service.AskAsync(Name, new ChangeChart(rules, revision), cancellationToken).AsTask();
+
+    public Task<ChartView> ReadChartAsync(CancellationToken cancellationToken) =>
+        _service.AskAsync(Name, new ReadChart(), cancellationToken).AsTask();
+
+    public async Task<BalanceHistory?> ReadBalanceHistoryAsync(
+        AccountId id, bool byMonth, DateRange dates, ulong? before, ulong? height, int limit, CancellationToken cancellationToken)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(limit);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, ReadStatement.MaxLimit);
+        var zone = (await ReadCalendarAsync(cancellationToken)).TimeZone;
+        return dates.From >= dates.Before
+            ? throw new ArgumentException("The first date is not before the last.", nameof(dates))
+            : await _service.AskAsync(Name, new ReadBalanceHistory(id, byMonth, dates, limit, zone, before, height), cancellationToken);
+    }
+
+    public async Task<TransactionAuthor?> FindAuthorAsync(TransactionId id, CancellationToken cancellationToken)
+    {
+        if (await FindTransactionAsync(id, ReadConsistency.Strong, cancellationToken) is not { CreatedIn: var place })
+        {
+            return null;
+        }
+
+        var author = BlockCodec.Decode((await FindBlockAsync(place.Shard, place.Height, cancellationToken))!.Value).AuthorOf(place.Index);
+        var keys = ServiceProvider.GetRequiredService<ClusterPorts>().Access?.Keys;
+        return author == AuthorId.None ? new(null, null) : new(author.ToString(), keys?.NameOf(author));
+    }
+
+    public async Task<string> ProveClosedBalanceAsync(AccountId id, DateOnly month, CancellationToken cancellationToken) =>
+        (await ReadCalendarAsync(cancellationToken))
+            .TryParsePeriod(month.ToString("yyyy-MM", CultureInfo.InvariantCulture), out _, out var end)
+            ? (await _service.AskAsync(Name, new ProveClosedBalance(id, end, MayState: true), cancellationToken))!.Receipt
+            : throw new ArgumentOutOfRangeException(nameof(month), "The ledger's calendar has no such month.");
+
+    private async Task<LedgerCalendar> ReadCalendarAsync(CancellationToken cancellationToken) =>
+        LedgerCalendars.Of(Name, await _service.ListLedgersAsync(cancellationToken));
 }
 
 /// <summary>The list of ledgers, for client apps. Like <see cref="LedgerGrain"/>, it routes and waits.</summary>

@@ -62,7 +62,8 @@ public sealed class RefusedException(Refusal why) : Exception(why.Detail)
 }
 
 /// <summary>There is no ledger of that name.</summary>
-public sealed class LedgerNotFoundException(string name) : Exception($"There is no ledger '{name}'.")
+public sealed class LedgerNotFoundException(string name) : Exception(
+    $"There is no ledger '{name}'." + (LedgerName.TryParse(name, out _) ? "" : " " + LedgerName.Rule))
 {
     /// <summary>The name.</summary>
     public string Name { get; } = name;

@@ -105,6 +105,9 @@ public readonly record struct DateRange(Timestamp? From, Timestamp? Before)
 public sealed record AccountView(
     Account Account, Timestamp OpenedAt, Metadata? Metadata, ReadOnlyMemory<byte>? MetadataSalt, Seen Seen)
 {
+    /// <summary>The posted balance on the account's normal side, in minor units.</summary>
+    public BigInteger Balance => Account.Totals.Balance(Account.NormalSide);
+
     /// <summary>
     /// Its holds for transactions that other shards decide, which are not in its totals (docs/cross-shard.md). None in a read of the past.
     /// </summary>

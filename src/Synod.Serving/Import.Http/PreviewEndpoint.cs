@@ -87,7 +87,7 @@ public static class PreviewEndpoint
             using var scratch = new ScratchFiles(Path.GetTempPath(), RoomNeeded, end.Token);
             var form = await PreviewForm.ReadAsync(call.Http.Request, kind.Options, scratch, end.Token);
             limit.CancelAfter(Timeout.InfiniteTimeSpan);
-            var books = new ImportLedger(name, LedgerDates.CalendarOf(name, ledgers));
+            var books = new ImportLedger(name, LedgerCalendars.Of(name, ledgers));
             var work = new PreviewWork(form, scratch, ClientOf(call), books, call.Time.GetUtcNow(), end.Token);
             await turn.WaitAsync(end.Token);
             IReadOnlyList<Stream> answer;

@@ -42,7 +42,8 @@ public class SurrogateTests
     [
         LedgerName.Parse("bank-1"), AccountId.Parse("a:b/c"), Id, Asset.Parse("USD/2"), Reference.Parse(""), Reference.Parse("ö"),
         Pairs, Metadata.None, Totals.DebitsPosted, Overdraft.None, Overdraft.Unlimited, Noon, Hash, Hash256.Zero, Totals, Transfer,
-        new PendingTerms(null), new PendingTerms(60),
+        new PendingTerms(null), new PendingTerms(60), new ChartView(Chart.None, IsComplete: true), new ChartRule("*"),
+        new ChartRule("a:*") { Asset = Account.Asset, NormalSide = NormalSide.Debit, Overdraft = Overdraft.Unlimited, With = ["b"] },
         new OpenAccount(Account.Id, Account.Asset, NormalSide.Debit, Overdraft.Unlimited, Pairs),
         new VoidPending(Id), new PostPending(Id, null), new PostPending(Id, null) { EffectiveAt = Noon },
         new ReverseTransaction(Id, TransactionId.Parse("t"), Pairs, default),
@@ -332,7 +333,7 @@ public class SurrogateTests
             typeof(StepBatch), typeof(StepFacts), typeof(ShardSize), typeof(CommandResult.Previewed),
             typeof(StatementPage), typeof(LedgerView), typeof(CommandResult.Failed), typeof(AccountList),
             typeof(Past), typeof(PastAccounts), typeof(ShardSums), typeof(TransactionList), typeof(EventPage), typeof(ShardEvents),
-            typeof(UnavailableException), typeof(OutcomeUnknownException), typeof(LedgerNotFoundException),
+            typeof(UnavailableException), typeof(OutcomeUnknownException), typeof(LedgerNotFoundException), typeof(RefusedException),
             typeof(NotYetException), typeof(HistoryLostException), typeof(MetadataErasure), typeof(JournalPage), typeof(BalanceHistory),
         ];
 
