@@ -61,8 +61,9 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
     }
 
     // In a dedicated silo, Orleans' grain that manages silos is for administrators, like methods of ours that name no right.
+    // IApiGrain hands every call to the gateway, which checks the key or token in it. The secret of silos opens nothing there.
     private bool IsGuarded(IGrainCallContext context) =>
-        context.InterfaceMethod.DeclaringType is { } called
+        context.InterfaceMethod.DeclaringType is { } called && called != typeof(IApiGrain)
         && (called.Assembly == typeof(GrainAccess).Assembly || called.Assembly == typeof(ILedgerGrain).Assembly
             || (called == typeof(IManagementGrain) && silo.Value.IsDedicated));
 

@@ -1,7 +1,10 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Orleans.TestingHost;
+using Synod.Client;
+using Synod.Grains;
 using Synod.Storage.Memory;
 
 namespace Synod.Orleans.Testing;
@@ -11,24 +14,36 @@ namespace Synod.Orleans.Testing;
 /// A <see cref="TestCluster"/> hands its silos nothing but configuration. So the store is a source of configuration without values: it
 /// lives as long as the cluster, and no static table has to keep it.
 /// </remarks>
-internal sealed class ClusterStore : ConfigurationProvider, IConfigurationSource
+internal sealed class ClusterStore(bool slotGrains) : ConfigurationProvider, IConfigurationSource
 {
     private MemoryStore? _store;
 
     /// <summary>Gives a silo the ledger on this store, whatever store the silo's own configuration names.</summary>
-    public void AddTo(ISiloBuilder silo) => silo.AddSynodLedger().Services.PostConfigure<SynodSiloOptions>(options =>
+    public void AddTo(ISiloBuilder silo)
     {
-        options.UseStore(OpenAsync);
+        silo.AddSynodLedger().Services.PostConfigure<SynodSiloOptions>(options =>
+        {
+            options.UseStore(OpenAsync);
 
-        // A machine that runs tests is often starved, and a failover would surprise a test.
-        options.FailoverAfter = FailoverLimit.Longest;
-    });
+            // A machine that runs tests is often starved, and a failover would surprise a test.
+            options.FailoverAfter = FailoverLimit.Longest;
+        });
+        PrivateGateway.AddTo(silo);
+        silo.Services.TryAddSingleton<ISynodClient>(services => PrivateGateway.CreateClient(services, options: null));
+    }
+
+    /// <summary>Gives the cluster's client an <see cref="ISynodClient"/>, unless the test has registered one.</summary>
+    public static void AddTo(IClientBuilder client)
+    {
+        var connection = ApiConnection.Of(client);
+        client.Services.TryAddSingleton<ISynodClient>(services => new SynodClient(connection.CreateClient(services)));
+    }
 
     public IConfigurationProvider Build(IConfigurationBuilder builder) => this;
 
     private Task<SiloStore> OpenAsync(SynodSiloOptions options, int siloPort, CancellationToken cancellationToken) =>
         Task.FromResult<SiloStore>(new MemorySiloStore(
-            LazyInitializer.EnsureInitialized(ref _store, () => new MemoryStore(options.Acceptors ?? 1, options.Origin))));
+            LazyInitializer.EnsureInitialized(ref _store, () => new MemoryStore(options.Acceptors ?? 1, options.Origin)), slotGrains));
 
     /// <summary>Finds the store in the configuration of a <see cref="TestCluster"/>'s silo.</summary>
     internal sealed class Configurator : IHostConfigurator
@@ -40,5 +55,10 @@ internal sealed class ClusterStore : ConfigurationProvider, IConfigurationSource
                     "The ledger of a test cluster is in the memory of the test's process: its silos cannot be processes of their own.");
             hostBuilder.UseOrleans(store.AddTo);
         }
+    }
+
+    internal sealed class ClientConfigurator : IClientBuilderConfigurator
+    {
+        public void Configure(IConfiguration configuration, IClientBuilder clientBuilder) => AddTo(clientBuilder);
     }
 }

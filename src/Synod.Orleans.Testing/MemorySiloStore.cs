@@ -1,9 +1,10 @@
+using Orleans.Storage;
 using Synod.Storage.Memory;
 
 namespace Synod.Orleans.Testing;
 
 /// <summary>One silo's view of a store in memory. The votes outlive the silo, and its index ends with it.</summary>
-internal sealed class MemorySiloStore(MemoryStore shared) : SiloStore
+internal sealed class MemorySiloStore(MemoryStore shared, bool slotGrains) : SiloStore
 {
     public override string Id => shared.Id;
 
@@ -14,6 +15,10 @@ internal sealed class MemorySiloStore(MemoryStore shared) : SiloStore
     public override IShardIndex Index { get; } = new MemoryShardIndex();
 
     public override ICheckpointSigner Signer => shared.Signer;
+
+    public override IReadOnlyDictionary<int, IGrainStorage> CreateSlotStorages(IServiceProvider services) => slotGrains
+        ? shared.Acceptors.Index().ToDictionary(one => one.Index + 1, IGrainStorage (one) => new MemorySlotStorage(one.Item))
+        : [];
 
     public override ValueTask DisposeAsync() => default;
 }

@@ -36,8 +36,13 @@ public sealed class SynodSilo : IAsyncDisposable
         _indexLock = indexLock;
         _access = host.Access;
         _output = output;
-        _silo = BuildSilo(options, store, host.Access, host.Certificate);
-        _gateway = host.Build(Name, Ledgers, new LastBackup(() => store.BackupNote), builder => ConfigureGateway(builder, options));
+        var pipeline = new GatewayPipeline();
+        _silo = BuildSilo(options, store, host.Access, host.Certificate, pipeline);
+        _gateway = host.Build(Name, Ledgers, new LastBackup(() => store.BackupNote), builder =>
+        {
+            ConfigureGateway(builder, options);
+            builder.Services.AddSingleton<IStartupFilter>(pipeline);
+        });
 
         // If either host stops, the other stops too.
         var (one, other) = (LifetimeOf(_silo), LifetimeOf(_gateway));
@@ -184,7 +189,8 @@ public sealed class SynodSilo : IAsyncDisposable
         return await MachinesSiloStore.OpenAsync(machine, waiting.Report, cancellationToken);
     }
 
-    private static IHost BuildSilo(SiloOptions options, SiloStore store, AccessControl access, CertificateFile? certificate)
+    private static IHost BuildSilo(
+        SiloOptions options, SiloStore store, AccessControl access, CertificateFile? certificate, GatewayPipeline pipeline)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         LogToConsole(builder, options);
@@ -192,6 +198,7 @@ public sealed class SynodSilo : IAsyncDisposable
         builder.UseOrleans(silo =>
         {
             silo.AddSynod(options, store, access, certificate);
+            silo.AddApiGrain(_ => pipeline);
             if (isTraced)
             {
                 silo.AddActivityPropagation();

@@ -156,6 +156,9 @@ internal sealed partial class ServerProcess : IAsyncDisposable
     /// <summary>SIGSTOP: its process stands still, and its connections stay open.</summary>
     public void Suspend() => Assert.Equal(0, SendSignal(_process.Id, Stop));
 
+    /// <summary>SIGCONT: it goes on after <see cref="Suspend"/>.</summary>
+    public void Resume() => Assert.Equal(0, SendSignal(_process.Id, OperatingSystem.IsLinux() ? 18 : 19));
+
     /// <summary>Ends its standard input.</summary>
     public void EndInput() => _process.StandardInput.Close();
 

@@ -27,6 +27,12 @@ internal sealed class AccessMiddleware(
 
     public Task InvokeAsync(HttpContext httpContext)
     {
+        if (httpContext.Features.Get<BufferedRequest>() is { IsTrusted: true })
+        {
+            httpContext.Features.Set(Caller.Anyone);
+            return next(httpContext);
+        }
+
         var doc = httpContext.GetEndpoint()?.Metadata.GetMetadata<OperationDoc>();
         if (doc?.IsLocal == true)
         {

@@ -44,7 +44,7 @@ internal static class EventEndpoints
         }
 
         call.Http.Response.Headers.Vary = "Accept";
-        if (!HeaderInput.Prefers(call.Http.Request, EventStream.MediaType))
+        if (!HeaderInput.Prefers(call.Http.Request, EventStream.MediaType) || call.Http.Features.Get<BufferedRequest>() is not null)
         {
             var page = await PollAsync(from, limit, wait);
             return Answers.Json(new EventSlice([.. Show(page)], cursors.Write(page.Next)));

@@ -9,7 +9,7 @@ namespace Synod.Grains.Surrogates;
 internal record struct EntryReferenceSurrogate(ulong Position, Hash256 Leaf);
 
 [GenerateSerializer, Immutable, Alias("synod.LegVote")]
-internal record struct VoteSurrogate(int Shard, EntryReference Prepared);
+internal record struct LegVoteSurrogate(int Shard, EntryReference Prepared);
 
 [GenerateSerializer, Immutable, Alias("synod.Agreement")]
 internal record struct AgreementSurrogate(int Attempt, Asset[] Assets, LegVote[] Votes);
@@ -44,11 +44,11 @@ internal sealed class EntryReferenceConverter : IConverter<EntryReference, Entry
 }
 
 [RegisterConverter]
-internal sealed class VoteConverter : IConverter<LegVote, VoteSurrogate>
+internal sealed class LegVoteConverter : IConverter<LegVote, LegVoteSurrogate>
 {
-    public LegVote ConvertFromSurrogate(in VoteSurrogate surrogate) => new(surrogate.Shard, surrogate.Prepared);
+    public LegVote ConvertFromSurrogate(in LegVoteSurrogate surrogate) => new(surrogate.Shard, surrogate.Prepared);
 
-    public VoteSurrogate ConvertToSurrogate(in LegVote value) => new(value.Shard, value.Prepared);
+    public LegVoteSurrogate ConvertToSurrogate(in LegVote value) => new(value.Shard, value.Prepared);
 }
 
 [RegisterConverter]

@@ -11,8 +11,8 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Orleans.Configuration;
 using Synod.Azurite;
+using Synod.Client;
 using Synod.Grains;
 
 namespace Synod.Silo.Tests;
@@ -53,9 +53,12 @@ public sealed class LockedClusterTests : IAsyncLifetime, IDisposable
         Assert.Equal(HttpStatusCode.Unauthorized, (await SendAsync(first, null, "/v1/ledgers/bank", "{}")).Status);
         Assert.Equal(HttpStatusCode.Created, (await SendAsync(first, Administrator, "/v1/ledgers/bank", """{"shards":8}""")).Status);
         var key = await SendAsync(second, Administrator, "/v1/keys/app", """{"may":["bank/read"]}""");
+        var secret = key.Body.GetProperty("secret").GetString()!;
+        await Eventually.TrueAsync(async () => (await SendAsync(first, secret, "/v1/keys/x", "{}")).Status == HttpStatusCode.Forbidden);
 
-        using (var app = await ConnectAsync(second, key.Body.GetProperty("secret").GetString()!))
+        using (var app = await ConnectAsync(secret))
         {
+            Assert.Equal("alice", (await app.Services.GetRequiredService<ISynodClient>().ReadCallerAsync()).Name);
             Assert.NotNull(await app.Services.GetRequiredService<IClusterClient>().GetGrain<ILedgerGrain>("bank").FindAsync(default));
             await app.StopAsync();
         }
@@ -135,19 +138,13 @@ public sealed class LockedClusterTests : IAsyncLifetime, IDisposable
         return (answer.StatusCode, JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement);
     }
 
-    private async Task<IHost> ConnectAsync(SiloProcess silo, string key)
+    private async Task<IHost> ConnectAsync(string key)
     {
-        var builder = new HostBuilder().UseOrleansClient(client =>
+        var builder = new HostBuilder().UseOrleansClient(client => client.UseSynod(_azurite.ConnectionString, options =>
         {
-            client.UseStaticClustering(IPEndPoint.Parse(silo.Gateway));
-            client.Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = ("synod", "synod"));
-            client.AddOutgoingGrainCallFilter(new SynodKey(key));
-            client.UseTls(tls =>
-            {
-                tls.OnAuthenticateAsClient = (_, connection) => connection.TargetHost = "ledger.example.com";
-                tls.RemoteCertificateValidation = (seen, _, _) => seen.Thumbprint == _certificate.Thumbprint;
-            });
-        });
+            (options.Key, options.TlsHost, options.Client) = (key, "ledger.example.com", new() { ApiKey = Administrator });
+            options.ValidateCertificate = (_, seen, _, _) => seen?.GetCertHashString() == _certificate.Thumbprint;
+        }));
         var host = builder.Build();
         await host.StartAsync();
         return host;

@@ -1,0 +1,22 @@
+namespace Synod.Grains;
+
+/// <summary>
+/// Takes a request of the API to the gateway of a silo. The gateway authenticates, authorizes and executes it like one that came over HTTP,
+/// so neither operations nor rights have a second implementation. All keys lead to the same service.
+/// </summary>
+[Alias("synod.IApiGrain")]
+internal interface IApiGrain : IGrainWithIntegerKey
+{
+    /// <summary>The client's retry policy limits the wait, whatever time-out the app has for its other grains.</summary>
+    [Alias("send")]
+    [ResponseTimeout("00:10:00")]
+    Task<ApiReply> SendAsync(ApiCall call, CancellationToken cancellationToken);
+}
+
+/// <summary>A request. Its target is the escaped path with the query.</summary>
+[GenerateSerializer, Immutable, Alias("synod.ApiCall")]
+internal sealed record ApiCall(string Method, string Target, string? Authorization, string Accept, string? ContentType, byte[] Body);
+
+/// <summary>A response, with the headers that the client reads.</summary>
+[GenerateSerializer, Immutable, Alias("synod.ApiReply")]
+internal sealed record ApiReply(int Status, string? RetryAfter, string? Link, byte[] Body);

@@ -1,0 +1,101 @@
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Configuration;
+using Synod.Client;
+using Synod.Grains;
+using Synod.Orleans;
+using Synod.Storage.AzureTables;
+
+namespace Orleans.Hosting;
+
+/// <summary>Connects a client app to the ledger.</summary>
+public static class SynodClientBuilderExtensions
+{
+    /// <summary>Connects to the silos on a store, and registers <see cref="ISynodClient"/>.</summary>
+    /// <param name="client">The client.</param>
+    /// <param name="store">A connection string, <c>UseDevelopmentStorage=true</c>, or the https address of a table service.</param>
+    /// <param name="configure">Adds a key, TLS or other ids.</param>
+    /// <exception cref="ArgumentException">The options contradict each other.</exception>
+    /// <exception cref="AzureTablesStoreException">The store has none of these forms.</exception>
+    public static IClientBuilder UseSynod(this IClientBuilder client, string store, Action<SynodClusterOptions>? configure = null) =>
+        client.UseSynod(options =>
+        {
+            options.Store = store;
+            configure?.Invoke(options);
+        });
+
+    /// <summary>Connects to the silos on a store or on machines, and registers <see cref="ISynodClient"/>.</summary>
+    /// <exception cref="ArgumentException">The options contradict each other.</exception>
+    /// <exception cref="AzureTablesStoreException">The store is malformed.</exception>
+    public static IClientBuilder UseSynod(this IClientBuilder client, Action<SynodClusterOptions> configure)
+    {
+        ArgumentNullException.ThrowIfNull(client);
+        ArgumentNullException.ThrowIfNull(configure);
+        var options = new SynodClusterOptions();
+        configure(options);
+        if (ProblemOf(options) is { } problem)
+        {
+            throw new ArgumentException(problem, nameof(configure));
+        }
+
+        FindSilos(client, options);
+        client.Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = (options.ClusterId, options.ServiceId));
+        if (options.TlsHost is { } host)
+        {
+            client.UseTls(tls =>
+            {
+                tls.OnAuthenticateAsClient = (_, connection) => connection.TargetHost = host;
+                if (options.ValidateCertificate is { } validate)
+                {
+                    tls.RemoteCertificateValidation = (certificate, chain, errors) => validate(tls, certificate, chain, errors);
+                }
+            });
+        }
+
+        if ((options.Key ?? options.Client.ApiKey) is { } key)
+        {
+            client.AddOutgoingGrainCallFilter(new SynodKey(key));
+        }
+
+        return client.AddSynodClient(options.Client with { ApiKey = options.Client.ApiKey ?? options.Key });
+    }
+
+    /// <summary>Only registers <see cref="ISynodClient"/>, for an app that sets up its clustering itself.</summary>
+    /// <exception cref="ArgumentException">The options have addresses.</exception>
+    public static IClientBuilder AddSynodClient(this IClientBuilder client, SynodClientOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(client);
+        if (options?.Addresses.Count > 0)
+        {
+            throw new ArgumentException("Addresses are for a client over HTTP. Over grains, Orleans finds the silos.", nameof(options));
+        }
+
+        var connection = ApiConnection.Of(client);
+        client.Services.AddSingleton<ISynodClient>(services => new SynodClient(connection.CreateClient(services), options));
+        return client.AddOutgoingGrainCallFilter(new OlderSilos());
+    }
+
+    private static string? ProblemOf(SynodClusterOptions options) => options switch
+    {
+        { Store: null, Machines.Count: 0 } or { Store: not null, Machines.Count: > 0 } =>
+            "Name either a Store, such as UseDevelopmentStorage=true, or Machines.",
+        { ValidateCertificate: not null, TlsHost: null } => "ValidateCertificate needs TlsHost, which turns TLS on.",
+        _ => null,
+    };
+
+    private static void FindSilos(IClientBuilder client, SynodClusterOptions options)
+    {
+        if (options.Store is null)
+        {
+            client.UseSynodMachines(options.Machines, options.ValidateCertificate is { } validate
+                ? new SocketsHttpHandler { UseProxy = false, SslOptions = { RemoteCertificateValidationCallback = validate } }
+                : null);
+            return;
+        }
+
+        var tables = TableServices.Connect(options.Store);
+        client.UseAzureStorageClustering(members => (members.TableServiceClient, members.TableName) = (tables, "SynodMembers"));
+
+        // By default an app would keep a dead silo for a minute.
+        client.Configure<GatewayOptions>(gateways => gateways.GatewayListRefreshPeriod = ReadyGateways.Period);
+    }
+}

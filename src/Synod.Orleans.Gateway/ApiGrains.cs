@@ -1,0 +1,23 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Orleans.Configuration;
+using Synod.Grains;
+
+namespace Synod.Orleans;
+
+/// <summary>Hosts <see cref="IApiGrain"/>. Its class is private for the reason given at <see cref="FrontClasses"/>.</summary>
+internal static class ApiGrains
+{
+    public static void AddApiGrain(this ISiloBuilder silo, Func<IServiceProvider, GatewayPipeline> gateway)
+    {
+        silo.Services.TryAddSingleton(gateway);
+        silo.Services.Configure<GrainTypeOptions>(types => types.Classes.Add(typeof(ApiGrain)));
+    }
+
+    [GrainType("synod.api")]
+    private sealed class ApiGrain(GatewayPipeline gateway) : FrontGrain, IApiGrain
+    {
+        public Task<ApiReply> SendAsync(ApiCall call, CancellationToken cancellationToken) =>
+            gateway.SendAsync(call, isTrusted: false, cancellationToken);
+    }
+}

@@ -1,0 +1,88 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Synod.Gateway;
+using Synod.Grains;
+
+namespace Synod.Orleans;
+
+/// <summary>Runs requests in memory through the whole pipeline of a gateway: access control, limits and endpoints.</summary>
+internal sealed class GatewayPipeline : IStartupFilter
+{
+    private (RequestDelegate Run, IServiceProvider Services) _app;
+
+    /// <summary>Attaches to an application, ahead of its middleware. That must be built before the first request.</summary>
+    public void Attach(IApplicationBuilder app) => app.Use(next => (_app = (next, app.ApplicationServices)).Run);
+
+    public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => Attach + next;
+
+    // On the thread pool: the requests of all callers would otherwise take turns on the scheduler of a grain.
+    public Task<ApiReply> SendAsync(ApiCall call, bool isTrusted, CancellationToken cancellationToken) =>
+        Task.Run(() => RunAsync(call, isTrusted, cancellationToken), cancellationToken);
+
+    private async Task<ApiReply> RunAsync(ApiCall call, bool isTrusted, CancellationToken cancellationToken)
+    {
+        // A request over HTTP passes nothing on to the shards either.
+        RequestContext.Clear();
+        using var output = new MemoryStream();
+        var http = new DefaultHttpContext { RequestServices = _app.Services, RequestAborted = cancellationToken };
+        var exchange = new Exchange(call.Body);
+        http.Features.Set(new BufferedRequest(isTrusted));
+        http.Features.Set<IHttpRequestFeature>(RequestOf(call));
+        http.Features.Set<IRequestBodyPipeFeature>(exchange);
+        http.Features.Set<IHttpResponseFeature>(exchange);
+        http.Features.Set<IHttpResponseBodyFeature>(new StreamResponseBodyFeature(output));
+        try
+        {
+            await _app.Run(http);
+            await http.Response.CompleteAsync();
+            return new ApiReply(exchange.StatusCode, exchange.Headers.RetryAfter, exchange.Headers.Link, output.ToArray());
+        }
+        finally
+        {
+            await exchange.EndAsync();
+        }
+    }
+
+    private static HttpRequestFeature RequestOf(ApiCall call)
+    {
+        var path = call.Target.Split('?', 2)[0];
+        return new HttpRequestFeature
+        {
+            Method = call.Method,
+            Scheme = "http",
+            RawTarget = call.Target,
+            Path = PathString.FromUriComponent(path).Value!,
+            QueryString = call.Target[path.Length..],
+            Headers =
+            {
+                Host = "orleans",
+                Authorization = call.Authorization,
+                Accept = call.Accept,
+                ContentType = call.ContentType,
+                ContentLength = call.Body.Length,
+            },
+        };
+    }
+
+    private sealed class Exchange(byte[] body) : HttpResponseFeature, IRequestBodyPipeFeature
+    {
+        private readonly Stack<(Func<object, Task> Run, object State)> _callbacks = [];
+
+        public PipeReader Reader { get; } = PipeReader.Create(new ReadOnlySequence<byte>(body));
+
+        public override void OnCompleted(Func<object, Task> callback, object state) => _callbacks.Push((callback, state));
+
+        /// <summary>Releases the request's share of the gateway's limits.</summary>
+        public async Task EndAsync()
+        {
+            foreach (var (run, state) in _callbacks)
+            {
+                await run(state);
+            }
+        }
+    }
+}

@@ -1,0 +1,59 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Synod.Client;
+using Synod.Gateway;
+using Synod.Grains;
+using Synod.Runtime;
+
+namespace Synod.Orleans;
+
+/// <summary>The gateway of an application's own silo. It is built for the first request and never started, so it has no port.</summary>
+internal sealed class PrivateGateway : IDisposable
+{
+    private readonly WebApplication _app;
+    private readonly GatewayPipeline _pipeline = new();
+
+    public PrivateGateway(
+        ClusterLedgers ledgers, ClusterPorts ports, ILoggerFactory logs, IHostApplicationLifetime silo, GatewayOptions? options = null)
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore();
+        if (ports.Access is { } access)
+        {
+            builder.Services.AddSingleton(access);
+        }
+
+        // Not as a guest, which leaves access control to its host.
+        builder.Services.AddRouting().AddSingleton(logs).AddSingleton<ILedgerService>(ledgers)
+            .AddSynodGateway((options ?? new GatewayOptions()) with { IsGuest = false, HasConsole = false });
+        _app = builder.Build();
+        _pipeline.Attach(_app);
+        _app.MapSynodGateway();
+        _app.UseEndpoints(_ => { }).Build();
+        silo.ApplicationStopping.Register(_app.Lifetime.StopApplication);
+    }
+
+    public static void AddTo(ISiloBuilder silo)
+    {
+        silo.Services.TryAddSingleton<PrivateGateway>();
+        silo.AddApiGrain(services => services.GetRequiredService<PrivateGateway>()._pipeline);
+    }
+
+    /// <summary>A client for the silo's own code. Without a key it may do everything, and with one only what that permits.</summary>
+    public static SynodClient CreateClient(IServiceProvider services, SynodClientOptions? options)
+    {
+        return new SynodClient(new ApiHandler(SendAsync).CreateClient(), options);
+
+        async Task<ApiReply> SendAsync(ApiCall call, CancellationToken cancellationToken)
+        {
+            await services.GetRequiredService<SiloReadiness>().Joined.WaitAsync(cancellationToken);
+            return await services.GetRequiredService<GatewayPipeline>().SendAsync(call, options?.ApiKey is null, cancellationToken);
+        }
+    }
+
+    public void Dispose() => ((IDisposable)_app).Dispose();
+}

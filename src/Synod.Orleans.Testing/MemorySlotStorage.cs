@@ -1,0 +1,29 @@
+using Orleans.Storage;
+using Synod.Consensus;
+using Synod.Grains;
+
+namespace Synod.Orleans.Testing;
+
+/// <summary>The votes of an acceptor as the grain storage of its slot grains. A record's version is its ETag.</summary>
+internal sealed class MemorySlotStorage(ISlotStore votes) : IGrainStorage
+{
+    public async Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
+    {
+        var key = SlotGrainKey.Parse(grainId.Key.ToString());
+        var stored = await votes.ReadAsync(key.Shard, key.Slot, CancellationToken.None);
+        grainState.State = (T)(object)new SlotVotes { Record = stored is null ? null : SlotRecord.Encode(stored.State) };
+        (grainState.RecordExists, grainState.ETag) = (stored is not null, stored?.Version.Value);
+    }
+
+    public async Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
+    {
+        var key = SlotGrainKey.Parse(grainId.Key.ToString());
+        var state = SlotRecord.Decode(((SlotVotes)(object)grainState.State!).Record!);
+        var write = await votes.WriteAsync(key.Shard, key.Slot, state, new SlotVersion(grainState.ETag), CancellationToken.None);
+        grainState.ETag = write.Written ? write.Version.Value : throw new InconsistentStateException($"{key} has another version.");
+        grainState.RecordExists = true;
+    }
+
+    public Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
+        throw new NotSupportedException("Votes are never cleared.");
+}

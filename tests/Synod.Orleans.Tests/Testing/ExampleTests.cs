@@ -1,0 +1,101 @@
+using System.Text;
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.TestingHost;
+using Synod.Client;
+using Synod.Grains;
+using Synod.Ledger;
+using Synod.Orleans.Tests;
+using Synod.Runtime;
+
+namespace Synod.Orleans.Testing.Tests;
+
+public interface ICashierGrain : IGrainWithStringKey
+{
+    Task PayAsync(string id);
+}
+
+public sealed class CashierGrain(ISynodClient ledger) : Grain, ICashierGrain
+{
+    public Task PayAsync(string id) => ledger.SubmitAsync(Bank.Name, Bank.Pay(id));
+}
+
+/// <summary>The examples of the guide to Orleans.</summary>
+[Trait("Tier", "Thorough")]
+public class ExampleTests
+{
+    [Fact]
+    public async Task Grains_and_the_test_have_a_client()
+    {
+        await using var cluster = new TestClusterBuilder(initialSilosCount: 3).AddSynodLedger(slotGrains: true).Build();
+        await cluster.DeployAsync();
+        var ledger = cluster.ServiceProvider.GetRequiredService<ISynodClient>();
+        await Bank.OpenAsync(cluster.Client);
+
+        var posted = ledger.WatchAsync(Bank.Name, types: [EventType.Posted]).FirstAsync().AsTask();
+        await cluster.Client.GetGrain<ICashierGrain>("one").PayAsync("t-1");
+
+        await posted;
+        Assert.Equal(1, (await ledger.ReadAccountAsync(Bank.Name, Bank.Till)).Balance);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => ledger.ListLedgersAsync(new CancellationToken(canceled: true)));
+    }
+
+    [Fact]
+    public async Task Votes_go_through_slot_grains_and_outlive_all_silos()
+    {
+        var votes = 0;
+        var builder = new InProcessTestClusterBuilder(1).AddSynodLedger(slotGrains: true);
+        builder.ConfigureSilo((_, silo) => silo.AddSynodLedger(options => options.Acceptors = 3).AddIncomingGrainCallFilter(call =>
+        {
+            Interlocked.Add(ref votes, call.Grain is ISlotGrain ? 1 : 0);
+            return call.Invoke();
+        }));
+        await using var cluster = builder.Build();
+        await cluster.DeployAsync();
+        await Bank.OpenAsync(cluster.Client);
+        var before = votes;
+        await cluster.Client.ServiceProvider.GetRequiredService<ISynodClient>().SubmitAsync(Bank.Name, Bank.Pay("t-1"));
+        Assert.True(votes >= before + 2);
+
+        await cluster.KillSiloAsync(cluster.Silos[0]);
+        var grains = (await cluster.StartAdditionalSiloAsync()).ServiceProvider.GetRequiredService<IGrainFactory>();
+
+        await Bank.SubmitAsync(grains, Bank.Pay("t-2"));
+        Assert.Equal(2, await Bank.TillAsync(grains));
+    }
+
+    [Fact]
+    public async Task The_grain_has_charts_history_authors_and_closed_months()
+    {
+        await using var cluster = new InProcessTestClusterBuilder(1).AddSynodLedger().Build();
+        await cluster.DeployAsync();
+        var (grains, euro, till, january) = (cluster.Client, Asset.Parse("EUR/2"), Bank.Till, new DateOnly(2020, 1, 9));
+        await Bank.OpenAsync(grains);
+        var payment = Bank.Pay("t-1") with { EffectiveAt = new Timestamp(1), Bounds = [new(till, AtMost: new Amount(5))] };
+
+        var ledger = grains.GetGrain<ILedgerGrain>("bank");
+        await ledger.SetChartAsync([new("wallets:*") { Asset = euro }, new("*")], revision: null, default);
+        var result = await ledger.SubmitAsync(payment);
+        var balance = (await ledger.FindAccountAsync(till, null, ReadConsistency.Strong, default))!.Balance;
+
+        Assert.IsType<CommandResult.Done>(result);
+        Assert.Equal(1, balance);
+        Assert.Equal(euro, (await ledger.ReadChartAsync(default)).Chart.Rules[0].Asset);
+        await AssertRefusedAsync(RefusalCode.ChartChanged, ledger.SetChartAsync([], 0, default));
+        await Assert.ThrowsAsync<ArgumentException>(() => ledger.SetChartAsync([new("a*")], null, default));
+        Assert.Equal("1970-01", (await ledger.ReadBalanceHistoryAsync(till, true, default, null, null, 9, default))!.Steps.Single().Period);
+        await Assert.ThrowsAnyAsync<ArgumentException>(() => ledger.ReadBalanceHistoryAsync(till, true, default, null, null, 0, default));
+        Assert.Equal(new TransactionAuthor(null, null), await ledger.FindAuthorAsync(payment.Id, default));
+        Assert.Null(await ledger.FindAuthorAsync(TransactionId.Parse("none"), default));
+
+        await AssertRefusedAsync(RefusalCode.BooksOpen, ledger.ProveClosedBalanceAsync(till, january, default));
+        await ledger.CloseBooksAsync(Timestamp.From(new DateTimeOffset(2020, 2, 1, 0, 0, 0, TimeSpan.Zero)), default);
+        Assert.Equal(
+            Encoding.UTF8.GetBytes(await ledger.ProveClosedBalanceAsync(till, january, default)),
+            await grains.ServiceProvider.GetRequiredService<ISynodClient>().ProveClosedBalanceAsync(Bank.Name, till, january));
+        var bad = await Assert.ThrowsAsync<LedgerNotFoundException>(() => grains.GetGrain<ILedgerGrain>("My Shop").CreateAsync(1, default));
+        Assert.EndsWith(LedgerName.Rule, bad.Message, StringComparison.Ordinal);
+
+        static async Task AssertRefusedAsync(RefusalCode code, Task call) =>
+            Assert.Equal(code, (await Assert.ThrowsAsync<RefusedException>(() => call)).Why.Code);
+    }
+}
