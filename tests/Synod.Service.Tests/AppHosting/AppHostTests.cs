@@ -24,6 +24,25 @@ public class AppHostTests
             KeyValuePair.Create("ConnectionStrings__ledger", "http://127.0.0.1:5080"), (await ConfigurationOf(shop)).EnvironmentVariables);
     }
 
+    [Fact]
+    public async Task A_project_gets_the_addresses_and_the_store_of_a_cluster()
+    {
+        var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { DisableDashboard = true });
+
+        var shop = builder.AddExecutable("shop", "shop", ".").WithReference(builder.AddSynodCluster("ledger", silos: 2));
+
+        var endpoints = builder.Resources.SelectMany(resource => resource.Annotations.OfType<EndpointAnnotation>());
+        foreach (var (number, http) in endpoints.Where(endpoint => endpoint.Name == "http").Index())
+        {
+            http.AllocatedEndpoint = new AllocatedEndpoint(http, "127.0.0.1", 5080 + number);
+        }
+
+        var settings = (await ConfigurationOf(shop)).EnvironmentVariables.ToDictionary();
+        Assert.Equal("http://127.0.0.1:5081,http://127.0.0.1:5082", settings["ConnectionStrings__ledger"]);
+        Assert.EndsWith("TableEndpoint=http://127.0.0.1:5080/devstoreaccount1", settings["LEDGER_STORE"], StringComparison.Ordinal);
+        Assert.Throws<ArgumentOutOfRangeException>(() => builder.AddSynodCluster("none", silos: 0));
+    }
+
     private static Task<IExecutionConfigurationResult> ConfigurationOf(IResourceBuilder<IResource> resource) =>
         ExecutionConfigurationBuilder.Create(resource.Resource).WithArgumentsConfig().WithEnvironmentVariablesConfig().BuildAsync(
             new DistributedApplicationExecutionContext(DistributedApplicationOperation.Run), NullLogger.Instance, CancellationToken.None);

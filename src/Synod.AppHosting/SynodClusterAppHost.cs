@@ -1,0 +1,92 @@
+using Aspire.Hosting.ApplicationModel;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Aspire.Hosting;
+
+/// <summary>Puts a cluster for development into an Aspire app host. Its data are new at each start, and gone at its end.</summary>
+public static class SynodClusterAppHost
+{
+    // The account of every emulator, which is in its documentation: no secret.
+    private const string Account = "devstoreaccount1";
+    private const string Key = "Eby8vdM02xNOcqFlqUwJPLlmEtlCDXJ1OUzFT50uSRZ6IFsuFq2UVErCz4I6tq/K1SZFPTOtr/KBHBeksoGMGw==";
+
+    /// <summary>
+    /// Adds Azurite and silos. It needs Node.js and the .NET tool <c>Synod.Cli</c>. A project that refers to the cluster <c>ledger</c> gets
+    /// the connection string <c>ledger</c> for <c>AddSynodClient</c>, and the setting <c>LEDGER_STORE</c> for <c>UseSynod</c>.
+    /// </summary>
+    /// <param name="builder">The app host.</param>
+    /// <param name="name">The resource's name.</param>
+    /// <param name="silos">How many silos, at least one.</param>
+    public static IResourceBuilder<IResourceWithConnectionString> AddSynodCluster(
+        this IDistributedApplicationBuilder builder, string name, int silos) =>
+        Add(builder, name, silos, silo => builder.AddExecutable(silo, "synod", builder.AppHostDirectory, "silo").WithOtlpExporter());
+
+    /// <summary>The same, with silos that are built from the project <c>Synod.Silo</c> in a clone of Synod.</summary>
+    public static IResourceBuilder<IResourceWithConnectionString> AddSynodCluster<TSilo>(
+        this IDistributedApplicationBuilder builder, string name, int silos)
+        where TSilo : IProjectMetadata, new() =>
+        Add(builder, name, silos, silo => builder.AddProject<TSilo>(silo, launchProfileName: null));
+
+    private static IResourceBuilder<ConnectionStringResource> Add<T>(
+        IDistributedApplicationBuilder builder, string name, int silos, Func<string, IResourceBuilder<T>> addSilo)
+        where T : class, IResourceWithEndpoints, IResourceWithEnvironment, IResourceWithWaitSupport
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(silos);
+        if (builder.ExecutionContext.IsPublishMode)
+        {
+            throw new NotSupportedException("AddSynodCluster runs on an emulator, and is not published. Use AddConnectionString there.");
+        }
+
+        var folder = AddScratchFolder(builder);
+        var azurite = AddAzurite(builder, $"{name}-tables", folder);
+        var tables = azurite.GetEndpoint("http");
+        var store = ReferenceExpression.Create(
+            $"DefaultEndpointsProtocol=http;AccountName={Account};AccountKey={Key};TableEndpoint={tables}/{Account}");
+        var (all, addresses) = (new List<IResourceBuilder<T>>(), new ReferenceExpressionBuilder());
+        while (all.Count < silos)
+        {
+            var silo = addSilo($"{name}-silo-{all.Count}").WithHttpEndpoint().WithHttpHealthCheck("/health/ready");
+            var http = silo.GetEndpoint("http");
+            silo.WithEndpoint(name: "silo", scheme: "tcp", env: "SYNOD_SILO_PORT")
+                .WithEndpoint(name: "gateway", scheme: "tcp", env: "SYNOD_GATEWAY_PORT")
+                .WithEnvironment("SYNOD_URLS", $"http://127.0.0.1:{http.Property(EndpointProperty.TargetPort)}")
+                .WithEnvironment("SYNOD_ADVERTISE", "127.0.0.1")
+                .WithEnvironment("SYNOD_STORE", store)
+                .WithEnvironment("SYNOD_KEY", Path.Combine(folder, "signing.key"))
+                .WithEnvironment("SYNOD_DATA", Path.Combine(folder, silo.Resource.Name));
+            addresses.Append($"{(all.Count == 0 ? "" : ",")}{http}");
+
+            // The first silo makes the tables and the key.
+            all.Add(all is [var first, ..] ? silo.WaitFor(first) : silo.WaitFor(azurite));
+        }
+
+        var cluster = builder.AddConnectionString(name, addresses.Build()).WithConnectionProperty("Store", store);
+        all.ForEach(silo => cluster.WaitFor(silo));
+        return cluster;
+    }
+
+    private static IResourceBuilder<ExecutableResource> AddAzurite(IDistributedApplicationBuilder builder, string name, string folder)
+    {
+        var azurite = builder
+            .AddExecutable(
+                name, "npx", folder, "--yes", "--package", "azurite@3.37.0", "azurite-table",
+                "--inMemoryPersistence", "--disableTelemetry", "--skipApiVersionCheck", "--tableHost", "127.0.0.1")
+            .WithHttpEndpoint()
+            .WithHttpHealthCheck("/", statusCode: 400);
+        return azurite.WithArgs("--tablePort", azurite.GetEndpoint("http").Property(EndpointProperty.TargetPort));
+    }
+
+    private static string AddScratchFolder(IDistributedApplicationBuilder builder)
+    {
+        var folder = new DirectoryInfo(Path.Combine(Path.GetTempPath(), $"synod-cluster-{Guid.NewGuid():N}"));
+        builder.Eventing.Subscribe<BeforeStartEvent>((start, _) =>
+        {
+            folder.Create();
+            start.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped.Register(() => folder.Delete(recursive: true));
+            return Task.CompletedTask;
+        });
+        return folder.FullName;
+    }
+}
