@@ -141,7 +141,26 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
         }
 
         cancellationToken.ThrowIfCancellationRequested();
-        return answers.Count(a => a is not null) < Quorum.Majority(Count) ? throw new NoQuorumException(failures) : answers;
+        return answers.Count(a => a is not null) < Quorum.Majority(Count)
+            ? throw new NoQuorumException(failures) { IsOfRead = true }
+            : answers;
+    }
+
+    /// <summary>True if a majority has no vote in a slot, so that nothing was chosen there before this call. Writes nothing.</summary>
+    internal async ValueTask<bool> IsUndecidedAsync(Slot slot, CancellationToken cancellationToken)
+    {
+        var missing = Quorum.Majority(Count);
+        var pending = AskAll((acceptor, token) => acceptor.ReadAsync(slot, 1, token), cancellationToken);
+        while (missing > 0 && pending.Count >= missing)
+        {
+            if (await NextAsync(pending, []) is { Answer: [] or [{ Vote: null }] })
+            {
+                missing--;
+            }
+        }
+
+        cancellationToken.ThrowIfCancellationRequested();
+        return missing == 0;
     }
 
     /// <summary>

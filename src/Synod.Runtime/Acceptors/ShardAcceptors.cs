@@ -76,7 +76,8 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
             : set;
     }
 
-    private AcceptorSet? Find(int named) => Current is var sets && named <= sets.Base.Number ? sets.Base
+    /// <summary>As <see cref="Of"/>; null if the plan lacks the set.</summary>
+    public AcceptorSet? Find(int named) => Current is var sets && named <= sets.Base.Number ? sets.Base
         : named == sets.Next?.Number ? sets.Next
         : null;
 

@@ -151,14 +151,15 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     /// <inheritdoc/>
     public async ValueTask<BlockRow?> BlockAsync(ShardKey shard, ulong height, CancellationToken cancellationToken)
     {
-        await DrainAsync();
+        await DrainIfAnyAsync(draft => height >= draft.Height);
         return await NoteDamageAsync(index.BlockAsync(shard, height, cancellationToken));
     }
 
     /// <inheritdoc/>
     public async ValueTask<BlockRow?> BlockOfEntryAsync(ShardKey shard, ulong position, CancellationToken cancellationToken)
     {
-        await DrainAsync();
+        // Older blocks need no wait. That keeps accounts readable while appends fail.
+        await DrainIfAnyAsync(draft => position >= draft.FirstIndex);
         return await NoteDamageAsync(index.BlockOfEntryAsync(shard, position, cancellationToken));
     }
 

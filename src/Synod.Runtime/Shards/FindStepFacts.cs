@@ -9,7 +9,8 @@ internal sealed record FindStepFacts(TransactionBatch Transfers, int Decided) : 
 
     internal override async ValueTask<StepFacts> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
-        await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
+        // A read-only shard refuses now, before other shards hold money for a decision that it cannot write.
+        shard.ThrowIfUnavailable();
         var assets = shard.Read(AssetsIn);
         var ids = new TransactionId[Decided];
         for (var i = 0; i < ids.Length; i++)

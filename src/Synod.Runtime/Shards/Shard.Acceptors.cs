@@ -20,7 +20,7 @@ public sealed partial class Shard
         // A confirmation wakes the loop.
         while (Read(IsMoveDue))
         {
-            await ConfirmAsync(cancellationToken);
+            await ConfirmByLoopAsync(default, cancellationToken);
         }
 
         // A consortium's chain names no acceptors. Its member stores every block after this one with both sets.

@@ -44,7 +44,7 @@ public sealed partial class Shard
     /// <inheritdoc cref="ILeadership.ReachAsync"/>
     private async ValueTask ReachAsync(AsOf asOf, CancellationToken cancellationToken)
     {
-        ThrowIfUnavailable();
+        ThrowIfUnreadable();
         if (!IsPast(asOf))
         {
             // Another leader may have made the block.

@@ -62,7 +62,15 @@ public sealed partial class Shard
         foreach (var shard in shards)
         {
             await shard.CatchUpToAsync(heights[shard.Key.Number], cancellationToken);
-            await (ids.Count < Few ? shard._chain.Index.DrainForAsync(ids) : shard._chain.Index.DrainAsync());
+            try
+            {
+                await (ids.Count < Few ? shard._chain.Index.DrainForAsync(ids) : shard._chain.Index.DrainAsync());
+            }
+            catch (StoreException e) when (e is not CorruptRecordException)
+            {
+                shard.ThrowIfUnavailable();
+                throw;
+            }
         }
 
         var holders = new Dictionary<TransactionId, int>();

@@ -15,7 +15,7 @@ public sealed partial class Shard
     public async ValueTask<MetadataErasure?> EraseMetadataAsync(MetadataOwner owner, CancellationToken cancellationToken)
     {
         RequireOwn(owner);
-        await ConfirmAsync(cancellationToken);
+        await ConfirmByLoopAsync(default, cancellationToken);
         return await EntriesOfAsync(owner, cancellationToken) switch
         {
             null => null,
@@ -63,7 +63,7 @@ public sealed partial class Shard
         var left = await EraseEntriesAsync(entries);
 
         // Forces a new block. An answer from before the erasure names the newest block, and would otherwise still count as current.
-        await ConfirmAsync(new Timestamp(Read(s => s.HeadTimestamp).Microseconds + 1), CancellationToken.None);
+        await ConfirmByLoopAsync(new Timestamp(Read(s => s.HeadTimestamp).Microseconds + 1), CancellationToken.None);
         return left;
     }
 

@@ -87,12 +87,7 @@ public sealed partial class Shard
         _chain.CheckIndexIsNotAhead();
         _chain.CheckSigner();
         RequireSigner();
-        if (_chain.State.Settings.ContainsKey(MetadataErased.SettingName))
-        {
-            // Another leader may have erased metadata that is still in this cache. A later metadata change would copy the erased pairs.
-            _blocks.Forget();
-        }
-
+        ForgetErasedMetadata();
         await ResolveInDoubtAsync(cancellationToken);
         _hasLed = true;
         StartClock();
@@ -107,6 +102,15 @@ public sealed partial class Shard
         while (IsTimelineDue || IsSignerDue)
         {
             await ChangeSignerAsync(cancellationToken);
+        }
+    }
+
+    private void ForgetErasedMetadata()
+    {
+        if (_chain.State.Settings.ContainsKey(MetadataErased.SettingName))
+        {
+            // Another leader may have erased metadata that is still in this cache. A later metadata change would copy the erased pairs.
+            _blocks.Forget();
         }
     }
 
@@ -219,6 +223,7 @@ public sealed partial class Shard
         {
             var reason = _hasLed || why is NoQuorumException ? UnavailableReason.NoQuorum : UnavailableReason.Starting;
             var unavailable = new UnavailableException(reason, why.Message, why);
+            AllowReadsAfter(why);
             _unavailable = unavailable;
             _mailbox.FailAll(unavailable, Unknown(why.Message).Why);
             _log.LogWarning("{Shard} does not answer: {Reason}", Key, why.Message);
@@ -267,6 +272,7 @@ public sealed partial class Shard
 
     private void End(UnavailableException why, UnavailableException? inDoubt = null)
     {
+        _readOnly = null;
         _unavailable = why;
         Volatile.Write(ref _turnStart, NoTurn);
         _mailbox.Close(why);

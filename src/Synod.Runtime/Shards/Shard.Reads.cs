@@ -19,7 +19,7 @@ public sealed partial class Shard
     /// <inheritdoc/>
     public ValueTask<ShardHead> HeadAsync(CancellationToken cancellationToken)
     {
-        ThrowIfUnavailable();
+        ThrowIfUnreadable();
         var clock = ReadClock();
         return new(_chain.Read(s => new ShardHead(
             _reads.SeenIn(s), s.TreeSize, s.TreeRoot, s.Digest, s.HeadTimestamp, s.AccountCount)
@@ -46,25 +46,25 @@ public sealed partial class Shard
         IReadOnlyList<TransactionId> ids, ulong height, CancellationToken cancellationToken)
     {
         await CatchUpToAsync(height, cancellationToken);
-        return [.. (await _chain.Index.FindTransactionsAsync(Key, ids, cancellationToken)).Keys];
+        return [.. (await WithShardFailure(_chain.Index.FindTransactionsAsync(Key, ids, cancellationToken))).Keys];
     }
 
     /// <inheritdoc/>
     public ValueTask<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(question);
-        return question.AnswerAsync(_reads, cancellationToken);
+        return WithShardFailure(question.AnswerAsync(_reads, cancellationToken));
     }
 
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<AccountVersion>> ReadAccountsAsync(
         IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
-        _reads.ReadAccountsAsync(accounts, cancellationToken);
+        WithShardFailure(_reads.ReadAccountsAsync(accounts, cancellationToken));
 
     /// <inheritdoc/>
     public ValueTask<TransactionView?> FindTransactionAsync(
         TransactionId id, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        _reads.FindTransactionAsync(id, consistency, cancellationToken);
+        WithShardFailure(_reads.FindTransactionAsync(id, consistency, cancellationToken));
 
     /// <summary>True once the shard has read its whole chain.</summary>
     internal bool IsRecovered => IsCopy ? _unavailable is null : _recovered.Task.IsCompletedSuccessfully;
@@ -83,6 +83,8 @@ public sealed partial class Shard
 
     void ILeadership.ThrowIfUnavailable() => ThrowIfUnavailable();
 
+    void ILeadership.ThrowIfUnreadable() => ThrowIfUnreadable();
+
     ValueTask ILeadership.ReachAsync(AsOf asOf, CancellationToken cancellationToken) => ReachAsync(asOf, cancellationToken);
 
     // A deposed leader may lack a block that is known to be chosen.
@@ -92,7 +94,7 @@ public sealed partial class Shard
     /// <summary>Reads the state in this process, without confirming leadership.</summary>
     private ValueTask<T> ReadStateAsync<T>(Func<ShardState, T> read)
     {
-        ThrowIfUnavailable();
+        ThrowIfUnreadable();
         return new(_chain.Read(read));
     }
 }

@@ -100,7 +100,7 @@ public sealed partial class Shard : IShard, ILeadership
     /// <summary>Completes when the shard first answers; faults if it never will.</summary>
     public Task<ShardRecovery> Recovered => _recovered.StayOnScheduler();
 
-    /// <summary>Null while the shard answers; otherwise why it does not.</summary>
+    /// <summary>Null while the shard answers; otherwise why it does not. A shard that only fails to write still answers reads.</summary>
     public UnavailableException? Unavailable => _unavailable;
 
     /// <summary>The failure that keeps the shard from answering, if another process may not have it; otherwise null.</summary>
@@ -176,6 +176,21 @@ public sealed partial class Shard : IShard, ILeadership
     public ValueTask ConfirmAsync(CancellationToken cancellationToken) => ConfirmAsync(default, cancellationToken);
 
     private async ValueTask ConfirmAsync(Timestamp time, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ConfirmByLoopAsync(time, cancellationToken);
+        }
+        catch (UnavailableException)
+        {
+            if (!await ConfirmReadOnlyAsync(time, cancellationToken))
+            {
+                throw;
+            }
+        }
+    }
+
+    private async ValueTask ConfirmByLoopAsync(Timestamp time, CancellationToken cancellationToken)
     {
         ThrowIfUnavailable();
         if (IsCopy)

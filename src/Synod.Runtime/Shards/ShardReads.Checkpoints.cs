@@ -12,7 +12,7 @@ internal sealed partial class ShardReads
     /// <summary>The checkpoint of the newest block.</summary>
     public async ValueTask<string> CheckpointAsync(CancellationToken cancellationToken)
     {
-        _leadership.ThrowIfUnavailable();
+        _leadership.ThrowIfUnreadable();
         return (await SignedNewestAsync(cancellationToken)).Checkpoint;
     }
 

@@ -22,7 +22,7 @@ internal sealed partial class ShardReads
     public async ValueTask<IReadOnlyList<AccountView?>> ReadPastAsync(
         IReadOnlyList<AccountId> accounts, Timestamp before, ulong size, CancellationToken cancellationToken)
     {
-        _leadership.ThrowIfUnavailable();
+        _leadership.ThrowIfUnreadable();
         if (_chain.Read(s => s.TreeSize) < size)
         {
             // Another leader may have written the missing entries.

@@ -29,7 +29,7 @@ internal sealed partial class ShardReads
     /// <param name="cancellationToken">Stops the wait.</param>
     public async ValueTask<ShardSize> MeasureAsync(TimeSpan pause, CancellationToken cancellationToken)
     {
-        _leadership.ThrowIfUnavailable();
+        _leadership.ThrowIfUnreadable();
         var number = pause > TimeSpan.Zero ? _pauses.Begin(pause) : ShardPauses.None;
         await _leadership.ConfirmAsync(cancellationToken);
         return new ShardSize(_chain.Read(s => s.TreeSize), number);
@@ -235,7 +235,7 @@ internal sealed partial class ShardReads
         foreach (var places in accounts.Chunks(filter.Prefix, 0, count, AccountsAtOnce).TakeWhile(_ => !sums.IsTooMany))
         {
             // The shard may have ended since.
-            _leadership.ThrowIfUnavailable();
+            _leadership.ThrowIfUnreadable();
             var totals = await totalsOf([.. places.Select(place => new AccountRef(accounts.IdAt(place), place))]);
             for (var i = 0; i < places.Count; i++)
             {

@@ -29,7 +29,7 @@ internal sealed partial class ShardReads
     /// <exception cref="HistoryLostException">It will never have it.</exception>
     public void RequireInLog(Timeline timeline, Func<ulong, bool> isIn)
     {
-        _leadership.ThrowIfUnavailable();
+        _leadership.ThrowIfUnreadable();
         var signers = _chain.Read(state => state.Signers);
         if (signers.EndOf(timeline) is < ulong.MaxValue and var end && !isIn(end))
         {

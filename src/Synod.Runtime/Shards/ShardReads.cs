@@ -55,7 +55,7 @@ internal sealed partial class ShardReads(
     /// <summary>Waits until the tree has more entries than <paramref name="size"/>; false if it has not in time.</summary>
     public async ValueTask<bool> GrowthAsync(ulong size, TimeSpan wait, CancellationToken cancellationToken)
     {
-        _leadership.ThrowIfUnavailable();
+        _leadership.ThrowIfUnreadable();
         try
         {
             await _chain.GrowthAsync(size, wait, _time, cancellationToken);
@@ -66,7 +66,7 @@ internal sealed partial class ShardReads(
         }
 
         // The wait also ends with the shard, whose callers then ask its next leader.
-        _leadership.ThrowIfUnavailable();
+        _leadership.ThrowIfUnreadable();
         return true;
     }
 
@@ -76,12 +76,15 @@ internal sealed partial class ShardReads(
     /// <exception cref="UnavailableException">The shard does not answer, or cannot confirm its leadership now.</exception>
     public async ValueTask ReadyAsync(ReadConsistency consistency, CancellationToken cancellationToken)
     {
-        _leadership.ThrowIfUnavailable();
+        _leadership.ThrowIfUnreadable();
         if (consistency == ReadConsistency.Strong)
         {
             await _leadership.ConfirmAsync(cancellationToken);
         }
     }
+
+    /// <inheritdoc cref="ILeadership.ThrowIfUnavailable"/>
+    public void ThrowIfUnavailable() => _leadership.ThrowIfUnavailable();
 
     /// <summary>The newest block that counts for a list, and how many entries the tree has after it.</summary>
     /// <param name="height">Its height if the list began earlier; null for now.</param>
@@ -113,9 +116,13 @@ internal interface ILeadership
     /// <summary>Collects the shard's cosignatures; null without witnesses.</summary>
     WitnessCollector? Witnesses { get; }
 
-    /// <summary>Throws unless the shard answers.</summary>
-    /// <exception cref="UnavailableException">The shard does not answer.</exception>
+    /// <summary>Throws unless the shard answers both reads and commands.</summary>
+    /// <exception cref="UnavailableException">The shard does not answer, or is read-only.</exception>
     void ThrowIfUnavailable();
+
+    /// <summary>Throws unless the shard answers reads.</summary>
+    /// <exception cref="UnavailableException">The shard does not answer.</exception>
+    void ThrowIfUnreadable();
 
     /// <summary>Ensures that any later read is no older than this call.</summary>
     /// <exception cref="UnavailableException">Leadership cannot be confirmed now.</exception>
