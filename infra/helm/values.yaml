@@ -46,6 +46,13 @@ nodeSelector: {}
 tolerations: []
 podAnnotations: {}
 
+# The SELinux level of all pods. With a random level, the backup job would relabel the first pod's volume and lock that pod out.
+# Leave it empty if your platform gives all pods of a namespace one level.
+seLinuxLevel: s0:c165,c654
+
+# The one revision of the release that may be applied while a pod is not ready. A refused upgrade names the number.
+forceRevision: 0
+
 backup:
   # An existing volume claim for the backup. For three machines it must be ReadWriteMany. Without one there is no CronJob.
   # User 1654 must be able to write to it: by default, drivers apply fsGroup only to ReadWriteOnce volumes.

@@ -50,6 +50,9 @@ securityContext:
   fsGroup: 1654
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: { type: RuntimeDefault }
+  {{- with .Values.seLinuxLevel }}
+  seLinuxOptions: { level: {{ quote . }} }
+  {{- end }}
 volumes:
   - name: keys
     secret:

@@ -3,6 +3,12 @@
 {{- if ne (index .metadata.annotations "synod/machines") (toString $.Values.machines) }}
 {{- fail "The number of machines is fixed at the first install. Restore a backup to a new release (docs/kubernetes.md)." }}
 {{- end }}
+{{- /* The controller stops the last pod for an update even while another one is down, and no disruption budget applies. */}}
+{{- $ready := int (dig "status" "readyReplicas" 0 .) }}
+{{- if and (gt (int $.Values.machines) 1) (lt $ready (int $.Values.machines)) (ne (int $.Values.forceRevision) $.Release.Revision) }}
+{{- $risk := printf "Only %d of %v pods are ready, so an update could cost the quorum." $ready $.Values.machines }}
+{{- fail (printf "%s If this upgrade is the repair, add --set forceRevision=%d." $risk $.Release.Revision) }}
+{{- end }}
 {{- end }}
 apiVersion: apps/v1
 kind: StatefulSet

@@ -42,7 +42,8 @@ public sealed class ChartTests : IDisposable
                 + "| kubectl create -n books -f - --dry-run=server --validate=strict --warnings-as-errors");
         }
 
-        await RunAsync("helm install synod \"$CHART\" -n books; helm upgrade synod \"$CHART\" -n books --set image.tag=next");
+        await RunAsync("helm install synod \"$CHART\" -n books");
+        await AssertUpgradesNeedAllPodsAsync();
         var (_, _, refusal) = await Tool.TryAsync(Line("helm upgrade synod \"$CHART\" -n books --set machines=1"));
         Assert.Contains("fixed at the first install", refusal, StringComparison.Ordinal);
     }
@@ -62,6 +63,16 @@ public sealed class ChartTests : IDisposable
             chart.SpecOf("PrometheusRule").Items("groups").Sum(group => group.Items("rules").Length));
     }
 
+    [FactIf(Has.Kubernetes)]
+    public async Task The_backup_job_has_the_SELinux_level_of_the_pod_whose_volume_it_shares()
+    {
+        const string Level = "template.spec.securityContext.seLinuxOptions.level";
+        var chart = await Chart.RenderAsync("--set", "backup.claim=b");
+
+        Assert.NotNull(chart.Machines.Text(Level));
+        Assert.Equal(chart.Machines.Text(Level), chart.SpecOf("CronJob").Text("jobTemplate.spec." + Level));
+    }
+
     [TheoryIf(Has.Kubernetes)]
     [InlineData("synod --set machines=2", "machines")]
     [InlineData("synod --set replicas=3", "replicas")]
@@ -74,6 +85,24 @@ public sealed class ChartTests : IDisposable
 
         Assert.Equal(1, exitCode);
         Assert.Contains(named, error, StringComparison.Ordinal);
+    }
+
+    private async Task AssertUpgradesNeedAllPodsAsync()
+    {
+        const string Upgrade = "helm upgrade synod \"$CHART\" -n books --reuse-values --set image.tag=next";
+        var (_, _, refusal) = await Tool.TryAsync(Line(Upgrade));
+        Assert.Matches("Only 0 of 3 pods.*forceRevision=2", refusal);
+        await RunAsync(Upgrade + ",forceRevision=2");
+
+        await SetReadyAsync(2);
+        (_, _, refusal) = await Tool.TryAsync(Line(Upgrade));
+        Assert.Matches("Only 2 of 3 pods.*forceRevision=3", refusal);
+
+        await SetReadyAsync(3);
+        await RunAsync(Upgrade);
+
+        Task SetReadyAsync(int pods) => RunAsync(
+            $"kubectl patch statefulset synod -n books --subresource status -p 'status: {{replicas: 3, readyReplicas: {pods}}}'");
     }
 
     private Task<string> RunAsync(string line) => Tool.RunAsync(Line(line));
