@@ -60,6 +60,19 @@ groups:
         annotations:
           summary: "The ledger's time and the clock differ by {{ $value | humanizeDuration }}"
           action: "Set the machine's clock, or run `synod clock accept` if it is right and ahead."
+      - alert: SynodDiskIsNearlyFull
+        expr: min without (use) (synod_disk_free_bytes / synod_disk_size_bytes) < 0.1
+        for: 1m
+        annotations:
+          summary: "Only {{ $value | humanizePercentage }} of the disk of {{ $labels.path }} on {{ $labels.instance }} is free"
+          action: "Enlarge the disk or free some space. Writes fail when it is full."
+      # For hourly backups. The minimum counts, because only the node that runs a backup records it.
+      - alert: SynodBackupIsOverdue
+        expr: min(synod_backup_age_seconds) > 2 * 3600 or absent(synod_backup_age_seconds)
+        for: 1h
+        annotations:
+          summary: "There is no complete backup from the last three hours"
+          action: "Read the last message of synod backup, and run it again."
   - name: synod-background
     rules:
       - alert: SynodMendingFails

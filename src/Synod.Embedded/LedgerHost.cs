@@ -97,7 +97,12 @@ internal sealed class LedgerHost : ILedgerHost, IAsyncDisposable, IDisposable
             Warn(warning);
         }
 
-        return new OpenLedgers(store.CreateLedgers(_time, _logs, witnesses: _witnesses), store.Processes!, store.DisposeAsync);
+        var monitor = store.StartMonitor(_options.WarnAt, _logs);
+        return new OpenLedgers(store.CreateLedgers(_time, _logs, witnesses: _witnesses), store.Processes!, () =>
+        {
+            monitor.Dispose();
+            return store.DisposeAsync();
+        });
     }
 
     private void Warn(string warning) => _logs.CreateLogger<LedgerHost>().LogWarning("{Warning}", warning);

@@ -49,6 +49,7 @@ internal sealed class LedgerOptionsFactory(
                 string.IsNullOrWhiteSpace(options.Data) ? "Data is empty: it names the directory of the ledgers." : null,
                 StoreOptions.Fault(options.Acceptors, null) is { } count ? $"Acceptors is wrong. {count}" : null,
                 StoreOptions.Fault(null, options.Origin) is { } origin ? $"Origin is wrong. {origin}" : null,
+                options.WarnAt.Fault() is { } threshold ? "WarnAt:" + threshold : null,
                 retry.MaxAttempts < 1 ? $"Client:Retry:MaxAttempts is at least 1, not {retry.MaxAttempts}." : null,
                 Negative(nameof(retry.TotalTime), retry.TotalTime),
                 Negative(nameof(retry.FirstDelay), retry.FirstDelay),

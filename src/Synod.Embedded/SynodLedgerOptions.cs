@@ -1,3 +1,5 @@
+using Synod.Hosting;
+
 namespace Synod.Embedded;
 
 /// <summary>The ledgers of an application.</summary>
@@ -19,6 +21,9 @@ public sealed record SynodLedgerOptions
 
     /// <summary>The file with the policy of witnesses (docs/witnesses.md), which is read again when it changes; null for none.</summary>
     public string? Witnesses { get; init; }
+
+    /// <summary>When to warn about low disk space and an old backup.</summary>
+    public WarningThresholds WarnAt { get; init; } = new();
 
     /// <summary>How the injected <see cref="ISynodClient"/> behaves.</summary>
     public SynodClientOptions Client { get; init; } = new();

@@ -6,6 +6,8 @@ namespace Synod.Hosting;
 /// <summary>An open store as a server, an embedded ledger or a silo uses it: shared votes, and an index. Each kind is a subclass.</summary>
 public abstract class Store : IAsyncDisposable
 {
+    private StoreMonitor? _monitor;
+
     /// <summary>Names the votes. Silos with different ids refuse each other, so two sets of votes must never have the same one.</summary>
     public abstract string Id { get; }
 
@@ -48,6 +50,17 @@ public abstract class Store : IAsyncDisposable
     /// <summary>The processes that take turns to lead its ledgers; null for a store that only silos serve.</summary>
     public virtual IStoreProcesses? Processes => null;
 
+    /// <summary>The warnings for the status: the store's own, and those of its monitor.</summary>
+    public IReadOnlyList<string> AllWarnings => [.. Warnings, .. PassingWarnings, .. _monitor?.Warnings ?? []];
+
+    /// <summary>The directories of the acceptors on this machine's disks.</summary>
+    protected virtual IEnumerable<string> AcceptorDirectories => [];
+
+    /// <summary>Starts to monitor the disks and the backup. The caller disposes of the monitor.</summary>
+    public StoreMonitor StartMonitor(WarningThresholds thresholds, ILoggerFactory logs) => _monitor = new StoreMonitor(
+        () => DiskUsage.Measure(Index, AcceptorDirectories), BackupNote, thresholds, TimeProvider.System,
+        logs.CreateLogger<StoreMonitor>());
+
     /// <summary>Creates the ledgers of a process that leads all shards, and stands by when it is deposed. They are not started.</summary>
     public EmbeddedLedgers CreateLedgers(
         TimeProvider time, ILoggerFactory logs, IMemberships? memberships = null, IWitnesses? witnesses = null) => new(
@@ -58,7 +71,7 @@ public abstract class Store : IAsyncDisposable
             Format = Format,
             Memberships = memberships,
             Mending = Mending,
-            PassingWarnings = () => [.. Warnings, .. PassingWarnings],
+            PassingWarnings = () => AllWarnings,
             Witnesses = witnesses,
         },
         new ShardOptions { WhenDeposed = WhenDeposed.StandBy },

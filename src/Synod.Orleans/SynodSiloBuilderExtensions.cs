@@ -34,10 +34,10 @@ public static class SynodSiloBuilderExtensions
 
         ValidateOptions(silo);
         silo.Services.AddSingleton<HostedStore>().AddHostedService<KeyRefresh>();
-        return silo.AddSynodGrains(services =>
+        return AddOver(silo, services =>
         {
             var hosted = services.GetRequiredService<HostedStore>();
-            return PortsOf(hosted.Store, hosted.Access, services);
+            return (hosted.Store, hosted.Access);
         });
     }
 
@@ -50,7 +50,20 @@ public static class SynodSiloBuilderExtensions
         ArgumentNullException.ThrowIfNull(silo);
         ArgumentNullException.ThrowIfNull(store);
         ValidateOptions(silo);
-        return silo.AddSynodGrains(services => PortsOf(store, access, services));
+        return AddOver(silo, _ => (store, access));
+    }
+
+    private static ISiloBuilder AddOver(ISiloBuilder silo, Func<IServiceProvider, (Store Store, AccessControl? Access)> open)
+    {
+        silo.Services.AddSingleton(services => open(services).Store.StartMonitor(
+            services.GetRequiredService<IOptions<SynodSiloOptions>>().Value.WarnAt, services.GetRequiredService<ILoggerFactory>()));
+        return silo.AddSynodGrains(services =>
+        {
+            // Resolving the monitor starts it, and the container stops it.
+            services.GetRequiredService<StoreMonitor>();
+            var (store, access) = open(services);
+            return PortsOf(store, access, services);
+        });
     }
 
     private static void ValidateOptions(ISiloBuilder silo) => silo.Services.AddOptions<SynodSiloOptions>()
@@ -59,7 +72,10 @@ public static class SynodSiloBuilderExtensions
             $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.Data)} is empty: name a directory, or leave it out.")
         .Validate(
             options => FailoverLimit.IsValid(options.FailoverAfter.TotalSeconds),
-            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.FailoverAfter)} is {FailoverLimit.Range}.");
+            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.FailoverAfter)} is {FailoverLimit.Range}.")
+        .Validate(
+            options => options.WarnAt.Fault() is null,
+            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.WarnAt)} takes a percentage from 0 to 100, and an age above 0.");
 
     private static ClusterPorts PortsOf(Store store, AccessControl? access, IServiceProvider services) => new(
         store.Acceptors, store.Index, store.Signer, new CryptographicEntropy(), services.GetService<TimeProvider>() ?? TimeProvider.System,
@@ -74,7 +90,7 @@ public static class SynodSiloBuilderExtensions
         ListenToVotes = listener => (store as SiloStore)?.ListenToVotes(listener),
         Access = access,
         FailoverAfter = services.GetRequiredService<IOptions<SynodSiloOptions>>().Value.FailoverAfter,
-        Warnings = () => [.. store.Warnings, .. store.PassingWarnings],
+        Warnings = () => store.AllWarnings,
         Witnesses = HttpWitnesses.Open(
             services.GetRequiredService<IOptions<SynodSiloOptions>>().Value.Witnesses,
             warning => services.GetRequiredService<ILogger<HttpWitnesses>>().LogWarning("{Warning}", warning)),

@@ -29,6 +29,9 @@ public sealed class SynodSiloOptions
     /// <summary>The file with the policy of witnesses (docs/witnesses.md), which is read again when it changes; null for none.</summary>
     public string? Witnesses { get; set; }
 
+    /// <summary>When to warn about low disk space and an old backup.</summary>
+    public WarningThresholds WarnAt { get; set; } = new();
+
     /// <summary>Keeps the votes in another kind of store. Packages call this, such as <c>UseAzureTables</c>; the last call wins.</summary>
     /// <param name="open">Opens the store, once, when the silo starts.</param>
     public void UseStore(SiloStoreOpener open) => _open = open ?? throw new ArgumentNullException(nameof(open));

@@ -9,6 +9,7 @@ internal sealed class FollowerHost : IAsyncDisposable
     private readonly FollowerDirectory _directory;
     private readonly IBlockSource[] _sources;
     private readonly CopyGauges _gauges;
+    private readonly StoreMonitor _monitor;
 
     // A redirect would take the key to another host.
     private readonly HttpClient _http = new(new SocketsHttpHandler
@@ -28,8 +29,11 @@ internal sealed class FollowerHost : IAsyncDisposable
     {
         _directory = directory;
         _sources = [.. options.Follows.Select(source => new HttpBlockSource(_http, source, own))];
+        _monitor = new StoreMonitor(
+            () => DiskUsage.Measure(Store.Index, [Store.Root]), BackupNote, options.WarnAt, TimeProvider.System, log);
         var ports = directory.PortsFor(_sources, TimeProvider.System) with
         {
+            PassingWarnings = () => _monitor.Warnings,
             Witness = options.Cosign is { } name ? (name, directory) : null,
         };
         Follower = new Follower(ports, trusted, new ShardOptions(), log, Store.Mending());
@@ -74,6 +78,7 @@ internal sealed class FollowerHost : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _gauges.Dispose();
+        _monitor.Dispose();
         await _stop.CancelAsync();
         await _running;
         await Follower.EndAsync();

@@ -258,9 +258,14 @@ public sealed class SynodServer : IAsyncDisposable
         }
 
         _memberships ??= _network is null ? null : new MemberFiles(_store.Place, _network);
-        var ledgers = _store.CreateLedgers(
-            TimeProvider.System, _app.Services.GetRequiredService<ILoggerFactory>(), _memberships, _host.Witnesses);
-        return new OpenLedgers(ledgers, _store.Processes!, _store.DisposeAsync);
+        var (store, logs) = (_store, _app.Services.GetRequiredService<ILoggerFactory>());
+        var ledgers = store.CreateLedgers(TimeProvider.System, logs, _memberships, _host.Witnesses);
+        var monitor = store.StartMonitor(options.WarnAt, logs);
+        return new OpenLedgers(ledgers, store.Processes!, () =>
+        {
+            monitor.Dispose();
+            return store.DisposeAsync();
+        });
     }
 
     private async Task ReportAsync(Store store, IReadOnlyList<KeyValuePair<ShardKey, ShardRecovery>> recovered, TimeSpan took)

@@ -49,6 +49,42 @@ internal sealed class OptionMaker(Func<string, string?>? variables)
             ? format
             : Refuse<LogFormat>(result, name, "text or json"));
 
+    public Option<int?> Percent(string name, string description) => Checked<int>(
+        name, description, "a percentage from 0 to 100",
+        text => int.TryParse(text.TrimEnd('%'), out var percent) && percent is >= 0 and <= 100 ? percent : null);
+
+    public Option<TimeSpan?> Duration(string name, string description) =>
+        Checked<TimeSpan>(name, description, "a duration such as 30s, 90m, 12h or 2d", ParseDuration);
+
+    private static TimeSpan? ParseDuration(string text) =>
+        text is [.. var digits, var unit] && int.TryParse(digits, out var count) && count is > 0 and < 10_000_000
+            ? unit switch
+            {
+                's' => TimeSpan.FromSeconds(count),
+                'm' => TimeSpan.FromMinutes(count),
+                'h' => TimeSpan.FromHours(count),
+                'd' => TimeSpan.FromDays(count),
+                _ => null,
+            }
+            : null;
+
+    private Option<T?> Checked<T>(string name, string description, string wanted, Func<string, T?> parse)
+        where T : struct
+    {
+        var option = Make<T?>(name, description, null, (text, result) => parse(text) ?? Refuse<T>(result, name, wanted));
+        option.CustomParser = result =>
+        {
+            var value = parse(result.Tokens[0].Value);
+            if (value is null)
+            {
+                result.AddError($"{name} is {wanted}, not '{result.Tokens[0].Value}'.");
+            }
+
+            return value;
+        };
+        return option;
+    }
+
     private Option<T> Make<T>(string name, string description, T otherwise, Func<string, ArgumentResult, T> parse)
     {
         var option = new Option<T>(name) { Description = variables is null ? description : $"{description} [{VariableOf(name)}]" };

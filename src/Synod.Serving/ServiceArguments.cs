@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Synod.Hosting;
 using Synod.Telemetry;
 
 namespace Synod.Serving;
@@ -47,13 +48,19 @@ internal sealed class ServiceArguments(OptionMaker make)
     private readonly Option<string?> _witnesses = make.Path(
         "--witnesses", "The policy file that names witnesses, and the logs that they cosign. It is reloaded when it changes.");
 
+    private readonly Option<int?> _warnDiskFree = make.Percent(
+        "--warn-disk-free", "Warn when less than this percentage of a disk is free, or never with 0. Default: 10.");
+
+    private readonly Option<TimeSpan?> _warnBackupAge = make.Duration(
+        "--warn-backup-age", "Warn when there is no backup, or the last one is older than this, such as 90m or 2d. Default: never.");
+
     private readonly Option<LogFormat> _log = make.Format("--log", "The log format: text or JSON.");
 
     /// <summary>The options, in the order of the help text.</summary>
     public IReadOnlyList<Option> All =>
     [
         _publicUrl, _certificate, _certificateKey, _privateWebhooks, _firstKey, _issuer, _audience, _permissionsClaim, _noConsole,
-        _consoleClientId, _consoleScope, _rateLimit, _witnesses, _log,
+        _consoleClientId, _consoleScope, _rateLimit, _witnesses, _warnDiskFree, _warnBackupAge, _log,
     ];
 
     /// <summary>Adds their values to other options.</summary>
@@ -73,6 +80,11 @@ internal sealed class ServiceArguments(OptionMaker make)
             ConsoleScope = parsed.GetValue(_consoleScope),
             RateLimit = parsed.GetValue(_rateLimit),
             Witnesses = parsed.GetValue(_witnesses),
+            WarnAt = new WarningThresholds
+            {
+                DiskFreePercent = parsed.GetValue(_warnDiskFree) ?? others.WarnAt.DiskFreePercent,
+                BackupAge = parsed.GetValue(_warnBackupAge),
+            },
             Log = parsed.GetValue(_log),
         };
 }

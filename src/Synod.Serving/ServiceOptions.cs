@@ -1,3 +1,4 @@
+using Synod.Hosting;
 using Synod.Telemetry;
 
 namespace Synod.Serving;
@@ -43,6 +44,9 @@ public abstract record ServiceOptions
 
     /// <summary>The file with the policy of witnesses (docs/witnesses.md), which is read again when it changes; null for none.</summary>
     public string? Witnesses { get; init; }
+
+    /// <summary>When to warn about low disk space and an old backup.</summary>
+    public WarningThresholds WarnAt { get; init; } = new();
 
     /// <summary>True if the process only follows another service.</summary>
     public virtual bool IsFollower => false;

@@ -30,6 +30,8 @@ internal sealed class MachinesSiloStore(MachinesStore machines, Storage.Sqlite.S
 
     public override IReadOnlyList<string> PassingWarnings => machines.Missing;
 
+    protected override IEnumerable<string> AcceptorDirectories => [machines.Root];
+
     /// <inheritdoc cref="MachinesStore.OpenAsync"/>
     public static async Task<MachinesSiloStore> OpenAsync(
         MachineLocation location, Action<MachineWait> waiting, CancellationToken cancellationToken)

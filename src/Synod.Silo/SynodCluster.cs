@@ -36,7 +36,7 @@ internal static class SynodCluster
             named => named.SiloName = SiloName.New(options.HasSiloTls, (store as MachinesSiloStore)?.Machines.Description.Id));
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, UnlikeSilos>();
         WatchdogLog.AddTo(silo.Services);
-        silo.Configure<SynodSiloOptions>(ledger => ledger.Witnesses = options.Witnesses);
+        silo.Configure<SynodSiloOptions>(ledger => (ledger.Witnesses, ledger.WarnAt) = (options.Witnesses, options.WarnAt));
 
         // After a step back of the wall clock, Orleans' collector of idle grains would refuse every new activation.
         silo.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.ActivationManagement, clock);

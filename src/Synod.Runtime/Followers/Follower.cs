@@ -44,7 +44,7 @@ public sealed class Follower : LedgerService
     /// <inheritdoc/>
     public override IReadOnlyList<string> Warnings =>
     [
-        .. Troubles.Select(trouble => trouble.Text), .. _ports.Warnings,
+        .. Troubles.Select(trouble => trouble.Text), .. _ports.Warnings, .. _ports.PassingWarnings(),
         .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()),
     ];
 

@@ -25,6 +25,9 @@ public sealed record FollowerPorts(
 
     /// <summary>Warnings about the store, for operators.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>Returns the warnings that come and go while the store is open.</summary>
+    public Func<IReadOnlyList<string>> PassingWarnings { get; init; } = () => [];
 }
 
 /// <summary>A service that a follower reads: the original, or another follower. None of its answers is trusted.</summary>

@@ -57,6 +57,9 @@ public static class DirectoryStore
 
         public override IStoreProcesses Processes => directory.Processes;
 
+        protected override IEnumerable<string> AcceptorDirectories => Acceptors.Plan.All
+            .Select(place => Acceptors.VotesOf(place.Number)).OfType<SqliteSlotStore>().Select(votes => Path.GetDirectoryName(votes.Path)!);
+
         public override async ValueTask DisposeAsync()
         {
             await (ownIndex?.DisposeAsync() ?? default);

@@ -25,7 +25,27 @@ public class ServiceArgumentsTests
             "--first-key", Assert.Single(arguments.All, option => option.Description!.Contains("SYNOD_", StringComparison.Ordinal)).Name);
     }
 
+    [Fact]
+    public void Thresholds_are_a_percentage_and_a_duration()
+    {
+        var (arguments, parsed) = Parse("--warn-disk-free 25%", new() { ["SYNOD_WARN_BACKUP_AGE"] = "90m" });
+        var thresholds = arguments.Read(parsed, new Options()).WarnAt;
+
+        Assert.Equal(25, thresholds.DiskFreePercent);
+        Assert.Equal(TimeSpan.FromMinutes(90), thresholds.BackupAge);
+    }
+
     [Theory]
+    [InlineData("--warn-disk-free", "101")]
+    [InlineData("--warn-disk-free", "5GB")]
+    [InlineData("--warn-backup-age", "90")]
+    [InlineData("--warn-backup-age", "0h")]
+    [InlineData("--warn-backup-age", "999999999d")]
+    public void An_invalid_threshold_is_named(string name, string value) =>
+        Assert.Matches($"^{name} is .*, not '{value}'", Assert.Single(Parse($"{name} {value}", null).Parsed.Errors).Message);
+
+    [Theory]
+    [InlineData("SYNOD_WARN_DISK_FREE", "-1", "SYNOD_WARN_DISK_FREE is a percentage from 0 to 100, not '-1'.")]
     [InlineData("SYNOD_RATE_LIMIT", "many", "SYNOD_RATE_LIMIT is a number, not 'many'.")]
     [InlineData("SYNOD_LOG", "xml", "SYNOD_LOG is text or json, not 'xml'.")]
     public void A_variable_that_cannot_be_meant_is_named(string name, string value, string error) =>

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Hosting;
 using Synod.Ledger;
 using Synod.Runtime;
 using Synod.Server;
@@ -90,6 +91,9 @@ public sealed partial class MetricNamesTests : IDisposable
         await using var copy = await FollowerDirectory.OpenOrCreateAsync(Path.Combine(_data, "copy"), TimeProvider.System);
         using var ofCopy = new CopyGauges(
             new Follower(copy.PortsFor([], TimeProvider.System), [], new ShardOptions(), NullLogger.Instance));
+        var note = new BackupNoteFile(_data);
+        await note.WriteAsync(new Timestamp(1), default);
+        using var backedUp = new StoreMonitor(() => [], note, new WarningThresholds(), TimeProvider.System, NullLogger.Instance);
         using var tokens = new TroubleGauge(BackgroundWork.Tokens, () => null);
         using var gauges = new ShardGauges(() => [], () => [follower], () => false);
         using var http = new HttpClient { BaseAddress = new Uri(server.Addresses.Single()) };

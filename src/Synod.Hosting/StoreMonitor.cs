@@ -1,0 +1,104 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Logging;
+using Synod.Ledger;
+using Synod.Runtime;
+
+namespace Synod.Hosting;
+
+/// <summary>Reports a store's disk space and the age of its backup as gauges, warnings and log lines, until it is disposed of.</summary>
+/// <remarks>A loop takes the samples, so that a scrape never waits for a disk or a table.</remarks>
+public sealed class StoreMonitor : IDisposable
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
+
+    private readonly Meter _meter = new(ShardTracing.Name);
+    private readonly WarningThresholds _thresholds;
+    private readonly TimeProvider _time;
+    private readonly PeriodicTimer _timer;
+    private volatile IReadOnlyList<DiskUsage> _disks = [];
+
+    // Null until the note has been read.
+    private volatile NotedBackup? _backup;
+
+    /// <summary>Starts sampling.</summary>
+    /// <param name="measure">Measures the store's disks.</param>
+    /// <param name="note">The note of the last backup; null for a store that keeps none.</param>
+    /// <param name="thresholds">When to warn.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="log">Gets each warning when it appears.</param>
+    public StoreMonitor(
+        Func<IReadOnlyList<DiskUsage>> measure, IBackupNote? note, WarningThresholds thresholds, TimeProvider time, ILogger log)
+    {
+        (_thresholds, _time, _timer) = (thresholds, time, new PeriodicTimer(Period, time));
+        AddDiskGauge("synod.disk.free", "The free space on a directory's disk.", disk => disk.FreeBytes);
+        AddDiskGauge("synod.disk.size", "The used and the free space on a directory's disk.", disk => disk.SizeBytes);
+        _meter.CreateObservableGauge<double>("synod.backup.age", MeasureBackupAge, "s", "The time since the last complete backup began.");
+        _ = RunAsync(measure, note, log);
+    }
+
+    /// <summary>The thresholds that are crossed now. Each text stays the same while its cause lasts.</summary>
+    public IReadOnlyList<string> Warnings =>
+    [
+        .. _disks.Where(disk => 100.0 * disk.FreeBytes / disk.SizeBytes < _thresholds.DiskFreePercent).Select(disk =>
+            $"Less than {_thresholds.DiskFreePercent}% of the disk of '{disk.Path}' is free. Writes fail when it is full.").Distinct(),
+        .. BackupWarnings,
+    ];
+
+    private string[] BackupWarnings => (_thresholds.BackupAge, _backup) switch
+    {
+        (not null, { Began: null }) => ["No complete backup is recorded. Run 'synod backup'."],
+        ({ } limit, { Began: { } began }) when AgeOf(began) > limit => [$"A backup is overdue: the last complete one began at {began}."],
+        _ => [],
+    };
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _timer.Dispose();
+        _meter.Dispose();
+    }
+
+    private async Task RunAsync(Func<IReadOnlyList<DiskUsage>> measure, IBackupNote? note, ILogger log)
+    {
+        IReadOnlyList<string> logged = [];
+        do
+        {
+            _disks = measure();
+            _backup = note is null ? null : await ReadAsync(note).ConfigureAwait(false);
+            var warnings = Warnings;
+            foreach (var warning in warnings.Except(logged))
+            {
+                log.LogWarning("{Warning}", warning);
+            }
+
+            logged = warnings;
+        }
+        while (await _timer.WaitForNextTickAsync().ConfigureAwait(false));
+    }
+
+    private async ValueTask<NotedBackup?> ReadAsync(IBackupNote note)
+    {
+        using var limit = new CancellationTokenSource(Timeouts.BackupNote, _time);
+        try
+        {
+            return new NotedBackup(await note.ReadAsync(limit.Token).ConfigureAwait(false));
+        }
+        catch (Exception e) when (e is StoreException or OperationCanceledException)
+        {
+            // The last known backup keeps ageing. The status reads the note itself, and reports the failure.
+            return _backup;
+        }
+    }
+
+    private TimeSpan AgeOf(Timestamp began) => _time.GetUtcNow() - began.ToDateTimeOffset();
+
+    private Measurement<double>[] MeasureBackupAge() => _backup?.Began is { } began ? [new(AgeOf(began).TotalSeconds)] : [];
+
+    private void AddDiskGauge(string name, string description, Func<DiskUsage, double> read) => _meter.CreateObservableGauge(
+        name,
+        () => _disks.Select(disk => new Measurement<double>(
+            read(disk), KeyValuePair.Create("use", (object?)disk.Use), KeyValuePair.Create("path", (object?)disk.Path))),
+        "By", description);
+
+    private sealed record NotedBackup(Timestamp? Began);
+}
