@@ -119,9 +119,11 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
         var path = _files.Acceptor(description.Place);
         await (_votes?.RetireAsync() ?? default);
         _votes = null;
-        return File.Exists(path)
-            ? _votes = SqliteSlotStore.Open(path, IdentityOf(description))
+        _votes = File.Exists(path)
+            ? SqliteSlotStore.Open(path, IdentityOf(description))
             : throw new CorruptRecordException($"Its file '{path}' is missing.");
+        _votes.IndexShortRecords();
+        return _votes;
     }
 
     /// <inheritdoc/>

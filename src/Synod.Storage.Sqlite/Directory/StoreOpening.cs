@@ -44,6 +44,10 @@ internal sealed class StoreOpening(StoreFiles files, StoreManifest manifest)
         var majority = (count / 2) + 1;
         StoreDirectoryException.ThrowIf(count - lost.Length >= majority ? null
             : $"The store in '{files.Root}' has {StoreOptions.Count(count)} and needs {majority} to work. {string.Join(' ', lost)}");
+        if (!files.IsServed())
+        {
+            acceptors.Base.ToList().ForEach(acceptor => acceptor.Store?.IndexShortRecords());
+        }
     }
 
     private PemCheckpointSigner OpenSigner()

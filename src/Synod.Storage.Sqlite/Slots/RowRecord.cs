@@ -13,16 +13,13 @@ internal sealed record RowRecord(SlotState State, ValueLocation? Location)
     // A slot record begins with its version, 1.
     private const byte OutsideMark = 2;
 
-    /// <summary>The maximum size of a record whose value is outside the row.</summary>
-    public const int MaxBytesOutside = 128;
-
     /// <summary>How many bytes of memory the value takes when it is read.</summary>
     public int ValueLength => Location?.Length ?? State.Vote?.Value.Length ?? 0;
 
     /// <summary>The bytes of a row with the value in it.</summary>
     public static byte[] Encode(SlotState state) => SlotRecord.Encode(state);
 
-    /// <summary>The bytes of a row whose value is elsewhere.</summary>
+    /// <summary>The bytes of a row whose value is elsewhere. It must be one of the <see cref="ShortRecords"/>.</summary>
     public static byte[] Encode(SlotState state, Vote vote, in ValueLocation place) =>
         [OutsideMark, .. SlotRecord.Encode(state with { Vote = new Vote(vote.Ballot, place.ToBytes()) })];
 

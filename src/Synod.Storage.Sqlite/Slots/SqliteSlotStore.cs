@@ -29,6 +29,7 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
           record BLOB NOT NULL,
           PRIMARY KEY (ledger, shard, number)) STRICT;
         {ValueLog.Schema}
+        {ShortRecords.Schema}
         """;
 
     private const string SelectOne =
@@ -51,12 +52,6 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
         UPDATE slot SET version = ?4 + 1, record = ?5
         WHERE ledger = ?1 AND shard = ?2 AND number = ?3 AND version = ?4
         """;
-
-    // SQLite knows a record's length without reading it. Records with a value outside are short.
-    private const string SelectShort =
-        "SELECT record FROM slot WHERE rowid >= ?1 AND rowid < ?1 + ?2 AND length(record) <= ?3";
-
-    private const string SelectLast = "SELECT ifnull(max(rowid), 0) FROM slot";
 
     private const string RestoreIt = "Nothing repairs it by itself: restore it from a backup or have it examined.";
 
@@ -185,7 +180,7 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
         var ends = await _file.WriteAsync(_ => _values.Ends(), cancellationToken);
         if (ends.Count > 0)
         {
-            var named = await NamedLocationsAsync(cancellationToken);
+            var named = await ShortRecords.LocationsAsync(_file, cancellationToken);
             await Task.Run(() => _values.DestroyOthers(named, ends), cancellationToken);
         }
     }
@@ -228,6 +223,26 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
         using var row = session.Query("SELECT 1 FROM slot LIMIT 1");
         return row.Read();
     });
+
+    /// <summary>
+    /// Adds the index of <see cref="ShortRecords"/> to a file of an earlier version. That reads the whole file under its write lock: call
+    /// it at the opening, and only if no other process votes.
+    /// </summary>
+    internal void IndexShortRecords()
+    {
+        try
+        {
+            _ = _file.Read(ShortRecords.HasIndex) || _file.Write(session =>
+            {
+                session.Execute(ShortRecords.Schema);
+                return true;
+            });
+        }
+        catch (StoreException)
+        {
+            // A full disk must not cost the acceptor. Erasures work without the index, and the next opening tries again.
+        }
+    }
 
     /// <summary>Closes a store that is not in use yet.</summary>
     internal void Close()
@@ -345,48 +360,6 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
                     throw Damaged(shard, row.Slot, before, error);
                 }
             }
-        }
-    }
-
-    // In batches: an open reader keeps the log from being emptied.
-    private async ValueTask<IReadOnlyList<ValueLocation>> NamedLocationsAsync(CancellationToken cancellationToken)
-    {
-        const int RowsAtOnce = 10_000;
-        var places = new List<ValueLocation>();
-        var last = await _file.ReadAsync(
-            session =>
-            {
-                using var row = session.Query(SelectLast);
-                return row.Read() ? row.Integer(0) : 0;
-            },
-            cancellationToken);
-        for (var first = 1L; first <= last; first += RowsAtOnce)
-        {
-            places.AddRange(await _file.ReadAsync(session => NamedLocations(session, first, RowsAtOnce), cancellationToken));
-        }
-
-        return places;
-    }
-
-    private List<ValueLocation> NamedLocations(SqliteSession session, long first, int count)
-    {
-        var places = new List<ValueLocation>();
-        using var row = session.Query(SelectShort, first, count, RowRecord.MaxBytesOutside);
-        try
-        {
-            while (row.Read())
-            {
-                if (RowRecord.Decode(row.Bytes(0).ToArray()).Location is { } place)
-                {
-                    places.Add(place);
-                }
-            }
-
-            return places;
-        }
-        catch (FormatException error)
-        {
-            throw new CorruptRecordException($"The store file '{Path}' has a damaged record: {error.Message}", error);
         }
     }
 

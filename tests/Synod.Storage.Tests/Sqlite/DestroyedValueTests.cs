@@ -75,6 +75,61 @@ public sealed class DestroyedValueTests : IAsyncLifetime
         await RequireAllAsync(last, 20_000, 20_000);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_file_of_an_earlier_version_keeps_its_live_values_across_pages_of_rows(bool getsIndex)
+    {
+        Scratch.Sql(Path, "DROP INDEX short_slot");
+        Scratch.Sql(
+            Path,
+            "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 9980) INSERT INTO slot SELECT 'other', 0, i, 1, $record FROM n",
+            ("$record", SlotRecord.Encode(SlotState.Empty)));
+        await using var store = Open();
+        await WriteAllAsync(store, 20_000);
+        if (getsIndex)
+        {
+            store.IndexShortRecords();
+        }
+
+        await ReplaceEveryOtherAsync(store, 20_000);
+        await store.DestroyReplacedAsync(default);
+
+        Assert.Equal(getsIndex, HasIndex(Path));
+        Assert.Equal(Slots / 2, CountSecrets());
+        await RequireAllAsync(store, 20_000, 20_000);
+    }
+
+    [Fact]
+    public async Task The_index_is_added_only_while_no_other_process_serves()
+    {
+        var votes = _scratch["data/acceptor-1.db"];
+        await OpenAndCloseAsync();
+        Scratch.Sql(votes, "DROP INDEX short_slot");
+        using (SiloLock.Take(_scratch["data"]))
+        {
+            await OpenAndCloseAsync();
+            Assert.False(HasIndex(votes));
+        }
+
+        await OpenAndCloseAsync();
+        Assert.True(HasIndex(votes));
+
+        ValueTask OpenAndCloseAsync() => SqliteStoreDirectory.OpenOrCreate(_scratch["data"], 1, null, TimeProvider.System).DisposeAsync();
+    }
+
+    [Fact]
+    public async Task An_acceptor_without_room_for_the_index_votes()
+    {
+        Scratch.Sql(Path, "DROP INDEX short_slot; VACUUM");
+        await using var store = SqliteSlotStore.Open(Path, Identity, SqliteSlotStore.Options with { MaxPageCount = 1 });
+
+        store.IndexShortRecords();
+
+        Assert.False(HasIndex(Path));
+        Assert.True((await store.WriteAsync(Sample.Shard, new Slot(1), Told(1, 100), SlotVersion.None, default)).Written);
+    }
+
     [Fact]
     public async Task Nothing_is_destroyed_that_another_process_may_still_name()
     {
@@ -116,6 +171,9 @@ public sealed class DestroyedValueTests : IAsyncLifetime
         Assert.Equal(Slots / 2, CountSecrets());
         await RequireAllAsync(store, 20_000, 20_000);
     }
+
+    private static bool HasIndex(string path) =>
+        Scratch.Scalar<long>(path, "SELECT count(*) FROM sqlite_schema WHERE name = 'short_slot'") == 1;
 
     private SqliteSlotStore Open() => SqliteSlotStore.Open(Path, Identity, SqliteSlotStore.Options, Values);
 
