@@ -57,9 +57,15 @@ internal sealed partial class FollowedChain
             _isLoaded = true;
         }
 
+        // The next run replaces the kept checkpoints, so the blocks of an interrupted one must be durable first.
+        await FlushAsync();
         await Chain.CatchUpAsync(CancellationToken.None);
         Chain.CheckIndexIsNotAhead();
     }
+
+    /// <summary>Makes all blocks of the copy durable.</summary>
+    /// <exception cref="StoreException">The disk fails.</exception>
+    public ValueTask FlushAsync() => (_ports.Votes as BufferedVotes)?.FlushAsync() ?? default;
 
     /// <summary>Copies a source's blocks until it is stopped, which happens only between two blocks, or until it throws.</summary>
     /// <param name="source">The source.</param>
@@ -117,7 +123,7 @@ internal sealed partial class FollowedChain
 
             await AwaitNamedAsync(source, draft.Block, block.Checkpoint, shards, stop);
             stop.ThrowIfCancellationRequested();
-            await WriteAsync(draft, block.Bytes);
+            await WriteAsync(draft, block.Bytes, isLast: draft.Height == run[^1].Header.Height);
         }
 
         return run.Count;
@@ -182,7 +188,8 @@ internal sealed partial class FollowedChain
         }
     }
 
-    private async ValueTask WriteAsync(BlockDraft draft, ReadOnlyMemory<byte> bytes)
+    // The last block of a run is never buffered. So a copy that shows the source's newest block has it on disk, with all before it.
+    private async ValueTask WriteAsync(BlockDraft draft, ReadOnlyMemory<byte> bytes, bool isLast)
     {
         // Erases first, and then writes the block that records the erasure. After a crash, only unwritten blocks are fetched again.
         foreach (var erased in OtherThanPostings(draft.Block).Select(MetadataErased.In).OfType<MetadataErased>())
@@ -197,9 +204,12 @@ internal sealed partial class FollowedChain
         }
 
         var ballot = new Ballot(0, new ProposerId(draft.Block.Header.Proposer));
-        var write = await _ports.Votes.WriteAsync(
-            Key, new Slot(draft.Height), new SlotState(ballot, new Vote(ballot, bytes)), SlotVersion.None, CancellationToken.None);
-        if (!write.Written)
+        var (slot, state) = (new Slot(draft.Height), new SlotState(ballot, new Vote(ballot, bytes)));
+        if (!isLast && _ports.Votes is BufferedVotes buffer)
+        {
+            buffer.Add(new NewSlot(Key, slot, state));
+        }
+        else if (!(await _ports.Votes.WriteAsync(Key, slot, state, SlotVersion.None, CancellationToken.None)).Written)
         {
             throw new StoreException($"Block {draft.Height} of {Key} was written before, by a write whose outcome was unknown.");
         }

@@ -136,6 +136,20 @@ internal sealed class FollowedLedger
         finally
         {
             _followed = null;
+            await TryFlushAsync();
+        }
+    }
+
+    // A run that was interrupted leaves blocks in the buffer, which all shards share.
+    private async ValueTask TryFlushAsync()
+    {
+        try
+        {
+            await _chains[0].FlushAsync();
+        }
+        catch (StoreException)
+        {
+            // This must not replace an exception that carries evidence. The next load flushes again, and reports the failure.
         }
     }
 

@@ -29,7 +29,10 @@ public sealed class Follower : LedgerService
         _ports = ports;
         _make = info => new FollowedLedger(info, ports, sources, trust, options, log);
         _directory = _make(new LedgerInfo(LedgerName.Directory, 1, default));
-        _check = check is null ? null : new Mending(check, () => Shards, log);
+
+        // The check reads through the buffer, or it would take buffered blocks for lost.
+        _check = check is null ? null : new Mending(
+            check with { Acceptors = () => [.. check.Acceptors().Select(one => one with { Votes = ports.Votes })] }, () => Shards, log);
         Witness = ports.Witness is var (name, notes)
             ? new FollowerWitness(this, new Cosigner(name, ports.Signer.SecretFor("witness " + name)), notes, ports.Time, log)
             : null;

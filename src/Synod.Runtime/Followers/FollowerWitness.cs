@@ -97,6 +97,8 @@ public sealed class FollowerWitness
         await turn.WaitAsync();
         try
         {
+            await chain.FlushAsync();
+
             // Checked again: another request, or a new timeline, may have come during the wait for the block.
             if (await FindMisfitAsync(chain, request, offered) is { } misfit)
             {

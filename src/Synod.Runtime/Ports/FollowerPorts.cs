@@ -4,7 +4,7 @@ namespace Synod.Runtime;
 
 /// <summary>The ports of a follower (docs/followers.md): all that it asks of its host.</summary>
 /// <param name="Sources">The services that it copies and compares, the preferred one first.</param>
-/// <param name="Votes">The store of its only acceptor. No other process may add blocks to it.</param>
+/// <param name="Votes">Its only acceptor, which may be <see cref="BufferedVotes"/>. No other process may add blocks to it.</param>
 /// <param name="Index">Its look-ups on disk.</param>
 /// <param name="Notes">Its checkpoints and its evidence.</param>
 /// <param name="Signer">The store's own key, which no chain names before a promotion.</param>

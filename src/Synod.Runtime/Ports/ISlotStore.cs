@@ -48,6 +48,23 @@ public interface ISlotStore
         ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken);
 
     /// <summary>
+    /// Writes new records in their order, up to the first slot that has one. A failure or a loss of power leaves a prefix of them.
+    /// </summary>
+    /// <returns>How many were written. They are durable.</returns>
+    /// <exception cref="StoreException">The outcome is unknown, or the store is full or gone.</exception>
+    async ValueTask<int> InsertAsync(IReadOnlyList<NewSlot> slots, CancellationToken cancellationToken)
+    {
+        var count = 0;
+        while (count < slots.Count && slots[count] is var (shard, slot, state)
+            && (await WriteAsync(shard, slot, state, SlotVersion.None, cancellationToken)).Written)
+        {
+            count++;
+        }
+
+        return count;
+    }
+
+    /// <summary>
     /// Destroys the remains of replaced values, so that they cannot be recovered from the store's files. A store that keeps no such remains
     /// does nothing.
     /// </summary>
@@ -70,6 +87,12 @@ public interface ISlotStore
     /// <summary>The damaged records that any read has found since the last call.</summary>
     IReadOnlyList<DamagedRecord> TakeDamaged() => [];
 }
+
+/// <summary>The first record of a slot.</summary>
+/// <param name="Shard">The slot's shard.</param>
+/// <param name="Slot">The slot.</param>
+/// <param name="State">The acceptor's promise and vote.</param>
+public readonly record struct NewSlot(ShardKey Shard, Slot Slot, SlotState State);
 
 /// <summary>A slot's record as a store holds it.</summary>
 /// <param name="State">The acceptor's promise and vote.</param>

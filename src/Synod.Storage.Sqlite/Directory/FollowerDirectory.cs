@@ -25,6 +25,7 @@ public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDi
     };
 
     private readonly FileStream _held;
+    private readonly BufferedVotes _votes;
     private readonly Lock _lock = new();
 
     // Replaced under _lock.
@@ -33,6 +34,8 @@ public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDi
     private FollowerDirectory(SqliteStoreDirectory store)
     {
         Store = store;
+        _votes = new BufferedVotes(store.Acceptors[0].Store!);
+        store.Index.BeforeSave = _votes.FlushAsync;
         _evidence = Directory.Exists(EvidenceFolder) ? [.. Directory.GetFiles(EvidenceFolder, "*.json").Order().Select(ReadEvidence)] : [];
         DurableFile.CreateDirectory(Folder);
         var path = Path.Combine(store.Root, "follower.lock");
@@ -83,7 +86,7 @@ public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDi
 
     /// <summary>The ports of a follower on this directory.</summary>
     public FollowerPorts PortsFor(IReadOnlyList<IBlockSource> sources, TimeProvider time) =>
-        new(sources, Store.Acceptors[0].Store!, Store.Index, this, Store.Signer, new CryptographicEntropy(), time)
+        new(sources, _votes, Store.Index, this, Store.Signer, new CryptographicEntropy(), time)
         {
             Format = Store.Format,
             Warnings = Store.Warnings,
@@ -163,6 +166,8 @@ public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDi
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        // The index first: its last save may flush votes.
+        await Store.Index.DisposeAsync();
         await Store.DisposeAsync();
         await _held.DisposeAsync();
     }

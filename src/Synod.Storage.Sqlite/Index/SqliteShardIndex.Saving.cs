@@ -5,6 +5,9 @@ namespace Synod.Storage.Sqlite;
 /// <content>Saving: snapshots, and the files that have to outlast a crash.</content>
 public sealed partial class SqliteShardIndex
 {
+    /// <summary>Makes the appended blocks durable among the votes. It is called before their rows, or a manifest, are saved.</summary>
+    internal Func<ValueTask> BeforeSave { get; set; } = () => default;
+
     /// <inheritdoc/>
     public async ValueTask<Stream?> SnapshotAsync(ShardKey shard, CancellationToken cancellationToken) =>
         (await SegmentsAsync(shard, cancellationToken)).OpenSnapshot();
@@ -66,6 +69,7 @@ public sealed partial class SqliteShardIndex
         await Task.Run(segments.FlushSaved, cancellationToken);
         using (await segments.BeginWriteAsync(cancellationToken))
         {
+            await BeforeSave();
             await WriteAsync(session => Commit(session, segments, manifest, snapshot), cancellationToken);
         }
 

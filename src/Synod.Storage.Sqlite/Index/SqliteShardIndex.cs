@@ -119,6 +119,7 @@ public sealed partial class SqliteShardIndex : IShardIndex, IAsyncDisposable
 
         if (segments.HasManyRows)
         {
+            await BeforeSave();
             await WriteAsync(session => SaveRows(session, segments), cancellationToken);
         }
 

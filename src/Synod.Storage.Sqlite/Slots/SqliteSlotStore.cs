@@ -172,6 +172,23 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
     }
 
     /// <inheritdoc/>
+    public ValueTask<int> InsertAsync(IReadOnlyList<NewSlot> slots, CancellationToken cancellationToken) => _file.WriteAsync(
+        session =>
+        {
+            var (records, count) = (slots.Select(one => Record(session, one.State)).ToArray(), 0);
+            session.InTransaction(() =>
+            {
+                while (count < slots.Count && slots[count] is var (shard, slot, _)
+                    && session.Run(Insert, shard.Ledger.Value, shard.Number, Number(slot), records[count]) == 1)
+                {
+                    count++;
+                }
+            });
+            return count;
+        },
+        cancellationToken);
+
+    /// <inheritdoc/>
     public async ValueTask DestroyReplacedAsync(CancellationToken cancellationToken)
     {
         await _file.EmptyLogAsync(cancellationToken);

@@ -132,11 +132,18 @@ internal sealed class FollowersSimulation : IDisposable
     {
         _process?.Crash();
         var process = _process = new SimProcess(_world, "follower", (_process?.Incarnation ?? 0) + 1) { PausedUntil = _world.Now + time };
-        _index = _random.Chance(_faults.LostIndex) ? new MemoryShardIndex() : _index;
+
+        // An index in memory keeps every append. A real one saves no block before its vote is durable.
+        var losesBlocks = _follower?.Heads.Any(head => head.Height > 0 && _disk.Rows.Find(head.Shard, new Slot(head.Height)) is null);
+        if (_random.Chance(_faults.LostIndex) || losesBlocks == true)
+        {
+            _index = new MemoryShardIndex();
+        }
+
+        var votes = new SimSlotStore(
+            _world, _disk, process, () => _network.Faults, (_, shard, slot, state) => _world.Check(() => Written(shard, slot, state)));
         var ports = new FollowerPorts(
-            [.. _sources.Select(source => source.From(process, _network))],
-            new SimSlotStore(
-                _world, _disk, process, () => _network.Faults, (_, shard, slot, state) => _world.Check(() => Written(shard, slot, state))),
+            [.. _sources.Select(source => source.From(process, _network))], new BufferedVotes(votes),
             new SimShardIndex(_world, _index, process, () => _network.Faults, (_, _) => { }),
             _notes, new NoKey(), new SimEntropy(_random.Fork()), process.Time);
         var options = new ShardOptions { SnapshotEveryEntries = _random.Between(2, 30) };

@@ -144,8 +144,8 @@ internal sealed class ForksSimulation
         var process = witness.Process = new SimProcess(_world, "follower", witness.Process.Incarnation + 1);
         var ports = new FollowerPorts(
             [new SimBlockSource("service", _ => (_followed.Process, _followed.Ledgers), process, _network)],
-            new SimSlotStore(_world, _copy, process, () => FaultMix.None, (_, _, _, _) => { }), new MemoryShardIndex(), _notes,
-            new FollowersSimulation.NoKey(), new SimEntropy(_random.Fork()), process.Time);
+            new BufferedVotes(new SimSlotStore(_world, _copy, process, () => FaultMix.None, (_, _, _, _) => { })), new MemoryShardIndex(),
+            _notes, new FollowersSimulation.NoKey(), new SimEntropy(_random.Fork()), process.Time);
         var trusted = VerifierKey.For($"{SimSource.Origin}/{ShardKey.Directory}", new SimKeys(0).PublicKey);
         var follower = new Follower(
             ports with { Witness = (process.Name, _notes) }, [trusted], new ShardOptions(), new SimLogs(_world, process));

@@ -204,6 +204,19 @@ public sealed class SqliteSlotStoreTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_insert_of_several_records_ends_at_the_first_slot_that_has_one()
+    {
+        await using var store = SqliteSlotStore.Open(Path, Identity);
+        var (earlier, large) = (Sample.Voted(1, 100), Sample.Voted(2, 60_000));
+        await InsertAsync(store, 3, earlier);
+
+        var count = await store.InsertAsync([.. Enumerable.Range(1, 4).Select(n => new NewSlot(Shard, new((ulong)n), large))], default);
+
+        Assert.Equal(2, count);
+        Assert.Equal([large, large, earlier], await StatesAsync(store));
+    }
+
+    [Fact]
     public async Task A_closed_store_serves_nobody_and_ends_what_was_running()
     {
         var store = SqliteSlotStore.Open(Path, Identity);
