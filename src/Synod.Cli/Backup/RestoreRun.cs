@@ -10,6 +10,9 @@ namespace Synod.Cli;
 /// <param name="folder">The backup.</param>
 internal sealed class RestoreRun(BackupFolder folder)
 {
+    private const int GroupBlocks = 1024;
+    private const int GroupBytes = 8 << 20;
+
     private readonly Dictionary<ShardKey, SignerHistory> _signers = [];
     private readonly Dictionary<ShardKey, ulong> _heights = [];
     private readonly List<ShardKey> _listed = [];
@@ -86,34 +89,59 @@ internal sealed class RestoreRun(BackupFolder folder)
         }
     }
 
-    /// <summary>Writes all of the backup. The list of ledgers comes last, so that an interrupted restore shows no ledgers.</summary>
+    /// <summary>Writes all of the backup. The caller must keep servers from the store meanwhile, since chains have holes.</summary>
     /// <param name="acceptors">The new store's votes.</param>
-    /// <param name="format">Its declared format; null if it is high enough.</param>
+    /// <param name="requests">How many requests an acceptor gets at once: 1 if it writes many blocks in one transaction.</param>
+    /// <param name="progress">Gets the number of blocks written.</param>
     /// <param name="cancellationToken">Interrupts it.</param>
     /// <returns>How many blocks there were.</returns>
-    public async Task<long> WriteAsync(IReadOnlyList<ISlotStore> acceptors, IStoreFormat? format, CancellationToken cancellationToken)
+    public async Task<long> WriteAsync(
+        IReadOnlyList<ISlotStore> acceptors, int requests, IProgress<double> progress, CancellationToken cancellationToken)
     {
-        await (format?.RaiseAsync(Format, cancellationToken) ?? default);
         var written = 0L;
+
+        // The list of ledgers comes last, and in order: earlier versions open unfinished tables, and must find no ledger with holes.
         foreach (var shard in folder.Shards.OrderBy(shard => shard == ShardKey.Directory))
         {
-            foreach (var (block, _) in folder.Read(shard))
+            foreach (var group in GroupsOf(shard))
             {
-                var header = BlockCodec.FindHeader(block.Span)!;
-                var ballot = new Ballot(0, new ProposerId(header.Proposer));
-                var writes = await Task.WhenAll(acceptors.Select(acceptor => acceptor.WriteAsync(
-                    shard, new Slot(header.Height), new SlotState(ballot, new Vote(ballot, block)), SlotVersion.None,
-                    cancellationToken).AsTask()));
-                if (!writes.All(write => write.Written))
-                {
-                    throw new CliException(ExitCode.Refused, "The store has votes already. Restore to a new one.");
-                }
-
-                written++;
+                var parts = group.Chunk(shard == ShardKey.Directory ? group.Count : (group.Count + requests - 1) / requests);
+                await Task.WhenAll(acceptors.SelectMany(_ => parts, InsertAsync));
+                progress.Report(written += group.Count);
             }
         }
 
         return written;
+
+        async Task InsertAsync(ISlotStore acceptor, NewSlot[] slots)
+        {
+            if (await acceptor.InsertAsync(slots, cancellationToken) < slots.Length)
+            {
+                throw new CliException(ExitCode.Refused, "The store has votes already. Restore to a new one.");
+            }
+        }
+    }
+
+    private IEnumerable<List<NewSlot>> GroupsOf(ShardKey shard)
+    {
+        var (group, bytes) = (new List<NewSlot>(), 0);
+        foreach (var (block, _) in folder.Read(shard))
+        {
+            var header = BlockCodec.FindHeader(block.Span)!;
+            var ballot = new Ballot(0, new ProposerId(header.Proposer));
+            group.Add(new NewSlot(shard, new Slot(header.Height), new SlotState(ballot, new Vote(ballot, block))));
+            bytes += block.Length;
+            if (group.Count == GroupBlocks || bytes >= GroupBytes)
+            {
+                yield return group;
+                (group, bytes) = ([], 0);
+            }
+        }
+
+        if (group.Count > 0)
+        {
+            yield return group;
+        }
     }
 
     // A shard may have no block: it was about to be created, and the next server creates it.

@@ -237,31 +237,32 @@ internal static class BackupCommands
     private static async Task<long> ToDirectoryAsync(
         RestoreRun run, string path, int acceptors, OriginalKey? original, Timeline? begun, CommandSession session)
     {
-        if (File.Exists(Path.Combine(path, "synod.json")))
-        {
-            throw CliException.Usage($"There is a store in '{path}' already.");
-        }
-
-        await using var store = original is null
-            ? SqliteStoreDirectory.OpenOrCreate(path, acceptors, null, session.Host.Clock)
-            : SqliteStoreDirectory.CreateWithKey(path, acceptors, run.Origin.Prefix, original.Path, session.Host.Clock);
-        if (original is not null)
-        {
-            store.Enter(begun ?? run.Origin.Timeline);
-        }
-
-        var key = Path.Combine(path, SigningKeyFile.Name);
-        new SigningKeyEditor(key).Know(run.Keys);
-        session.CheckOwner(key);
-        return await run.WriteAsync([.. store.Acceptors.Select(acceptor => acceptor.Store!)], store.Format, session.Cancel);
+        var written = 0L;
+        await SqliteStoreDirectory.RestoreAsync(
+            path, acceptors, run.Format, original is null ? null : (run.Origin.Prefix, begun ?? run.Origin.Timeline, original.Path),
+            session.Host.Clock,
+            async votes =>
+            {
+                var key = Path.Combine(path, SigningKeyFile.Name);
+                new SigningKeyEditor(key).Know(run.Keys);
+                session.CheckOwner(key);
+                written = await WriteAsync(session, run, votes, requests: 1, session.Cancel);
+            });
+        return written;
     }
+
+    private static Task<long> WriteAsync(
+        CommandSession session, RestoreRun run, IReadOnlyList<ISlotStore> votes, int requests, CancellationToken cancellationToken) =>
+        session.Output.WithProgressAsync(
+            "restore", run.Heights.Values.Sum(height => (double)height),
+            progress => run.WriteAsync(votes, requests, progress, cancellationToken));
 
     private static async Task<long> ToMachineAsync(RestoreRun run, MachineLocation machine, Timeline? begun, CommandSession session)
     {
         new SigningKeyEditor(machine.Key).Know(run.Keys);
         var (written, said) = (0L, default(MachineWait));
         var backup = new RestoredVotes(
-            run.Hash(), run.Heights, async (votes, token) => written = await run.WriteAsync([votes], format: null, token));
+            run.Hash(), run.Heights, async (votes, token) => written = await WriteAsync(session, run, [votes], requests: 1, token));
 
         // Each machine runs this command by itself, so they take the timeline's id from that of the store that they agree on.
         var timeline = begun is null ? run.Origin.Timeline.Id : MachineDescription.NewTimeline;
@@ -294,10 +295,15 @@ internal static class BackupCommands
                 isNew => signer = isNew
                     ? SigningKeyFile.Open(key, storeIsNew: true, KeyVaultKeys.Connect)
                     : throw CliException.Usage("These tables have a store already. Restore to new ones."),
-                session.Host.Clock, session.Cancel);
+                session.Host.Clock, session.Cancel, isRestore: true);
+            await store.Format.RaiseAsync(run.Format, session.Cancel);
             await (original is null ? default : store.EnterAsync(begun ?? run.Origin.Timeline, session.Cancel));
             new SigningKeyEditor(key).Know(run.Keys);
-            return await run.WriteAsync([.. store.Acceptors.Select(acceptor => acceptor.Store!)], store.Format, session.Cancel);
+
+            // Each slot is a partition of its own, so tables have no transaction for several.
+            var written = await WriteAsync(session, run, [.. store.Acceptors.Select(one => one.Store!)], requests: 64, session.Cancel);
+            await store.EndRestoreAsync(session.Cancel);
+            return written;
         }
         finally
         {

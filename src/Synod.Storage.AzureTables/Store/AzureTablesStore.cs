@@ -62,6 +62,10 @@ public sealed record AzureTablesStore(
     public ValueTask EnterAsync(Proofs.Timeline timeline, CancellationToken cancellationToken) =>
         ((TableAcceptors)Sets).EnterAsync(timeline, cancellationToken);
 
+    /// <summary>Allows the opening of a store whose restore has written all blocks.</summary>
+    /// <exception cref="StoreException">It may or may not be allowed.</exception>
+    public Task EndRestoreAsync(CancellationToken cancellationToken) => ((TableAcceptors)Sets).EndRestoreAsync(cancellationToken);
+
     /// <summary>Opens a store, or creates one where there is none.</summary>
     /// <param name="connections">One connection for all acceptors, or one for each (<see cref="TableServices"/>).</param>
     /// <param name="acceptors">1, 3, 5 or 7; null to keep the store's number. A new store then gets one for each connection.</param>
@@ -74,10 +78,11 @@ public sealed record AzureTablesStore(
     /// </param>
     /// <param name="clock">The source of a new store's creation time.</param>
     /// <param name="cancellationToken">Cancels the opening.</param>
+    /// <param name="isRestore">True to have a new store refuse all other openings until <see cref="EndRestoreAsync"/>.</param>
     /// <exception cref="AzureTablesStoreException">The store cannot be used; the message is for an operator.</exception>
     public static async Task<AzureTablesStore> OpenOrCreateAsync(
         IReadOnlyList<string> connections, int? acceptors, string? origin, string? serviceId, Func<bool, ICheckpointSigner> signerOf,
-        TimeProvider clock, CancellationToken cancellationToken)
+        TimeProvider clock, CancellationToken cancellationToken, bool isRestore = false)
     {
         ArgumentNullException.ThrowIfNull(connections);
         ArgumentNullException.ThrowIfNull(signerOf);
@@ -86,7 +91,7 @@ public sealed record AzureTablesStore(
             StoreOptions.Fault(acceptors, origin)
             ?? ServiceIds.Fault(serviceId)
             ?? (connections.Count == 0 ? "A store needs a connection." : null));
-        var opening = new StoreOpening(StoreTables.Of(connections), acceptors, origin, serviceId, signerOf, clock);
+        var opening = new StoreOpening(StoreTables.Of(connections), acceptors, origin, serviceId, signerOf, clock, isRestore);
         return await opening.OpenAsync(cancellationToken);
     }
 
@@ -101,6 +106,7 @@ public sealed record AzureTablesStore(
         var search = await StoreSearch.RunAsync(StoreTables.Of(connections), cancellationToken);
         var (home, first) = search.Home ?? throw search.Homeless ?? (Exception?)search.Failure
             ?? new AzureTablesStoreException($"'{search.Services[0]}' does not hold the first acceptor of a store.");
+        first.RequireRestored(home);
         AzureTablesStoreException.ThrowIf(
             ServiceIds.Fault(serviceId)
             ?? ServiceIds.Difference(home.ToString(), first.ServiceId, serviceId)

@@ -10,7 +10,7 @@ namespace Synod.Storage.AzureTables;
 /// <remarks>The parameters are those of <see cref="AzureTablesStore.OpenOrCreateAsync"/>, with a service for each connection.</remarks>
 internal sealed class StoreOpening(
     IReadOnlyList<StoreTables> services, int? acceptors, string? origin, string? serviceId, Func<bool, ICheckpointSigner> signerOf,
-    TimeProvider clock)
+    TimeProvider clock, bool isRestore)
 {
     /// <summary>Opens or creates the store.</summary>
     /// <exception cref="AzureTablesStoreException">It cannot be used.</exception>
@@ -19,6 +19,11 @@ internal sealed class StoreOpening(
         try
         {
             var search = await SearchAsync(cancellationToken);
+            if (search.Home is var (tables, found))
+            {
+                found.RequireRestored(tables);
+            }
+
             var signer = signerOf(search.Home is null);
             var (home, first) = search.Home ?? (services[0], await BeginAsync(Hash(signer), cancellationToken));
             Recognise(home, first, signer);
@@ -67,7 +72,7 @@ internal sealed class StoreOpening(
             id, 1, count, origin ?? StoreOptions.DefaultOrigin(id), serviceId ?? ServiceIds.Default,
             clock.GetUtcNow().ToString("O", CultureInfo.InvariantCulture), signingKey, Complete: false);
         await services[0].Store.CreateIfMissingAsync(cancellationToken);
-        await services[0].Store.WriteAsync(row.ToEntity(), version: null, cancellationToken);
+        await services[0].Store.WriteAsync((row with { Restoring = isRestore }).ToEntity(), version: null, cancellationToken);
 
         // The stored row defines the store, whether this process or another wrote it.
         return await StoreRow.ReadAsync(services[0].Store, 1, cancellationToken)
@@ -89,7 +94,7 @@ internal sealed class StoreOpening(
     {
         for (var number = 1; number <= first.Acceptors; number++)
         {
-            await StoreTables.With(services, number).CreateAsync(first with { Acceptor = number }, cancellationToken);
+            await StoreTables.With(services, number).CreateAsync(first with { Acceptor = number, Restoring = false }, cancellationToken);
         }
 
         // A conflict means that another process has finished the creation.

@@ -36,6 +36,9 @@ internal sealed record StoreRow(
     /// <summary>The store's timeline.</summary>
     public Timeline Timeline { get; init; }
 
+    /// <summary>In the first acceptor's row: true until a restore has written all blocks.</summary>
+    public bool Restoring { get; init; }
+
     /// <summary><see cref="Plan"/>, or the one that the store began with.</summary>
     public AcceptorPlan PlanOrFirst => Plan ?? AcceptorPlan.First(Acceptors);
 
@@ -66,8 +69,14 @@ internal sealed record StoreRow(
         ["CreatedAt"] = CreatedAt,
         ["SigningKey"] = SigningKey,
         ["Complete"] = Complete ? 1L : 0L,
+        ["Restoring"] = Restoring ? 1L : null,
         ["Plan"] = Plan is null ? null : JsonSerializer.Serialize(Plan, MachineJson.Options),
     };
+
+    /// <summary>Refuses a store whose chains may have holes.</summary>
+    /// <exception cref="AzureTablesStoreException">Its restore has not finished.</exception>
+    public void RequireRestored(StoreTables home) => AzureTablesStoreException.ThrowIf(
+        Restoring ? $"The restore to '{home}' has not finished. If it was interrupted, delete the store's tables and repeat it." : null);
 
     /// <summary>True if both are rows of one store.</summary>
     public bool IsOfStore(StoreRow other) => StoreId == other.StoreId && Acceptors == other.Acceptors;
@@ -109,6 +118,7 @@ internal sealed record StoreRow(
         {
             Plan = entity.ContainsKey("Plan") ? PlanOf(Get<string>("Plan")) : null,
             Timeline = Timeline.FromId(timeline),
+            Restoring = entity.ContainsKey("Restoring"),
         };
         return row.StoreId.Length == 32 && StoreOptions.IsSetSize(row.Acceptors) && StoreOptions.IsOrigin(row.Origin)
             && ServiceIds.IsOne(row.ServiceId) && StoreOptions.IsTimeline(timeline)

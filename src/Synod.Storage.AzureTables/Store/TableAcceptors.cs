@@ -71,6 +71,10 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
         row => timeline.IsFirst ? null : row with { Timeline = timeline, Format = Math.Max(row.Format, StoreFormats.WithTimelines) },
         cancellationToken);
 
+    /// <inheritdoc cref="AzureTablesStore.EndRestoreAsync"/>
+    public Task EndRestoreAsync(CancellationToken cancellationToken) =>
+        _home.ChangeRowAsync(_row.Acceptor, row => row with { Restoring = false }, cancellationToken);
+
     protected override async ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken)
     {
         try

@@ -129,32 +129,29 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
         }
     }
 
-    /// <summary>Creates a store that continues with the origin and the signing key of a lost one.</summary>
+    /// <summary>Creates a store from a backup. Until that has succeeded, every opening of the directory is refused.</summary>
     /// <param name="path">The directory, which is missing or empty.</param>
     /// <param name="acceptors">1, 3, 5 or 7.</param>
-    /// <param name="origin">The prefix of the shards' origins.</param>
-    /// <param name="signingKey">The file with the key. It is copied.</param>
+    /// <param name="format">The format that the backup's entries need.</param>
+    /// <param name="original">For a replacement: the prefix of origins, the timeline, and the file of the key, which is copied.</param>
     /// <param name="clock">The source of a new store's creation time.</param>
+    /// <param name="fill">Writes the votes of all acceptors.</param>
     /// <exception cref="StoreDirectoryException">The directory or the key cannot be used; the message is for an operator.</exception>
-    public static SqliteStoreDirectory CreateWithKey(string path, int acceptors, string origin, string signingKey, TimeProvider clock)
+    /// <exception cref="IOException">The directory cannot be written.</exception>
+    public static async Task RestoreAsync(
+        string path, int acceptors, int format, (string Origin, Timeline Timeline, string Key)? original, TimeProvider clock,
+        Func<IReadOnlyList<ISlotStore>, Task> fill)
     {
-        StoreDirectoryException.ThrowIf(StoreOptions.Fault(acceptors, origin));
+        ArgumentNullException.ThrowIfNull(fill);
+        StoreDirectoryException.ThrowIf(StoreOptions.Fault(acceptors, original?.Origin));
         var files = StoreFiles.In(path);
-        try
+        var manifest = StoreCreation.BeginRestore(files, acceptors, original?.Origin, original?.Key, clock);
+        await using (var store = new StoreOpening(files, manifest).Open())
         {
-            PemCheckpointSigner.Load(signingKey).Dispose();
-            StoreCreation.PrepareDirectory(files);
-            using var held = DirectoryLock.Take(files.Lock);
-            StoreDirectoryException.ThrowIf(File.Exists(files.Manifest) ? $"There is a store in '{files.Root}' already." : null);
-            StoreCreation.Begin(files, acceptors, origin, clock);
-            DurableFile.WriteAllText(files.SigningKey, InputFile.ReadAllText(signingKey), secret: true);
-        }
-        catch (Exception error) when (error is KeyFileException or IOException or UnauthorizedAccessException)
-        {
-            throw new StoreDirectoryException(error.Message, error);
+            await fill([.. store.Acceptors.Select(acceptor => acceptor.Store!)]);
         }
 
-        return OpenOrCreate(path, acceptors, origin, clock);
+        (manifest with { Restoring = false, Format = format }).In(original?.Timeline ?? Timeline.First).Write(files.Manifest);
     }
 
     /// <summary>Lets a stopped server's directory go on in place of the original that it was copied from.</summary>
@@ -165,13 +162,12 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
     public static void Promote(string path, Timeline timeline)
     {
         var files = StoreFiles.In(path);
-        Enter(files, timeline);
+        using var held = DirectoryLock.Take(files.Lock);
+        var manifest = StoreManifest.Require(files);
+        StoreDirectoryException.ThrowIf(files.IsServed() ? $"A process serves '{files.Root}'. Stop it first." : null);
+        manifest.In(timeline).Write(files.Manifest);
         File.Delete(files.Creation);
     }
-
-    /// <summary>Saves the timeline of a store that no process has served yet. It counts from the next opening on.</summary>
-    /// <exception cref="IOException">The directory cannot be written.</exception>
-    public void Enter(Timeline timeline) => Enter(StoreFiles.In(Root), timeline);
 
     /// <summary>Waits for running operations, then closes all files.</summary>
     public async ValueTask DisposeAsync()
@@ -179,14 +175,6 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
         await Sets.DisposeAsync();
         await Index.DisposeAsync();
         Signer.Dispose();
-    }
-
-    private static void Enter(StoreFiles files, Timeline timeline)
-    {
-        using var held = DirectoryLock.Take(files.Lock);
-        var manifest = StoreManifest.Require(files);
-        StoreDirectoryException.ThrowIf(files.IsServed() ? $"A process serves '{files.Root}'. Stop it first." : null);
-        manifest.In(timeline).Write(files.Manifest);
     }
 }
 

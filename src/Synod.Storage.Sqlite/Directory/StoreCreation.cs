@@ -27,7 +27,7 @@ internal static class StoreCreation
     }
 
     /// <summary>Claims the directory for a new store.</summary>
-    public static StoreManifest Begin(StoreFiles files, int? acceptors, string? origin, TimeProvider clock)
+    public static StoreManifest Begin(StoreFiles files, int? acceptors, string? origin, TimeProvider clock, bool isRestore = false)
     {
         RefuseForeignFiles(files);
         var id = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(StoreIdBytes));
@@ -39,6 +39,7 @@ internal static class StoreCreation
             Origin = origin ?? StoreOptions.DefaultOrigin(id),
             CreatedAt = clock.GetUtcNow(),
             Complete = false,
+            Restoring = isRestore,
         };
         manifest.Write(files.Manifest);
         return manifest;
@@ -66,6 +67,35 @@ internal static class StoreCreation
         var complete = manifest with { SigningKey = signer.PublicKeyHash(), Complete = true };
         complete.Write(files.Manifest);
         return complete;
+    }
+
+    /// <summary>Makes an empty store that is marked as <see cref="StoreManifest.Restoring"/>, with a copy of a key or a new one.</summary>
+    /// <exception cref="StoreDirectoryException">The directory or the key cannot be used.</exception>
+    public static StoreManifest BeginRestore(StoreFiles files, int acceptors, string? origin, string? signingKey, TimeProvider clock)
+    {
+        try
+        {
+            if (signingKey is not null)
+            {
+                PemCheckpointSigner.Load(signingKey).Dispose();
+            }
+
+            PrepareDirectory(files);
+            using var held = DirectoryLock.Take(files.Lock);
+            var isTaken = StoreManifest.ReadMachine(files.Manifest) is not null || StoreManifest.Read(files.Manifest) is not null;
+            StoreDirectoryException.ThrowIf(isTaken ? $"There is a store in '{files.Root}' already." : null);
+            var manifest = Begin(files, acceptors, origin, clock, isRestore: true);
+            if (signingKey is not null)
+            {
+                DurableFile.WriteAllText(files.SigningKey, InputFile.ReadAllText(signingKey), secret: true);
+            }
+
+            return Finish(files, manifest);
+        }
+        catch (Exception error) when (error is KeyFileException or StoreException or IOException or UnauthorizedAccessException)
+        {
+            throw new StoreDirectoryException(error.Message, error);
+        }
     }
 
     private static void RefuseForeignFiles(StoreFiles files)

@@ -37,6 +37,10 @@ internal sealed record StoreManifest
     /// <summary>False from the moment the directory is claimed until all of its files are there.</summary>
     public required bool Complete { get; init; }
 
+    /// <summary>True until a restore has written all blocks. Earlier versions refuse the unknown member.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Restoring { get; init; }
+
     /// <summary>The plan of the acceptors; null if they were never changed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AcceptorPlan? Plan { get; init; }
@@ -64,11 +68,14 @@ internal sealed record StoreManifest
         Read(files.Manifest) ?? throw new StoreDirectoryException($"'{files.Root}' is no data directory: it has no synod.json.");
 
     /// <summary>Reads the file; null if it is not there.</summary>
-    /// <exception cref="StoreDirectoryException">It cannot be read, this program does not understand it, or it is a machine's.</exception>
+    /// <exception cref="StoreDirectoryException">It cannot be read or understood, or is of a machine or an unfinished restore.</exception>
     public static StoreManifest? Read(string path) => Read(path, (text, isOfMachine) => isOfMachine
         ? throw new StoreDirectoryException(
             $"'{Path.GetDirectoryName(path)}' is the directory of one of several machines. Serve it with --machines.")
-        : JsonSerializer.Deserialize<StoreManifest>(text, Json) is { IsPlausible: true } manifest ? manifest : throw Senseless(path));
+        : JsonSerializer.Deserialize<StoreManifest>(text, Json) is not { IsPlausible: true } manifest ? throw Senseless(path)
+        : manifest.Restoring ? throw new StoreDirectoryException(
+            $"The restore to '{Path.GetDirectoryName(path)}' has not finished. If it was interrupted, empty the directory and repeat it.")
+        : manifest);
 
     /// <summary>Reads the file of one of several machines; null if it is not there, or is a single server's.</summary>
     /// <exception cref="StoreDirectoryException">It cannot be read, or this program does not understand it.</exception>
