@@ -6,5 +6,5 @@ namespace Synod.Grains;
 internal sealed class SiloAcceptors(ClusterLedgers ledgers, ClusterPorts ports, ShardOptions options, ILogger<SiloAcceptors> log) : SiloLoop
 {
     protected override Task RunAsync(CancellationToken stop) =>
-        ledgers.KeepAcceptorsAsync(ports.Acceptors, options, ports.Entropy, ClusterPorts.SiloTime, log, stop);
+        ledgers.KeepAcceptorsAsync(ports.Acceptors, ports.Mending?.CopyNotes, options, ports.Entropy, ClusterPorts.SiloTime, log, stop);
 }

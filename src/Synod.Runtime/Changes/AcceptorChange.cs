@@ -21,10 +21,15 @@ public sealed class AcceptorChange(
     // The retired acceptors are looked for with every twentieth read of the plan, and whenever it has changed.
     private const int ReadsPerLook = 20;
 
-    // The progress of each chain in the change that _change identifies. After a restart the slots are checked again from the first.
+    // The progress of each chain in the change that _change identifies.
     private readonly Dictionary<ShardKey, SlotSettler> _settlers = [];
     private (int Set, string Next) _change;
+    private CopyProgress? _progress;
     private (int Revision, long Time)? _looked;
+    private bool _mayHaveNote = true;
+
+    /// <summary>Keeps the progress across restarts; null to begin each time at the first slots.</summary>
+    internal ICopyNotes? Notes { get; init; }
 
     /// <summary>Reads the plan until it is stopped, carries out changes, and looks for retired acceptors. It never throws.</summary>
     /// <param name="isInCharge">True if this process is to carry out changes now.</param>
@@ -91,6 +96,12 @@ public sealed class AcceptorChange(
                 log.LogInformation("The change of the acceptors is past its stage {Stage}.", plan.Stage);
             }
 
+            if (_mayHaveNote && store.Plan.Stage == ChangeStage.None)
+            {
+                Notes?.Delete();
+                _mayHaveNote = false;
+            }
+
             store.Trouble = null;
         }
         catch (Exception e)
@@ -114,8 +125,10 @@ public sealed class AcceptorChange(
     // False if another plan was written meanwhile.
     private async Task<bool> AdvanceAsync(AcceptorPlan plan, CancellationToken cancellationToken)
     {
+        _mayHaveNote = true;
         if ((plan.Set, AcceptorPlan.NumbersOf(plan.Next)) is var change && change != _change)
         {
+            _progress = await CopyProgress.ReadAsync(Notes, store.Store, plan);
             _change = change;
             _settlers.Clear();
         }
@@ -184,10 +197,16 @@ public sealed class AcceptorChange(
             settler = _settlers[chain] = new SlotSettler(chain, store, plan, timeout, entropy, time);
         }
 
+        if (_progress!.Of(chain) is var noted && noted > settler.Settled && noted <= last.Slot)
+        {
+            await settler.ResumeAsync(noted, cancellationToken);
+        }
+
         var before = settler.Settled;
         while (settler.Settled < last.Slot && store.Plan.Revision == plan.Revision)
         {
             await settler.SettleSomeAsync(last, cancellationToken);
+            await _progress.NoteAsync(chain, settler.Settled);
             if (settler.Settled < last.Slot)
             {
                 // The change may have been cancelled.

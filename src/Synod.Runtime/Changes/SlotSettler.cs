@@ -33,6 +33,24 @@ internal sealed class SlotSettler(
     // Until the change is binding, each new acceptor has to take every slot. One that cannot must not become part of a majority.
     private IEnumerable<int> Required => store.Plan.Stage == ChangeStage.Binding ? [] : _next.Except(_old);
 
+    /// <summary>Skips the slots that an earlier process has settled, if the next set still has its votes in the last of them.</summary>
+    /// <remarks>Votes alone prove nothing: they may be on a lower ballot, and an erasure writes single slots ahead of the copy.</remarks>
+    public async Task ResumeAsync(ulong noted, CancellationToken cancellationToken)
+    {
+        var votes = await Task.WhenAll(_next.Select(async number =>
+        {
+            try
+            {
+                return await Open([number]).ReadAsync(new Slot(noted), 1, cancellationToken) is [[{ Vote: not null }]];
+            }
+            catch (NoQuorumException)
+            {
+                return false;
+            }
+        }));
+        Settled = IsSettledBy(_next.Where((_, i) => votes[i])) ? noted : Settled;
+    }
+
     /// <summary>Settles at least the slot after <see cref="Settled"/>.</summary>
     /// <param name="last">The last slot that the old set is known to have decided, and the hash of its block if it has one.</param>
     /// <param name="cancellationToken">Stops at any point.</param>

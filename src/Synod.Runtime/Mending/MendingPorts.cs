@@ -19,6 +19,9 @@ public sealed record MendingPorts(Func<IReadOnlyList<MendedAcceptor>> Acceptors,
     /// <summary>False for a store in which reading costs money. Its weekly check looks for gaps only.</summary>
     public bool ChecksRecords { get; init; } = true;
 
+    /// <summary>Keeps the progress of a change of the acceptors; null if nothing does.</summary>
+    public ICopyNotes? CopyNotes { get; init; }
+
     /// <inheritdoc cref="MachineNode.WhyNotVoting"/>
     public UnavailableException? WhyNotVoting => Machine?.WhyNotVoting;
 

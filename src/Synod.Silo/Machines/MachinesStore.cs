@@ -130,7 +130,10 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
     /// <summary>The ports for mending this machine's votes.</summary>
     /// <param name="index">This machine's index.</param>
     public MendingPorts Mending(SqliteShardIndex index) =>
-        MendingPorts.Of(_node, new CheckNotesFile(index), new CryptographicEntropy(), TimeProvider.System);
+        MendingPorts.Of(_node, new CheckNotesFile(index), new CryptographicEntropy(), TimeProvider.System) with
+        {
+            CopyNotes = new CopyNotesFile(index, Origin),
+        };
 
     /// <summary>Has a listener told of the votes of this machine's acceptor.</summary>
     public void ListenToVotes(VoteListener listener) => _node.Voted += listener;

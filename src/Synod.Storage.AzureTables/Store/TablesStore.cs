@@ -46,7 +46,8 @@ public sealed class TablesStore : Store
     public override ICheckpointLog Checkpoints => Tables.Checkpoints;
 
     /// <inheritdoc/>
-    public override MendingPorts Mending => Tables.Mending(new CheckNotesFile(Index));
+    public override MendingPorts Mending =>
+        Tables.Mending(new CheckNotesFile(Index)) with { CopyNotes = new CopyNotesFile(Index, Origin) };
 
     /// <inheritdoc/>
     public override IReadOnlyList<string> Warnings => [.. Tables.Warnings, .. _dangers];

@@ -81,7 +81,10 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
     /// <summary>The ports for mending its votes.</summary>
     /// <param name="index">The index of the process, if that is not the directory's.</param>
     public MendingPorts Mending(SqliteShardIndex? index = null) =>
-        MendingPorts.Of(Sets, new CheckNotesFile(index ?? Index), new CryptographicEntropy(), TimeProvider.System);
+        MendingPorts.Of(Sets, new CheckNotesFile(index ?? Index), new CryptographicEntropy(), TimeProvider.System) with
+        {
+            CopyNotes = new CopyNotesFile(index ?? Index, Origin),
+        };
 
     /// <summary>Opens a store, or creates one in a directory that is missing or empty.</summary>
     /// <param name="path">The directory.</param>

@@ -1,0 +1,46 @@
+namespace Synod.Runtime;
+
+/// <summary>The saved progress of one change of the acceptors. A restart repeats some <see cref="Interval"/> slots in all.</summary>
+internal sealed class CopyProgress
+{
+    /// <summary>After this many settled slots the note is saved: one flush beside the 64 or more that the slots took.</summary>
+    public const int Interval = 8192;
+
+    private readonly ICopyNotes? _notes;
+    private readonly string _change;
+    private readonly Dictionary<ShardKey, ulong> _settled;
+    private ulong _unsaved;
+
+    private CopyProgress(ICopyNotes? notes, string change, Dictionary<ShardKey, ulong> settled) =>
+        (_notes, _change, _settled) = (notes, change, settled);
+
+    /// <summary>Reads the progress that an earlier process has saved.</summary>
+    public static async ValueTask<CopyProgress> ReadAsync(ICopyNotes? notes, UInt128 store, AcceptorPlan plan)
+    {
+        var change = $"{store:x32} {plan.Set} {AcceptorPlan.NumbersOf(plan.Next)}";
+        return new CopyProgress(notes, change, notes is null ? [] : new(await notes.ReadAsync(change)));
+    }
+
+    /// <summary>The last slot of a chain that is noted as settled; 0 for none.</summary>
+    public ulong Of(ShardKey chain) => _settled.GetValueOrDefault(chain);
+
+    /// <summary>Notes that all slots of a chain up to this one are settled.</summary>
+    public async ValueTask NoteAsync(ShardKey chain, ulong settled)
+    {
+        // A mark that was not confirmed is withdrawn at once.
+        _unsaved += settled < Of(chain) ? Interval : settled - Of(chain);
+        _settled[chain] = settled;
+        if (_unsaved >= Interval && _notes is not null)
+        {
+            _unsaved = 0;
+            try
+            {
+                await _notes.WriteAsync(_change, _settled);
+            }
+            catch (StoreException)
+            {
+                // The change may be the way off a full disk, so it goes on without the note.
+            }
+        }
+    }
+}
