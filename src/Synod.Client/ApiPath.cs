@@ -42,6 +42,9 @@ internal static class ApiPath
     public static string Block(LedgerName ledger, int shard, ulong height) =>
         string.Create(CultureInfo.InvariantCulture, $"{Shard(ledger, shard)}/blocks/{height}");
 
+    public static string BlockPage(LedgerName ledger, int shard, ulong from) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Shard(ledger, shard)}/blocks?from={from}&wait=0");
+
     // A slash becomes %2F. The ids "." and ".." cannot be used in a path: URL libraries and proxies resolve them as dot segments, escaped
     // or not (RFC 3986 §5.2.4).
     private static string Segment(string id) => id is "" or "." or ".."

@@ -165,6 +165,13 @@ public sealed partial class SynodClient
         return (await _sender.SendAsync(request, cancellationToken)).Body;
     }
 
+    /// <summary>Reads a page of blocks, as a follower does.</summary>
+    internal async Task<byte[]> ReadBlockPageAsync(LedgerName ledger, int shard, ulong from, CancellationToken cancellationToken)
+    {
+        var request = ApiRequest.Get(ApiPath.BlockPage(ledger, shard, from), "application/octet-stream");
+        return (await _sender.SendAsync(request, cancellationToken)).Body;
+    }
+
     private async Task<string> ReadTextAsync(string path, CancellationToken cancellationToken)
     {
         var answer = await _sender.SendAsync(ApiRequest.Get(path, PlainText), cancellationToken);

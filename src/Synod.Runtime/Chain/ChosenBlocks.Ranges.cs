@@ -120,6 +120,12 @@ internal sealed partial class ChosenBlocks
     private async ValueTask<List<BlockRow>> RowsAsync(List<BlockRow> known, ulong end)
     {
         var (rows, entries) = (new List<BlockRow> { known[0] }, known[0].EntryCount);
+        var (low, high) = (Math.Min(known[0].Height, end), Math.Max(known[0].Height, end));
+        if (high - low > (ulong)known.Count)
+        {
+            known = [.. known, .. await index.BlocksAsync(shard, low, (int)(high - low + 1), CancellationToken.None)];
+        }
+
         while (rows[^1].Height != end)
         {
             var height = Towards(rows[^1].Height, end);

@@ -156,6 +156,10 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     }
 
     /// <inheritdoc/>
+    public ValueTask<IReadOnlyList<BlockRow>> BlocksAsync(ShardKey shard, ulong first, int limit, CancellationToken cancellationToken) =>
+        index.BlocksAsync(shard, first, limit, cancellationToken);
+
+    /// <inheritdoc/>
     public async ValueTask<BlockRow?> BlockOfEntryAsync(ShardKey shard, ulong position, CancellationToken cancellationToken)
     {
         // Older blocks need no wait. That keeps accounts readable while appends fail.

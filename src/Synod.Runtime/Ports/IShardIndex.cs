@@ -136,6 +136,9 @@ public interface IShardIndex
     /// <summary>A block's row; null if it is not in the index.</summary>
     ValueTask<BlockRow?> BlockAsync(ShardKey shard, ulong height, CancellationToken cancellationToken);
 
+    /// <summary>Prefetches the rows from a height on, without gaps. It may end anywhere: <see cref="BlockAsync"/> has the rest.</summary>
+    ValueTask<IReadOnlyList<BlockRow>> BlocksAsync(ShardKey shard, ulong first, int limit, CancellationToken cancellationToken) => new([]);
+
     /// <summary>The row of the block that holds the entry at a position of the tree; null if there is none.</summary>
     ValueTask<BlockRow?> BlockOfEntryAsync(ShardKey shard, ulong index, CancellationToken cancellationToken);
 

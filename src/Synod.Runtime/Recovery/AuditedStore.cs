@@ -38,14 +38,35 @@ internal interface IWitness
 /// <summary>The index beside the votes: a checkpoint for each block, and the tiles.</summary>
 internal sealed class IndexWitness(IShardIndex index) : IWitness
 {
+    private const int RowsAtOnce = 256;
+
+    // Small blocks share their reads.
+    private (ShardKey Shard, ulong First, IReadOnlyList<BlockRow> Rows) _range = (default, 0, []);
+    private (ShardKey Shard, TileId Id, IReadOnlyList<Hash256>? Hashes) _tile;
+
     public ValueTask<ulong> HeightAsync(ShardKey shard, CancellationToken cancellationToken) => index.HeightAsync(shard, cancellationToken);
 
     // A block has no checkpoint if its key was gone when the index was rebuilt.
-    public async ValueTask<string?> CheckpointAsync(ShardKey shard, ulong height, CancellationToken cancellationToken) =>
-        await index.BlockAsync(shard, height, cancellationToken) is { Checkpoint: { Length: > 0 } note } ? note : null;
+    public async ValueTask<string?> CheckpointAsync(ShardKey shard, ulong height, CancellationToken cancellationToken)
+    {
+        if (_range.Shard != shard || height < _range.First || height >= _range.First + RowsAtOnce)
+        {
+            _range = (shard, height, await index.BlocksAsync(shard, height, RowsAtOnce, cancellationToken));
+        }
 
-    public ValueTask<IReadOnlyList<Hash256>?> TileAsync(ShardKey shard, TileId tile, CancellationToken cancellationToken) =>
-        index.TileAsync(shard, tile, cancellationToken);
+        var row = _range.Rows.ElementAtOrDefault((int)(height - _range.First)) ?? await index.BlockAsync(shard, height, cancellationToken);
+        return row is { Checkpoint: { Length: > 0 } note } ? note : null;
+    }
+
+    public async ValueTask<IReadOnlyList<Hash256>?> TileAsync(ShardKey shard, TileId tile, CancellationToken cancellationToken)
+    {
+        if ((_tile.Shard, _tile.Id) != (shard, tile))
+        {
+            _tile = (shard, tile, await index.TileAsync(shard, tile, cancellationToken));
+        }
+
+        return _tile.Hashes;
+    }
 }
 
 /// <summary>Reads a signed checkpoint without verifying its signature.</summary>

@@ -4,7 +4,7 @@ namespace Synod.Runtime;
 internal sealed partial class ShardReads
 {
     // A follower that is this close to the tip gets every checkpoint, so it has one for its newest block at all times.
-    private const ulong SignedForFollowers = 1_024;
+    internal const ulong SignedForFollowers = 1_024;
 
     // With a remote key each signature is a round trip.
     private const int SignaturesAtOnce = 16;

@@ -83,6 +83,17 @@ internal static class IndexReader
     public static BlockRow? BlockAtHeight(SqliteSession session, ShardKey key, ulong height) =>
         Block(session, ByHeight, key, Clamped(height));
 
+    public static List<BlockRow> Blocks(SqliteSession session, ShardKey key, ulong first, int limit)
+    {
+        var rows = new List<BlockRow>();
+        while (rows.Count < limit && BlockAtHeight(session, key, first + (ulong)rows.Count) is { } row)
+        {
+            rows.Add(row);
+        }
+
+        return rows;
+    }
+
     public static BlockRow? BlockOfEntry(SqliteSession session, ShardKey key, ulong index) =>
         Block(session, ByEntry, key, Clamped(index)) is { } row && index - row.FirstIndex < (ulong)row.EntryCount ? row : null;
 

@@ -269,6 +269,21 @@ public sealed partial class SqliteShardIndex : IShardIndex, IAsyncDisposable
         ?? await ReadAsync(session => IndexReader.BlockAtHeight(session, shard, height), cancellationToken);
 
     /// <inheritdoc/>
+    public async ValueTask<IReadOnlyList<BlockRow>> BlocksAsync(ShardKey shard, ulong first, int limit, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ReadAsync(
+                session => session.InSnapshot(() => IndexReader.Blocks(session, shard, first, limit)), cancellationToken);
+        }
+        catch (CorruptRecordException)
+        {
+            // The read of the damaged row reports it.
+            return [];
+        }
+    }
+
+    /// <inheritdoc/>
     public async ValueTask<BlockRow?> BlockOfEntryAsync(ShardKey shard, ulong index, CancellationToken cancellationToken) =>
         Unsaved(shard, rows => rows.BlockOfEntry(index))
         ?? await ReadAsync(session => IndexReader.BlockOfEntry(session, shard, index), cancellationToken);
