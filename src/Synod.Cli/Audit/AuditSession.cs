@@ -19,6 +19,9 @@ internal sealed class AuditSession(IReadOnlyList<VerifierKey> trusted, ScratchFi
     private readonly List<string> _notes = [];
     private readonly HashSet<VerifierKey> _used = [];
 
+    /// <summary>Is advanced by the reader of the blocks.</summary>
+    public ProgressBar Progress { get; init; } = new();
+
     /// <summary>The shards whose audit has ended, in that order.</summary>
     public IReadOnlyList<AuditVerdict> Verdicts => _verdicts;
 

@@ -27,6 +27,22 @@ internal static class AuditedStores
     {
         Set = new AcceptorSetId(store.Sets.Store, store.Sets.Plan.Set),
     };
+
+    /// <summary>Adds the blocks of the directory and of some ledgers to a bar's total, as far as one acceptor has them.</summary>
+    public static async Task ExpectAsync(
+        this AuditedStore store, IEnumerable<LedgerCreated> ledgers, ProgressBar progress, CancellationToken cancellationToken)
+    {
+        if (progress.IsShown && store.Acceptors.FirstOrDefault(acceptor => acceptor.Votes is not null)?.Votes is { } votes)
+        {
+            var shards = ledgers.SelectMany(one => Enumerable.Range(0, one.Shards), (one, number) => new ShardKey(one.Name, number));
+            foreach (var some in shards.Append(ShardKey.Directory).Chunk(16))
+            {
+                var ends = await Task.WhenAll(some.Select(
+                    shard => ChainEnd.EstimateAsync(0, async slot => await votes.CountAsync(shard, slot, 1, cancellationToken) > 0)));
+                progress.Expect(ends.Sum(end => (double)end));
+            }
+        }
+    }
 }
 
 /// <summary>The checkpoints that are kept in tables, read a thousand at a time.</summary>

@@ -12,10 +12,12 @@ internal static class FileAudit
         var keys = new List<VerifierKey>();
         try
         {
+            session.Progress.Expect(file.CanSeek ? file.Length : 0);
             var reader = new ExportReader(file);
             while (reader.Read() is { } record)
             {
                 cancellationToken.ThrowIfCancellationRequested();
+                session.Progress.Report(file.CanSeek ? file.Position : 0);
                 if (record is ExportRecord.Key(var text))
                 {
                     keys.Add(VerifierKey.Parse(text));

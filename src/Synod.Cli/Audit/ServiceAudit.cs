@@ -11,7 +11,13 @@ internal sealed class ServiceAudit(SynodClient client, AuditSession session, Can
     /// <summary>Audits one ledger, or the directory ledger and all that it lists.</summary>
     public async Task RunAsync(LedgerName? only)
     {
-        foreach (var ledger in only is { } one ? [one] : await LedgersAsync())
+        LedgerName[] ledgers = only is { } one ? [one] : [.. await LedgersAsync()];
+        foreach (var ledger in session.Progress.IsShown ? ledgers : [])
+        {
+            session.Progress.Expect((await client.ReadLedgerAsync(ledger, cancellationToken)).Heads.Sum(head => (double)head.Height));
+        }
+
+        foreach (var ledger in ledgers)
         {
             var shards = await _reader.ShardsAsync(ledger);
             var keys = await client.ReadKeysAsync(ledger, cancellationToken);
@@ -46,6 +52,7 @@ internal sealed class ServiceAudit(SynodClient client, AuditSession session, Can
         session.Begin(shard, published: keys);
         await foreach (var block in _reader.BlocksAsync(shard, 1, checkpoint.Height))
         {
+            session.Progress.Advance();
             if (!session.Add(shard, block))
             {
                 break;

@@ -25,7 +25,9 @@ internal sealed class StoreAudit(AuditedStore store, AuditSession session, Cance
             throw CliException.Usage($"'{store.Location}' has no ledger '{name}'.");
         }
 
-        foreach (var ledger in ledgers.Where(l => only is null || l.Name == only))
+        var audited = ledgers.Where(l => only is null || l.Name == only).ToArray();
+        await store.ExpectAsync(audited, session.Progress, cancellationToken);
+        foreach (var ledger in audited)
         {
             for (var number = 0; number < ledger.Shards; number++)
             {
@@ -75,6 +77,7 @@ internal sealed class StoreAudit(AuditedStore store, AuditSession session, Cance
             await foreach (var (block, _) in chain.ReadAsync())
             {
                 height++;
+                session.Progress.Advance();
                 if (!session.Add(shard, block) || !await AddCheckpointAsync(shard, height))
                 {
                     break;

@@ -19,6 +19,9 @@ internal sealed class BackupRun(AuditedStore store, BackupFolder folder, Cancell
     /// <summary>Faults of the store or the folder, each of which leaves the backup incomplete.</summary>
     public IReadOnlyList<string> Faults => _faults;
 
+    /// <summary>Counts the blocks that are copied.</summary>
+    public ProgressBar Progress { get; init; } = new();
+
     /// <summary>The backup's current totals.</summary>
     public BackupReport Report => new(_shards, _entries, _copied, _inDoubt);
 
@@ -35,6 +38,7 @@ internal sealed class BackupRun(AuditedStore store, BackupFolder folder, Cancell
             _faults.Add($"'{store.Location}' has no list of ledgers: no server has run on it yet.");
         }
 
+        await store.ExpectAsync(ledgers, Progress, cancellationToken);
         foreach (var ledger in ledgers)
         {
             await CopyAsync(ledger.Name, ledger.Shards);
@@ -64,7 +68,7 @@ internal sealed class BackupRun(AuditedStore store, BackupFolder folder, Cancell
         {
             for (var number = 0; number < count; number++)
             {
-                shards.Add(new ShardBackup(folder, new ShardKey(ledger, number)));
+                shards.Add(new ShardBackup(folder, new ShardKey(ledger, number), Progress));
                 if (shards[number] is { Fault: null } shard)
                 {
                     await shard.CopyAsync(ChainOf(shard.Key));

@@ -72,6 +72,7 @@ internal sealed class RestoreRun(BackupFolder folder)
             throw CliException.Usage($"'{folder.Root}' has no backup: there is no list of ledgers.");
         }
 
+        session.Progress.Expect(shards.Sum(shard => new FileInfo(folder.BlocksOf(shard)).Length));
         foreach (var ledger in shards.GroupBy(shard => shard.Ledger))
         {
             foreach (var shard in ledger)
@@ -160,6 +161,7 @@ internal sealed class RestoreRun(BackupFolder folder)
                 return;
             }
 
+            session.Progress.Advance(sizeof(int) + block.Length);
             InDoubt += isInDoubt ? 1 : 0;
             Format = Math.Max(Format, StoreFormats.OfBlock(block));
             NewestBlock = BlockCodec.FindHeader(block.Span)!.Timestamp is var time && time > NewestBlock ? time : NewestBlock;

@@ -7,6 +7,7 @@ internal sealed class ShardBackup : ChainCopy, IDisposable
 {
     private readonly BackupFolder _folder;
     private readonly BlockFile _file;
+    private readonly ProgressBar _progress;
     private readonly ulong _keptHeight;
 
     // Where the last block is in the file.
@@ -17,10 +18,10 @@ internal sealed class ShardBackup : ChainCopy, IDisposable
 
     /// <summary>Opens a shard's files in the backup. Problems are reported by <see cref="ChainCopy.Fault"/>.</summary>
     /// <exception cref="CliException">A file of that name does not belong to a backup.</exception>
-    public ShardBackup(BackupFolder folder, ShardKey key)
+    public ShardBackup(BackupFolder folder, ShardKey key, ProgressBar progress)
         : base(key)
     {
-        _folder = folder;
+        (_folder, _progress) = (folder, progress);
         _file = BlockFile.Open(folder.BlocksOf(key), FileAccess.ReadWrite);
         if (StoredState.Read(folder.StateOf(key)) is { } kept && _file.ReadAt(kept.Offset) is { } head
             && BlockCodec.FindHeader(head.Span)?.Hash() == kept.State.HeadHash)
@@ -42,6 +43,7 @@ internal sealed class ShardBackup : ChainCopy, IDisposable
         }
 
         _leftFrom = _file.Offset > savedEnd ? savedEnd : null;
+        progress.Expect(-(double)State.Height);
     }
 
     /// <summary>True if a block is kept that may be the next one.</summary>
@@ -79,6 +81,7 @@ internal sealed class ShardBackup : ChainCopy, IDisposable
     {
         _headPosition = _file.Offset;
         _file.Append(block);
+        _progress.Advance();
     }
 
     // The saved state may be the cause. Without it, the next backup executes all blocks again.

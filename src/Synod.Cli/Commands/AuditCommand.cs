@@ -25,8 +25,12 @@ internal static class AuditCommand
         return command.Does(options, async session =>
         {
             using var scratch = new ScratchFiles(Path.GetTempPath(), RoomNeeded, session.Cancel);
-            var audit = new AuditSession(KeyOption.Read(session.Get(keys)), scratch);
-            await RunAsync(session, session.Get(target), tables, audit);
+            var audit = await session.Output.WithProgressAsync("audit", 0, async progress =>
+            {
+                var running = new AuditSession(KeyOption.Read(session.Get(keys)), scratch) { Progress = progress };
+                await RunAsync(session, session.Get(target), tables, running);
+                return running;
+            });
             var unused = audit.UnusedKeys.Select(k => k.Name).ToArray();
             if (unused.Length > 0)
             {

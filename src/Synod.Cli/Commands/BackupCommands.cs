@@ -47,8 +47,12 @@ internal static class BackupCommands
             var inTables = directory is null ? await tables.OpenAsync(session) : null;
             var store = inTables is null ? directory!.Store : AuditedStores.Of(inTables);
             var began = Timestamp.From(session.Host.Clock.GetUtcNow());
-            var run = new BackupRun(store, new BackupFolder(session.Get(folder)), session.Cancel);
-            await run.RunAsync();
+            var run = await session.Output.WithProgressAsync("backup", 0, async progress =>
+            {
+                var running = new BackupRun(store, new BackupFolder(session.Get(folder)), session.Cancel) { Progress = progress };
+                await running.RunAsync();
+                return running;
+            });
             foreach (var lost in store.Acceptors.Select(acceptor => acceptor.Lost).OfType<string>())
             {
                 session.Output.Note(lost);
@@ -121,7 +125,7 @@ internal static class BackupCommands
             }
 
             using var scratch = new ScratchFiles(Path.GetTempPath(), RoomNeeded, session.Cancel);
-            var (run, audit) = Audit(session, new BackupFolder(session.Get(folder)), session.Get(cut), scratch);
+            var (run, audit) = await AuditAsync(session, new BackupFolder(session.Get(folder)), session.Get(cut), scratch);
             var (faults, written) = (FaultsOf(audit), 0L);
             if (faults.Count == 0)
             {
@@ -189,25 +193,26 @@ internal static class BackupCommands
                 "--machines needs --replace, --data and --key, the original's signing key. It takes no --acceptors: each machine has one.");
     }
 
-    private static (RestoreRun Run, AuditSession Audit) Audit(
+    private static async Task<(RestoreRun Run, AuditSession Audit)> AuditAsync(
         CommandSession session, BackupFolder folder, bool mayCut, ScratchFiles scratch)
     {
-        var (run, audit) = Audit(folder, scratch);
+        var (run, audit) = await AuditAsync(session, folder, scratch);
         if (!mayCut || !audit.IsValid || !audit.Ledgers.Any(NeedsCut))
         {
             return (run, audit);
         }
 
         Cut(session, folder, audit);
-        return Audit(folder, scratch);
+        return await AuditAsync(session, folder, scratch);
     }
 
-    private static (RestoreRun Run, AuditSession Audit) Audit(BackupFolder folder, ScratchFiles scratch)
+    private static Task<(RestoreRun Run, AuditSession Audit)> AuditAsync(
+        CommandSession session, BackupFolder folder, ScratchFiles scratch) => session.Output.WithProgressAsync("audit", 0, progress =>
     {
-        var (run, audit) = (new RestoreRun(folder), new AuditSession([], scratch));
+        var (run, audit) = (new RestoreRun(folder), new AuditSession([], scratch) { Progress = progress });
         run.Audit(audit);
-        return (run, audit);
-    }
+        return Task.FromResult((run, audit));
+    });
 
     // A ledger that went on without a closing is restored as it is: a cut would lose all that it has done since.
     private static bool NeedsCut(LedgerVerdict verdict) => verdict.Report!.Missing.Any(missing => !missing.IsSkippedClosing);

@@ -45,22 +45,24 @@ internal sealed class CommandOutput(CliHost host, bool json)
         return code;
     }
 
-    /// <summary>Runs work with a progress bar, on a terminal.</summary>
+    /// <summary>Runs work with a progress bar and the time left, on a terminal.</summary>
     /// <param name="title">A name for the work.</param>
     /// <param name="total">The value of progress at which it is done; 0 if that is not known.</param>
     /// <param name="work">The work; it reports its progress from 0 to <paramref name="total"/>.</param>
-    public async Task<T> WithProgressAsync<T>(string title, double total, Func<IProgress<double>, Task<T>> work)
+    public async Task<T> WithProgressAsync<T>(string title, double total, Func<ProgressBar, Task<T>> work)
     {
         if (!host.IsInteractive)
         {
-            return await work(new Progress<double>());
+            return await work(new ProgressBar());
         }
 
-        return await ConsoleOn(host.Error, host.Width).Progress().AutoClear(true).StartAsync(async context =>
+        var display = ConsoleOn(host.Error, host.Width).Progress().AutoClear(true)
+            .Columns(new TaskDescriptionColumn(), new ProgressBarColumn(), new PercentageColumn(), new RemainingTimeColumn());
+        return await display.StartAsync(async context =>
         {
-            var bar = context.AddTask(Markup.Escape(title), maxValue: Math.Max(total, 1));
-            bar.IsIndeterminate = total == 0;
-            return await work(new Bar(bar));
+            var bar = new ProgressBar(context.AddTask(Markup.Escape(title)));
+            bar.Expect(total);
+            return await work(bar);
         });
     }
 
@@ -85,11 +87,6 @@ internal sealed class CommandOutput(CliHost host, bool json)
         });
         console.Profile.Width = width;
         return console;
-    }
-
-    private sealed class Bar(ProgressTask task) : IProgress<double>
-    {
-        public void Report(double value) => task.Value = value;
     }
 }
 

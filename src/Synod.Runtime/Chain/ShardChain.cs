@@ -8,8 +8,8 @@ namespace Synod.Runtime;
 /// writer; readers see the state between blocks.
 /// </summary>
 internal sealed class ShardChain(
-    ShardKey shard, ShardAcceptors acceptors, IShardIndex index, ICheckpointSigner signer, ShardOptions options, ILogger log,
-    Func<ulong, byte[]?>? decisionOf = null)
+    ShardKey shard, ShardAcceptors acceptors, IShardIndex index, ICheckpointSigner signer, ShardOptions options, TimeProvider clock,
+    ILogger log, Func<ulong, byte[]?>? decisionOf = null)
 {
     // A snapshot has all accounts, so its interval grows by one entry for this many accounts: see ShardOptions.SnapshotEveryEntries.
     private const int AccountsPerEntry = 4;
@@ -154,7 +154,7 @@ internal sealed class ShardChain(
         AcceptorSet set, bool toTheEnd, CancellationToken stop, CancellationToken cancellationToken)
     {
         var reading = new ChainReading(set, new Slot(_state.Height + 1), options, stop);
-        var start = _state.Height;
+        var (start, progress) = (_state.Height, new ProgressLog($"Replaying {shard}", _state.Height, clock, log));
 
         // The slot after the newest block, if its votes show no majority. A vote in the slot after it may name its block.
         SlotState?[]? open = null;
@@ -174,6 +174,12 @@ internal sealed class ShardChain(
                 {
                     return null;
                 }
+            }
+
+            if (progress.IsDue(_state.Height))
+            {
+                progress.Write(_state.Height, await ChainEnd.EstimateAsync(
+                    _state.Height, async slot => (await set.ReadAsync(slot, 1, stop)).Any(states => states?.Count > 0)));
             }
 
             var mayBeNamed = open is not null && open.Any(s => s?.Vote is not null);

@@ -25,6 +25,8 @@ public sealed class AcceptorChange(
     private readonly Dictionary<ShardKey, SlotSettler> _settlers = [];
     private (int Set, string Next) _change;
     private CopyProgress? _progress;
+    private ProgressLog? _lines;
+    private ulong _total;
     private (int Revision, long Time)? _looked;
     private bool _mayHaveNote = true;
 
@@ -91,7 +93,7 @@ public sealed class AcceptorChange(
     {
         try
         {
-            while (store.Plan is { Stage: not ChangeStage.None } plan && isInCharge() && await AdvanceAsync(plan, stop))
+            while (store.Plan is { Stage: not ChangeStage.None } plan && isInCharge() && await AdvanceAsync(plan, log, stop))
             {
                 log.LogInformation("The change of the acceptors is past its stage {Stage}.", plan.Stage);
             }
@@ -123,7 +125,7 @@ public sealed class AcceptorChange(
     }
 
     // False if another plan was written meanwhile.
-    private async Task<bool> AdvanceAsync(AcceptorPlan plan, CancellationToken cancellationToken)
+    private async Task<bool> AdvanceAsync(AcceptorPlan plan, ILogger log, CancellationToken cancellationToken)
     {
         _mayHaveNote = true;
         if ((plan.Set, AcceptorPlan.NumbersOf(plan.Next)) is var change && change != _change)
@@ -133,6 +135,7 @@ public sealed class AcceptorChange(
             _settlers.Clear();
         }
 
+        _lines = new ProgressLog("Copying to the new acceptors", _progress!.Settled, time, log);
         if (plan.Stage == ChangeStage.Binding)
         {
             await SettleAllAsync(plan, cancellationToken);
@@ -175,12 +178,13 @@ public sealed class AcceptorChange(
         }
 
         // The ledgers are listed after the directory has moved: those that it creates later begin with the next set.
-        var shards = new List<(ShardKey Key, (ulong, Hash256?) Last)>();
+        var shards = new List<(ShardKey Key, (ulong Slot, Hash256?) Last)>();
         await foreach (var shard in listShards(cancellationToken))
         {
             shards.Add((shard.Key, await shard.MoveAsync(plan, cancellationToken)));
         }
 
+        _total = shards.Aggregate(0UL, (sum, shard) => sum + shard.Last.Slot);
         foreach (var (shard, last) in shards)
         {
             slots += await SettleAsync(plan, shard, last, cancellationToken);
@@ -207,6 +211,11 @@ public sealed class AcceptorChange(
         {
             await settler.SettleSomeAsync(last, cancellationToken);
             await _progress.NoteAsync(chain, settler.Settled);
+            if (_lines!.IsDue(_progress.Settled))
+            {
+                _lines.Write(_progress.Settled, _total);
+            }
+
             if (settler.Settled < last.Slot)
             {
                 // The change may have been cancelled.

@@ -12,7 +12,10 @@ internal sealed class CopyProgress
     private ulong _unsaved;
 
     private CopyProgress(ICopyNotes? notes, string change, Dictionary<ShardKey, ulong> settled) =>
-        (_notes, _change, _settled) = (notes, change, settled);
+        (_notes, _change, _settled, Settled) = (notes, change, settled, settled.Values.Aggregate(0UL, (sum, slot) => sum + slot));
+
+    /// <summary>How many slots of all chains are noted as settled.</summary>
+    public ulong Settled { get; private set; }
 
     /// <summary>Reads the progress that an earlier process has saved.</summary>
     public static async ValueTask<CopyProgress> ReadAsync(ICopyNotes? notes, UInt128 store, AcceptorPlan plan)
@@ -29,6 +32,7 @@ internal sealed class CopyProgress
     {
         // A mark that was not confirmed is withdrawn at once.
         _unsaved += settled < Of(chain) ? Interval : settled - Of(chain);
+        Settled = Settled - Of(chain) + settled;
         _settled[chain] = settled;
         if (_unsaved >= Interval && _notes is not null)
         {

@@ -15,6 +15,7 @@ internal sealed partial class FollowedChain
     private readonly LedgerInfo _ledger;
     private readonly FollowerPorts _ports;
     private readonly FollowerTrust _trust;
+    private readonly ILogger _log;
 
     // The verified checkpoints of the newest blocks, by height. The index takes its signatures from here, in the background.
     private volatile Dictionary<ulong, SignedNote> _signed = [];
@@ -24,7 +25,7 @@ internal sealed partial class FollowedChain
 
     public FollowedChain(LedgerInfo ledger, int number, FollowerPorts ports, FollowerTrust trust, ShardOptions options, ILogger log)
     {
-        (_ledger, _ports, _trust, _answeredAt) = (ledger, ports, trust, ports.Time.GetTimestamp());
+        (_ledger, _ports, _trust, _log, _answeredAt) = (ledger, ports, trust, log, ports.Time.GetTimestamp());
         var key = new ShardKey(ledger.Name, number);
         Shard = new Shard(
             key, new ShardIdentity(ledger.Shards, Origin: "") { Together = ledger.Together },
@@ -76,6 +77,7 @@ internal sealed partial class FollowedChain
     /// <exception cref="DiscrepancyException">The source lies.</exception>
     public async Task FollowAsync(IBlockSource source, IReadOnlyList<Shard> shards, Action answered, CancellationToken stop)
     {
+        var progress = new ProgressLog($"Copying {Key}", Chain.State.Height, _ports.Time, _log);
         for (var wait = TimeSpan.Zero; ; wait = LongestWait)
         {
             stop.ThrowIfCancellationRequested();
@@ -89,6 +91,11 @@ internal sealed partial class FollowedChain
 
             Volatile.Write(ref _answeredAt, _ports.Time.GetTimestamp());
             answered();
+            if (BlockPage.IsFull(page) && progress.IsDue(Chain.State.Height))
+            {
+                progress.Write(Chain.State.Height, (await ProveAsync(source, 0, null, stop)).Checkpoint.Height);
+            }
+
             if (!BlockPage.IsFull(page) && Pace - _ports.Time.GetElapsedTime(start) is { Ticks: > 0 } pause)
             {
                 await Task.Delay(pause, _ports.Time, stop);

@@ -83,7 +83,7 @@ public sealed partial class Shard : IShard, ILeadership
         _acceptors = new ShardAcceptors(key, ports, options);
         _isWarm = follower is { IsSound: true };
         _chain = _isWarm ? follower!.Chain : new ShardChain(
-            key, _acceptors, ports.Index, ports.Signer, options, log,
+            key, _acceptors, ports.Index, ports.Signer, options, ports.Time, log,
             IsOfConsortium ? height => _member?.Given.Journal.FindDecision(height) : ports.CopiedSignature);
         _member = OpenMember();
         _proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain);

@@ -57,7 +57,7 @@ public sealed class ShardFollower
         Key = key;
         _time = ports.Time;
         _log = log;
-        Chain = new ShardChain(key, new ShardAcceptors(key, ports, options), ports.Index, ports.Signer, options, log);
+        Chain = new ShardChain(key, new ShardAcceptors(key, ports, options), ports.Index, ports.Signer, options, ports.Time, log);
     }
 
     /// <summary>Which shard.</summary>

@@ -1,0 +1,38 @@
+using Spectre.Console;
+
+namespace Synod.Cli;
+
+/// <summary>The progress of a command, in units of its own choice. The total may become known during the work.</summary>
+/// <param name="task">The bar on the terminal; null to show nothing.</param>
+internal sealed class ProgressBar(ProgressTask? task = null) : IProgress<double>
+{
+    // The terminal's bar keeps a sample of each change, which costs more than a small block does.
+    private const int Steps = 10_000;
+
+    private double _total;
+    private double _done;
+
+    /// <summary>False if the total is not worth a request.</summary>
+    public bool IsShown => task is not null;
+
+    /// <summary>Adds to the total, or subtracts work that is skipped.</summary>
+    public void Expect(double more)
+    {
+        _total += more;
+        if (task is not null)
+        {
+            (task.MaxValue, task.IsIndeterminate) = (Math.Max(_total, 1), _total <= 0);
+        }
+    }
+
+    public void Advance(double more = 1) => Report(_done + more);
+
+    public void Report(double value)
+    {
+        _done = value;
+        if (task is not null && _total > 0 && Math.Abs(Math.Min(value, _total) - task.Value) >= _total / Steps)
+        {
+            task.Value = value;
+        }
+    }
+}
