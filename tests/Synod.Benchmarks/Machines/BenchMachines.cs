@@ -10,7 +10,7 @@ internal sealed class BenchMachines : IAsyncDisposable
     public const int VotesPort = 21_081;
     public const int SiloPort = 21_082;
     public const int GatewayPort = 21_083;
-    private const int ApiPort = 21_080;
+    public const int ApiPort = 21_080;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 

@@ -1,0 +1,201 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Text.Json;
+using Synod.Client;
+using Synod.Ledger;
+
+namespace Synod.Benchmarks;
+
+/// <summary>One run of <c>history</c>. It uses only the program's commands and its HTTP API, so it measures other versions too.</summary>
+internal sealed class HistoryBench(string program, int blocks, string? parent, TextWriter output, CancellationToken stop) : IDisposable
+{
+    private const string Bench = "/v1/ledgers/bench";
+
+    private static readonly ShardKey Shard = new(LedgerName.Parse("bench"), 0);
+    private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(50);
+
+    private readonly TransferMix _mix = new(new AccountSet(1_000, 1), Distribution.Uniform, 0, 0, 1) { IsReal = true };
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Timeout.InfiniteTimeSpan };
+    private readonly BenchDirectory _directory = BenchDirectory.Create(parent);
+    private readonly IPAddress[] _addresses = MachinesPlan.Loopback(2);
+    private readonly List<HistoryStep> _steps = [];
+    private volatile ChildProgram[] _programs = [];
+
+    private string Data => PathOf("data");
+
+    private string Key => PathOf("seed/signing.key");
+
+    public async Task<HistoryRun> RunAsync()
+    {
+        try
+        {
+            await MakeBackupAsync();
+            await MeasureAsync(
+                "restore", () => CommandAsync("restore", PathOf("made"), "--data", Data, "--replace", "--nothing-lost", "--key", Key));
+            await MeasureAsync("index rebuild", () => ServeAsync(0, $"{Bench}/transactions/{IdOf(blocks - 1)}", "--data", Data));
+            await _programs[^1].StopAsync();
+            var bytes = new DirectoryInfo(Data).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
+            await MeasureAsync("audit", () => CommandAsync("audit", Data));
+            await MeasureAsync("backup", () => CommandAsync("backup", "--data", Data, "-o", PathOf("backup")));
+            await MeasureServerAsync();
+            await MeasureReplacementAsync();
+            return new HistoryRun(blocks, bytes, _steps);
+        }
+        finally
+        {
+            foreach (var started in _programs)
+            {
+                await started.DisposeAsync();
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        _http.Dispose();
+        _directory.Dispose();
+    }
+
+    private async Task MakeBackupAsync()
+    {
+        var server = await ServeAsync(0, "/health/ready", "--data", PathOf("seed"));
+        var client = new SynodClient(_http, new SynodClientOptions { Addresses = [new Uri(UrlOf(0))] });
+        await client.CreateLedgerAsync(Shard.Ledger, 1, stop);
+        await client.OpenAccountsAsync(Shard.Ledger, [.. _mix.Accounts.Names.Select(BenchAccount.Open)], stop);
+        await CommandAsync("signing-key", "history", "--server", UrlOf(0), "--ledger", "synod", "-o", PathOf("trust"));
+        await server.StopAsync();
+        await CommandAsync("backup", "--data", PathOf("seed"), "-o", PathOf("made"));
+        PaymentBlocks.Append(PathOf("made"), Shard, _mix, blocks, stop);
+    }
+
+    private async Task MeasureServerAsync()
+    {
+        var last = $"{Bench}/transactions/{IdOf(blocks - 1)}";
+        var server = await ServeAsync(0, last, "--data", Data);
+        await MeasureAsync("export", () => CommandAsync("export", "--server", UrlOf(0), "--ledger", "bench", "-o", PathOf("export")));
+        await MeasureAsync("events", ReadEventsAsync);
+        await MeasureAsync("erasure", async () =>
+        {
+            using var answer = await _http.DeleteAsync($"{UrlOf(0)}{Bench}/transactions/{IdOf(blocks / 2)}/metadata", stop);
+            answer.EnsureSuccessStatusCode();
+        });
+        await MeasureAsync(
+            "new follower", () => ServeAsync(1, last, "--data", PathOf("copy"), "--follow", UrlOf(0), "--trust", PathOf("trust")));
+        await _programs[^1].StopAsync();
+        await server.StopAsync();
+    }
+
+    // The second machine gets the only acceptor, and builds an index meanwhile, as a new machine does.
+    private async Task MeasureReplacementAsync()
+    {
+        await ServeAsync(0, $"{Bench}/transactions/{IdOf(0)}", OptionsOf(0, Data));
+        await MeasureAsync("replacing a machine", async () =>
+        {
+            await ServeAsync(1, "/health/ready", OptionsOf(1, PathOf("machine")));
+            await CommandAsync("acceptors", "replace", "1", "--at", $"{_addresses[1]}:{BenchMachines.VotesPort}", "--data", Data);
+            if (!_programs[^1].LastLines.Contains("is no longer used", StringComparison.Ordinal))
+            {
+                throw new BenchmarkException("The acceptor was not replaced:\n" + _programs[^1].LastLines);
+            }
+        });
+
+        string[] OptionsOf(int machine, string data) =>
+        [
+            "--machines", $"{_addresses[0]}:{BenchMachines.VotesPort}", "--data", data, "--key", Key,
+            "--advertise", $"{_addresses[machine]}", "--machine-port", $"{BenchMachines.VotesPort}",
+            "--silo-port", $"{BenchMachines.SiloPort}", "--gateway-port", $"{BenchMachines.GatewayPort}",
+        ];
+    }
+
+    private async Task ReadEventsAsync()
+    {
+        for (var (after, left) = ("start", blocks + _mix.Accounts.Names.Length); left > 0;)
+        {
+            var page = await _http.GetFromJsonAsync<JsonElement>($"{UrlOf(0)}{Bench}/events?limit=1000&wait=0&after={after}", stop);
+            var next = page.GetProperty("next").GetString()!;
+            left -= page.GetProperty("events").GetArrayLength();
+            after = next != after ? next : throw new BenchmarkException($"{left:N0} events are missing.");
+        }
+    }
+
+    private async Task MeasureAsync(string name, Func<Task> work)
+    {
+        var (start, peak) = (TimeProvider.System.GetTimestamp(), 0L);
+        var running = work();
+        do
+        {
+            peak = Math.Max(peak, _programs.Max(MemoryOf));
+        }
+        while (await Task.WhenAny(running, Pause.ForAsync(LookPeriod, CancellationToken.None)) != running);
+
+        await running;
+        _steps.Add(new HistoryStep(name, TimeProvider.System.GetElapsedTime(start).TotalSeconds, peak >> 20));
+        await output.WriteLineAsync($"  {_steps[^1]}");
+    }
+
+    private static long MemoryOf(ChildProgram child)
+    {
+        try
+        {
+            return child.HasEnded ? 0 : child.Usage().Memory;
+        }
+        catch (Exception e) when (e is InvalidOperationException or System.ComponentModel.Win32Exception)
+        {
+            // It has just ended.
+            return 0;
+        }
+    }
+
+    private async Task CommandAsync(params string[] arguments)
+    {
+        var command = Start(arguments);
+        if (await command.WaitForExitAsync(stop) != 0)
+        {
+            throw new BenchmarkException($"synod {arguments[0]} has failed:\n{command.LastLines}");
+        }
+    }
+
+    // Starts a service, and waits until a path answers with 200.
+    private async Task<ChildProgram> ServeAsync(int machine, string path, params string[] options)
+    {
+        var server = Start(["serve", "--urls", UrlOf(machine), .. options]);
+        while (!server.HasEnded)
+        {
+            await Pause.ForAsync(LookPeriod, stop);
+            try
+            {
+                using var answer = await _http.GetAsync(UrlOf(machine) + path, stop);
+                if (answer.IsSuccessStatusCode)
+                {
+                    return server;
+                }
+            }
+            catch (HttpRequestException)
+            {
+                // It does not listen yet.
+            }
+        }
+
+        throw new BenchmarkException("A service has ended:\n" + server.LastLines);
+    }
+
+    private ChildProgram Start(string[] arguments)
+    {
+        _programs = [.. _programs, ChildProgram.Start(program, arguments, ShowProgress)];
+        return _programs[^1];
+    }
+
+    private void ShowProgress(string line)
+    {
+        if (line.EndsWith(" left.", StringComparison.Ordinal))
+        {
+            output.WriteLine("    " + line);
+        }
+    }
+
+    private TransactionId IdOf(int payment) => BenchTransaction.Of(_mix, payment).Id;
+
+    private string UrlOf(int machine) => $"http://{_addresses[machine]}:{BenchMachines.ApiPort}";
+
+    private string PathOf(string name) => Path.Combine(_directory.Root, name);
+}
