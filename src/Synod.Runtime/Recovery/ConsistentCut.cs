@@ -53,6 +53,11 @@ internal static class ConsistentCut
         return shards.ToDictionary(shard => shard, shard => ends[shard.Number]!.Height);
     }
 
+    /// <summary>Like <see cref="Find"/>, within the blocks up to a time. A shard keeps block 1, so a later ledger is empty.</summary>
+    public static IReadOnlyDictionary<ShardKey, ulong> FindAt(
+        Timestamp time, Func<ShardKey, IEnumerable<FoundBlock>> read, IReadOnlyList<ShardKey> shards, Timestamp skipped = default) => Find(
+        shard => read(shard).TakeWhile((one, i) => i == 0 || BlockCodec.FindHeader(one.Bytes.Span)!.Timestamp <= time), shards, skipped);
+
     private static ChainEnd EndOf(IEnumerable<FoundBlock> blocks, ChainEnd?[] ends, Timestamp skipped)
     {
         var (end, homes) = (new ChainEnd(0, new ChainProgress(0, skipped)), new Dictionary<ulong, int>());
