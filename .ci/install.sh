@@ -20,5 +20,6 @@ if [ "$(dpkg-query --show --showformat '${db:Status-Status}\n' "${debian[@]}" 2>
 fi
 
 conda rabbitmq rabbitmq-server=4.2.5
-conda tools kubernetes-helm=4.2.0 kubernetes-client=1.34.3 kubernetes-server=1.34.3 etcd=3.4.16 shellcheck=0.11.0 actionlint=1.7.12
+conda tools kubernetes-helm=4.2.0 kubernetes-client=1.34.3 kubernetes-server=1.34.3 etcd=3.4.16 shellcheck=0.11.0 actionlint=1.7.12 \
+  seaweedfs=4.18
 npm ci --prefix clients --no-audit --no-fund

@@ -31,7 +31,7 @@ public class LayerTests
         ["Synod.Serving"] = ["Tokens", "Telemetry", "Import.Http", "."],
         ["Synod.Server"] = ["Members", "."],
         ["Synod.Silo"] = ["Machines", "."],
-        ["Synod.Cli"] = ["Host", "Import", "Audit", "Backup", "Mirror", "Relay", "Bench", "Commands", "."],
+        ["Synod.Cli"] = ["Host", "Import", "Audit", "Places", "Backup", "Mirror", "Relay", "Bench", "Commands", "."],
     };
 
     // The allowed upward references, each with its reason.

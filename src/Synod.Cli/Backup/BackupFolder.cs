@@ -1,15 +1,18 @@
 using Synod.Hosting;
+using Synod.Proofs;
 using Synod.Runtime;
 
 namespace Synod.Cli;
 
-/// <summary>The files of a backup (docs/formats.md, "Backup").</summary>
+/// <summary>A backup with one file for each shard (docs/formats.md, "Backup").</summary>
 /// <param name="path">The folder.</param>
-internal sealed class BackupFolder(string path)
+internal sealed class BackupFolder(string path) : IBackupTarget
 {
     private const string Blocks = ".blocks";
 
     private readonly Dictionary<ShardKey, ulong> _ends = [];
+    private readonly Dictionary<ShardKey, RecordedErasures> _erasures = [];
+    private (IReadOnlyList<LedgerName> Ledgers, List<byte[]> List)? _selected;
 
     private string Unfinished => Path.Combine(path, "unfinished");
 
@@ -20,7 +23,8 @@ internal sealed class BackupFolder(string path)
     public IReadOnlyList<ShardKey> Shards => !Directory.Exists(path)
         ? []
         : [.. Directory.EnumerateFiles(path, "*" + Blocks).Select(file => ShardOf(Path.GetFileNameWithoutExtension(file)))
-            .OfType<ShardKey>().OrderBy(shard => shard.Ledger.Value, StringComparer.Ordinal).ThenBy(shard => shard.Number)];
+            .OfType<ShardKey>().Where(shard => shard == ShardKey.Directory || _selected?.Ledgers.Contains(shard.Ledger) != false)
+            .OrderBy(shard => shard.Ledger.Value, StringComparer.Ordinal).ThenBy(shard => shard.Number)];
 
     /// <summary>The path of a shard's blocks.</summary>
     public string BlocksOf(ShardKey shard) => PathOf(shard, Blocks);
@@ -37,8 +41,44 @@ internal sealed class BackupFolder(string path)
     /// <summary>True if <see cref="End"/> was called for a shard.</summary>
     public bool IsEnded(ShardKey shard) => _ends.ContainsKey(shard);
 
+    /// <summary>Makes all later reads see only some ledgers, and another list of ledgers.</summary>
+    public void Select(IReadOnlyList<LedgerName> ledgers, List<byte[]> list)
+    {
+        _selected = (ledgers, list);
+        End(ShardKey.Directory, (ulong)list.Count);
+    }
+
+    /// <summary>Makes all later reads apply the erasures in the audited chains, even if a cut then drops their records.</summary>
+    public void ApplyErasures()
+    {
+        foreach (var shard in Shards.Where(shard => !_erasures.ContainsKey(shard)))
+        {
+            var erasures = new RecordedErasures();
+            foreach (var (block, _) in Read(shard))
+            {
+                erasures.Add(BlockCodec.Decode(block));
+            }
+
+            _erasures.Add(shard, erasures);
+        }
+    }
+
+    public (ulong Height, ulong TreeSize, Hash256 Hash)? FindEnd(ShardKey shard) => null;
+
+    public ShardCopy Open(ShardKey shard, ProgressBar progress)
+    {
+        DurableFile.CreateDirectory(path);
+        return new ShardBackup(this, shard, progress);
+    }
+
     /// <summary>The blocks of a shard, including a last one that is in doubt.</summary>
-    public IEnumerable<FoundBlock> Read(ShardKey shard)
+    public IEnumerable<FoundBlock> Read(ShardKey shard) =>
+        shard == ShardKey.Directory && _selected is var (_, list) ? list.Select(block => new FoundBlock(block, IsInDoubt: false))
+        : _erasures.GetValueOrDefault(shard) is { IsEmpty: false } erasures
+            ? ReadFiles(shard).Select(found => found with { Bytes = erasures.ApplyTo(found.Bytes) })
+        : ReadFiles(shard);
+
+    private IEnumerable<FoundBlock> ReadFiles(ShardKey shard)
     {
         var height = 0UL;
         var end = _ends.GetValueOrDefault(shard, ulong.MaxValue);

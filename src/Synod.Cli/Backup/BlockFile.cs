@@ -15,8 +15,40 @@ internal sealed class BlockFile : IDisposable
 
     private BlockFile(FileStream stream) => _stream = stream;
 
+    public static int HeaderBytes => Header.Length;
+
     /// <summary>Where the next block is read, or appended.</summary>
     public long Offset => _stream.Position;
+
+    /// <summary>The bytes of a file with these blocks.</summary>
+    public static byte[] Encode(IReadOnlyList<ReadOnlyMemory<byte>> blocks)
+    {
+        var bytes = new byte[Header.Length + blocks.Sum(block => sizeof(int) + block.Length)];
+        Header.CopyTo(bytes, 0);
+        var rest = bytes.AsSpan(Header.Length);
+        foreach (var block in blocks)
+        {
+            BinaryPrimitives.WriteInt32BigEndian(rest, block.Length);
+            block.Span.CopyTo(rest[sizeof(int)..]);
+            rest = rest[(sizeof(int) + block.Length)..];
+        }
+
+        return bytes;
+    }
+
+    /// <summary>The whole blocks in the bytes of a file. They are copies, so that keeping one does not keep the file in memory.</summary>
+    public static List<ReadOnlyMemory<byte>> Decode(ReadOnlySpan<byte> bytes)
+    {
+        var blocks = new List<ReadOnlyMemory<byte>>();
+        var rest = bytes.StartsWith(Header) ? bytes[Header.Length..] : default;
+        while (BinaryPrimitives.TryReadInt32BigEndian(rest, out var size) && size > 0 && size <= rest.Length - sizeof(int))
+        {
+            blocks.Add(rest.Slice(sizeof(int), size).ToArray());
+            rest = rest[(sizeof(int) + size)..];
+        }
+
+        return blocks;
+    }
 
     /// <summary>Opens a file; a missing one is made if it is to be written.</summary>
     /// <exception cref="CliException">The file is not a file of blocks.</exception>

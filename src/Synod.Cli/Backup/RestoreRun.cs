@@ -50,6 +50,9 @@ internal sealed class RestoreRun(BackupFolder folder)
     /// <summary>The height of each shard.</summary>
     public IReadOnlyDictionary<ShardKey, ulong> Heights => _heights;
 
+    /// <summary>Adds the followers that the backup named before it was cut.</summary>
+    public void AddFollowersOf(RestoreRun whole) => _followers.UnionWith(whole._followers);
+
     /// <summary>SHA-256 of all blocks that a restore writes, in hex.</summary>
     public string Hash()
     {

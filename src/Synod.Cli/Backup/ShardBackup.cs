@@ -3,7 +3,7 @@ using Synod.Runtime;
 namespace Synod.Cli;
 
 /// <summary>A shard's files in a backup: its chain, and its state after the last block. Blocks of earlier backups are not read.</summary>
-internal sealed class ShardBackup : ChainCopy, IDisposable
+internal sealed class ShardBackup : ShardCopy, IDisposable
 {
     private readonly BackupFolder _folder;
     private readonly BlockFile _file;
@@ -46,8 +46,7 @@ internal sealed class ShardBackup : ChainCopy, IDisposable
         progress.Expect(-(double)State.Height);
     }
 
-    /// <summary>True if a block is kept that may be the next one.</summary>
-    public bool HasBlockInDoubt => File.Exists(_folder.InDoubtOf(Key));
+    public override bool HasBlockInDoubt => File.Exists(_folder.InDoubtOf(Key));
 
     public override async Task CopyAsync(ChosenChain chain, ChainProgress? until = null)
     {
@@ -62,10 +61,7 @@ internal sealed class ShardBackup : ChainCopy, IDisposable
         WriteInDoubt();
     }
 
-    /// <summary>
-    /// Applies the recorded erasures, and saves the state for the next backup. All entries that the blocks name must be in the backup.
-    /// </summary>
-    public void Finish()
+    public override void Finish()
     {
         if (State.Height > _keptHeight)
         {

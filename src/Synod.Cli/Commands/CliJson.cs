@@ -24,6 +24,7 @@ namespace Synod.Cli;
 [JsonSerializable(typeof(AuditSummary))]
 [JsonSerializable(typeof(OldIndexReport))]
 [JsonSerializable(typeof(BackupReport))]
+[JsonSerializable(typeof(VerifiedBackup))]
 [JsonSerializable(typeof(AcceptorsReport))]
 [JsonSerializable(typeof(CompletionReport))]
 [JsonSerializable(typeof(HealthReport))]

@@ -13,17 +13,18 @@ internal static class MendCommand
         var data = Parsed.Required(
             "--data", "DIR", "The data directory to repair. Its server or read replica may be running.", Parsed.Path);
         var from = Parsed.Required(
-            "--from", "FOLDER|URL", "A backup folder, or the URL of a read replica or of its source.",
-            text => Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https" ? text : Parsed.Path(text));
+            "--from", "PLACE|URL", "A backup's folder or bucket, or the URL of a read replica or of its source.", PlaceOptions.Parse);
+        var places = new PlaceOptions();
         var command = new Command("mend", "Repair the damaged blocks of a data directory from a backup or a read replica.")
         {
-            data, from, options.ApiKey, options.Timeout,
+            data, from, places.S3Endpoint, places.Blobs, options.ApiKey, options.Timeout,
         };
         return command.Does(options, async session =>
         {
-            using var backup = Uri.TryCreate(session.Get(from), UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
+            using var place = Uri.TryCreate(session.Get(from), UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
                 ? null
-                : new BackupBlocks(new BackupFolder(session.Get(from)));
+                : places.Open(session, session.Get(from));
+            using var backup = place is null ? null : new BackupBlocks(place);
             var follower = backup is null ? session.ClientOf([url!]) : null;
             if (MachineDirectory.Describe(session.Get(data)) is not null)
             {
@@ -56,19 +57,24 @@ internal static class MendCommand
     /// <summary>Reads each shard of a backup once, from its first block on.</summary>
     private sealed class BackupBlocks : IDisposable
     {
-        private readonly BackupFolder _folder;
+        private readonly Func<ShardKey, IEnumerable<FoundBlock>> _read;
         private (ShardKey Shard, IEnumerator<FoundBlock> Blocks)? _open;
         private ulong _height;
 
-        public BackupBlocks(BackupFolder folder) =>
-            _folder = folder.Shards.Count > 0 ? folder : throw CliException.Usage($"'{folder.Root}' has no backup.");
+        public BackupBlocks(IPlace place)
+        {
+            var folder = new BackupFolder(place.Location);
+            _read = SegmentWriter.IsSegmented(place) ? new SegmentReader(place).Read
+                : folder.Shards.Count > 0 ? shard => folder.Shards.Contains(shard) ? folder.Read(shard) : []
+                : throw CliException.Usage($"'{folder.Root}' has no backup.");
+        }
 
         public ReadOnlyMemory<byte>? Find(ShardKey shard, ulong height)
         {
             if (_open?.Shard != shard)
             {
                 Dispose();
-                (_open, _height) = ((shard, (_folder.Shards.Contains(shard) ? _folder.Read(shard) : []).GetEnumerator()), 0);
+                (_open, _height) = ((shard, _read(shard).GetEnumerator()), 0);
             }
 
             var blocks = _open!.Value.Blocks;

@@ -42,6 +42,8 @@ internal sealed class SetbackOptions
 
     public void AddTo(Command command) => Array.ForEach(All, command.Add);
 
+    public bool IsAfterLoss(CommandSession session) => session.Get(_afterLoss);
+
     /// <summary>The name of an option that is given; null for none.</summary>
     /// <exception cref="CliException">They contradict each other.</exception>
     public string? Given(CommandSession session) => session.Get(_afterLoss) && session.Get(_nothingLost)

@@ -4,9 +4,12 @@ namespace Synod.Runtime;
 internal sealed class RecordedErasures
 {
     // Each position with its owner: in a consortium, a faulty member may name the entries of others.
-    private readonly HashSet<(ulong, MetadataOwner?)> _erased = [];
+    private readonly HashSet<(ulong Position, MetadataOwner? Owner)> _erased = [];
 
     public bool IsEmpty => _erased.Count == 0;
+
+    /// <summary>True if an entry is erased from one position up to, and without, another.</summary>
+    public bool HasAnyIn(ulong from, ulong before) => _erased.Any(one => one.Position >= from && one.Position < before);
 
     /// <summary>Adds the erasures that a block records.</summary>
     public void Add(Block block)

@@ -27,6 +27,9 @@ internal enum Has
     /// <summary>The right to make namespaces and networks, which root lacks in most containers.</summary>
     Namespaces = 1 << 13,
 
+    /// <summary>An S3 server.</summary>
+    SeaweedFs = 1 << 14,
+
     /// <summary>The emulator of Azure tables, which a shell starts.</summary>
     Azurite = Linux | Node,
 }

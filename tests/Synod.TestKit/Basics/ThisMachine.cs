@@ -27,6 +27,7 @@ internal static class ThisMachine
         : needs.HasFlag(Has.Postgres) && PostgresPrograms is null ? "Needs PostgreSQL. On Debian: apt-get install postgresql"
         : needs.HasFlag(Has.Kubernetes) && !(IsOnPath("helm") && IsOnPath("kubectl") && IsOnPath("kube-apiserver") && IsOnPath("etcd"))
             ? "Needs kubernetes-helm, kubernetes-client, kubernetes-server and etcd, as conda-forge has them."
+        : needs.HasFlag(Has.SeaweedFs) && !IsOnPath("weed") ? "Needs seaweedfs, as conda-forge has it."
         : needs.HasFlag(Has.Namespaces) && !MayMakeNamespaces() ? "Needs iproute2, CAP_SYS_ADMIN and CAP_NET_ADMIN."
         : needs.HasFlag(Has.WholeBankFile) && WholeBankFile is null ? "Needs shared/data/berka/trans.asc in or above the checkout."
         : null;

@@ -9,76 +9,18 @@ using Synod.Storage.Sqlite;
 
 namespace Synod.Cli;
 
-/// <summary><c>synod backup</c> and <c>synod restore</c>: a store as files, from one kind of store to the other.</summary>
-internal static class BackupCommands
+/// <summary><c>synod restore</c>: makes a store of any kind from a backup.</summary>
+internal static class RestoreCommand
 {
-    private const string RoomNeeded = "A restore audits the backup, which takes about as much room there as the ledger's blocks.";
-
     private const string PromoteInstead = "Its copy loses less: stop it, and type there 'synod promote --data DIR --after-loss', with "
         + "--key and the newest signing key, or with --lost.";
-
-    public static Command BuildBackup(CommonOptions options)
-    {
-        var data = Parsed.Option("--data", "DIR", "The data directory to back up. Its server may be running.", Parsed.Path);
-        var folder = Parsed.Required(
-            "-o", "FOLDER", "The backup folder. Blocks that it already contains are not copied again.", Parsed.Path);
-        var withKey = Parsed.Option(
-            "--with-key", "FILE", "Copy the signing key too, encrypted with the passphrase in this file.", Parsed.Path);
-        var key = Parsed.Option("--key", "FILE", "With --with-key: the signing key file, if it is not in the data directory.", Parsed.Path);
-        var tables = new TablesOption();
-        var command = new Command(
-            "backup", "Back up all ledgers of a store to a folder, and audit the new blocks. Servers may keep running.")
-        {
-            data, tables.Stores, tables.ServiceId, folder, withKey, key,
-        };
-        return command.Does(options, async session =>
-        {
-            if (tables.IsGiven(session) == session.Get(data) is not null)
-            {
-                throw CliException.Usage("Give a directory (--data) or tables (--store).");
-            }
-
-            if (session.Get(withKey) is null ? session.Get(key) is not null : tables.IsGiven(session) && session.Get(key) is null)
-            {
-                throw CliException.Usage("--key names the signing key for --with-key, which needs it with tables (--store).");
-            }
-
-            await using var directory = session.Get(data) is { } path ? await DataDirectory.OpenAsync(path, session.Cancel) : null;
-            var inTables = directory is null ? await tables.OpenAsync(session) : null;
-            var store = inTables is null ? directory!.Store : AuditedStores.Of(inTables);
-            var began = Timestamp.From(session.Host.Clock.GetUtcNow());
-            var run = await session.Output.WithProgressAsync("backup", 0, async progress =>
-            {
-                var running = new BackupRun(store, new BackupFolder(session.Get(folder)), session.Cancel) { Progress = progress };
-                await running.RunAsync();
-                return running;
-            });
-            foreach (var lost in store.Acceptors.Select(acceptor => acceptor.Lost).OfType<string>())
-            {
-                session.Output.Note(lost);
-            }
-
-            if (session.Get(withKey) is { } passphrase)
-            {
-                // The key file is saved after the blocks, so that it has every key that they name.
-                var keyFile = session.Get(key) ?? DataDirectory.KeyOf(session.Get(data)!);
-                DurableFile.WriteAllText(
-                    Path.Combine(session.Get(folder), SigningKeyFile.Name),
-                    EncryptedSigningKey.Encrypt(keyFile, OriginalKey.ReadPassphrase(passphrase)), secret: true);
-            }
-
-            Print(session, run.Faults, run.Report);
-            await NoteAsync(session, inTables?.BackupNote ?? new BackupNoteFile(directory!.Store.Location), began);
-        });
-    }
 
     /// <summary>
     /// <c>synod restore</c>. A store that replaces the original gets its origin and its key. Any other store is a copy: it gets an origin
     /// and a key of its own, which its first start names in the chains, and can serve beside the original.
     /// </summary>
-    public static Command BuildRestore(CommonOptions options)
+    public static Command Build(CommonOptions options)
     {
-        var folder = Parsed.Argument("FOLDER", "The backup folder.", Parsed.Path);
         var data = Parsed.Option("--data", "DIR", "The new data directory to restore to.", Parsed.Path);
         var tables = new TablesOption();
         var acceptors = Parsed.Count(
@@ -93,14 +35,12 @@ internal static class BackupCommands
             Description = "Take over the origin and signing key of the original service, which must never serve again. "
                 + "Also pass --after-loss or --nothing-lost. Omit --replace for a restore drill.",
         };
-        var cut = new Option<bool>("--cut")
-        {
-            Description = "If a shard depends on entries that another shard lacks, drop its blocks from that point on.",
-        };
         var command = new Command("restore", "Restore a backup to a new store: a directory, a cluster of nodes or Azure tables.")
         {
-            folder, data, tables.Stores, tables.ServiceId, acceptors, key, withKey, replace, cut,
+            data, tables.Stores, tables.ServiceId, acceptors, key, withKey, replace,
         };
+        var scope = new RestoreScope();
+        scope.AddTo(command);
         SiloSettings.OfMachine.ToList().ForEach(command.Add);
         var setback = new SetbackOptions();
         setback.AddTo(command);
@@ -124,22 +64,18 @@ internal static class BackupCommands
                 throw CliException.Usage(fault);
             }
 
-            using var scratch = new ScratchFiles(Path.GetTempPath(), RoomNeeded, session.Cancel);
-            var (run, audit) = await AuditAsync(session, new BackupFolder(session.Get(folder)), session.Get(cut), scratch);
-            var (faults, written) = (FaultsOf(audit), 0L);
-            if (faults.Count == 0)
-            {
-                using var original = session.Get(replace) ? OriginalKey.Open(run, keyFile, passphrase) : null;
-                var begun = original is null ? null : await DecideAsync(session, setback, run, original);
-                written = machine is not null ? await ToMachineAsync(run, machine, begun, session)
-                    : path is not null ? await ToDirectoryAsync(run, path, session.Get(acceptors), original, begun, session)
-                    : await ToTablesAsync(run, tables, session.Get(acceptors), keyFile!, original, begun, session);
-                SetbackOptions.Announce(session, begun);
-                audit.Damage.ToList().ForEach(damage => session.Output.Note("Warning: " + damage));
-            }
-
-            var entries = audit.Verdicts.Sum(verdict => (long?)verdict.Report?.Entries ?? 0);
-            Print(session, faults, new BackupReport(audit.Verdicts.Count, entries, written, run.InDoubt));
+            using var source = scope.Open(session, session.Get(replace), setback);
+            using var scratch = new ScratchFiles(Path.GetTempPath(), BackupAudit.RoomNeeded, session.Cancel);
+            var (audit, ends) = await scope.AuditAsync(session, source, scratch, session.Get(replace), setback);
+            var run = audit.Run;
+            using var original = session.Get(replace) ? OriginalKey.Open(run, keyFile, passphrase) : null;
+            var begun = original is null ? null : await DecideAsync(session, setback, run, original);
+            var written = machine is not null ? await ToMachineAsync(run, machine, begun, session)
+                : path is not null ? await ToDirectoryAsync(run, path, session.Get(acceptors), original, begun, session)
+                : await ToTablesAsync(run, tables, session.Get(acceptors), keyFile!, original, begun, session);
+            SetbackOptions.Announce(session, begun);
+            audit.Session.Damage.ToList().ForEach(damage => session.Output.Note("Warning: " + damage));
+            new BackupReport(audit.Session.Verdicts.Count, audit.Entries, written, run.InDoubt) { Ends = ends }.Print(session);
         });
     }
 
@@ -166,19 +102,6 @@ internal static class BackupCommands
         return setback.Decide(session);
     }
 
-    // Writing the note may fail: a backup needs only read access to the store, and is complete without the note.
-    private static async Task NoteAsync(CommandSession session, IBackupNote note, Timestamp began)
-    {
-        try
-        {
-            await note.WriteAsync(began, session.Cancel);
-        }
-        catch (StoreException e)
-        {
-            session.Output.Note("The backup is complete, but synod status will not show it: " + e.Message);
-        }
-    }
-
     private static MachineLocation? MachineOf(CommandSession session, bool isReplacement, string? path, string? key, bool hasAcceptors)
     {
         if (!SiloSettings.HasMachines(session.Line))
@@ -191,44 +114,6 @@ internal static class BackupCommands
             ? SynodSilo.LocationOf(SiloSettings.ReadMachine(session.Line, new SiloOptions([], key, "") { Data = path }))
             : throw CliException.Usage(
                 "--machines needs --replace, --data and --key, the original's signing key. It takes no --acceptors: each machine has one.");
-    }
-
-    private static async Task<(RestoreRun Run, AuditSession Audit)> AuditAsync(
-        CommandSession session, BackupFolder folder, bool mayCut, ScratchFiles scratch)
-    {
-        var (run, audit) = await AuditAsync(session, folder, scratch);
-        if (!mayCut || !audit.IsValid || !audit.Ledgers.Any(NeedsCut))
-        {
-            return (run, audit);
-        }
-
-        Cut(session, folder, audit);
-        return await AuditAsync(session, folder, scratch);
-    }
-
-    private static Task<(RestoreRun Run, AuditSession Audit)> AuditAsync(
-        CommandSession session, BackupFolder folder, ScratchFiles scratch) => session.Output.WithProgressAsync("audit", 0, progress =>
-    {
-        var (run, audit) = (new RestoreRun(folder), new AuditSession([], scratch) { Progress = progress });
-        run.Audit(audit);
-        return Task.FromResult((run, audit));
-    });
-
-    // A ledger that went on without a closing is restored as it is: a cut would lose all that it has done since.
-    private static bool NeedsCut(LedgerVerdict verdict) => verdict.Report!.Missing.Any(missing => !missing.IsSkippedClosing);
-
-    private static void Cut(CommandSession session, BackupFolder folder, AuditSession audit)
-    {
-        foreach (var ledger in audit.Ledgers.Where(NeedsCut))
-        {
-            var shards = folder.Shards.Where(shard => shard.Ledger == ledger.Ledger).ToArray();
-            var skipped = ledger.Report!.Missing.Where(missing => missing.IsSkippedClosing).Max(missing => missing.ClosedBefore);
-            foreach (var (shard, height) in ConsistentCut.Find(folder.Read, shards, skipped ?? default))
-            {
-                folder.End(shard, height);
-                session.Output.Note($"Shard {shard} ends with block {height}.");
-            }
-        }
     }
 
     private static string? FaultOf(bool isReplacement, bool isDirectory, bool hasKey, bool hasPassphrase) =>
@@ -314,27 +199,5 @@ internal static class BackupCommands
         {
             signer?.Dispose();
         }
-    }
-
-    private static IReadOnlyList<string> FaultsOf(AuditSession audit) =>
-    [
-        .. audit.Verdicts.Where(verdict => verdict.Fault is not null)
-            .Select(verdict => $"{verdict.Shard}, block {verdict.Fault!.Height}: {verdict.Fault.Reason}"),
-        .. audit.Ledgers.Where(verdict => verdict.Report is null || NeedsCut(verdict)).Select(
-            verdict => $"{verdict.Ledger}: {verdict.Fault?.Reason ?? "blocks are missing that others name. --cut leaves these out too."}"),
-        .. audit.Findings,
-    ];
-
-    private static void Print(CommandSession session, IReadOnlyList<string> faults, BackupReport report)
-    {
-        if (faults.Count > 0)
-        {
-            throw new CliException(ExitCode.VerificationFailed, string.Join('\n', faults));
-        }
-
-        session.Output.Result(report, CliJson.Default.BackupReport, console => console.WriteFields(
-            ("shards", Texts.Number(report.Shards)), ("entries", Texts.Number(report.Entries)),
-            ("blocks copied", Texts.Number(report.Copied)),
-            ("blocks in doubt", report.InDoubt > 0 ? Texts.Number(report.InDoubt) : null)));
     }
 }

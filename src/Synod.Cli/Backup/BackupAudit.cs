@@ -1,0 +1,173 @@
+using Synod.Proofs;
+using Synod.Runtime;
+
+namespace Synod.Cli;
+
+/// <summary>Audits a backup, and cuts it: to consistency, or to a point in time. Every cut is audited again.</summary>
+internal sealed class BackupAudit
+{
+    public const string RoomNeeded = "A restore audits the backup, which takes about as much room there as the ledger's blocks.";
+
+    private readonly RestoreSource _source;
+    private readonly IReadOnlyList<VerifierKey> _trusted;
+    private readonly ScratchFiles _scratch;
+    private readonly Action<string> _note;
+    private readonly ProgressBar _progress;
+
+    public BackupAudit(
+        RestoreSource source, bool mayCut, IReadOnlyList<VerifierKey> trusted, ScratchFiles scratch, Action<string> note,
+        ProgressBar progress)
+    {
+        (_source, _trusted, _scratch, _note, _progress) = (source, trusted, scratch, note, progress);
+        if (source is { Segments: not null, Completed: null } && !mayCut)
+        {
+            throw new CliException(ExitCode.VerificationFailed, "No run of this backup was complete. restore --cut takes what it has.");
+        }
+
+        (Run, Session) = Audit();
+        if (source.IsPartial)
+        {
+            note("Warning: the backup is partial. Each ledger ends at its last consistent point.");
+        }
+
+        if ((mayCut || source.IsPartial) && Session.IsValid)
+        {
+            Folder.ApplyErasures();
+            CutToConsistency();
+        }
+    }
+
+    public RestoreRun Run { get; private set; }
+
+    public AuditSession Session { get; private set; }
+
+    public long Entries => Session.Verdicts.Sum(verdict => (long?)verdict.Report?.Entries ?? 0);
+
+    private BackupFolder Folder => _source.Folder;
+
+    /// <summary>Audits under a progress bar, and prints the notes when the bar is gone.</summary>
+    public static async Task<BackupAudit> RunAsync(
+        CommandOutput output, RestoreSource source, bool mayCut, IReadOnlyList<VerifierKey> trusted, ScratchFiles scratch)
+    {
+        var notes = new List<string>();
+        Action<string> note = notes.Add;
+        var audit = await output.WithProgressAsync(
+            "audit", 0, progress => Task.FromResult(new BackupAudit(source, mayCut, trusted, scratch, text => note(text), progress)));
+        note = output.Note;
+        notes.ForEach(note);
+        return audit;
+    }
+
+    /// <exception cref="CliException">The backup cannot be restored.</exception>
+    public void RequireValid()
+    {
+        const string Missing = "blocks are missing that others name. --cut leaves these out too.";
+        string[] faults =
+        [
+            .. Session.Verdicts.Where(verdict => verdict.Fault is not null)
+                .Select(verdict => $"{verdict.Shard}, block {verdict.Fault!.Height}: {verdict.Fault.Reason}"),
+            .. Session.Ledgers.Where(verdict => verdict.Report is null || NeedsCut(verdict))
+                .Select(verdict => $"{verdict.Ledger}: {verdict.Fault?.Reason ?? Missing}"),
+            .. Session.Findings,
+        ];
+        if (faults.Length > 0)
+        {
+            throw new CliException(ExitCode.VerificationFailed, string.Join('\n', faults));
+        }
+    }
+
+    /// <summary>Cuts a valid backup to a time, and returns where its ledgers' shards end.</summary>
+    public List<ShardEnd> GoBackTo(Timestamp time, bool isReplacement)
+    {
+        var (whole, limit) = (Run, _source.Completed ?? Run.NewestBlock);
+        if (time > limit)
+        {
+            throw new CliException(ExitCode.Refused, $"The backup reaches only to {limit}. Give an earlier time, or omit --until.");
+        }
+
+        Folder.ApplyErasures();
+        var ledgers = Folder.Shards.Where(shard => shard != ShardKey.Directory).GroupBy(shard => shard.Ledger).ToArray();
+        var changes = isReplacement ? Folder.Shards.SelectMany(EntriesOf<SignerChanged>).Select(one => one.Header).ToArray() : [];
+        foreach (var ledger in ledgers)
+        {
+            if (ledger.Any(shard => whole.Heights[shard] > 0 && !whole.Signers.ContainsKey(shard)))
+            {
+                _note($"'{ledger.Key}' is a consortium ledger, and is restored whole.");
+                continue;
+            }
+
+            foreach (var (shard, height) in ConsistentCut.FindAt(time, Folder.Read, [.. ledger], SkippedClosingOf(ledger.Key)))
+            {
+                Folder.End(shard, height);
+            }
+        }
+
+        (Run, Session) = Audit();
+        CutToConsistency();
+        RequireValid();
+        Run.AddFollowersOf(whole);
+
+        // Otherwise a retired key would sign a second successor.
+        if (changes.Where(block => block.Height > Run.Heights[block.Shard]).MaxBy(block => block.Timestamp) is { } dropped)
+        {
+            throw new CliException(
+                ExitCode.Refused,
+                $"--replace cannot undo the change of signing key or timeline at {dropped.Timestamp}. Give a later time, or make a copy.");
+        }
+
+        Array.ForEach(ledgers, NoteOpenClosing);
+        return [.. ledgers.SelectMany(ledger => ledger).SelectMany(shard => Folder.Read(shard).TakeLast(1))
+            .Select(last => BlockCodec.FindHeader(last.Bytes.Span)!)
+            .Select(last => new ShardEnd(last.Shard.ToString(), last.Height, last.Timestamp.ToString()))];
+    }
+
+    // A ledger that went on without a closing is restored as it is: a cut would lose all that it has done since.
+    private static bool NeedsCut(LedgerVerdict verdict) => verdict.Report!.Missing.Any(missing => !missing.IsSkippedClosing);
+
+    private (RestoreRun, AuditSession) Audit()
+    {
+        var (run, session) = (new RestoreRun(Folder), new AuditSession(_trusted, _scratch) { Progress = _progress });
+        run.Audit(session);
+        return (run, session);
+    }
+
+    private void CutToConsistency()
+    {
+        if (!Session.IsValid || !Session.Ledgers.Any(NeedsCut))
+        {
+            return;
+        }
+
+        foreach (var ledger in Session.Ledgers.Where(NeedsCut).Select(verdict => verdict.Ledger))
+        {
+            var shards = Folder.Shards.Where(shard => shard.Ledger == ledger).ToArray();
+            foreach (var (shard, height) in ConsistentCut.Find(Folder.Read, shards, SkippedClosingOf(ledger)))
+            {
+                Folder.End(shard, height);
+                _note($"Shard {shard} ends with block {height}.");
+            }
+        }
+
+        (Run, Session) = Audit();
+    }
+
+    private Timestamp SkippedClosingOf(LedgerName ledger) => Session.Ledgers.Where(verdict => verdict.Ledger == ledger)
+        .SelectMany(verdict => verdict.Report!.Missing).Where(one => one.IsSkippedClosing).Max(one => one.ClosedBefore) ?? default;
+
+    private void NoteOpenClosing(IGrouping<LedgerName, ShardKey> ledger)
+    {
+        var steps = ledger.Select(shard => EntriesOf<BooksClosed>(shard).Select(one => one.Entry).ToArray()).ToArray();
+        if (steps.SelectMany(all => all).MaxBy(step => step.Before) is { Before: var date }
+            && !steps.All(all => all.Any(step => step.IsSettled && step.Before == date)))
+        {
+            _note($"Warning: a closing is half done. Complete it with: synod ledger close {ledger.Key} --before {date}");
+        }
+    }
+
+    private IEnumerable<(BlockHeader Header, T Entry)> EntriesOf<T>(ShardKey shard) => Folder.Read(shard)
+        .Select(found => BlockCodec.Decode(found.Bytes))
+        .SelectMany(block => block.Entries.OfType<T>(), (block, entry) => (block.Header, entry));
+}
+
+/// <summary>The last block of a shard that was restored to a point in time.</summary>
+internal sealed record ShardEnd(string Shard, ulong Height, string Time);

@@ -1,0 +1,27 @@
+using Synod.Proofs;
+using Synod.Runtime;
+
+namespace Synod.Cli;
+
+/// <summary>A layout in which a run stores chains: one file for each shard, or segments.</summary>
+internal interface IBackupTarget
+{
+    /// <summary>The end of a shard's finished copy, if it is known without opening the copy.</summary>
+    (ulong Height, ulong TreeSize, Hash256 Hash)? FindEnd(ShardKey shard);
+
+    /// <summary>Opens a shard's copy, to go on at its end.</summary>
+    /// <exception cref="CliException">It is damaged, or cannot be reached.</exception>
+    ShardCopy Open(ShardKey shard, ProgressBar progress);
+}
+
+/// <summary>A shard's copy in a backup.</summary>
+internal abstract class ShardCopy(ShardKey key) : ChainCopy(key)
+{
+    /// <summary>True if a block is kept that may be the next one.</summary>
+    public abstract bool HasBlockInDoubt { get; }
+
+    /// <summary>
+    /// Applies the recorded erasures, and saves the state for the next backup. All entries that the blocks name must be in the backup.
+    /// </summary>
+    public abstract void Finish();
+}

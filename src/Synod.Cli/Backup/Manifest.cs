@@ -1,0 +1,109 @@
+using System.IO.Compression;
+using System.Security.Cryptography;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Synod.Cli;
+
+/// <summary>The list of a segmented backup's objects (docs/reference/formats.md, "Backup"). Replacing it commits a run.</summary>
+/// <param name="Version">The format.</param>
+/// <param name="Generation">Raised by every write.</param>
+/// <param name="Chains">The shards.</param>
+/// <param name="Origin">The origin of the list of ledgers; null in a new place.</param>
+/// <param name="Completed">When the last complete run began.</param>
+/// <param name="Partial">True if an incomplete run has added blocks since. The chains may then be no consistent cut.</param>
+/// <param name="Erasing">Unlisted objects up to this generation may hold erased metadata; 0 if none do.</param>
+internal sealed record Manifest(
+    int Version, long Generation, IReadOnlyList<ListedChain> Chains, string? Origin = null, DateTimeOffset? Completed = null,
+    bool Partial = false, long Erasing = 0)
+{
+    public const string Name = "manifest";
+
+    public static Manifest Empty { get; } = new(1, 0, []);
+
+    /// <summary>Reads a place's manifest with its entity tag; null if the place has no backup.</summary>
+    /// <exception cref="CliException">It is damaged, lost or of a later format.</exception>
+    public static (Manifest Manifest, string Tag)? Read(IPlace place)
+    {
+        var found = place.Read(Name);
+        if (found is null && !place.List(ObjectName.Prefix).Any(one => one.IsCurrent && ObjectName.Parse(one.Name) is not null))
+        {
+            return null;
+        }
+
+        // The first run may have written the manifest and a segment between the two requests.
+        return (found ?? place.Read(Name)) is var (bytes, tag) && Decode(bytes) is { } manifest ? (manifest, tag) : throw new CliException(
+            ExitCode.VerificationFailed,
+            $"The manifest of '{place.Location}' is missing or damaged: back up to a new place, or restore the segments with --cut.");
+    }
+
+    public byte[] Encode()
+    {
+        using var bytes = new MemoryStream();
+        using (var zip = new GZipStream(bytes, CompressionLevel.Optimal))
+        {
+            JsonSerializer.Serialize(zip, this, ManifestJson.Default.Manifest);
+        }
+
+        return bytes.ToArray();
+    }
+
+    private static Manifest? Decode(byte[] bytes)
+    {
+        try
+        {
+            using var zip = new GZipStream(new MemoryStream(bytes), CompressionMode.Decompress);
+            using var json = JsonDocument.Parse(zip);
+            if (json.RootElement.GetProperty("version").GetInt32() > Empty.Version)
+            {
+                throw CliException.Usage("A later version of synod has written this backup.");
+            }
+
+            var manifest = json.Deserialize(ManifestJson.Default.Manifest)!;
+            return manifest.Chains.DistinctBy(chain => chain.Key).Count() == manifest.Chains.Count
+                && manifest.Chains.All(chain => chain.Objects.All(one => ObjectName.Parse(one.Name)?.Shard == chain.Key)) ? manifest : null;
+        }
+        catch (Exception e) when (e is InvalidDataException or JsonException or KeyNotFoundException or InvalidOperationException
+            or FormatException or ArgumentException)
+        {
+            return null;
+        }
+    }
+}
+
+/// <summary>A shard in a manifest.</summary>
+/// <param name="Ledger">Its ledger.</param>
+/// <param name="Shard">Its number.</param>
+/// <param name="Segments">Its chosen blocks, in order.</param>
+/// <param name="Head">The hash of the last one; null until the ledger is consistent and its erasures are applied.</param>
+/// <param name="State">A snapshot after some block at which both held.</param>
+/// <param name="InDoubt">A next block that may have been chosen.</param>
+internal sealed record ListedChain(
+    string Ledger, int Shard, IReadOnlyList<ListedObject> Segments, string? Head = null, ListedObject? State = null,
+    ListedObject? InDoubt = null)
+{
+    internal ShardKey Key => new(LedgerName.Parse(Ledger), Shard);
+
+    internal ulong Height => Segments is [.., var last] ? last.Last : 0;
+
+    internal IEnumerable<ListedObject> Objects => Segments.Concat(new[] { State, InDoubt }.OfType<ListedObject>());
+}
+
+/// <summary>An immutable object, with the heights that it covers and the tree size after them.</summary>
+internal sealed record ListedObject(string Name, ulong First, ulong Last, ulong TreeSize, long Bytes, string Sha256)
+{
+    public static string HashOf(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
+
+    /// <summary>Downloads it; null if it is missing or damaged.</summary>
+    public byte[]? ReadFrom(IPlace place) => place.Read(Name) is var (bytes, _) && HashOf(bytes) == Sha256 ? bytes : null;
+
+    public CliException DamageIn(IPlace place) => new(
+        ExitCode.VerificationFailed,
+        $"'{Name}' in '{place.Location}' is missing or damaged: back up to a new place, or restore the blocks before it with --cut.");
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(Manifest))]
+internal sealed partial class ManifestJson : JsonSerializerContext;

@@ -1,0 +1,88 @@
+using Synod.Hosting;
+
+namespace Synod.Cli;
+
+/// <summary>
+/// A backup as local files. Segments are downloaded once into a temporary folder: a restore reads each chain several times, and must write
+/// the bytes that it has audited.
+/// </summary>
+internal sealed class RestoreSource : IDisposable
+{
+    /// <param name="place">The backup.</param>
+    /// <param name="ledgers">The ledgers to read; empty for all.</param>
+    /// <param name="salvage">See <see cref="SegmentReader"/>.</param>
+    public RestoreSource(IPlace place, IReadOnlyList<LedgerName> ledgers, Action<string>? salvage)
+    {
+        Segments = SegmentWriter.IsSegmented(place) ? new SegmentReader(place, salvage) : null;
+        Folder = new BackupFolder(Segments is null ? place.Location : Directory.CreateTempSubdirectory("synod-restore-").FullName);
+        try
+        {
+            if (Segments is not null)
+            {
+                Download(place, ledgers);
+            }
+
+            if (ledgers.Count > 0 && Folder.Shards.Contains(ShardKey.Directory))
+            {
+                Folder.Select(ledgers, LedgerList.Of(ledgers, LedgerList.Replay(Folder)));
+            }
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
+    }
+
+    public BackupFolder Folder { get; }
+
+    /// <summary>Null for a folder without segments.</summary>
+    public SegmentReader? Segments { get; }
+
+    /// <summary>True if the chains are not those of one complete run.</summary>
+    public bool IsPartial => Segments is { Commit.Partial: true } or { HasLoss: true };
+
+    /// <summary>When the last complete run began, if that is known.</summary>
+    public Timestamp? Completed => Segments?.Commit.Completed is { } time ? Timestamp.From(time) : null;
+
+    public void Dispose()
+    {
+        if (Segments is not null)
+        {
+            Directory.Delete(Folder.Root, recursive: true);
+        }
+    }
+
+    private void Download(IPlace place, IReadOnlyList<LedgerName> ledgers)
+    {
+        Download(ShardKey.Directory);
+        foreach (var ledger in LedgerList.Replay(Folder).Ledgers.Values.Where(one => ledgers.Count == 0 || ledgers.Contains(one.Name)))
+        {
+            for (var number = 0; number < ledger.Shards; number++)
+            {
+                Download(new ShardKey(ledger.Name, number));
+            }
+        }
+
+        if (place.Read(SigningKeyFile.Name) is var (key, _))
+        {
+            File.WriteAllBytes(Path.Combine(Folder.Root, SigningKeyFile.Name), key);
+        }
+    }
+
+    private void Download(ShardKey shard)
+    {
+        using var file = BlockFile.Open(Folder.BlocksOf(shard), FileAccess.ReadWrite);
+        foreach (var (block, isInDoubt) in Segments!.Read(shard))
+        {
+            if (isInDoubt)
+            {
+                File.WriteAllBytes(Folder.InDoubtOf(shard), BlockFile.Encode([block]));
+            }
+            else
+            {
+                file.Append(block);
+            }
+        }
+    }
+}

@@ -1,0 +1,133 @@
+using Synod.Runtime;
+
+namespace Synod.Cli;
+
+/// <summary>Reads one commit of a segmented backup, while later runs may merge and sweep its segments.</summary>
+internal sealed class SegmentReader
+{
+    private readonly IPlace _place;
+    private readonly Action<string>? _salvage;
+    private readonly Dictionary<ShardKey, ListedChain> _chains;
+    private readonly Dictionary<ShardKey, byte[]?> _inDoubt;
+    private readonly bool _isRebuilt;
+    private Manifest _newest;
+
+    /// <param name="place">The backup.</param>
+    /// <param name="salvage">Gets a warning for damage, and a chain then ends before it; null to throw instead.</param>
+    public SegmentReader(IPlace place, Action<string>? salvage = null)
+    {
+        (_place, _salvage) = (place, salvage);
+        try
+        {
+            _newest = Manifest.Read(place)?.Manifest ?? Manifest.Empty;
+        }
+        catch (CliException e) when (e.Code == ExitCode.VerificationFailed && salvage is not null)
+        {
+            salvage("The manifest is missing or damaged, so the segments are ordered by their names.");
+            (_newest, _isRebuilt) = (Rebuild(place), true);
+        }
+
+        // Blocks in doubt are fetched at once: a later commit may have other blocks at their heights.
+        do
+        {
+            Commit = _newest;
+            _inDoubt = Commit.Chains.Where(one => one.InDoubt is not null).ToDictionary(one => one.Key, one => Download(one.InDoubt!));
+        }
+        while (_inDoubt.ContainsValue(null) && TryReload());
+        _chains = Commit.Chains.Count > 0
+            ? Commit.Chains.ToDictionary(chain => chain.Key)
+            : throw CliException.Usage($"'{place.Location}' has no backup.");
+    }
+
+    /// <summary>The manifest at whose ends the chains end.</summary>
+    public Manifest Commit { get; }
+
+    /// <summary>True if damage has cut a chain short.</summary>
+    public bool HasLoss { get; private set; }
+
+    /// <summary>The blocks of a shard, including a last one that is in doubt.</summary>
+    public IEnumerable<FoundBlock> Read(ShardKey shard)
+    {
+        var chain = _chains.GetValueOrDefault(shard);
+        var segments = chain?.Segments ?? [];
+        for (var next = 1UL; next <= chain?.Height;)
+        {
+            var segment = segments.FirstOrDefault(one => one.First <= next && next <= one.Last) ?? throw new CliException(
+                ExitCode.VerificationFailed, $"The manifest of '{_place.Location}' lacks block {next} of {shard}.");
+            if (Download(segment) is { } bytes && BlockFile.Decode(bytes) is var blocks
+                && (ulong)blocks.Count == segment.Last - segment.First + 1)
+            {
+                for (; next <= Math.Min(segment.Last, chain.Height); next++)
+                {
+                    yield return new FoundBlock(blocks[(int)(next - segment.First)], IsInDoubt: false);
+                }
+            }
+            else if (IsReplaced(segment))
+            {
+                segments = _newest.Chains.FirstOrDefault(one => one.Key == shard)?.Segments ?? [];
+            }
+            else
+            {
+                Lose(segment);
+                yield break;
+            }
+        }
+
+        if (_inDoubt.GetValueOrDefault(shard) is { } last)
+        {
+            yield return new FoundBlock(BlockFile.Decode(last)[0], IsInDoubt: true);
+        }
+        else if (chain?.InDoubt is { } lost)
+        {
+            Lose(lost);
+        }
+    }
+
+    /// <summary>The names of the saved states that are missing or damaged.</summary>
+    public IEnumerable<string> FindDamagedStates() => Commit.Chains.Select(chain => chain.State).OfType<ListedObject>()
+        .Where(state => Download(state) is null && !IsReplaced(state)).Select(state => state.Name);
+
+    // Segments may overlap. Higher generations come first, since they have more erasures applied.
+    private static Manifest Rebuild(IPlace place)
+    {
+        var found = place.List(ObjectName.Prefix).Where(one => one.IsCurrent).Select(one => (one.Name, Parts: ObjectName.Parse(one.Name)!))
+            .Where(one => one.Parts is { Kind: ObjectName.Blocks }).OrderByDescending(one => one.Parts.Generation);
+        var chains = new List<ListedChain>();
+        foreach (var shard in found.GroupBy(one => one.Parts.Shard))
+        {
+            var (segments, next) = (new List<ListedObject>(), 1UL);
+            while (shard.FirstOrDefault(one => one.Parts.First <= next && next <= one.Parts.Last) is ({ } name, var parts))
+            {
+                segments.Add(new ListedObject(name, parts.First, parts.Last, 0, 0, ""));
+                next = parts.Last + 1;
+            }
+
+            chains.Add(new ListedChain(shard.Key.Ledger.Value, shard.Key.Number, segments));
+        }
+
+        return Manifest.Empty with { Chains = chains, Partial = true };
+    }
+
+    // Without a manifest there are no hashes, and only the audit checks the blocks.
+    private byte[]? Download(ListedObject listed) => _isRebuilt ? _place.Read(listed.Name)?.Bytes : listed.ReadFrom(_place);
+
+    private bool IsReplaced(ListedObject listed)
+    {
+        return IsGone() || (TryReload() && IsGone());
+
+        bool IsGone() => !_newest.Chains.Any(chain => chain.Objects.Contains(listed));
+    }
+
+    private bool TryReload()
+    {
+        var before = _newest.Generation;
+        _newest = _isRebuilt ? _newest : Manifest.Read(_place)?.Manifest ?? _newest;
+        return _newest.Generation != before;
+    }
+
+    private void Lose(ListedObject listed)
+    {
+        (_salvage ?? throw listed.DamageIn(_place))($"'{listed.Name}' is missing or damaged, so its shard ends before it.");
+        HasLoss = true;
+    }
+}

@@ -1,0 +1,207 @@
+using System.Text;
+using Synod.Hosting;
+using Synod.Proofs;
+using Synod.Runtime;
+
+namespace Synod.Cli;
+
+/// <summary>One run's writes to a segmented backup: it uploads immutable objects, commits a manifest, and sweeps the rest.</summary>
+/// <remarks>
+/// A manifest names only objects of its own generation or of the manifest before, and a sweep spares later generations. So no sweep deletes
+/// an object that a run can still commit, and concurrent runs need no lease or clock. Nothing is deleted after a failed commit, since it
+/// may have succeeded.
+/// </remarks>
+internal sealed class SegmentWriter : IBackupTarget
+{
+    // Versions without segments open this file first, and refuse its header.
+    private const string MarkerName = "synod-0.blocks";
+
+    private static readonly byte[] Marker = "synod blocks 2\n"u8.ToArray();
+    private static readonly TimeSpan CommitInterval = TimeSpan.FromMinutes(5);
+
+    private readonly TimeProvider _clock;
+    private readonly Dictionary<ShardKey, ListedChain> _chains;
+    private Manifest _manifest;
+    private string _tag;
+    private long _committedAt;
+    private long _uncommittedBytes;
+
+    /// <summary>Checks a place, and reads or creates its manifest.</summary>
+    public SegmentWriter(IPlace place, TimeProvider clock)
+    {
+        (Place, _clock, _committedAt) = (place, clock, clock.GetTimestamp());
+        Probe();
+        (_manifest, _tag) = Manifest.Read(place) ?? (Manifest.Empty, Write(Manifest.Name, Manifest.Empty.Encode(), null));
+        _chains = _manifest.Chains.ToDictionary(chain => chain.Key);
+    }
+
+    public IPlace Place { get; }
+
+    /// <summary>Limits a segment, and so the cost of an erasure.</summary>
+    public int SegmentBytes { get; init; } = 8 << 20;
+
+    /// <summary>A long run commits its progress after this many uploaded bytes.</summary>
+    public long CommitBytes { get; init; } = 1 << 30;
+
+    /// <summary>Returns the encrypted signing key; null to store none.</summary>
+    public Func<string>? SigningKey { get; init; }
+
+    public ProgressBar Progress { get; init; } = new();
+
+    private long NextGeneration => _manifest.Generation + 1;
+
+    /// <summary>False for a folder that is new, or has one file for each shard.</summary>
+    public static bool IsSegmented(IPlace place) => place is not FolderPlace
+        || (File.Exists(Path.Combine(place.Location, Manifest.Name)) && Directory.Exists(Path.Combine(place.Location, ObjectName.Prefix)))
+        || (new FileInfo(Path.Combine(place.Location, MarkerName)) is { Exists: true } file && file.Length == Marker.Length
+            && File.ReadAllBytes(file.FullName).SequenceEqual(Marker));
+
+    /// <summary>Copies a store, and commits what it could copy, unless the backup is another store's.</summary>
+    public async Task<(BackupRun Run, SweepResult? Swept)> BackUpAsync(AuditedStore store, Timestamp began, CancellationToken cancel)
+    {
+        // An unreadable key would fail the commit, so it is tried before any upload.
+        SigningKey?.Invoke();
+        var run = new BackupRun(store, this, cancel) { Progress = Progress };
+        await run.RunAsync();
+        return (run, run.IsOfThisStore ? Commit(run.Faults.Count == 0 ? began : null) : null);
+    }
+
+    /// <summary>A shard as the next commit lists it.</summary>
+    public ListedChain ChainOf(ShardKey shard) => _chains.GetValueOrDefault(shard) ?? new(shard.Ledger.Value, shard.Number, []);
+
+    public void Update(ListedChain chain) => _chains[chain.Key] = chain;
+
+    public (ulong Height, ulong TreeSize, Hash256 Hash)? FindEnd(ShardKey shard) =>
+        ChainOf(shard) is { InDoubt: null, Segments: [.., var last] } chain && Hash256.TryParse(chain.Head, out var hash)
+            ? (last.Last, last.TreeSize, hash)
+            : null;
+
+    public ShardCopy Open(ShardKey shard, ProgressBar progress) => new SegmentedShard(this, shard, progress);
+
+    /// <summary>Binds the place to an origin. A restored copy has the same first blocks, and must not continue this backup.</summary>
+    public void RequireOrigin(string origin) => _manifest = (_manifest.Origin ?? origin) == origin
+        ? _manifest with { Origin = origin }
+        : throw new CliException(
+            ExitCode.Refused,
+            $"'{Place.Location}' has the backup of another origin or timeline: use a new place. Erasures no longer reach this one.");
+
+    /// <summary>Notes that objects uploaded so far may hold erased metadata.</summary>
+    public void NoteErasure() => _manifest = _manifest with { Erasing = NextGeneration };
+
+    public ListedObject Upload(string kind, ulong first, BlockHeader last, byte[] bytes)
+    {
+        var name = new ObjectName(last.Shard, first, last.Height, NextGeneration, kind).Draw();
+        Write(name, bytes, null);
+        _uncommittedBytes += bytes.Length;
+        return new ListedObject(name, first, last.Height, last.TreeSize, bytes.Length, ListedObject.HashOf(bytes));
+    }
+
+    /// <summary>Null if the object is missing or damaged, and no other run can have swept it.</summary>
+    public byte[]? Download(ListedObject listed) =>
+        listed.ReadFrom(Place) ?? (Place.Read(Manifest.Name)?.Tag == _tag ? null : throw Overtaken());
+
+    /// <summary>Commits a long run's progress. Every upload that is still needed must be listed.</summary>
+    public void CommitIfDue()
+    {
+        if (_uncommittedBytes >= CommitBytes || _clock.GetElapsedTime(_committedAt) >= CommitInterval)
+        {
+            Commit(completed: null);
+        }
+    }
+
+    /// <summary>Commits and sweeps.</summary>
+    /// <param name="completed">When the run began; null if it is incomplete.</param>
+    private SweepResult Commit(Timestamp? completed)
+    {
+        // Saved after the blocks, so that it has every key that they name. Its tag is read first, so that no older key replaces a newer.
+        if (SigningKey is not null)
+        {
+            var tag = Place.Read(SigningKeyFile.Name)?.Tag;
+            Write(SigningKeyFile.Name, Encoding.UTF8.GetBytes(SigningKey()), tag);
+        }
+
+        Replace(_manifest with
+        {
+            Chains = [.. _chains.Values],
+            Completed = completed?.ToDateTimeOffset() ?? _manifest.Completed,
+            Partial = completed is null && (_manifest.Partial || _uncommittedBytes > 0),
+        });
+        var result = Sweep();
+        (_committedAt, _uncommittedBytes) = (_clock.GetTimestamp(), 0);
+        return result;
+    }
+
+    private SweepResult Sweep()
+    {
+        var failure = Delete(Unlisted(_manifest.Generation));
+        string[] notErased = _manifest.Erasing == 0 ? [] : [.. Unlisted(_manifest.Erasing).Select(one => one.Name).Distinct()];
+        if (_manifest.Erasing > 0 && notErased.Length == 0)
+        {
+            Replace(_manifest with { Erasing = 0 });
+        }
+
+        // The id "null" of an S3 version can pass to a later manifest.
+        var superseded = Place.List(Manifest.Name).Where(one => one is { Name: Manifest.Name, IsCurrent: false, Id: not "null" });
+        return new SweepResult(Delete(superseded) ?? failure, notErased);
+    }
+
+    // Returns the last failure. A locked version does not keep the others from being deleted.
+    private string? Delete(IEnumerable<ObjectVersion> versions)
+    {
+        var failure = default(string);
+        foreach (var version in versions.Where(one => !one.IsRetained))
+        {
+            try
+            {
+                Place.Delete(version);
+            }
+            catch (CliException e)
+            {
+                failure = e.Message;
+            }
+        }
+
+        return failure;
+    }
+
+    private IEnumerable<ObjectVersion> Unlisted(long generation)
+    {
+        var listed = _manifest.Chains.SelectMany(chain => chain.Objects).Select(one => one.Name).ToHashSet();
+        return Place.List(ObjectName.Prefix)
+            .Where(one => !listed.Contains(one.Name) && ObjectName.Parse(one.Name)?.Generation <= generation);
+    }
+
+    private void Replace(Manifest manifest)
+    {
+        manifest = manifest with { Generation = NextGeneration };
+        (_tag, _manifest) = (Write(Manifest.Name, manifest.Encode(), _tag), manifest);
+    }
+
+    // An SDK repeats a write whose response was lost, and the repetition conflicts with the first attempt.
+    private string Write(string name, byte[] bytes, string? expected) => Place.Write(name, bytes, expected)
+        ?? (Place.Read(name) is var (stored, tag) && stored.SequenceEqual(bytes) ? tag : throw Overtaken());
+
+    // The marker serves as the probe: a server that ignores a condition only writes the same bytes again.
+    private void Probe()
+    {
+        if (Place.Read(MarkerName) is not var (found, _))
+        {
+            Write(MarkerName, Marker, null);
+        }
+        else if (!found.SequenceEqual(Marker))
+        {
+            throw CliException.Usage($"'{Place.Location}' has a backup of another layout: use a new place.");
+        }
+
+        if ((Place.Write(MarkerName, Marker, null) ?? Place.Write(MarkerName, Marker, "\"0x8D0000000000000\"")) is not null)
+        {
+            throw new CliException(
+                ExitCode.Refused, $"'{Place.Location}' ignores conditional writes, so two runs could destroy a backup there.");
+        }
+    }
+
+    private CliException Overtaken() => new(ExitCode.Unavailable, $"Another backup has written here meanwhile: '{Place.Location}'.");
+}
+
+/// <summary>Why a deletion failed, if one did, and the retained objects that may hold erased metadata.</summary>
+internal sealed record SweepResult(string? Failure, IReadOnlyList<string> NotErased);

@@ -1,0 +1,170 @@
+using System.CommandLine;
+using System.Globalization;
+using Synod.Hosting;
+using Synod.Runtime;
+using Synod.Storage.Sqlite;
+
+namespace Synod.Cli;
+
+/// <summary><c>synod backup</c>: copies a store to a folder or a bucket, once or continuously.</summary>
+internal sealed class BackupCommand
+{
+    private readonly TablesOption _tables = new();
+    private readonly PlaceOptions _places = new();
+
+    private readonly Option<string> _data = Parsed.Option(
+        "--data", "DIR", "The data directory to back up. Its server may be running.", Parsed.Path);
+
+    private readonly Option<string> _place = Parsed.Option(
+        "-o", "PLACE", $"Required. The backup: {PlaceOptions.Forms}. Only new blocks are copied.", PlaceOptions.Parse);
+
+    private readonly Option<string> _withKey = Parsed.Option(
+        "--with-key", "FILE", "Copy the signing key too, encrypted with the passphrase in this file.", Parsed.Path);
+
+    private readonly Option<string> _key = Parsed.Option(
+        "--key", "FILE", "With --with-key: the signing key file, if it is not in the data directory.", Parsed.Path);
+
+    private readonly Option<TimeSpan?> _every = Parsed.Option<TimeSpan?>(
+        "--every", "INTERVAL", "Repeat until stopped, with this pause between runs: 30s, 1m or 6h.", text => ParseInterval(text));
+
+    private readonly Option<bool> _segments = new("--segments")
+    {
+        Description = "Store a new folder as immutable segments, as in a bucket. This is the default with --every.",
+    };
+
+    public Command Build(CommonOptions options) => new Command(
+        "backup", "Back up all ledgers of a store to a folder or a bucket, and audit the new blocks. Servers may keep running.")
+    {
+        _data, _tables.Stores, _tables.ServiceId, _place, _places.S3Endpoint, _places.Blobs, _segments, _every, _withKey, _key,
+        VerifyBackupCommand.Build(options),
+    }.Does(options, async session =>
+    {
+        using var place = _places.Open(session, session.Get(_place) ?? throw CliException.Usage("Option '-o' is required."));
+        if (_tables.IsGiven(session) == session.Get(_data) is not null)
+        {
+            throw CliException.Usage("Give a directory (--data) or tables (--store).");
+        }
+
+        if (session.Get(_withKey) is null ? session.Get(_key) is not null : _tables.IsGiven(session) && session.Get(_key) is null)
+        {
+            throw CliException.Usage("--key names the signing key for --with-key, which needs it with tables (--store).");
+        }
+
+        return session.Get(_every) is { } pause ? await RepeatAsync(session, place, pause) : await RunAsync(session, place);
+    });
+
+    private static TimeSpan ParseInterval(string text) =>
+        text is [.. var digits, var unit] && int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+        && count * (unit switch { 's' => 1L, 'm' => 60, 'h' => 3600, _ => 0 }) is >= 10 and <= 168 * 3600 and var seconds
+            ? TimeSpan.FromSeconds(seconds)
+            : throw new FormatException("An interval is a whole number with s, m or h, from 10s to 168h.");
+
+    private static async Task<BackupRun> ToFilesAsync(
+        CommandSession session, AuditedStore store, BackupFolder folder, Func<string>? key, ProgressBar progress)
+    {
+        await using var held = FolderPlace.TryLock(folder.Root)
+            ?? throw new CliException(ExitCode.Unavailable, $"Another backup is writing to '{folder.Root}'.");
+        var run = new BackupRun(store, folder, session.Cancel) { Progress = progress };
+        folder.Clean();
+        await run.RunAsync();
+        folder.Clean();
+
+        // The key file is saved after the blocks, so that it has every key that they name.
+        if (key is not null && run.IsOfThisStore)
+        {
+            DurableFile.WriteAllText(Path.Combine(folder.Root, SigningKeyFile.Name), key(), secret: true);
+        }
+
+        return run;
+    }
+
+    // Writing the note may fail: a backup needs only read access to the store, and is complete without the note.
+    private static async Task NoteAsync(CommandSession session, IBackupNote note, Timestamp began)
+    {
+        try
+        {
+            await note.WriteAsync(began, session.Cancel);
+        }
+        catch (StoreException e)
+        {
+            session.Output.Note("The backup is complete, but synod status will not show it: " + e.Message);
+        }
+    }
+
+    private static ExitCode Print(CommandSession session, BackupReport report, SweepResult? swept)
+    {
+        if (swept?.Failure is { } failure)
+        {
+            session.Output.Note("Warning: the backup is complete, but old objects were not deleted. " + failure);
+        }
+
+        var notErased = swept?.NotErased is { Count: > 0 } names ? names : null;
+        if (notErased is not null)
+        {
+            session.Output.Note("The backup is complete, but erased metadata may remain in: " + string.Join(", ", notErased));
+        }
+
+        (report with { NotErased = notErased }).Print(session);
+        return notErased is null ? ExitCode.Ok : ExitCode.Unavailable;
+    }
+
+    private async Task<ExitCode> RepeatAsync(CommandSession session, IPlace place, TimeSpan pause)
+    {
+        while (true)
+        {
+            try
+            {
+                await RunAsync(session, place);
+            }
+            catch (Exception e) when (e is CliException { Code: ExitCode.Unavailable } or StoreException or NoQuorumException)
+            {
+                session.Output.Note($"{Timestamp.From(session.Host.Clock.GetUtcNow())} This run failed, and is repeated: {e.Message}");
+            }
+
+            await Task.Delay(pause, session.Host.Clock, session.Cancel);
+        }
+    }
+
+    // Each run opens the store anew, since its acceptors may have changed.
+    private async Task<ExitCode> RunAsync(CommandSession session, IPlace place)
+    {
+        await using var directory = session.Get(_data) is { } path ? await DataDirectory.OpenAsync(path, session.Cancel) : null;
+        var inTables = directory is null ? await _tables.OpenAsync(session) : null;
+        var store = inTables is null ? directory!.Store : AuditedStores.Of(inTables);
+        var began = Timestamp.From(session.Host.Clock.GetUtcNow());
+        Func<string>? key = session.Get(_withKey) is not { } passphrase ? null : () => EncryptedSigningKey.Encrypt(
+            session.Get(_key) ?? DataDirectory.KeyOf(session.Get(_data)), OriginalKey.ReadPassphrase(passphrase));
+        var (run, swept) = await session.Output.WithProgressAsync("backup", 0, async progress => UsesSegments(session, place)
+            ? await new SegmentWriter(place, session.Host.Clock) { SigningKey = key, Progress = progress }
+                .BackUpAsync(store, began, session.Cancel)
+            : (await ToFilesAsync(session, store, new BackupFolder(place.Location), key, progress), default(SweepResult)));
+        foreach (var lost in store.Acceptors.Select(acceptor => acceptor.Lost).OfType<string>())
+        {
+            session.Output.Note(lost);
+        }
+
+        if (run.Faults.Count > 0)
+        {
+            // A continuous backup outlasts an outage of the acceptors.
+            var mayPass = session.Has(_every) && run.LacksMajority;
+            throw new CliException(mayPass ? ExitCode.Unavailable : ExitCode.VerificationFailed, string.Join('\n', run.Faults));
+        }
+
+        await NoteAsync(session, inTables?.BackupNote ?? new BackupNoteFile(directory!.Store.Location), began);
+        return Print(session, run.Report, swept);
+    }
+
+    // An existing folder keeps its layout, so that an earlier version can go on with it.
+    private bool UsesSegments(CommandSession session, IPlace place)
+    {
+        var hasFiles = place is FolderPlace && new BackupFolder(place.Location).Shards.Count > 0;
+        if (SegmentWriter.IsSegmented(place))
+        {
+            return true;
+        }
+
+        return hasFiles && session.Get(_segments)
+            ? throw CliException.Usage($"'{place.Location}' has a backup without segments. Use a new folder for --segments.")
+            : !hasFiles && (session.Get(_segments) || session.Has(_every));
+    }
+}

@@ -1,0 +1,69 @@
+using System.CommandLine;
+
+namespace Synod.Cli;
+
+/// <summary>The options that say which backup a restore reads, and how much of it.</summary>
+internal sealed class RestoreScope
+{
+    private readonly Argument<string> _place = Parsed.Argument("PLACE", $"The backup: {PlaceOptions.Forms}.", PlaceOptions.Parse);
+    private readonly PlaceOptions _places = new();
+
+    private readonly Option<bool> _cut = new("--cut")
+    {
+        Description = "Restore an incomplete backup: drop a shard's blocks from a damaged segment on, or from the point where it "
+            + "depends on entries that another shard lacks.",
+    };
+
+    private readonly Option<Timestamp?> _until = Parsed.Option<Timestamp?>(
+        "--until", "TIME", "Restore the ledgers as they were at this time: RFC 3339 with an offset.",
+        text => Timestamp.TryParse(text, out var time) && text is [.., 'Z' or 'z'] or [.., '+' or '-', _, _, ':', _, _]
+            ? time
+            : throw new FormatException("A time is like 2026-03-01T10:42:00+01:00, with its offset or Z."));
+
+    private readonly Option<LedgerName[]> _ledgers = Parsed.Options(
+        "--ledger", "NAME", "Restore only this ledger, into a copy. Repeatable.", LedgerName.Parse);
+
+    public void AddTo(Command command)
+    {
+        command.Add(_place);
+        Array.ForEach<Option>([_cut, _until, _ledgers, _places.S3Endpoint, _places.Blobs], command.Add);
+    }
+
+    public RestoreSource Open(CommandSession session, bool isReplacement, SetbackOptions setback)
+    {
+        if (isReplacement && session.Has(_ledgers))
+        {
+            throw CliException.Usage("--ledger makes a copy, and cannot be combined with --replace.");
+        }
+
+        if (isReplacement && session.Has(_until) && !setback.IsAfterLoss(session))
+        {
+            throw CliException.Usage("--until drops later blocks, so --replace needs --after-loss.");
+        }
+
+        using var place = _places.Open(session, session.Get(_place));
+        return new RestoreSource(
+            place, session.Get(_ledgers) ?? [], session.Get(_cut) ? warning => session.Output.Note("Warning: " + warning) : null);
+    }
+
+    /// <summary>Audits and cuts the backup. The ends are null without <c>--until</c>.</summary>
+    public async Task<(BackupAudit Audit, List<ShardEnd>? Ends)> AuditAsync(
+        CommandSession session, RestoreSource source, ScratchFiles scratch, bool isReplacement, SetbackOptions setback)
+    {
+        if (isReplacement && source.IsPartial && !setback.IsAfterLoss(session))
+        {
+            throw new CliException(ExitCode.Refused, "The backup is partial, so --replace needs --after-loss.");
+        }
+
+        var audit = await BackupAudit.RunAsync(session.Output, source, session.Get(_cut), [], scratch);
+        audit.RequireValid();
+        if (session.Get(_until) is not { } time)
+        {
+            return (audit, null);
+        }
+
+        var ends = audit.GoBackTo(time, isReplacement);
+        session.Output.Note("Warning: at the first start, overdue pending transactions expire, scheduled ones post, and webhooks repeat.");
+        return (audit, ends);
+    }
+}

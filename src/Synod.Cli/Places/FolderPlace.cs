@@ -1,0 +1,122 @@
+using System.Security.Cryptography;
+using Synod.Hosting;
+
+namespace Synod.Cli;
+
+/// <summary>Objects as files. A write compares and renames under a file lock.</summary>
+internal sealed class FolderPlace(string root, CancellationToken cancellationToken) : IPlace
+{
+    private const int LockAttempts = 6000;
+    private const int LockPauseMs = 10;
+
+    public string Location => root;
+
+    /// <summary>Creates a folder if necessary, and locks it; null if another writer has the lock.</summary>
+    public static FileStream? TryLock(string folder)
+    {
+        DurableFile.CreateDirectory(folder);
+        try
+        {
+            var path = Path.Combine(folder, "backup.lock");
+            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, 1, FileOptions.DeleteOnClose);
+        }
+        catch (IOException e) when (e.HResult is 11 or 35 or unchecked((int)0x80070020))
+        {
+            // EWOULDBLOCK on Linux and macOS, or a sharing violation on Windows.
+            return null;
+        }
+    }
+
+    public (byte[] Bytes, string Tag)? Read(string name) => Guard<(byte[], string)?>(() =>
+    {
+        try
+        {
+            var bytes = File.ReadAllBytes(Path.Combine(root, name));
+            return (bytes, TagOf(bytes));
+        }
+        catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+    });
+
+    public string? Write(string name, byte[] bytes, string? expected) => Guard(() =>
+    {
+        using var held = Lock();
+        if (Read(name)?.Tag != expected)
+        {
+            return null;
+        }
+
+        // All writes share one temporary name, so each removes the bytes that a crash has left.
+        var (path, unfinished) = (Path.Combine(root, name), Path.Combine(root, "object.new"));
+        File.Delete(unfinished);
+        using (var file = File.OpenHandle(unfinished, FileMode.CreateNew, FileAccess.Write))
+        {
+            if (name == SigningKeyFile.Name && !OperatingSystem.IsWindows())
+            {
+                File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            }
+
+            DurableFile.Write(file, bytes, 0);
+        }
+
+        FileOwner.Inherit(unfinished);
+        DurableFile.CreateDirectory(Path.GetDirectoryName(path)!);
+        DurableFile.Publish(unfinished, path);
+        return TagOf(bytes);
+    });
+
+    public IReadOnlyList<ObjectVersion> List(string prefix) => Guard<ObjectVersion[]>(() => !Directory.Exists(root) ? [] :
+    [
+        .. Directory.EnumerateFileSystemEntries(root, prefix.Split('/')[0] + "*")
+            .SelectMany(entry => Directory.Exists(entry) ? Directory.GetFiles(entry, "*", SearchOption.AllDirectories) : [entry])
+            .Select(file => Path.GetRelativePath(root, file).Replace(Path.DirectorySeparatorChar, '/'))
+            .Where(name => name.StartsWith(prefix, StringComparison.Ordinal))
+            .Select(name => new ObjectVersion(name, null, IsCurrent: true)),
+    ]);
+
+    public void Delete(ObjectVersion version) => Guard(() =>
+    {
+        var path = Path.Combine(root, version.Name);
+        File.Delete(path);
+        DurableFile.SyncDirectory(Path.GetDirectoryName(path)!);
+        return true;
+    });
+
+    public void Dispose()
+    {
+    }
+
+    private static string TagOf(byte[] bytes) => Convert.ToHexString(SHA256.HashData(bytes));
+
+    // .NET has no blocking file lock.
+    private FileStream Lock()
+    {
+        for (var attempt = 0; attempt < LockAttempts; attempt++)
+        {
+            if (TryLock(root) is { } held)
+            {
+                return held;
+            }
+
+            cancellationToken.WaitHandle.WaitOne(LockPauseMs);
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+
+        throw new IOException("Another backup keeps it locked.");
+    }
+
+    private T Guard<T>(Func<T> operation)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        try
+        {
+            return operation();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new CliException(ExitCode.Unavailable, $"'{root}' cannot be used: {e.Message}", e);
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using System.CommandLine;
+
+namespace Synod.Cli;
+
+/// <summary>The options that say how a backup's bucket is reached.</summary>
+internal sealed class PlaceOptions
+{
+    public const string Forms = "a folder, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX";
+
+    public Option<string> S3Endpoint { get; } = Parsed.Option(
+        "--s3-endpoint", "URL", "For s3://: the address of an S3-compatible server. Default: Amazon S3.", text => text);
+
+    public Option<string> Blobs { get; } = Parsed.Option(
+        "--blobs", "CONNECTION", "For azure://: a connection string, or the https address of the blob service. Default: SYNOD_BLOBS.",
+        text => text);
+
+    /// <summary>Checks a folder's path. An address is checked by <see cref="Open"/>, since the parser's messages quote the text.</summary>
+    public static string Parse(string text) => IsAddress(text) ? text : Parsed.Path(text);
+
+    /// <summary>Opens a place; nothing is sent yet.</summary>
+    public IPlace Open(CommandSession session, string text)
+    {
+        var address = IsAddress(text) ? BucketAddress.Parse(text) : null;
+        if ((session.Has(S3Endpoint) && address?.Scheme != "s3") || (session.Has(Blobs) && address?.Scheme != "azure"))
+        {
+            throw CliException.Usage("--s3-endpoint is for a backup at s3://, and --blobs for one at azure://.");
+        }
+
+        return address is null ? new FolderPlace(text, session.Cancel)
+            : address.Scheme == "s3" ? new S3Place(address, EndpointOf(session.Get(S3Endpoint)), session.Host.Environment, session.Cancel)
+            : new BlobPlace(address, session.Get(Blobs) ?? session.Host.Environment("SYNOD_BLOBS") ?? "", session.Cancel);
+    }
+
+    private static bool IsAddress(string text) => text.Contains("://", StringComparison.Ordinal);
+
+    private static Uri? EndpointOf(string? text) => text is null ? null
+        : Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", UserInfo: "", Query: "" } ? url
+        : throw CliException.Usage("--s3-endpoint is an http or https address without credentials.");
+}

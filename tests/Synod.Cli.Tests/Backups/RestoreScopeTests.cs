@@ -1,0 +1,174 @@
+using Synod.Ledger;
+
+namespace Synod.Cli.Tests;
+
+/// <summary>Restores of a part of a backup: up to a time, of one ledger, or of what damage has left.</summary>
+[Trait("Tier", "Thorough")]
+public sealed class RestoreScopeTests : BackedUpBank
+{
+    private string Folder => Files["backup"];
+
+    private string Copy => Files["copy"];
+
+    private string BackUp => $"backup --data {Data} -o {Folder}";
+
+    private string Restore => $"restore {Folder} --data {Copy}";
+
+    private string Replace => $"{Restore} --replace --key {Path.Combine(Data, "signing.key")}";
+
+    [Theory]
+    [InlineData("", false)]
+    [InlineData(" --segments", true)]
+    public async Task Until_drops_later_payments_and_keeps_later_erasures_and_ledgers(string layout, bool replaces)
+    {
+        var time = Now;
+        await DoAsync(BackUp + layout);
+        await PayAsync(2);
+        await DoAsync("erase account a0");
+        await DoAsync("ledger create later");
+        await DoAsync(BackUp);
+        await DoAsync($"{Restore} --until {Now}", ExitCode.Refused, "reaches only to");
+
+        var run = await DoAsync($"{(replaces ? Replace + " --after-loss" : Restore)} --until {time} --json");
+
+        Assert.Equal(5, run.Json.GetProperty("ends").GetArrayLength());
+        Assert.Equal((false, true), (Holds(Copy, Secret.ToArray()), Holds(Copy, [.. "Babbage"u8])));
+        await AssertEndsWithAsync(Copy, 3);
+    }
+
+    [Fact]
+    public async Task A_time_within_a_closing_says_how_to_complete_it()
+    {
+        await DoAsync("ledger close bank --before 2020-01-01");
+        await DoAsync(BackUp);
+        var folder = new BackupFolder(Folder);
+        var time = folder.Shards.SelectMany(folder.Read).SelectMany(one => BlockCodec.Decode(one.Bytes).Entries).OfType<BooksClosed>()
+            .Min(step => step.Timestamp);
+
+        var run = await DoAsync($"{Restore} --until {time}", words: "half done");
+
+        await using var copy = await RunningServer.StartCopyAsync(Copy);
+        Expect(await copy.RunAsync(run.Error.Split("with: synod ")[1].Split('\n')[0]));
+        await CliRun.AssertAuditAsync(Copy);
+    }
+
+    [Fact]
+    public async Task A_folder_that_takes_no_writes_keeps_its_backup()
+    {
+        await DoAsync(BackUp + " --segments");
+        await PayAsync(1);
+        Directory.CreateDirectory(Path.Combine(Folder, "object.new"));
+
+        await DoAsync(BackUp, ExitCode.Unavailable, "cannot be used");
+
+        await DoAsync(Restore);
+        await AssertEndsWithAsync(Copy, 3);
+    }
+
+    [Fact]
+    public async Task A_new_timeline_needs_a_new_place_and_only_a_copy_goes_back_before_it()
+    {
+        var (time, second) = (Now, Files["second"]);
+        await DoAsync(BackUp + " --segments");
+        await DoAsync(Replace + " --after-loss");
+        await AssertEndsWithAsync(Copy, 3);
+        await DoAsync($"backup --data {Copy} -o {Folder}", ExitCode.Refused, "another origin or timeline");
+        await DoAsync($"backup --data {Copy} -o {second} --segments");
+
+        var back = $"restore {second} --until {time} --data";
+        await DoAsync($"{back} {Files["a"]} --replace --after-loss --key {Data}/signing.key", ExitCode.Refused, "cannot undo");
+        await DoAsync($"{back} {Files["a"]}");
+        await AssertEndsWithAsync(Files["a"], 3);
+        await DoAsync($"restore {second} --data {Files["b"]} --ledger bank");
+        await AssertEndsWithAsync(Files["b"], 3);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(" --segments")]
+    public async Task Chosen_ledgers_come_without_the_names_of_others(string layout)
+    {
+        await DoAsync("ledger create other-tenant");
+        await DoAsync("ledger create shop --time-zone Europe/Prague");
+        await DoAsync(BackUp + layout);
+        await DoAsync(Restore + " --ledger nobody", ExitCode.Refused, "no ledger 'nobody'");
+
+        await DoAsync(Restore + " --ledger shop --ledger bank");
+
+        await AssertEndsWithAsync(Copy, 3);
+        Assert.Equal((false, true), (Holds(Copy, [.. "other-tenant"u8]), Holds(Copy, [.. "Europe/Prague"u8])));
+    }
+
+    [Fact]
+    public async Task A_damaged_segment_is_named_and_the_blocks_before_it_can_be_restored()
+    {
+        await PayAsync(15);
+        await DoAsync(BackUp + " --segments");
+        await PayAsync(1);
+        await DoAsync(BackUp);
+        foreach (var file in Directory.GetFiles(Folder, "*.2-*.blocks", SearchOption.AllDirectories))
+        {
+            await File.WriteAllTextAsync(file, "rot");
+        }
+
+        await PayAsync(1);
+        foreach (var line in new[] { $"backup verify {Folder}", Restore, BackUp })
+        {
+            await DoAsync(line, ExitCode.VerificationFailed, "is missing or damaged");
+        }
+
+        await DoAsync(Replace + " --cut --nothing-lost", ExitCode.Refused, "is partial");
+        await DoAsync(Restore + " --cut", words: "ends before it");
+        await AssertEndsWithAsync(Copy, 18);
+    }
+
+    [Fact]
+    public async Task Segments_outlast_their_states_and_their_manifest()
+    {
+        await DoAsync(BackUp + " --segments");
+        Array.ForEach(Directory.GetFiles(Folder, "*.state", SearchOption.AllDirectories), File.Delete);
+        await DoAsync($"backup verify {Folder}", words: "does not need it");
+        await PayAsync(1);
+        await DoAsync(BackUp);
+        await File.WriteAllTextAsync(Path.Combine(Folder, "manifest"), "rot");
+        await DoAsync(BackUp, ExitCode.VerificationFailed, "The manifest");
+        File.Delete(Path.Combine(Folder, "manifest"));
+        await DoAsync(BackUp, ExitCode.VerificationFailed, "The manifest");
+
+        await DoAsync(Restore + " --cut");
+
+        await AssertEndsWithAsync(Copy, 4);
+    }
+
+    [Fact]
+    public async Task Another_store_neither_changes_a_backup_nor_verifies_it()
+    {
+        await DoAsync(BackUp + " --segments");
+        var manifest = await File.ReadAllBytesAsync(Path.Combine(Folder, "manifest"));
+        await using var other = await RunningServer.StartAsync(Files["other"]);
+        await other.OpenBankAsync();
+
+        await DoAsync($"backup --data {other.Data} -o {Folder}", ExitCode.VerificationFailed, "another store");
+
+        Assert.Equal(manifest, await File.ReadAllBytesAsync(Path.Combine(Folder, "manifest")));
+        Expect(await other.RunAsync($"signing-key history -o {Files["theirs"]}"));
+        await DoAsync($"signing-key history -o {Files["ours"]}");
+        await DoAsync($"backup verify {Folder} --key {Files["theirs"]}", ExitCode.VerificationFailed);
+        await DoAsync($"backup verify {Folder} --key {Files["ours"]}");
+    }
+
+    [Fact]
+    public async Task Options_that_do_not_fit_are_refused()
+    {
+        await DoAsync(BackUp);
+        await DoAsync(BackUp + " --segments", ExitCode.Usage, "Use a new folder");
+        await DoAsync(BackUp + " --every 9s", ExitCode.Usage, "from 10s");
+        await DoAsync(BackUp + " --blobs x", ExitCode.Usage, "azure://");
+        await DoAsync($"backup --data {Data}", ExitCode.Usage, "'-o' is required");
+        await DoAsync(Restore + " --until 2026-03-01T10:42:00", ExitCode.Usage, "A time is like");
+        await DoAsync($"{Replace} --until {Now}", ExitCode.Usage, "needs --after-loss");
+        await DoAsync(Replace + " --ledger bank", ExitCode.Usage, "makes a copy");
+        await using var held = FolderPlace.TryLock(Folder);
+        await DoAsync(BackUp, ExitCode.Unavailable, "Another backup");
+    }
+}
