@@ -3,11 +3,16 @@ param name string
 param location string
 param tags object
 param siloPrincipalId string
+param backupPrincipalId string
+
+@description('True for the first account, in which a backup records its time.')
+param hasBackupNote bool
 
 var tableDataContributor = subscriptionResourceId(
   'Microsoft.Authorization/roleDefinitions',
   '0a9a7e1f-b9d0-4cc4-a60d-0319b160aaa3'
 )
+var tableDataReader = subscriptionResourceId('Microsoft.Authorization/roleDefinitions', '76199698-9eea-4c19-bc75-cec21354c6b6')
 
 resource account 'Microsoft.Storage/storageAccounts@2023-05-01' = {
   name: name
@@ -32,4 +37,27 @@ resource write 'Microsoft.Authorization/roleAssignments@2022-04-01' = {
     principalType: 'ServicePrincipal'
     roleDefinitionId: tableDataContributor
   }
+}
+
+resource read 'Microsoft.Authorization/roleAssignments@2022-04-01' = {
+  scope: account
+  name: guid(account.id, backupPrincipalId, tableDataReader)
+  properties: { principalId: backupPrincipalId, principalType: 'ServicePrincipal', roleDefinitionId: tableDataReader }
+}
+
+resource tables 'Microsoft.Storage/storageAccounts/tableServices@2023-05-01' existing = {
+  parent: account
+  name: 'default'
+}
+
+// Declared here as the scope of a role, so that the backup job can write its note but no vote.
+resource store 'Microsoft.Storage/storageAccounts/tableServices/tables@2023-05-01' = if (hasBackupNote) {
+  parent: tables
+  name: 'SynodStore'
+}
+
+resource note 'Microsoft.Authorization/roleAssignments@2022-04-01' = if (hasBackupNote) {
+  scope: store
+  name: guid(store.id, backupPrincipalId, tableDataContributor)
+  properties: { principalId: backupPrincipalId, principalType: 'ServicePrincipal', roleDefinitionId: tableDataContributor }
 }

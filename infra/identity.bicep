@@ -1,4 +1,4 @@
-// Who the silos are: the identity that reads and writes tables, pulls the image and reads the signing key.
+// A managed identity. The silos have one, and the backup job has another.
 param name string
 param location string
 param tags object

@@ -1,4 +1,4 @@
-// The service that azd deploys: a job that asks the silos for their health, from inside their network. roll.sh starts it.
+// The service that azd deploys: the backup job, and a job with which roll.sh checks the silos' health from inside their network.
 @description('The image that azd has pushed.')
 param image string
 
@@ -7,6 +7,28 @@ param image string
 @maxValue(100)
 param siloCount int
 
+@description('When backups run, as a cron expression in UTC; off to start them only by hand.')
+param backupCron string
+
+@description('The seconds after which a backup is stopped. Keep it below the time between two runs. The next run resumes it.')
+@minValue(600)
+param backupTimeout int
+
+@description('The backup\'s folder in the container. A restored service needs a new one.')
+@minLength(1)
+param backupFolder string
+
+@description('The blob service of the backup.')
+param blobs string
+
+@description('The table services of the acceptors, separated by blanks.')
+param store string
+
+@description('The CPUs of a silo. A backup executes the same blocks, so it gets as much memory.')
+param siloCpus int
+
+param serviceId string
+param backupIdentityName string
 param environmentName string
 param containerAppsEnvironmentName string
 param identityName string
@@ -47,6 +69,44 @@ resource health 'Microsoft.App/jobs@2025-01-01' = {
           image: image
           args: ['health', '--whole', '--server', join(urls, ',')]
           resources: { cpu: json('0.25'), memory: '0.5Gi' }
+        }
+      ]
+    }
+  }
+}
+
+resource backupIdentity 'Microsoft.ManagedIdentity/userAssignedIdentities@2023-01-31' existing = {
+  name: backupIdentityName
+}
+
+var oneReplica = { parallelism: 1, replicaCompletionCount: 1 }
+var backupTrigger = backupCron == 'off'
+  ? { triggerType: 'Manual', manualTriggerConfig: oneReplica }
+  : { triggerType: 'Schedule', scheduleTriggerConfig: { ...oneReplica, cronExpression: backupCron } }
+var storeArgs = flatten(map(split(store, ' '), tables => ['--store', tables]))
+
+resource backup 'Microsoft.App/jobs@2025-01-01' = {
+  name: 'backup'
+  location: location
+  tags: { 'azd-env-name': environmentName }
+  identity: { type: 'UserAssigned', userAssignedIdentities: { '${backupIdentity.id}': {} } }
+  properties: {
+    environmentId: environment.id
+    workloadProfileName: 'Consumption'
+    configuration: {
+      ...backupTrigger
+      replicaTimeout: backupTimeout
+      replicaRetryLimit: 0
+      registries: [{ server: registryEndpoint, identity: backupIdentity.id }]
+    }
+    template: {
+      containers: [
+        {
+          name: 'backup'
+          image: image
+          args: ['backup', ...storeArgs, '--service-id', serviceId, '-o', 'azure://backups/${backupFolder}', '--blobs', blobs]
+          env: [{ name: 'AZURE_CLIENT_ID', value: backupIdentity.properties.clientId }]
+          resources: { cpu: siloCpus, memory: '${2 * siloCpus}Gi' }
         }
       ]
     }

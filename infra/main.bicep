@@ -39,10 +39,28 @@ module identity 'identity.bicep' = {
   params: { name: 'id-${token}', location: location, tags: tags }
 }
 
+module backupIdentity 'identity.bicep' = {
+  scope: group
+  name: 'backup-identity'
+  params: { name: 'id-backup-${token}', location: location, tags: tags }
+}
+
+module backup 'backup.bicep' = {
+  scope: group
+  name: 'backup'
+  params: { name: 'stbackup${token}', location: location, tags: tags, backupPrincipalId: backupIdentity.outputs.principalId }
+}
+
 module registry 'registry.bicep' = {
   scope: group
   name: 'registry'
-  params: { name: 'cr${token}', location: location, tags: tags, siloPrincipalId: identity.outputs.principalId }
+  params: {
+    name: 'cr${token}'
+    location: location
+    tags: tags
+    siloPrincipalId: identity.outputs.principalId
+    backupPrincipalId: backupIdentity.outputs.principalId
+  }
 }
 
 module vault 'vault.bicep' = {
@@ -61,7 +79,14 @@ module acceptors 'acceptor.bicep' = [
   for account in accounts: {
     scope: group
     name: account
-    params: { name: account, location: location, tags: tags, siloPrincipalId: identity.outputs.principalId }
+    params: {
+      name: account
+      location: location
+      tags: tags
+      siloPrincipalId: identity.outputs.principalId
+      backupPrincipalId: backupIdentity.outputs.principalId
+      hasBackupNote: account == accounts[0]
+    }
   }
 ]
 
@@ -122,6 +147,8 @@ output AZURE_CONTAINER_REGISTRY_ENDPOINT string = registry.outputs.endpoint
 output AZURE_CONTAINER_APPS_ENVIRONMENT_NAME string = environment.outputs.name
 output AZURE_KEY_VAULT_NAME string = vault.outputs.name
 output SYNOD_IDENTITY_NAME string = identity.outputs.name
+output SYNOD_BACKUP_IDENTITY_NAME string = backupIdentity.outputs.name
+output SYNOD_BLOBS string = backup.outputs.endpoint
 output SYNOD_INDEX_STORAGE string = indexGib > 0 ? index!.outputs.storageName : ''
 output SYNOD_STORE string = join(
   map(accounts, account => 'https://${account}.table.${az.environment().suffixes.storage}'),

@@ -3,6 +3,7 @@ param name string
 param location string
 param tags object
 param siloPrincipalId string
+param backupPrincipalId string
 
 var acrPull = subscriptionResourceId('Microsoft.Authorization/roleDefinitions', '7f951dda-4ed3-4680-a7ca-43fe172d538d')
 
@@ -14,10 +15,12 @@ resource registry 'Microsoft.ContainerRegistry/registries@2023-07-01' = {
   properties: { adminUserEnabled: false }
 }
 
-resource pull 'Microsoft.Authorization/roleAssignments@2022-04-01' = {
-  scope: registry
-  name: guid(registry.id, siloPrincipalId, acrPull)
-  properties: { principalId: siloPrincipalId, principalType: 'ServicePrincipal', roleDefinitionId: acrPull }
-}
+resource pull 'Microsoft.Authorization/roleAssignments@2022-04-01' = [
+  for principalId in [siloPrincipalId, backupPrincipalId]: {
+    scope: registry
+    name: guid(registry.id, principalId, acrPull)
+    properties: { principalId: principalId, principalType: 'ServicePrincipal', roleDefinitionId: acrPull }
+  }
+]
 
 output endpoint string = registry.properties.loginServer

@@ -126,6 +126,7 @@ deploy() {
     permissionsClaim="${SYNOD_PERMISSIONS_CLAIM-}" \
     consoleClientId="${SYNOD_CONSOLE_CLIENT_ID-}" \
     consoleScope="${SYNOD_CONSOLE_SCOPE-}" \
+    warnBackupAge="${SYNOD_WARN_BACKUP_AGE-}" \
     store="$SYNOD_STORE" \
     environmentName="$AZURE_ENV_NAME" \
     containerAppsEnvironmentName="$AZURE_CONTAINER_APPS_ENVIRONMENT_NAME" \

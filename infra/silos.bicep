@@ -49,6 +49,9 @@ param consoleClientId string
 @description('The scopes that the console asks for; empty for openid.')
 param consoleScope string
 
+@description('The age of the last backup above which the status warns, such as 3h; empty for no warning.')
+param warnBackupAge string
+
 param environmentName string
 param containerAppsEnvironmentName string
 param identityName string
@@ -166,7 +169,7 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
             { name: 'SYNOD_RATE_LIMIT', value: '10000' }
             { name: 'SYNOD_WITNESSES', value: '' }
             { name: 'SYNOD_WARN_DISK_FREE', value: '10' }
-            { name: 'SYNOD_WARN_BACKUP_AGE', value: '' }
+            { name: 'SYNOD_WARN_BACKUP_AGE', value: warnBackupAge }
             { name: 'SYNOD_LOG', value: 'text' }
           ]
           probes: [

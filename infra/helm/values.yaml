@@ -53,16 +53,25 @@ seLinuxLevel: s0:c165,c654
 # The one revision of the release that may be applied while a pod is not ready. A refused upgrade names the number.
 forceRevision: 0
 
+# There is a CronJob if either `bucket` or `claim` is set.
 backup:
-  # An existing volume claim for the backup. For three machines it must be ReadWriteMany. Without one there is no CronJob.
+  # An existing bucket, s3://BUCKET or azure://CONTAINER, optionally with a prefix.
+  bucket: ''
+  # The URL of an S3 server other than Amazon's.
+  s3Endpoint: ''
+  # A secret with the variables for that bucket: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION, or SYNOD_BLOBS.
+  secret: ''
+  # An existing service account with a role for that bucket. The machines use it only while restore.folder is set.
+  serviceAccount: ''
+  # An existing volume claim for the backup. For three machines it must be ReadWriteMany.
   # User 1654 must be able to write to it: by default, drivers apply fsGroup only to ReadWriteOnce volumes.
   claim: ''
   schedule: '0 * * * *'
-  # The backup's folder on that volume. A restored service needs a new one.
+  # The backup's folder in the bucket or on the volume. A restored service needs a new one.
   folder: ledgers
 
 restore:
-  # A folder on backup.claim, from which empty volumes are filled.
+  # A folder in backup.bucket or on backup.claim, from which empty volumes are filled.
   folder: ''
   # True only if the old service took no write after that backup (docs/timelines.md).
   nothingLost: false

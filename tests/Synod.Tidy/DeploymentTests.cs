@@ -64,7 +64,7 @@ public class DeploymentTests
             from target in Find(Repository.Read(file), @"^(?:module \w+|using) '([^']+)'")
             select "infra/" + target;
 
-        Assert.Equal(existing, deployed.Append(Main).Concat(Find(Repository.Read(Roll), @"--template-file (\S+)")).Order());
+        Assert.Equal(existing, deployed.Append(Main).Concat(Find(Repository.Read(Roll), @"--template-file (\S+)")).Distinct().Order());
         Assert.Contains(Find(Repository.Read("azure.yaml"), @"module: (\S+)").Single(), Jobs, StringComparison.Ordinal);
     }
 
@@ -101,6 +101,20 @@ public class DeploymentTests
         Assert.Subset(given, Find(Repository.Read("infra/signing-key.sh"), @"\$([A-Z]\w+)").ToHashSet());
         Assert.Subset(given, Find(Repository.Read(Roll), @"\$([A-Z]\w+)").ToHashSet());
         Assert.Equal(service, Find(Repository.Read(Jobs), @"'azd-service-name': '(\w+)'").Single());
+    }
+
+    [Fact]
+    public void The_backup_job_writes_where_its_roles_allow_and_reads_the_service_of_the_silos()
+    {
+        Assert.Equal(
+            Find(Repository.Read("infra/backup.bicep"), @"parent: blobs\n  name: '(\w+)'").Single(),
+            Find(Repository.Read(Jobs), @"'azure://(\w+)/").Single());
+        Assert.Equal(
+            Find(Repository.Read("src/Synod.Storage.AzureTables/Store/StoreRow.cs"), @"TableName = ""(\w+)""").Single(),
+            Find(Repository.Read("infra/acceptor.bicep"), @"parent: tables\n  name: '(\w+)'").Single());
+        Assert.Equal(
+            Find(Repository.Read(Roll), @"serviceId=""\$\{SYNOD_SERVICE_ID:-(\w+)").Single(),
+            Find(Repository.Read(JobsParameters), @"'SYNOD_SERVICE_ID', '(\w+)'").Single());
     }
 
     [Fact]

@@ -84,3 +84,13 @@ volumeMounts:
   - { name: keys, mountPath: /etc/synod/keys, readOnly: true }
   - { name: tmp, mountPath: /tmp }
 {{- end }}
+
+{{/* The arguments that name a folder of the backup claim or bucket. Takes a list of .Values.backup and the folder. */}}
+{{- define "synod.placeArgs" -}}
+{{- $backup := first . -}}
+- {{ printf "%s/%s" ($backup.bucket | default "/backup" | trimSuffix "/") (last .) | quote }}
+{{- with $backup.s3Endpoint }}
+- --s3-endpoint
+- {{ quote . }}
+{{- end }}
+{{- end }}

@@ -1,4 +1,10 @@
-{{- if .Values.backup.claim }}
+{{- if and .Values.backup.claim .Values.backup.bucket }}
+{{- fail "Set backup.claim or backup.bucket, not both." }}
+{{- end }}
+{{- if and .Values.backup.s3Endpoint (not (hasPrefix "s3://" (toString .Values.backup.bucket))) }}
+{{- fail "backup.s3Endpoint needs a backup.bucket that begins with s3://." }}
+{{- end }}
+{{- if or .Values.backup.claim .Values.backup.bucket }}
 {{- if eq .Values.backup.folder .Values.restore.folder }}
 {{- fail "Name a new backup.folder: the one that is restored stays as it is." }}
 {{- end }}
@@ -26,8 +32,13 @@ spec:
           {{- include "synod.pod" . | nindent 10 }}
             - name: data
               persistentVolumeClaim: { claimName: data-{{ $name }}-0 }
+            {{- with .Values.backup.claim }}
             - name: backup
-              persistentVolumeClaim: { claimName: {{ .Values.backup.claim | quote }} }
+              persistentVolumeClaim: { claimName: {{ quote . }} }
+            {{- end }}
+          {{- with .Values.backup.serviceAccount }}
+          serviceAccountName: {{ quote . }}
+          {{- end }}
           restartPolicy: Never
           # A machine's directory stands for the whole store. Pods on one node may share a volume that is ReadWriteOnce.
           affinity:
@@ -39,7 +50,18 @@ spec:
                       statefulset.kubernetes.io/pod-name: {{ $name }}-0
           containers:
             - name: backup
-              args: [backup, --data, /app/data, -o, {{ printf "/backup/%s" .Values.backup.folder | quote }}]
+              args:
+                - backup
+                - --data
+                - /app/data
+                - -o
+                {{- include "synod.placeArgs" (list .Values.backup .Values.backup.folder) | nindent 16 }}
               {{- include "synod.container" . | nindent 14 }}
+                {{- if .Values.backup.claim }}
                 - { name: backup, mountPath: /backup }
+                {{- end }}
+              {{- with .Values.backup.secret }}
+              envFrom:
+                - secretRef: { name: {{ quote . }} }
+              {{- end }}
 {{- end }}

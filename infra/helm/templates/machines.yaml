@@ -40,20 +40,31 @@ spec:
           secret: { secretName: {{ quote . }}, defaultMode: 288 }
         {{- end }}
       {{- if .Values.restore.folder }}
+        {{- if not .Values.backup.bucket }}
         - name: backup
           persistentVolumeClaim:
-            claimName: {{ required "restore.folder is on backup.claim, which is missing." .Values.backup.claim | quote }}
+            claimName: {{ required "restore.folder needs backup.claim or backup.bucket." .Values.backup.claim | quote }}
             readOnly: true
+        {{- end }}
+      {{- with .Values.backup.serviceAccount }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       initContainers:
         - name: restore
           command: [sh, -c, 'test -e data/restored || { synod restore "$@" && touch data/restored && sync data; }', restore]
           args:
-            - {{ printf "/backup/%s" .Values.restore.folder | quote }}
+            {{- include "synod.placeArgs" (list .Values.backup .Values.restore.folder) | nindent 12 }}
             - --replace
             - {{ ternary "--nothing-lost" "--after-loss" .Values.restore.nothingLost }}
             {{- include "synod.storeArgs" . | nindent 12 }}
           {{- include "synod.container" . | nindent 10 }}
+            {{- if .Values.backup.claim }}
             - { name: backup, mountPath: /backup, readOnly: true }
+            {{- end }}
+          {{- with .Values.backup.secret }}
+          envFrom:
+            - secretRef: { name: {{ quote . }} }
+          {{- end }}
           resources: {{ toJson .Values.resources }}
       {{- end }}
       containers:

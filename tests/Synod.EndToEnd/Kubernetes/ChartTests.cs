@@ -10,6 +10,9 @@ public sealed class ChartTests : IDisposable
     private const string Everything = "backup.claim=b,restore.folder=old,tlsSecret=tls,files=f,spread=preferred,storage.className=fast,"
         + "args={--rate-limit,100},env[0].name=A,env[0].value=b,nodeSelector.disk=ssd,image.pullSecrets[0].name=r,image.tag=7";
 
+    private const string Bucket =
+        "backup.bucket=s3://books/eu/,backup.s3Endpoint=https://s3.example,backup.secret=s,backup.serviceAccount=a,restore.folder=old";
+
     private readonly Scratch _scratch = new();
 
     public void Dispose() => _scratch.Dispose();
@@ -35,7 +38,7 @@ public sealed class ChartTests : IDisposable
         Assert.False(api.HasEnded, api.Output);
         await RunAsync("kubectl create namespace books; kubectl label namespace books pod-security.kubernetes.io/warn=restricted");
 
-        foreach (var values in new[] { "machines=3", "machines=1", "machines=3," + Everything, "machines=1," + Everything })
+        foreach (var values in new[] { "machines=3", "machines=1", "machines=3," + Everything, "machines=1," + Everything, Bucket })
         {
             await RunAsync(
                 $"helm lint --strict \"$CHART\" --set '{values}'; helm template {new string('a', 45)} \"$CHART\" --set '{values}' "
@@ -73,11 +76,29 @@ public sealed class ChartTests : IDisposable
         Assert.Equal(chart.Machines.Text(Level), chart.SpecOf("CronJob").Text("jobTemplate.spec." + Level));
     }
 
+    [FactIf(Has.Kubernetes)]
+    public async Task Only_backup_and_restore_get_the_bucket_and_its_secret()
+    {
+        var chart = await Chart.RenderAsync("--set", Bucket);
+        var (job, machine) = (chart.SpecOf("CronJob").At("jobTemplate.spec.template.spec"), chart.Machines.At("template.spec"));
+        var (backup, restore) = (job.Items("containers").Single(), machine.Items("initContainers").Single());
+
+        Assert.Equal(
+            "backup --data /app/data -o s3://books/eu/ledgers --s3-endpoint https://s3.example", string.Join(' ', backup.Words("args")));
+        Assert.Equal("s3://books/eu/old --s3-endpoint https://s3.example --replace", string.Join(' ', restore.Words("args").Take(4)));
+        Assert.All([backup, restore], container => Assert.Equal("s", container.Items("envFrom").Single().Text("secretRef.name")));
+        Assert.All([job, machine], pod => Assert.Equal("a", pod.Text("serviceAccountName")));
+        Assert.Empty(machine.Items("containers").Single().Items("envFrom"));
+    }
+
     [TheoryIf(Has.Kubernetes)]
     [InlineData("synod --set machines=2", "machines")]
     [InlineData("synod --set replicas=3", "replicas")]
     [InlineData("synod --set restore.folder=old", "backup.claim")]
     [InlineData("synod --set restore.folder=ledgers,backup.claim=b", "a new backup.folder")]
+    [InlineData("synod --set backup.claim=b,backup.bucket=s3://books", "not both")]
+    [InlineData("synod --set backup.bucket=gs://books", "bucket")]
+    [InlineData("synod --set backup.bucket=azure://books,backup.s3Endpoint=https://s3.example", "begins with s3://")]
     [InlineData("my.books", "The release's name")]
     public async Task Values_that_cannot_be_meant_are_refused(string arguments, string named)
     {
