@@ -18,6 +18,18 @@ public class SetbacksTests
     [Trait("Tier", "Thorough")]
     public Task More_seeds_find_nothing() => Seeds.AssertFindNothingAsync(SimulationKind.Setbacks, 4, 100);
 
+    [Fact]
+    [Trait("Tier", "Thorough")]
+    public void Restores_to_random_moments_pass_the_checkers()
+    {
+        for (var (options, total) = (First, 0); total < Effort.Of(5, 200); options = options with { Seed = options.Seed + 1 })
+        {
+            var (rewinds, failure) = Simulation.RunBackInTime(options);
+            Assert.True(failure is null, $"Seed {options.Seed}: {failure}");
+            total += rewinds;
+        }
+    }
+
     [Theory]
     [Trait("Tier", "Long")]
     [InlineData("backup-copies-half-a-closing")]

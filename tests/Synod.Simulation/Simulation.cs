@@ -55,6 +55,9 @@ public sealed class Simulation : IDisposable
         _past = new PastChecker(_deployment);
     }
 
+    /// <summary>Runs a seed whose setbacks are restores to a point in time, and counts those that drop blocks.</summary>
+    public static (int Rewinds, string? Failure) RunBackInTime(RunOptions options) => SetbacksSimulation.RunBackInTime(options);
+
     /// <summary>Runs a seed.</summary>
     public static RunResult Run(RunOptions options)
     {

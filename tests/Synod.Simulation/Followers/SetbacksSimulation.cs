@@ -20,6 +20,9 @@ internal sealed class SetbacksSimulation
     private int _newestKey;
     private bool _hasReadAll;
 
+    // Counts the restores to a point in time; null in a run with the other kinds of setback.
+    private int? _rewinds;
+
     // An old service that still answers the follower for shard 0, as behind a balancer.
     private SimSite? _mixedIn;
 
@@ -58,6 +61,14 @@ internal sealed class SetbacksSimulation
         return new RunResult(
             options, topology, run._faults, run.World.Steps, run.World.Now, run.Checker.Blocks, run.Checker.Events, run.World.Transcript,
             run.World.Failure);
+    }
+
+    /// <summary>Runs a seed whose setbacks are restores to a point in time, and counts those that drop blocks.</summary>
+    public static (int Rewinds, string? Failure) RunBackInTime(RunOptions options)
+    {
+        var run = new SetbacksSimulation(options) { _rewinds = 0 };
+        run.RunPhases();
+        return (run._rewinds.GetValueOrDefault(), run.World.Failure?.ToString());
     }
 
     public SimSite SiteAt(string address) => _sites.Single(site => site.Name == address);
@@ -151,6 +162,18 @@ internal sealed class SetbacksSimulation
         if (!livesOn)
         {
             old.Process!.Crash();
+        }
+
+        if (_rewinds is not null)
+        {
+            Complete(async () =>
+            {
+                var whole = await BackUpAsync(old, longestPause: 1);
+                var earlier = whole.GoBack(_random);
+                _rewinds += earlier == whole ? 0 : 1;
+                _service = AddSite(await earlier.RestoreAsync(_random)).Serve(timeline, _newestKey);
+            });
+            return;
         }
 
         if (_random.Chance(0.5) && SimSource.BlocksIn(Follower.Disk, ShardKey.Directory).Any())

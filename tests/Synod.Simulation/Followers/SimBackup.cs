@@ -35,6 +35,29 @@ internal sealed class SimBackup(Dictionary<ShardKey, ReadOnlyMemory<byte>[]> cha
     {
         var left = Shards.ToDictionary(shard => shard, shard => chains[shard].SkipLast(random.Below(4)));
         var ends = ConsistentCut.Find(shard => left[shard].Select(block => new FoundBlock(block, IsInDoubt: false)), Shards);
+        return EndAt(ends);
+    }
+
+    /// <summary>Goes back to a random moment after the last change of key. Returns the whole backup if there is none.</summary>
+    public SimBackup GoBack(SimRandom random)
+    {
+        var times = Shards.SelectMany(shard => chains[shard]).Select(one => BlockCodec.Decode(one))
+            .OrderByDescending(block => block.Header.Timestamp).TakeWhile(block => !block.Entries.Any(entry => entry is SignerChanged))
+            .Select(block => block.Header.Timestamp).Distinct().Skip(1).ToList();
+        if (times.Count == 0)
+        {
+            return this;
+        }
+
+        var time = random.Pick(times);
+        var ends = ConsistentCut.FindAt(time, shard => chains[shard].Select(block => new FoundBlock(block, IsInDoubt: false)), Shards);
+        var kept = ends.SelectMany(end => chains[end.Key].Take((int)end.Value).Skip(1));
+        Require(kept.All(block => BlockCodec.FindHeader(block.Span)!.Timestamp <= time), $"A block after {time} is restored.");
+        return EndAt(ends);
+    }
+
+    private SimBackup EndAt(IReadOnlyDictionary<ShardKey, ulong> ends)
+    {
         var kept = chains.ToDictionary(one => one.Key, one => ends.TryGetValue(one.Key, out var end) ? one.Value[..(int)end] : one.Value);
         CutChecker.Check(Shards.Select(shard => kept[shard]));
         var dropped = Shards.SelectMany(shard => chains[shard].Skip(kept[shard].Length)).SelectMany(one => BlockCodec.Decode(one).Entries);
