@@ -51,7 +51,7 @@ public class DeploymentTests
     public void The_size_of_a_silo_is_a_parameter_that_the_manual_names()
     {
         Assert.Contains("{ cpu: siloCpus, memory: '${2 * siloCpus}Gi' }", Repository.Read(Silos), StringComparison.Ordinal);
-        var variable = Find(Repository.Read(SilosParameters), @"^param siloCpus = .*'(SYNOD_\w+)'").Single();
+        var variable = Find(Repository.Read(Roll), @"siloCpus=""\$\{(SYNOD_\w+)").Single();
         Assert.Contains($"azd env set {variable} ", Repository.Read("docs/operate/azure.md"), StringComparison.Ordinal);
     }
 
