@@ -7,7 +7,7 @@ x-synod: &synod
   restart: unless-stopped
   stop_grace_period: 1m
   environment:
-    # The SHA-256 of the first caller's key. Without it, every caller may do everything (docs/access.md).
+    # The SHA-256 of the first caller's key. Without it, every caller may do everything (docs/operate/access.md).
     SYNOD_FIRST_KEY: ${SYNOD_FIRST_KEY:-}
 
 x-machine: &machine

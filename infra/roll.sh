@@ -1,5 +1,5 @@
 #!/bin/sh
-# Replaces the silos on Azure one at a time (docs/azure.md, "Upgrading"). azd runs it after each deploy. After a failure, run it again.
+# Replaces the silos on Azure one at a time (docs/operate/azure.md, "Upgrading"). azd runs it after each deploy. After a failure, run it again.
 #
 # Container Apps starts a new replica before it stops the old one. Two silos at one address declare each other dead, so this script stops
 # the old one first.

@@ -39,4 +39,4 @@ azd env set SYNOD_FIRST_KEY "$hash" --environment "$AZURE_ENV_NAME"
 # Last: what fails before it is done again by the next run.
 openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$folder/signing-key"
 keep signing-key
-echo "The vault $AZURE_KEY_VAULT_NAME has a new signing key and the first administrator's key. Keep copies elsewhere (docs/azure.md)."
+echo "The vault $AZURE_KEY_VAULT_NAME has a new signing key and the first administrator's key. Keep copies elsewhere (docs/operate/azure.md)."

@@ -1,4 +1,4 @@
-// Payments a second of each client, one request at a time, in turn against one server (docs/benchmarks.md).
+// Payments a second of each client, one request at a time, in turn against one server (docs/reference/benchmarks.md).
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

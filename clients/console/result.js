@@ -1,5 +1,5 @@
 // @ts-check
-// The figures of `synod report` (docs/month.md): a period's result, and the balance sheet at its end. A test compares the two.
+// The figures of `synod report` (docs/guides/month-end.md): a period's result, and the balance sheet at its end. A test compares the two.
 
 import { allTransactions } from './lookup.js';
 import { movesOf, netDebits, sum } from './payment.js';

@@ -1,5 +1,5 @@
 // @ts-check
-// The caller's permissions (docs/access.md), so that the console offers only what the service will allow.
+// The caller's permissions (docs/operate/access.md), so that the console offers only what the service will allow.
 
 /**
  * @param {Api.Caller} caller

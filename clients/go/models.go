@@ -4,7 +4,7 @@ package synod
 
 import "time"
 
-// Held: The amounts of an account that are held for transactions of other shards (docs/cross-shard.md).
+// Held: The amounts of an account that are held for transactions of other shards (docs/internals/cross-shard.md).
 type Held struct {
 	// The most that they may debit.
 	Debits Amount `json:"debits"`
@@ -115,7 +115,7 @@ type AccountSummary struct {
 	// The posted balance on the normal side; negative if the account owes.
 	Balance Amount `json:"balance"`
 
-	// The amounts of an account that are held for transactions of other shards (docs/cross-shard.md).
+	// The amounts of an account that are held for transactions of other shards (docs/internals/cross-shard.md).
 	Held Held `json:"held"`
 
 	// The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// transport sends a request until it is answered (docs/api.md, "Retries").
+// transport sends a request until it is answered (docs/reference/api/README.md, "Retries").
 type transport struct {
 	http    http.Client
 	servers *servers

@@ -1,5 +1,5 @@
 // @ts-check
-// Which logs count, and which witnesses must have cosigned (C2SP tlog-policy and tlog-cosignature; docs/formats.md, "Policy").
+// Which logs count, and which witnesses must have cosigned (C2SP tlog-policy and tlog-cosignature; docs/reference/formats.md, "Policy").
 
 import { hex, sha256 } from './proof.js';
 import { ProofError, readBase64, require } from './text.js';

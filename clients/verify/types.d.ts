@@ -2,7 +2,7 @@
 
 export interface Transfer { debit: string; credit: string; amount: bigint }
 
-/** The fields of accounts, transactions and balances. An entry has those of its kind (docs/formats.md, "Entry"). */
+/** The fields of accounts, transactions and balances. An entry has those of its kind (docs/reference/formats.md, "Entry"). */
 export interface Entry {
   kind: number;
   timestamp: bigint;

@@ -23,7 +23,7 @@ groups:
         for: 10m
         annotations:
           summary: "{{ $labels.instance }} leads no shard, and a second fault would cause a longer wait"
-          action: "synod status says why; docs/machines.md has the reasons."
+          action: "synod status says why; docs/operate/cluster.md has the reasons."
       - alert: SynodDamage
         expr: max by (shard, block) (synod_shard_damage) > 0
         annotations:

@@ -1,4 +1,4 @@
-# docs/kubernetes.md has the steps.
+# docs/operate/kubernetes.md has the steps.
 
 # 1 or 3. It is fixed at the first install.
 machines: 3
@@ -73,7 +73,7 @@ backup:
 restore:
   # A folder in backup.bucket or on backup.claim, from which empty volumes are filled.
   folder: ''
-  # True only if the old service took no write after that backup (docs/timelines.md).
+  # True only if the old service took no write after that backup (docs/operate/timelines.md).
   nothingLost: false
 
 # Objects for the Prometheus Operator.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Four members on one computer, from nothing to a payment whose receipt verifies offline (docs/consortium.md).
+# Four members on one computer, from nothing to a payment whose receipt verifies offline (docs/operate/consortium.md).
 # It needs the .NET SDK, curl and Node, and the ports from PORT + 1 to PORT + 14. With a command as its arguments, it runs that command
 # before it stops the servers: run.sh bash gives you a shell beside them.
 set -euo pipefail

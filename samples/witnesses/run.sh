@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# An operator with the signing key tries to show two customers different books (docs/witnesses.md). It needs synod and curl.
+# An operator with the signing key tries to show two customers different books (docs/operate/witnesses.md). It needs synod and curl.
 . "$(dirname "${BASH_SOURCE[0]}")/setup.sh"
 
 verify() {

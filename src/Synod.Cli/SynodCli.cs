@@ -4,7 +4,7 @@ using Synod.Serving;
 
 namespace Synod.Cli;
 
-/// <summary><c>synod</c>: everything a person does from a terminal (docs/cli.md).</summary>
+/// <summary><c>synod</c>: everything a person does from a terminal (docs/reference/cli.md).</summary>
 public static class SynodCli
 {
     /// <summary>Runs one command line, and returns an <see cref="ExitCode"/>.</summary>

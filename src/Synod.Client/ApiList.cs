@@ -19,7 +19,9 @@ public abstract class ApiList<T> : IAsyncEnumerable<T>
     public IAsyncEnumerator<T> GetAsyncEnumerator(CancellationToken cancellationToken = default) =>
         ReadAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
 
-    /// <summary>The list as CSV (docs/api.md, "Spreadsheets"): records with their line endings. The first names the columns.</summary>
+    /// <summary>
+    /// The list as CSV (docs/reference/api/README.md, "CSV"): records with their line endings. The first names the columns.
+    /// </summary>
     public abstract IAsyncEnumerable<string> ReadCsvAsync(CancellationToken cancellationToken = default);
 
     private protected abstract IAsyncEnumerable<T> ReadAsync(CancellationToken cancellationToken);

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Synod.Client;
 
-/// <summary>The paths of docs/api.md, relative to the server's address.</summary>
+/// <summary>The paths of docs/reference/api/README.md, relative to the server's address.</summary>
 internal static class ApiPath
 {
     public static string Ledgers => "v1/ledgers";

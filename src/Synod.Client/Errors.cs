@@ -66,7 +66,7 @@ public sealed class SynodProtocolException(string message, Exception? inner = nu
 public sealed class WrongReceiptException(string message) : SynodException(message);
 
 /// <summary>Problem details (RFC 9457) as the API sends them.</summary>
-/// <param name="Type"><c>urn:synod:problem:…</c>, stable; docs/api.md lists them.</param>
+/// <param name="Type"><c>urn:synod:problem:…</c>, stable; docs/reference/api/README.md lists them.</param>
 /// <param name="Title">The problem's type, in words.</param>
 /// <param name="Status">The HTTP status; absent in an item of a batch, which has its own.</param>
 /// <param name="Detail">One sentence about this case.</param>

@@ -2,7 +2,7 @@ using Synod.Proofs;
 
 namespace Synod.Client;
 
-/// <content>Consortium ledgers (docs/consortium.md).</content>
+/// <content>Consortium ledgers (docs/operate/consortium.md).</content>
 public sealed partial class SynodClient
 {
     /// <summary>
@@ -26,7 +26,9 @@ public sealed partial class SynodClient
         MemberList list, string member, string trust, CancellationToken cancellationToken = default) =>
         JoinAsync(list, member, trust ?? throw new ArgumentNullException(nameof(trust)), cancellationToken);
 
-    /// <summary>Gives the server the list to change to (docs/members.md). It does not wait for the change. A repeat is harmless.</summary>
+    /// <summary>
+    /// Gives the server the list to change to (docs/operate/members.md). It does not wait for the change. A repeat is harmless.
+    /// </summary>
     /// <param name="list">The new members, with their addresses.</param>
     /// <param name="afterStop">True if the ledger cannot decide any more. Such a change can lose a block, and cannot be cancelled.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>

@@ -157,7 +157,7 @@ public sealed partial class SynodClient
         return CheckpointProof.Parse((await _sender.SendAsync(ApiRequest.Get(path, PlainText), cancellationToken)).Body);
     }
 
-    /// <summary>A chosen block's bytes (docs/formats.md, "Block").</summary>
+    /// <summary>A chosen block's bytes (docs/reference/formats.md, "Block").</summary>
     public async Task<byte[]> ReadBlockAsync(
         LedgerName ledger, int shard, ulong height, CancellationToken cancellationToken = default)
     {

@@ -32,8 +32,8 @@ public sealed partial class SynodClient
             cancellationToken);
 
     /// <summary>
-    /// The same as <see cref="SubmitManyAsync"/> in a binary format (docs/formats.md, "Bulk transactions"). It costs both sides a fraction
-    /// of JSON, and is meant for large volumes. Its problems have no title.
+    /// The same as <see cref="SubmitManyAsync"/> in a binary format (docs/reference/formats.md, "Bulk transactions"). It costs both sides a
+    /// fraction of JSON, and is meant for large volumes. Its problems have no title.
     /// </summary>
     public Task<IReadOnlyList<ItemResult>> SubmitBulkAsync(
         LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, CancellationToken cancellationToken = default) =>

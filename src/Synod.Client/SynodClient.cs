@@ -4,8 +4,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Synod.Client;
 
 /// <summary>
-/// A ledger service over HTTP (docs/api.md). Every call is retried with the same id until it is answered, within the bounds of
-/// <see cref="RetryPolicy"/>, so one call is one transaction however often the network fails.
+/// A ledger service over HTTP (docs/reference/api/README.md). Every call is retried with the same id until it is answered, within the
+/// bounds of <see cref="RetryPolicy"/>, so one call is one transaction however often the network fails.
 /// </summary>
 /// <remarks>
 /// <para>

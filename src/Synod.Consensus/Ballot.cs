@@ -9,7 +9,7 @@ namespace Synod.Consensus;
 /// <remarks>
 /// Two attempts never have equal ballots: every incarnation has a fresh proposer's id, and uses a round of a slot once. So two equal
 /// requests with equal ballots are the same request, repeated. Round 0 is reserved for the maker of the block chosen in the slot before
-/// (docs/consensus.md, "Round 0").
+/// (docs/internals/consensus.md, "Round 0").
 /// </remarks>
 /// <param name="Round">The round, from 0.</param>
 /// <param name="Proposer">The proposer whose attempt it is.</param>

@@ -37,7 +37,7 @@ public sealed record Vote(Ballot Ballot, ReadOnlyMemory<byte> Value)
     public override int GetHashCode() => HashCode.Combine(Ballot, Value.Length);
 }
 
-/// <summary>The encoding of a <see cref="SlotState"/> in every store (docs/formats.md, "Slot record").</summary>
+/// <summary>The encoding of a <see cref="SlotState"/> in every store (docs/reference/formats.md, "Slot record").</summary>
 public static class SlotRecord
 {
     private const byte Version = 1;

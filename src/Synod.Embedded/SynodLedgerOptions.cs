@@ -19,7 +19,9 @@ public sealed record SynodLedgerOptions
     /// </summary>
     public string? Origin { get; init; }
 
-    /// <summary>The file with the policy of witnesses (docs/witnesses.md), which is read again when it changes; null for none.</summary>
+    /// <summary>
+    /// The file with the policy of witnesses (docs/operate/witnesses.md), which is read again when it changes; null for none.
+    /// </summary>
     public string? Witnesses { get; init; }
 
     /// <summary>When to warn about low disk space and an old backup.</summary>

@@ -9,9 +9,9 @@ namespace Microsoft.AspNetCore.Builder;
 public static class GatewayApplication
 {
     /// <summary>
-    /// Maps the API of docs/api.md and the health checks; without <see cref="GatewayOptions.IsGuest"/> also the OpenAPI document and the
-    /// console. To be called once, and before the host adds anything that answers requests, since the gateway's errors are made by
-    /// middleware around it.
+    /// Maps the API of docs/reference/api/README.md and the health checks; without <see cref="GatewayOptions.IsGuest"/> also the OpenAPI
+    /// document and the console. To be called once, and before the host adds anything that answers requests, since the gateway's errors are
+    /// made by middleware around it.
     /// </summary>
     /// <returns>A builder for all of these endpoints: <c>RequireAuthorization()</c>, for example, protects them all.</returns>
     public static IEndpointConventionBuilder MapSynodGateway(this WebApplication app)

@@ -12,7 +12,7 @@ public static class GatewayServices
     /// <see cref="Microsoft.AspNetCore.Builder.GatewayApplication.MapSynodGateway"/> on its application.
     /// </summary>
     /// <param name="services">The host's services.</param>
-    /// <param name="options">The limits; null for those of docs/api.md.</param>
+    /// <param name="options">The limits; null for those of docs/reference/api/README.md.</param>
     /// <exception cref="ArgumentOutOfRangeException">A limit is not positive (the queue's may be zero).</exception>
     public static IServiceCollection AddSynodGateway(this IServiceCollection services, GatewayOptions? options = null)
     {

@@ -274,14 +274,16 @@ public interface ILedgerGrain : IGrainWithStringKey
         throw new NotSupportedException("This ledger keeps no failed events.");
 
     /// <summary>
-    /// A transaction's receipt, one tlog-proof or, if it is on several shards, one for each (docs/formats.md, "Receipt"); null if
+    /// A transaction's receipt, one tlog-proof or, if it is on several shards, one for each (docs/reference/formats.md, "Receipt"); null if
     /// there is no such transaction.
     /// </summary>
     [Alias("receipt")]
     [Takes(Right.Read)]
     Task<string?> FindReceiptAsync(TransactionId id, ReceiptOf of, CancellationToken cancellationToken);
 
-    /// <summary>The same with the cosignatures of a quorum of witnesses (docs/witnesses.md), for which it waits up to 15 seconds.</summary>
+    /// <summary>
+    /// The same with the cosignatures of a quorum of witnesses (docs/operate/witnesses.md), for which it waits up to 15 seconds.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The silos' policy does not list the ledger.</exception>
     /// <exception cref="UnavailableException">Too few witnesses have cosigned in time.</exception>
     [Alias("witnessed-receipt")]
@@ -314,7 +316,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     Task<IReadOnlyList<string>> VerifierKeysAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// A file of trusted keys that verifies every receipt of the ledger, old or new (docs/formats.md, "Change of key").
+    /// A file of trusted keys that verifies every receipt of the ledger, old or new (docs/reference/formats.md, "Change of key").
     /// </summary>
     [Alias("key-history")]
     [Takes(Right.Read)]

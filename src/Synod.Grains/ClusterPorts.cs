@@ -8,7 +8,7 @@ namespace Synod.Grains;
 /// <param name="Signer">Signs the checkpoints.</param>
 /// <param name="Entropy">Randomness.</param>
 /// <param name="Time">The ledger's clock.</param>
-/// <param name="OriginPrefix">The prefix of the origins of all shards (docs/formats.md, "Checkpoint").</param>
+/// <param name="OriginPrefix">The prefix of the origins of all shards (docs/reference/formats.md, "Checkpoint").</param>
 public sealed record ClusterPorts(
     StoreAcceptors Acceptors, IShardIndex Index, ICheckpointSigner Signer, IEntropy Entropy, TimeProvider Time, string OriginPrefix)
 {

@@ -6,7 +6,7 @@ namespace Synod.Grains;
 public static class SiloProtocol
 {
     /// <summary>
-    /// Silos with different numbers refuse to work beside each other (docs/cluster.md, "Versions beside each other"). <b>Raise it with a
+    /// Silos with different numbers refuse to work beside each other (docs/internals/orleans.md, "Mixed versions"). <b>Raise it with a
     /// change that a silo of the last release would not understand:</b>
     /// <list type="bullet">
     /// <item>silos call a new method of each other's grains, or one with other parameters;</item>

@@ -4,7 +4,7 @@ namespace Synod.Hosting;
 public static class InputFile
 {
     /// <summary>
-    /// The most bytes of a file that is read whole. It is the limit of receipts, the largest such files (docs/formats.md).
+    /// The most bytes of a file that is read whole. It is the limit of receipts, the largest such files (docs/reference/formats.md).
     /// </summary>
     public const int MaxBytes = 1 << 24;
 

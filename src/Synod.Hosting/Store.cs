@@ -14,7 +14,7 @@ public abstract class Store : IAsyncDisposable
     /// <summary>Where the votes are, for an operator.</summary>
     public virtual string Place => Id;
 
-    /// <summary>The prefix of the shards' origins (docs/formats.md, "Checkpoint").</summary>
+    /// <summary>The prefix of the shards' origins (docs/reference/formats.md, "Checkpoint").</summary>
     public abstract string Origin { get; }
 
     /// <summary>The acceptors: <see cref="StoreAcceptors.Fixed"/> for a store that cannot change them.</summary>

@@ -11,7 +11,7 @@ public static class StoreOptions
     /// <summary>The largest size that an acceptor set may have.</summary>
     public const int MaxAcceptors = 7;
 
-    // An origin is `<prefix>/<ledger>/<shard>` and has at most 255 bytes in an entry (docs/formats.md, "Entry").
+    // An origin is `<prefix>/<ledger>/<shard>` and has at most 255 bytes in an entry (docs/reference/formats.md, "Entry").
     private const int MaxOriginLength = 255 - 1 - 63 - 1 - 3;
 
     /// <summary>True for the sizes that an acceptor set may have.</summary>

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 
 namespace Synod.Ledger;
 
-/// <summary>The name of a ledger: 1 to 63 of <c>a-z 0-9 -</c>, beginning with a letter or a digit (docs/formats.md).</summary>
+/// <summary>The name of a ledger: 1 to 63 of <c>a-z 0-9 -</c>, beginning with a letter or a digit (docs/reference/formats.md).</summary>
 [JsonConverter(typeof(TextConverter<LedgerName>))]
 public readonly record struct LedgerName : ITextValue<LedgerName>
 {

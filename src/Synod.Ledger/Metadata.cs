@@ -7,7 +7,7 @@ namespace Synod.Ledger;
 
 /// <summary>
 /// The client's data about an account or a transaction: a map of strings. The leaf has only its salted hash, so it can be erased
-/// (docs/formats.md, "Metadata").
+/// (docs/reference/formats.md, "Metadata").
 /// </summary>
 [JsonConverter(typeof(MetadataConverter))]
 public sealed class Metadata : IEquatable<Metadata>

@@ -6,8 +6,8 @@ namespace Synod.Ledger;
 public sealed record Refusal(RefusalCode Code, string Detail)
 {
     /// <summary>
-    /// The account at fault, if its holds could change the answer once they are settled (docs/cross-shard.md). Null if the refusal does not
-    /// depend on holds.
+    /// The account at fault, if its holds could change the answer once they are settled (docs/internals/cross-shard.md). Null if the
+    /// refusal does not depend on holds.
     /// </summary>
     public AccountId? Held { get; init; }
 
@@ -18,7 +18,7 @@ public sealed record Refusal(RefusalCode Code, string Detail)
     public int? Item { get; init; }
 }
 
-/// <summary>The ledger's rules, named as in the API's problem types (docs/api.md).</summary>
+/// <summary>The ledger's rules, named as in the API's problem types (docs/reference/api/README.md).</summary>
 public enum RefusalCode
 {
     /// <summary>An account of the transaction does not exist.</summary>

@@ -19,7 +19,8 @@ public readonly record struct ShardKey(LedgerName Ledger, int Number)
 }
 
 /// <summary>
-/// How the accounts of a ledger are spread over its shards (docs/formats.md, "Placement"). It never changes, since accounts do not move.
+/// How the accounts of a ledger are spread over its shards (docs/reference/formats.md, "Primitives"). It never changes, since accounts do
+/// not move.
 /// </summary>
 /// <param name="Shards">How many shards the ledger has, at least 1.</param>
 /// <param name="Together">
@@ -58,7 +59,7 @@ public static class Placement
 }
 
 /// <summary>
-/// The first line of a checkpoint, which names its shard: <c>prefix/ledger/number</c> (docs/formats.md, "Checkpoint"). All shards
+/// The first line of a checkpoint, which names its shard: <c>prefix/ledger/number</c> (docs/reference/formats.md, "Checkpoint"). All shards
 /// of a ledger have the same prefix.
 /// </summary>
 /// <param name="Prefix">The name of the store, at least one character.</param>

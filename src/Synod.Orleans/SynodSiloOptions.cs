@@ -26,7 +26,9 @@ public sealed class SynodSiloOptions
     /// </summary>
     public TimeSpan FailoverAfter { get; set; } = FailoverLimit.Default;
 
-    /// <summary>The file with the policy of witnesses (docs/witnesses.md), which is read again when it changes; null for none.</summary>
+    /// <summary>
+    /// The file with the policy of witnesses (docs/operate/witnesses.md), which is read again when it changes; null for none.
+    /// </summary>
     public string? Witnesses { get; set; }
 
     /// <summary>When to warn about low disk space and an old backup.</summary>

@@ -42,7 +42,9 @@ public abstract record ServiceOptions
     /// <summary>How many requests a caller may send in a second; null for any number.</summary>
     public int? RateLimit { get; init; }
 
-    /// <summary>The file with the policy of witnesses (docs/witnesses.md), which is read again when it changes; null for none.</summary>
+    /// <summary>
+    /// The file with the policy of witnesses (docs/operate/witnesses.md), which is read again when it changes; null for none.
+    /// </summary>
     public string? Witnesses { get; init; }
 
     /// <summary>When to warn about low disk space and an old backup.</summary>

@@ -9,7 +9,7 @@ using static Synod.Cli.Tests.Following;
 
 namespace Synod.Cli.Tests;
 
-/// <summary>A service and its follower, which must not become two histories (docs/timelines.md, "Fencing").</summary>
+/// <summary>A service and its follower, which must not become two histories (docs/operate/timelines.md, "Fencing").</summary>
 [Trait("Tier", "Thorough")]
 public sealed class FencingTests : IDisposable
 {

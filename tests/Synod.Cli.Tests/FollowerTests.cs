@@ -7,7 +7,7 @@ using static Synod.Cli.Tests.Following;
 
 namespace Synod.Cli.Tests;
 
-/// <summary><c>synod serve --follow</c> and <c>synod promote</c> (docs/followers.md).</summary>
+/// <summary><c>synod serve --follow</c> and <c>synod promote</c> (docs/operate/followers.md).</summary>
 [Trait("Tier", "Thorough")]
 public sealed class FollowerTests : IDisposable
 {

@@ -4,7 +4,7 @@ using Command = System.CommandLine.Command;
 
 namespace Synod.Cli.Tests;
 
-/// <summary>docs/cli.md, "Mistyped options".</summary>
+/// <summary>docs/reference/cli.md, "Mistyped options".</summary>
 public class MistypedOptionTests
 {
     private const string Pay = "transfer --ledger bank --debit a --credit b --amount 5 --id t";

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace Synod.Cli.Tests;
 
-/// <summary>docs/month.md.</summary>
+/// <summary>docs/guides/month-end.md.</summary>
 public sealed partial class PeriodCommandTests : IAsyncLifetime, IDisposable
 {
     private readonly Scratch _directory = new();

@@ -4,7 +4,7 @@ using System.Net.Http.Json;
 
 namespace Synod.Cli.Tests;
 
-/// <summary>docs/api.md, "Tiles", on a real server.</summary>
+/// <summary>docs/reference/api/blocks.md, "Tiles", on a real server.</summary>
 public sealed class TileTests : IAsyncLifetime, IDisposable
 {
     private const string Log = "/v1/ledgers/bank/shards/0/log";

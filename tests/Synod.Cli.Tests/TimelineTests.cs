@@ -5,7 +5,7 @@ using static Synod.Cli.Tests.Following;
 
 namespace Synod.Cli.Tests;
 
-/// <summary>What a setback means for those who have read the lost history (docs/timelines.md).</summary>
+/// <summary>What a setback means for those who have read the lost history (docs/operate/timelines.md).</summary>
 public sealed class TimelineTests : IDisposable
 {
     private readonly Scratch _scratch = new();

@@ -2,7 +2,7 @@ using Synod.Cli;
 
 namespace Synod.EndToEnd;
 
-/// <summary>docs/cli.md, "Completion".</summary>
+/// <summary>docs/reference/cli.md, "Completion".</summary>
 public sealed class CompletionTests
 {
     [Theory]

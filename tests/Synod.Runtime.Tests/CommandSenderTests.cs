@@ -3,7 +3,7 @@ using static Synod.Runtime.Tests.ShardedBank;
 
 namespace Synod.Runtime.Tests;
 
-/// <summary>Commands that are sent twice (docs/cluster.md).</summary>
+/// <summary>Commands that are sent twice (docs/internals/orleans.md).</summary>
 public class CommandSenderTests
 {
     private static readonly SubmitTransaction Covered = Pay("covered", null, (On(0, 0), On(0, 2), 1));

@@ -4,7 +4,7 @@ using static Synod.Runtime.Tests.ShardedBank;
 
 namespace Synod.Runtime.Tests;
 
-/// <summary>Batches in columns whose transactions are between shards (docs/cross-shard.md, "Batches").</summary>
+/// <summary>Batches in columns whose transactions are between shards (docs/internals/cross-shard.md, "Batches").</summary>
 public class CrossShardBatchTests
 {
     [Fact]

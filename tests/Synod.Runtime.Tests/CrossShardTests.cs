@@ -4,7 +4,7 @@ using static Synod.Runtime.Tests.ShardedBank;
 
 namespace Synod.Runtime.Tests;
 
-/// <summary>Transactions whose accounts are on several shards (docs/cross-shard.md).</summary>
+/// <summary>Transactions whose accounts are on several shards (docs/internals/cross-shard.md).</summary>
 public class CrossShardTests
 {
     private static readonly PendingTerms Pending = new(null);

@@ -2,7 +2,9 @@ using System.Threading.Channels;
 
 namespace Synod.Runtime.Tests;
 
-/// <summary>Calls that share messages (docs/cluster.md, "Gathered calls"). Each call is answered with its letter in upper case.</summary>
+/// <summary>
+/// Calls that share messages (docs/internals/orleans.md, "Call batching"). Each call is answered with its letter in upper case.
+/// </summary>
 public class GatheringTests
 {
     private static readonly AsyncLocal<string> Caller = new();

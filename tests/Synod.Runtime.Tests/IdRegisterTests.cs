@@ -3,7 +3,7 @@ using static Synod.Runtime.Tests.ShardedBank;
 
 namespace Synod.Runtime.Tests;
 
-/// <summary>An id counts once in a ledger of several shards (docs/cross-shard.md).</summary>
+/// <summary>An id counts once in a ledger of several shards (docs/internals/cross-shard.md).</summary>
 public class IdRegisterTests
 {
     private static readonly ulong[] NoHeights = new ulong[Count];

@@ -3,7 +3,7 @@ using static Synod.Runtime.Tests.ShardedBank;
 
 namespace Synod.Runtime.Tests;
 
-/// <summary>Sums over several shards are those of one instant (docs/cross-shard.md, "Sums").</summary>
+/// <summary>Sums over several shards are those of one instant (docs/internals/cross-shard.md, "Sums").</summary>
 public class SumInstantTests
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);

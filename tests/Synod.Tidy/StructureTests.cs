@@ -3,7 +3,7 @@ using System.Xml.Linq;
 
 namespace Synod.Tidy;
 
-/// <summary>The arrows of docs/architecture.md point down, and the documents point at things that exist.</summary>
+/// <summary>The arrows of docs/internals/architecture.md point down, and the documents point at things that exist.</summary>
 public class StructureTests
 {
     private static readonly Dictionary<string, string[]> Allowed = new()

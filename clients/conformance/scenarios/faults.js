@@ -1,4 +1,4 @@
-// The rule for retries (docs/api.md, "Retries").
+// The rule for retries (docs/reference/api/README.md, "Retries").
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';

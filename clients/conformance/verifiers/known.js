@@ -1,4 +1,4 @@
-// Cases whose verdict docs/formats.md gives: a comparison alone would miss a mistake that all verifiers share.
+// Cases whose verdict docs/reference/formats.md gives: a comparison alone would miss a mistake that all verifiers share.
 
 import { witnessCases } from '../witnesses.js';
 import { A, B, C, change, consortium, D, FIRST, keyLine, OTHER_SHARD, receipt, SECOND, THIRD } from './signing.js';

@@ -1,4 +1,4 @@
-// Writes keys, changes and receipts, right or wrong (docs/formats.md). The same arguments give the same bytes in every run.
+// Writes keys, changes and receipts, right or wrong (docs/reference/formats.md). The same arguments give the same bytes in every run.
 
 import { createECDH, createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';

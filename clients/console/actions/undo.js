@@ -1,5 +1,5 @@
 // @ts-check
-// Reverses the transactions of an imported file, with the ids and dates of `synod import undo` (docs/import.md, "Undo").
+// Reverses the transactions of an imported file, with the ids and dates of `synod import undo` (docs/guides/import.md, "Undo").
 
 import { hex } from '../../verify/proof.js';
 import { ask, path } from '../api.js';

@@ -1,4 +1,4 @@
-// One test for each promise of docs/console.md, in one process, so that they share the browser and the servers.
+// One test for each promise of docs/guides/console.md, in one process, so that they share the browser and the servers.
 
 import { after } from 'node:test';
 import { close } from './world.js';

@@ -16,7 +16,7 @@ import (
 // Kind is the kind of an entry.
 type Kind int
 
-// The kinds that stand in receipts (docs/formats.md, "Entry").
+// The kinds that stand in receipts (docs/reference/formats.md, "Entry").
 const (
 	AccountOpened        Kind = 2
 	Posted               Kind = 3

@@ -1,6 +1,6 @@
 package verify
 
-// Which logs count, and which witnesses must have cosigned (C2SP tlog-policy and tlog-cosignature; docs/formats.md, "Policy").
+// Which logs count, and which witnesses must have cosigned (C2SP tlog-policy and tlog-cosignature; docs/reference/formats.md, "Policy").
 
 import (
 	"crypto/ed25519"

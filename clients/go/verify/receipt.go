@@ -1,4 +1,4 @@
-// Package verify checks receipts of a Synod ledger, offline (docs/formats.md). All its errors are of the type [Error].
+// Package verify checks receipts of a Synod ledger, offline (docs/reference/formats.md). All its errors are of the type [Error].
 package verify
 
 import (
@@ -58,7 +58,7 @@ func splitParts(file string) (texts []string) {
 	}
 }
 
-// tie checks that the parts belong together (docs/formats.md, "Its parts").
+// tie checks that the parts belong together (docs/reference/formats.md, "Parts of a receipt").
 func tie(parts []Part) (Receipt, error) {
 	receipt, at := Receipt{Subject: parts[0]}, 0
 	for parts[at].Entry.Kind == MetadataChanged {

@@ -74,7 +74,7 @@ export type ProblemCode =
   | 'not-witnessed'
   | 'outcome-unknown';
 
-/** The amounts of an account that are held for transactions of other shards (docs/cross-shard.md). */
+/** The amounts of an account that are held for transactions of other shards (docs/internals/cross-shard.md). */
 export interface Held {
   /** The most that they may debit. */
   debits: bigint;
@@ -153,7 +153,7 @@ export interface AccountSummary {
   creditsPending: bigint;
   /** The posted balance on the normal side; negative if the account owes. */
   balance: bigint;
-  /** The amounts of an account that are held for transactions of other shards (docs/cross-shard.md). */
+  /** The amounts of an account that are held for transactions of other shards (docs/internals/cross-shard.md). */
   held: Held;
   /** The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not
    * included. */

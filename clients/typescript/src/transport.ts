@@ -1,4 +1,4 @@
-// Sends a request until it is answered (docs/api.md, "Retries").
+// Sends a request until it is answered (docs/reference/api/README.md, "Retries").
 
 import { codeOf, OutcomeUnknown, Refused, type RequestError, Unavailable } from './errors.js';
 import type { Problem } from './models.js';

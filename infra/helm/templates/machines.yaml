@@ -1,7 +1,7 @@
 {{- $name := include "synod.name" . }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
 {{- if ne (index .metadata.annotations "synod/machines") (toString $.Values.machines) }}
-{{- fail "The number of machines is fixed at the first install. Restore a backup to a new release (docs/kubernetes.md)." }}
+{{- fail "The number of machines is fixed at the first install. Restore a backup to a new release (docs/operate/kubernetes.md)." }}
 {{- end }}
 {{- /* The controller stops the last pod for an update even while another one is down, and no disruption budget applies. */}}
 {{- $ready := int (dig "status" "readyReplicas" 0 .) }}

@@ -2,7 +2,7 @@ using Synod.Proofs;
 
 namespace Synod.Cli;
 
-/// <summary>Audits an export file (docs/formats.md, "Export file"): its records in order, each for the shard it names.</summary>
+/// <summary>Audits an export file (docs/reference/formats.md, "Export file"): its records in order, each for the shard it names.</summary>
 internal static class FileAudit
 {
     /// <summary>Audits the file; of all shards, or of those of one ledger.</summary>

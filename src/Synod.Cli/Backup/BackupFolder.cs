@@ -4,7 +4,7 @@ using Synod.Runtime;
 
 namespace Synod.Cli;
 
-/// <summary>A backup with one file for each shard (docs/formats.md, "Backup").</summary>
+/// <summary>A backup with one file for each shard (docs/reference/formats.md, "Backup").</summary>
 /// <param name="path">The folder.</param>
 internal sealed class BackupFolder(string path) : IBackupTarget
 {

@@ -4,8 +4,8 @@ using Synod.Hosting;
 namespace Synod.Cli;
 
 /// <summary>
-/// Blocks in a file of a backup (docs/formats.md, "Backup"): a header line, then each block with its length before it. Blocks are only
-/// appended; one that a crash has cut off is written again.
+/// Blocks in a file of a backup (docs/reference/formats.md, "Backup"): a header line, then each block with its length before it. Blocks are
+/// only appended; one that a crash has cut off is written again.
 /// </summary>
 internal sealed class BlockFile : IDisposable
 {

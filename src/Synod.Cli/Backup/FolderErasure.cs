@@ -3,8 +3,8 @@ using Synod.Runtime;
 namespace Synod.Cli;
 
 /// <summary>
-/// Repeats in a backup the erasures that its chains record (docs/erasure.md), since blocks copied earlier still have the metadata. A
-/// shard's file is rewritten and replaces the old one.
+/// Repeats in a backup the erasures that its chains record (docs/operate/erasure.md), since blocks copied earlier still have the metadata.
+/// A shard's file is rewritten and replaces the old one.
 /// </summary>
 internal static class FolderErasure
 {

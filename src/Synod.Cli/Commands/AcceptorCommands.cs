@@ -17,7 +17,7 @@ internal sealed record AcceptorsReport(IReadOnlyList<AcceptorReport> Acceptors, 
 /// <summary>An acceptor: <c>ready</c>, <c>joining</c>, <c>leaving</c>, or <c>lost</c> with the reason.</summary>
 internal sealed record AcceptorReport(int Number, string Status, string At, string? Reason);
 
-/// <summary><c>synod acceptors</c>: shows the copies of a store, and asks its service to change them (docs/acceptors.md).</summary>
+/// <summary><c>synod acceptors</c>: shows the copies of a store, and asks its service to change them (docs/operate/acceptors.md).</summary>
 internal sealed class AcceptorCommands
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);

@@ -5,7 +5,7 @@ using Synod.Runtime;
 
 namespace Synod.Cli;
 
-/// <summary>The JSON that <c>--json</c> prints where it is not the API's own (docs/cli.md).</summary>
+/// <summary>The JSON that <c>--json</c> prints where it is not the API's own (docs/reference/cli.md).</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]

@@ -7,7 +7,7 @@ using Synod.Storage.Sqlite;
 
 namespace Synod.Cli;
 
-/// <summary><c>synod consortium</c>: a ledger of members who do not trust each other (docs/consortium.md).</summary>
+/// <summary><c>synod consortium</c>: a ledger of members who do not trust each other (docs/operate/consortium.md).</summary>
 internal static class ConsortiumCommands
 {
     public static Command Build(CommonOptions options) => new("consortium", "Run a ledger jointly with other organisations.")

@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Synod.Cli;
 
-/// <summary><c>synod erase</c>: erases metadata, and says where else it may be (docs/erasure.md).</summary>
+/// <summary><c>synod erase</c>: erases metadata, and says where else it may be (docs/operate/erasure.md).</summary>
 internal static class EraseCommand
 {
     public static Command Build(CommonOptions options) => new("erase", "Erase metadata permanently.")

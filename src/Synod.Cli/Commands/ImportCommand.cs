@@ -6,7 +6,7 @@ using Synod.Import.Http;
 
 namespace Synod.Cli;
 
-/// <summary><c>synod import</c>: a bank's file into a ledger, by a mapping (docs/import.md).</summary>
+/// <summary><c>synod import</c>: a bank's file into a ledger, by a mapping (docs/guides/import.md).</summary>
 internal sealed class ImportCommand
 {
     private const int DefaultBatch = 1_000;

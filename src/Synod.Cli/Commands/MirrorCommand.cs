@@ -3,7 +3,7 @@ using System.Data.Common;
 
 namespace Synod.Cli;
 
-/// <summary><c>synod mirror</c>: keeps the ledger in the tables of a database (docs/mirror.md).</summary>
+/// <summary><c>synod mirror</c>: keeps the ledger in the tables of a database (docs/guides/mirror.md).</summary>
 internal static class MirrorCommand
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);

@@ -8,8 +8,9 @@ using Synod.Storage.Sqlite;
 namespace Synod.Cli;
 
 /// <summary>
-/// <c>synod promote</c>: makes a follower's directory a server's (docs/followers.md). The follower's own key becomes the signing key, and
-/// the first start names it in every chain, in an entry that the original's key signs. A copy of a server's directory keeps its key.
+/// <c>synod promote</c>: makes a follower's directory a server's (docs/operate/followers.md). The follower's own key becomes the signing
+/// key, and the first start names it in every chain, in an entry that the original's key signs. A copy of a server's directory keeps its
+/// key.
 /// </summary>
 internal static class PromoteCommand
 {

@@ -5,7 +5,7 @@ using Synod.Import.Http;
 
 namespace Synod.Cli;
 
-/// <summary><c>synod reconcile</c>: a bank's file against the books (docs/reconcile.md).</summary>
+/// <summary><c>synod reconcile</c>: a bank's file against the books (docs/guides/reconcile.md).</summary>
 internal sealed class ReconcileCommand
 {
     private const int MaxItems = 1_000_000;

@@ -4,7 +4,9 @@ using Synod.Proofs;
 
 namespace Synod.Cli;
 
-/// <summary>The options with which a restore and a promotion say whether acknowledged blocks may be lost (docs/timelines.md).</summary>
+/// <summary>
+/// The options with which a restore and a promotion say whether acknowledged blocks may be lost (docs/operate/timelines.md).
+/// </summary>
 internal sealed class SetbackOptions
 {
     private const string SayWhich = "Say either --after-loss or --nothing-lost.";

@@ -7,7 +7,7 @@ using Synod.Storage.AzureTables;
 
 namespace Synod.Cli;
 
-/// <summary><c>synod signing-key</c>: the keys that sign the checkpoints of a store (docs/signing-key.md).</summary>
+/// <summary><c>synod signing-key</c>: the keys that sign the checkpoints of a store (docs/operate/signing-key.md).</summary>
 internal sealed class SigningKeyCommands
 {
     private readonly Option<string> _data = Parsed.Option(

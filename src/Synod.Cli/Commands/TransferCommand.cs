@@ -88,7 +88,7 @@ internal static class TransferCommand
 }
 
 /// <summary>
-/// The options for a transfer's amount, which is given or is a share of an account's balance (docs/api.md, "Transactions").
+/// The options for a transfer's amount, which is given or is a share of an account's balance (docs/reference/api/transactions.md).
 /// </summary>
 internal sealed class TransferAmount
 {

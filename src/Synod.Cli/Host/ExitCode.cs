@@ -1,6 +1,6 @@
 namespace Synod.Cli;
 
-/// <summary>The exit codes of <c>synod</c> (docs/cli.md, "Exit codes").</summary>
+/// <summary>The exit codes of <c>synod</c> (docs/reference/cli.md, "Exit codes").</summary>
 public enum ExitCode
 {
     /// <summary>It was done.</summary>

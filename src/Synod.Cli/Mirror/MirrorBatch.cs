@@ -123,7 +123,7 @@ internal sealed class MirrorBatch
     private static string Storable(string text) => text.Replace('\0', '\uFFFD');
 }
 
-/// <summary>Metadata that was erased from the ledger, and goes from the mirror too (docs/erasure.md).</summary>
+/// <summary>Metadata that was erased from the ledger, and goes from the mirror too (docs/operate/erasure.md).</summary>
 /// <param name="Shard">The shard of the entries.</param>
 /// <param name="Erased">The erasure, as the chain records it.</param>
 internal sealed record MirroredErasure(int Shard, MetadataErased Erased)

@@ -1,6 +1,6 @@
 namespace Synod.Cli;
 
-/// <summary>The tables and views of a mirror (docs/mirror.md), the same in every database.</summary>
+/// <summary>The tables and views of a mirror (docs/guides/mirror.md), the same in every database.</summary>
 internal static class MirrorSchema
 {
     public static readonly MirrorTable<MirroredShard> Progress = new(

@@ -15,8 +15,8 @@ namespace Synod.Client;
 /// <param name="OpenedAt">When it was opened, in block time.</param>
 /// <param name="DebitsPosted">All debits ever posted.</param>
 /// <param name="CreditsPosted">All credits ever posted.</param>
-/// <param name="DebitsPending">Debits that reservations hold.</param>
-/// <param name="CreditsPending">Credits that reservations hold.</param>
+/// <param name="DebitsPending">Debits that pending transactions hold.</param>
+/// <param name="CreditsPending">Credits that pending transactions hold.</param>
 /// <param name="Balance">The posted balance on the normal side; negative if the account owes.</param>
 /// <param name="Held">The amounts held for transactions that other shards decide. No total includes them.</param>
 /// <param name="Seen">The block as of which the totals were read.</param>
@@ -38,7 +38,7 @@ public sealed record AccountDetails(
     public int Revision { get; init; }
 }
 
-/// <summary>The amounts of an account that are held for transactions of other shards (docs/cross-shard.md).</summary>
+/// <summary>The amounts of an account that are held for transactions of other shards (docs/internals/cross-shard.md).</summary>
 /// <param name="Debits">The most that they may debit.</param>
 /// <param name="Credits">The most that they may credit.</param>
 public sealed record HeldAmounts(Amount Debits, Amount Credits)
@@ -72,8 +72,8 @@ public sealed record AccountList(IReadOnlyList<AccountDetails> Accounts)
 /// <param name="Overdraft">How far it may go against that side.</param>
 /// <param name="DebitsPosted">All debits ever posted.</param>
 /// <param name="CreditsPosted">All credits ever posted.</param>
-/// <param name="DebitsPending">Debits that reservations hold.</param>
-/// <param name="CreditsPending">Credits that reservations hold.</param>
+/// <param name="DebitsPending">Debits that pending transactions hold.</param>
+/// <param name="CreditsPending">Credits that pending transactions hold.</param>
 /// <param name="Balance">The posted balance on the normal side; negative if the account owes.</param>
 /// <param name="Held">The amounts held for transactions that other shards decide. No total includes them.</param>
 public sealed record AccountSummary(
@@ -149,7 +149,7 @@ internal sealed record BalanceList(IReadOnlyList<GroupBalance> Balances) : IPage
 /// <param name="Timestamp">Its block's timestamp.</param>
 /// <param name="Kind">The entry's effect.</param>
 /// <param name="Transaction">The transaction that the entry belongs to.</param>
-/// <param name="Reference">The transaction's reference; empty in an entry that ends a reservation or a hold.</param>
+/// <param name="Reference">The transaction's reference; empty in an entry that ends a pending transaction or a hold.</param>
 /// <param name="DebitPosted">Change of the posted debits, minor units, signed.</param>
 /// <param name="CreditPosted">Change of the posted credits.</param>
 /// <param name="DebitPending">Change of the reserved debits.</param>

@@ -127,7 +127,7 @@ public sealed record OpenedAccount(AccountId Id, Asset Asset, NormalSide NormalS
 public sealed record MovedTransaction(
     TransactionId Id, IReadOnlyList<Transfer> Transfers, string Reference, Metadata? Metadata, TransactionId? Reverses)
 {
-    /// <summary>The reservation of which it is a part; null for none.</summary>
+    /// <summary>The pending transaction of which it is a part; null for none.</summary>
     public TransactionId? PartOf { get; init; }
 
     /// <summary>The asset of each transfer; null if there are none, and from an older service.</summary>

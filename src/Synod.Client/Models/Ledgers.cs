@@ -44,7 +44,7 @@ public sealed record LedgerDetails(
     public IReadOnlyList<TimelineDetails>? Timelines { get; init; }
 }
 
-/// <summary>The history of a ledger from a setback on.</summary>
+/// <summary>The history of a ledger from a recovery with data loss on.</summary>
 /// <param name="Id">Eight hex digits.</param>
 /// <param name="Began">The time of its first block.</param>
 /// <param name="KeptEntries">How many entries each shard had before it. Later entries of the timeline before are lost.</param>
@@ -63,7 +63,7 @@ public sealed record HeadDetails(
     int Shard, ulong Height, Hash256 Hash, ulong Entries, Hash256 Root, Hash256 StateDigest, Timestamp Timestamp,
     int Accounts)
 {
-    /// <summary>How many seconds the shard's time is ahead of its machine's clock; less than 0 if it is behind.</summary>
+    /// <summary>How many seconds the shard's time is ahead of its node's clock; less than 0 if it is behind.</summary>
     public long SecondsAhead { get; init; }
 }
 

@@ -27,7 +27,7 @@ public sealed record NextMembersDetails(string List, IReadOnlyList<string> Agree
 /// <param name="TakesPart">False while a member with a new journal may not give ballots yet.</param>
 /// <param name="Height">Its newest block, by its own word; null if it has said nothing since the server started.</param>
 /// <param name="LastVote">When its last vote came; null for none since the server started.</param>
-/// <param name="AnswersInMs">How long its last answer took; null for none.</param>
+/// <param name="AnswersInMs">How long its last response took; null for none.</param>
 /// <param name="Lie">Null unless it has lied.</param>
 public sealed record MemberDetails(
     string Name, bool Connected, bool TakesPart, ulong? Height, Timestamp? LastVote, long? AnswersInMs, LieDetails? Lie)

@@ -3,8 +3,8 @@ using System.Text.Json.Serialization;
 
 namespace Synod.Client;
 
-// The bodies of requests (docs/api.md). Callers use the commands of Synod.Ledger; these are only their JSON. Absent values are left out:
-// the server refuses a null where it expects a value.
+// The bodies of requests (docs/reference/api/README.md). Callers use the commands of Synod.Ledger; these are only their JSON. Absent values
+// are left out: the server refuses a null where it expects a value.
 internal sealed record LedgerRequest(int Shards, string? TimeZone, int? Together);
 
 internal sealed record JoinRequest(string Members, string As, string? Trust);
@@ -154,7 +154,7 @@ internal sealed record MarkRequest(Dictionary<string, string?> Metadata, int? Re
 [JsonConverter(typeof(RequestedAmountConverter))]
 internal readonly record struct RequestedAmount(Amount Amount, Formula? Formula);
 
-/// <summary>Writes a string of digits or an object (docs/api.md, "Transactions").</summary>
+/// <summary>Writes a string of digits or an object (docs/reference/api/transactions.md).</summary>
 internal sealed class RequestedAmountConverter : JsonConverter<RequestedAmount>
 {
     public override RequestedAmount Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>

@@ -34,7 +34,7 @@ public sealed record ServiceDetails(
     public bool? Following { get; init; }
 }
 
-/// <summary>A follower that keeps a copy of the service.</summary>
+/// <summary>A read replica that keeps a copy of the service.</summary>
 /// <param name="Address">Where it listens.</param>
 /// <param name="Answers">True if it answers there.</param>
 /// <param name="NewestBlock">The time of its newest block, as it says; null if it does not say.</param>
@@ -74,7 +74,7 @@ public sealed record DiskDetails(string Path, long FreeBytes);
 /// <param name="Leader">The process that leads it; null if no reachable process does.</param>
 /// <param name="Height">Its newest block.</param>
 /// <param name="Timestamp">The time of its newest block; null without a leader.</param>
-/// <param name="SecondsAhead">How far its time is ahead of its machine's clock; less than 0 if it is behind.</param>
+/// <param name="SecondsAhead">How far its time is ahead of its node's clock; less than 0 if it is behind.</param>
 /// <param name="Waiting">How many commands wait for their answer.</param>
 /// <param name="Followers">The processes that follow its chain, ready to take over.</param>
 public sealed record ShardDetails(

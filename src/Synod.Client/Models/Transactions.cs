@@ -15,10 +15,10 @@ namespace Synod.Client;
 /// <param name="Height">That entry's block.</param>
 /// <param name="Index">That entry's position in the shard's tree.</param>
 /// <param name="Timestamp">When, in block time.</param>
-/// <param name="ExpiresAt">When the reservation expires; null for never, or for no reservation.</param>
+/// <param name="ExpiresAt">When the pending transaction expires; null for never, or for no pending transaction.</param>
 /// <param name="Reverses">The transaction that this one undoes; null for none.</param>
 /// <param name="ReversedBy">The reversal that undid the last remaining amount; null while some amount is not reversed.</param>
-/// <param name="Resolution">How its reservation ended; null if it is still pending, or is not a reservation.</param>
+/// <param name="Resolution">How it ended; null if it is still pending, or never was.</param>
 /// <param name="Seen">The block that the read saw.</param>
 public sealed record TransactionDetails(
     TransactionId Id, TransactionStatus Status, IReadOnlyList<Transfer> Transfers, string Reference, Metadata? Metadata,
@@ -37,7 +37,7 @@ public sealed record TransactionDetails(
     /// <summary>True if it was posted regardless of the overdrafts of its accounts.</summary>
     public bool PastOverdraft { get; init; }
 
-    /// <summary>The reservation of which it is a part; null for none.</summary>
+    /// <summary>The pending transaction of which it is a part; null for none.</summary>
     public TransactionId? PartOf { get; init; }
 
     /// <summary>The asset of each transfer; null for a caller who may not read the ledger, and from an older service.</summary>
@@ -85,7 +85,7 @@ public sealed record AccountBalance(
     [property: JsonConverter(typeof(SignedAmountConverter))] BigInteger Balance,
     [property: JsonConverter(typeof(SignedAmountConverter))] BigInteger Available);
 
-/// <summary>How a reservation ended.</summary>
+/// <summary>How a pending transaction ended.</summary>
 /// <param name="Kind">Posted, voided or expired.</param>
 /// <param name="Transfers">The posted transfers; empty if nothing was posted.</param>
 /// <param name="Height">The block that says so.</param>

@@ -1,6 +1,6 @@
 namespace Synod.Consensus;
 
-/// <summary>The members of a consortium, numbered from 0, of which fewer than a third may lie (docs/consortium.md).</summary>
+/// <summary>The members of a consortium, numbered from 0, of which fewer than a third may lie (docs/operate/consortium.md).</summary>
 /// <param name="Members">How many there are: 3f + 1.</param>
 public readonly record struct Committee(int Members)
 {

@@ -5,7 +5,7 @@ using Synod.Client;
 
 namespace Synod.Gateway;
 
-/// <summary>Accounts: open, change, read, statements (docs/api.md, "Accounts").</summary>
+/// <summary>Accounts: open, change, read, statements (docs/reference/api/accounts.md).</summary>
 internal static class AccountEndpoints
 {
     public const string Tag = OperationDoc.Accounts;

@@ -5,7 +5,7 @@ using Synod.Client;
 
 namespace Synod.Gateway;
 
-/// <summary>Proofs of an account's balance and statement (docs/api.md, "Accounts").</summary>
+/// <summary>Proofs of an account's balance and statement (docs/reference/api/accounts.md).</summary>
 internal static class BalanceProofEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)

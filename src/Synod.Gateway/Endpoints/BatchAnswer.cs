@@ -51,7 +51,7 @@ internal sealed class BatchAnswer<T>(Submission<T> submission, IReadOnlyList<Com
     }
 }
 
-/// <summary>A <see cref="BatchAnswer{T}"/> in the binary format (docs/formats.md, "Bulk results").</summary>
+/// <summary>A <see cref="BatchAnswer{T}"/> in the binary format (docs/reference/formats.md, "Bulk results").</summary>
 internal sealed class BulkAnswer<T>(Submission<T> submission, IReadOnlyList<CommandResult> results) : IResult
     where T : Command
 {

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Synod.Gateway;
 
-/// <summary>Batches of mixed items (docs/api.md, "Batches and previews").</summary>
+/// <summary>Batches of mixed items (docs/reference/api/batches.md).</summary>
 internal static class BatchEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes) =>

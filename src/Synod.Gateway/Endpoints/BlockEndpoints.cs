@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Synod.Gateway;
 
-/// <summary>Checkpoints and blocks, for auditors (docs/api.md, "Blocks").</summary>
+/// <summary>Checkpoints and blocks, for auditors (docs/reference/api/blocks.md).</summary>
 internal static class BlockEndpoints
 {
     private const string Tag = "Blocks";
@@ -22,7 +22,7 @@ internal static class BlockEndpoints
                 Description = "A C2SP signed note (tlog-checkpoint). With old, the body of a request to a witness (tlog-witness).",
                 Query =
                 [
-                    new("old", "The size of an earlier tree: the answer begins with the proof that the newest one continues it."),
+                    new("old", "The size of an earlier tree: the response begins with the proof that the newest one continues it."),
                     new("height", "With old: the checkpoint of this block, in place of the newest."),
                 ],
                 Problems = [ProblemType.LedgerNotFound, ProblemType.ShardNotFound],

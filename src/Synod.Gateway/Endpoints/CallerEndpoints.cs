@@ -6,7 +6,7 @@ using Synod.Client;
 
 namespace Synod.Gateway;
 
-/// <summary>The caller's own name and permissions, and where to sign in (docs/api.md, "Keys").</summary>
+/// <summary>The caller's own name and permissions, and where to sign in (docs/reference/api/keys.md).</summary>
 internal static class CallerEndpoints
 {
     private const string Tag = "Keys";

@@ -5,7 +5,7 @@ using Synod.Client;
 
 namespace Synod.Gateway;
 
-/// <summary>The chart of accounts (docs/api.md, "Chart of accounts").</summary>
+/// <summary>The chart of accounts (docs/reference/api/chart.md).</summary>
 internal static class ChartEndpoints
 {
     private const string Route = "/v1/ledgers/{ledger}/chart";

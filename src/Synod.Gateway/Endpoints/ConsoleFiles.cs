@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Synod.Gateway;
 
-/// <summary>The web console (docs/console.md): the embedded files of <c>clients/console</c> and <c>clients/verify</c>.</summary>
+/// <summary>The web console (docs/guides/console.md): the embedded files of <c>clients/console</c> and <c>clients/verify</c>.</summary>
 public static class ConsoleFiles
 {
     private const string Page = "console/index.html";

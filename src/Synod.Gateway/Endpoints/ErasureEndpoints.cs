@@ -5,7 +5,7 @@ using Synod.Client;
 
 namespace Synod.Gateway;
 
-/// <summary>Erasure of metadata (docs/erasure.md).</summary>
+/// <summary>Erasure of metadata (docs/operate/erasure.md).</summary>
 internal static class ErasureEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)
@@ -14,14 +14,14 @@ internal static class ErasureEndpoints
         {
             Id = "EraseAccountMetadata",
             Tag = "Accounts",
-            Summary = "Erases all metadata that an account ever had, for good",
+            Summary = "Permanently erases all metadata that an account ever had",
             Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.OutcomeUnknown],
         });
         routes.MapDelete("/v1/ledgers/{ledger}/transactions/{id}/metadata", OfTransactionAsync).Produces<ErasureDetails>().Document(new()
         {
             Id = "EraseTransactionMetadata",
             Tag = "Transactions",
-            Summary = "Erases all versions of a transaction's metadata, for good",
+            Summary = "Permanently erases all versions of a transaction's metadata",
             Problems = [ProblemType.LedgerNotFound, ProblemType.TransactionNotFound, ProblemType.OutcomeUnknown],
         });
     }

@@ -9,7 +9,7 @@ using Synod.Client;
 
 namespace Synod.Gateway;
 
-/// <summary>The events of a ledger (docs/api.md, "Events").</summary>
+/// <summary>The events of a ledger (docs/reference/api/events.md).</summary>
 internal static class EventEndpoints
 {
     private const string Tag = "Events";

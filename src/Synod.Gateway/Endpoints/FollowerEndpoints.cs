@@ -6,7 +6,7 @@ using Synod.Proofs;
 
 namespace Synod.Gateway;
 
-/// <summary>The routes for followers (docs/followers.md).</summary>
+/// <summary>The routes for followers (docs/operate/followers.md).</summary>
 public static class FollowerEndpoints
 {
     /// <summary>The header in which a follower says where it listens.</summary>
@@ -27,7 +27,7 @@ public static class FollowerEndpoints
             Id = "GetBlocks",
             Tag = "Blocks",
             Summary = "Shows the blocks from a height on, with their checkpoints, and waits for new ones",
-            Description = "A page of blocks (docs/formats.md), which is empty if the first one does not come in time.",
+            Description = "A page of blocks (docs/reference/formats.md), which is empty if the first one does not come in time.",
             Waits = true,
             Query =
             [
@@ -52,7 +52,7 @@ public static class FollowerEndpoints
         {
             Id = "GetTimeline",
             Tag = "Health",
-            Summary = "Says whether this is a service or a follower, and of which history",
+            Summary = "Says whether this is a service or a read replica, and of which history",
             IsLocal = true,
             Problems = [ProblemType.Starting],
         });

@@ -40,7 +40,7 @@ internal static class HealthEndpoints
         {
             Id = "GetVoting",
             Tag = Tag,
-            Summary = "Says whether the service is ready, and this machine has fetched the votes that it missed before its start",
+            Summary = "Says whether the service is ready, and this node has fetched the votes that it missed before its start",
             IsLocal = true,
             Problems = Problems,
         });

@@ -5,7 +5,7 @@ using Synod.Client;
 
 namespace Synod.Gateway;
 
-/// <summary>An account's balance over time (docs/api.md, "Periods").</summary>
+/// <summary>An account's balance over time (docs/reference/api/reports.md).</summary>
 internal static class HistoryEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes) =>

@@ -5,7 +5,7 @@ using Synod.Client;
 
 namespace Synod.Gateway;
 
-/// <summary>The journal, for other accounting programs (docs/api.md, "Periods").</summary>
+/// <summary>The journal, for other accounting programs (docs/reference/api/reports.md).</summary>
 internal static class JournalEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes) =>

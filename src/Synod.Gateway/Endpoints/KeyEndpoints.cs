@@ -6,7 +6,7 @@ using Synod.Client;
 
 namespace Synod.Gateway;
 
-/// <summary>Access keys (docs/api.md, "Keys").</summary>
+/// <summary>Access keys (docs/reference/api/keys.md).</summary>
 internal static class KeyEndpoints
 {
     private const string Tag = "Keys";
@@ -39,7 +39,7 @@ internal static class KeyEndpoints
         {
             Id = "EraseAuthor",
             Tag = Tag,
-            Summary = "Erases the name that a revoked key had, for good, and lists the keys",
+            Summary = "Permanently erases the name that a revoked key had, and lists the keys",
             Problems = [ProblemType.KeyNotFound, ProblemType.KeyConflict],
         });
     }

@@ -15,11 +15,11 @@ internal static class LandingPage
         <h1>Synod</h1>
         <p>A provable double-entry ledger. This is its HTTP API.</p>
         <ul>
-        <li><a href="openapi/v1.json">openapi/v1.json</a>: the API, for people and generators (docs/api.md)
+        <li><a href="openapi/v1.json">openapi/v1.json</a>: the API, for people and generators (docs/reference/api/README.md)
         <li><a href="v1/ledgers">v1/ledgers</a>: the ledgers
         <li><a href="health/ready">health/ready</a>: is it ready?
         </ul>
-        <p>Every receipt can be verified offline: docs/formats.md.</p>
+        <p>Every receipt can be verified offline: docs/reference/formats.md.</p>
         </html>
 
         """;

@@ -5,7 +5,7 @@ using Synod.Client;
 
 namespace Synod.Gateway;
 
-/// <summary>Ledgers: create, list, read, and the keys that sign them (docs/api.md, "Ledgers").</summary>
+/// <summary>Ledgers: create, list, read, and the keys that sign them (docs/reference/api/ledgers.md).</summary>
 internal static class LedgerEndpoints
 {
     private const string Tag = "Ledgers";
@@ -44,7 +44,7 @@ internal static class LedgerEndpoints
         {
             Id = "CloseBooks",
             Tag = Tag,
-            Summary = "Closes the books for the time before a date, for good",
+            Summary = "Permanently closes the books for the time before a date",
             Body = typeof(ClosingRequestBody),
             Problems =
             [
@@ -55,7 +55,7 @@ internal static class LedgerEndpoints
         {
             Id = "AcceptClock",
             Tag = Tag,
-            Summary = "Advances the time of all ledgers to the machines' clocks, however far ahead these are",
+            Summary = "Advances the time of all ledgers to the nodes' clocks, however far ahead these are",
         });
         MapKeys(routes);
     }
@@ -74,7 +74,7 @@ internal static class LedgerEndpoints
             Id = "ChangeMembers",
             Tag = Tag,
             Summary = "Gives this member the list that its consortium is to change to",
-            Description = "The answer does not wait for the change, which needs the other members too. A repeat changes nothing.",
+            Description = "The response does not wait for the change, which needs the other members too. A repeat changes nothing.",
             Body = typeof(NextMembersRequestBody),
             Problems = [ProblemType.LedgerNotFound, ProblemType.LedgerConflict],
         });

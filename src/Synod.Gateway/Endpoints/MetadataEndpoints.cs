@@ -6,7 +6,9 @@ using Synod.Client;
 
 namespace Synod.Gateway;
 
-/// <summary>A transaction's metadata after it was made: changes, and their versions (docs/api.md, "Marking a transaction").</summary>
+/// <summary>
+/// A transaction's metadata after it was made: changes, and their versions (docs/reference/api/transactions.md, "Update metadata").
+/// </summary>
 internal static class MetadataEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)
@@ -16,7 +18,7 @@ internal static class MetadataEndpoints
             Id = "ChangeTransactionMetadata",
             Right = Right.Write,
             Tag = TransactionEndpoints.Tag,
-            Summary = "Marks a transaction: sets or removes pairs of its metadata",
+            Summary = "Sets or removes pairs of a transaction's metadata",
             Description = "Pairs that are not named stay. Each change is a new version; one that changes nothing makes none. Closed books "
                 + "do not refuse it.",
             Body = typeof(MetadataChangeRequestBody),

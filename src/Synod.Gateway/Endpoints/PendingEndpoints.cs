@@ -5,7 +5,7 @@ using Synod.Client;
 
 namespace Synod.Gateway;
 
-/// <summary>Actions on an existing transaction: post, void, reverse (docs/api.md, "Transactions").</summary>
+/// <summary>Actions on an existing transaction: post, void, reverse (docs/reference/api/transactions.md).</summary>
 internal static class PendingEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)
@@ -16,7 +16,7 @@ internal static class PendingEndpoints
                 Id = "PostTransaction",
                 Right = Right.Write,
                 Tag = TransactionEndpoints.Tag,
-                Summary = "Posts a reservation, in full or in part",
+                Summary = "Posts a pending transaction, in full or in part",
                 Body = typeof(PostRequestBody),
                 IsBodyOptional = true,
                 Problems =
@@ -33,7 +33,7 @@ internal static class PendingEndpoints
                 Id = "VoidTransaction",
                 Right = Right.Write,
                 Tag = TransactionEndpoints.Tag,
-                Summary = "Releases a reservation",
+                Summary = "Releases a pending transaction",
                 Problems =
                 [
                     ProblemType.LedgerNotFound, ProblemType.TransactionNotFound, ProblemType.NotPending,
@@ -46,7 +46,7 @@ internal static class PendingEndpoints
                 Id = "ReverseTransaction",
                 Right = Right.Write,
                 Tag = TransactionEndpoints.Tag,
-                Summary = "Makes a new transaction that undoes a posted one, at once or by a reservation",
+                Summary = "Makes a new transaction that undoes a posted one, at once or by a pending transaction",
                 Body = typeof(ReverseRequestBody),
                 TakesKey = true,
                 Problems =

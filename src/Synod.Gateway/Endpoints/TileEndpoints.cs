@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Synod.Gateway;
 
-/// <summary>A shard as a log of C2SP tlog-tiles, for monitors (docs/api.md, "Tiles").</summary>
+/// <summary>A shard as a log of C2SP tlog-tiles, for monitors (docs/reference/api/blocks.md, "Tiles").</summary>
 internal static class TileEndpoints
 {
     private const string Tag = "Tiles";

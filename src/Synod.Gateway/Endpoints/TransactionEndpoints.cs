@@ -6,7 +6,7 @@ using Synod.Client;
 
 namespace Synod.Gateway;
 
-/// <summary>Transactions: submit, read, receipts (docs/api.md, "Transactions").</summary>
+/// <summary>Transactions: submit, read, receipts (docs/reference/api/transactions.md).</summary>
 internal static class TransactionEndpoints
 {
     public const string Tag = "Transactions";
@@ -29,7 +29,7 @@ internal static class TransactionEndpoints
                 Summary = "Submits a transaction, or many independent ones",
                 Description = "One object is answered with the transaction. An array or NDJSON is answered with a result for each item, "
                     + "in order: 201 if all are new, 200 if some were repeats, else 207. For a great many there is a binary body and a "
-                    + "binary answer (docs/formats.md); the answer is JSON unless Accept names the other.",
+                    + "binary answer (docs/reference/formats.md); the answer is JSON unless Accept names the other.",
                 Body = typeof(TransactionRequestBody),
                 TakesMany = true,
                 TakesBulk = true,

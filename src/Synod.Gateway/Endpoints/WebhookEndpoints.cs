@@ -5,7 +5,7 @@ using Synod.Client;
 
 namespace Synod.Gateway;
 
-/// <summary>Webhooks: addresses to which events are posted (docs/api.md, "Webhooks").</summary>
+/// <summary>Webhooks: addresses to which events are posted (docs/guides/webhooks.md).</summary>
 internal static class WebhookEndpoints
 {
     public const string Tag = OperationDoc.Webhooks;
@@ -36,7 +36,7 @@ internal static class WebhookEndpoints
             Id = "CreateWebhook",
             Tag = Tag,
             Summary = "Creates a webhook for future events",
-            Description = "A repeat is answered with 200. Only the answer 201 has the secret.",
+            Description = "A repeat is answered with 200. Only the response 201 has the secret.",
             Body = typeof(WebhookRequestBody),
             Problems = [ProblemType.LedgerNotFound, ProblemType.WebhookConflict, ProblemType.OutcomeUnknown],
         });
@@ -76,7 +76,7 @@ internal static class WebhookEndpoints
             Id = "ChangeWebhookSecret",
             Tag = Tag,
             Summary = "Gives a webhook a new secret",
-            Description = "Only this answer has the secret. The one that it replaces signs too for a day.",
+            Description = "Only this response has the secret. The one that it replaces signs too for a day.",
             Problems = [ProblemType.LedgerNotFound, ProblemType.WebhookNotFound, ProblemType.WebhookConflict, ProblemType.OutcomeUnknown],
         });
     }

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Synod.Gateway;
 
-/// <summary>Reads <see cref="OpenAccount"/> from JSON (docs/api.md, "Accounts").</summary>
+/// <summary>Reads <see cref="OpenAccount"/> from JSON (docs/reference/api/accounts.md).</summary>
 internal sealed class AccountReader : ItemReader<OpenAccount>
 {
     private const int Id = 0;

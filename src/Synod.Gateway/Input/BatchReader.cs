@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Synod.Gateway;
 
-/// <summary>Reads one batch of mixed items from JSON (docs/api.md, "Batches and previews").</summary>
+/// <summary>Reads one batch of mixed items from JSON (docs/reference/api/batches.md).</summary>
 internal sealed class BatchReader(LedgerDates dates, GatewayOptions options)
 {
     private const string Rule = "Items is an array of at least one item";

@@ -15,7 +15,7 @@ internal enum BodyFormat
     /// <summary>One JSON value a line.</summary>
     Lines,
 
-    /// <summary>The binary form of many items (docs/formats.md, "Bulk transactions").</summary>
+    /// <summary>The binary form of many items (docs/reference/formats.md, "Bulk transactions").</summary>
     Bulk,
 }
 

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Synod.Gateway;
 
-/// <summary>Reads a change of the chart of accounts from JSON (docs/api.md, "Chart of accounts").</summary>
+/// <summary>Reads a change of the chart of accounts from JSON (docs/reference/api/chart.md).</summary>
 internal static class ChartInput
 {
     private const string RulesRule = "Rules is an array of rules";

@@ -1,6 +1,8 @@
 namespace Synod.Gateway;
 
-/// <summary>The formats of strings in the OpenAPI document, by which generators choose types (docs/api.md, "OpenAPI").</summary>
+/// <summary>
+/// The formats of strings in the OpenAPI document, by which generators choose types (docs/reference/api/README.md, "OpenAPI").
+/// </summary>
 internal static class Formats
 {
     public const string Time = "date-time";

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Synod.Gateway;
 
-/// <summary>Reads a key's permissions from JSON (docs/api.md, "Keys").</summary>
+/// <summary>Reads a key's permissions from JSON (docs/reference/api/keys.md).</summary>
 internal static class KeyInput
 {
     private const int May = 0;

@@ -4,7 +4,7 @@ using Synod.Proofs;
 
 namespace Synod.Gateway;
 
-/// <summary>Reads the JSON bodies of actions on transactions, accounts and ledgers (docs/api.md).</summary>
+/// <summary>Reads the JSON bodies of actions on transactions, accounts and ledgers (docs/reference/api/README.md).</summary>
 internal static class ObjectInput
 {
     private const string ListRule = "A member list is a text that begins with 'synod members 1' or 'synod members 2'";

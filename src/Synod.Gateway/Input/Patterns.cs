@@ -1,6 +1,6 @@
 namespace Synod.Gateway;
 
-/// <summary>The patterns of docs/api.md for the OpenAPI document, and constants for its frequent texts.</summary>
+/// <summary>The patterns of docs/reference/api/README.md for the OpenAPI document, and constants for its frequent texts.</summary>
 internal static class Patterns
 {
     public const string Id = "^[A-Za-z0-9:_./-]{1,128}$";

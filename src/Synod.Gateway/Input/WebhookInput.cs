@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Synod.Gateway;
 
-/// <summary>Reads the JSON bodies of requests about webhooks (docs/api.md, "Webhooks").</summary>
+/// <summary>Reads the JSON bodies of requests about webhooks (docs/guides/webhooks.md).</summary>
 internal static class WebhookInput
 {
     private const string After = "After is the cursor of an event of this ledger, or start";

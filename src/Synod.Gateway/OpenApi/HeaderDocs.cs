@@ -12,7 +12,7 @@ internal static class HeaderDocs
         [
             (doc.TakesKey, HeaderInput.IdempotencyKey,
                 "The id, in place of the body's, bare or in quotes. If both are there they are equal."),
-            (doc.HasETag, "If-None-Match", "The ETag of an earlier answer."),
+            (doc.HasETag, "If-None-Match", "The ETag of an earlier response."),
             (doc.OtherType == MediaTypeNames.Text.EventStream, "Last-Event-ID", "The cursor of an event, in place of after."),
         ];
         foreach (var (_, name, description) in ofRequest.Where(header => header.Applies))

@@ -15,7 +15,7 @@ internal sealed record OperationDoc
     /// <summary>The operation's name in generated clients.</summary>
     public required string Id { get; init; }
 
-    /// <summary>The heading of docs/api.md under which it stands.</summary>
+    /// <summary>The heading of docs/reference/api/README.md under which it stands.</summary>
     public required string Tag { get; init; }
 
     public required string Summary { get; init; }

@@ -1,6 +1,6 @@
 namespace Synod.Gateway;
 
-/// <summary>The gateway's limits. The defaults are those of docs/api.md.</summary>
+/// <summary>The gateway's limits. The defaults are those of docs/reference/api/README.md.</summary>
 public sealed record GatewayOptions
 {
     /// <summary>The most bytes that a request's body may have; over it the answer is 413 <c>too-large</c>.</summary>

@@ -1,7 +1,7 @@
 namespace Synod.Gateway;
 
 /// <summary>An error of one request, or of one of its items.</summary>
-/// <param name="Type">The kind of problem, a row of the table in docs/api.md.</param>
+/// <param name="Type">The kind of problem, a row of the table in docs/reference/api/README.md.</param>
 /// <param name="Detail">One sentence about this occurrence, for a person.</param>
 /// <param name="Errors">The request's errors, with their locations; null for other types.</param>
 internal sealed record Problem(ProblemType Type, string Detail, IReadOnlyList<InputError>? Errors = null)
@@ -35,7 +35,7 @@ internal sealed class ProblemException(Problem problem) : Exception(problem.Deta
 /// <summary>The client disconnected while its request was read. No answer is sent, and it is not an error of the service.</summary>
 internal sealed class ClientGoneException(Exception inner) : Exception("The client went away.", inner);
 
-/// <summary>A row of the table "Problems" in docs/api.md.</summary>
+/// <summary>A row of the table "Problems" in docs/reference/api/README.md.</summary>
 /// <param name="Status">The HTTP status.</param>
 /// <param name="Name">The last part of the type's URN; one name may stand under two statuses.</param>
 /// <param name="Title">One short sentence, the same for every occurrence (RFC 9457, section 3.1.3).</param>

@@ -1,6 +1,6 @@
 namespace Synod.Gateway;
 
-/// <summary>Explains how to refund a transaction again after its refund was reversed (docs/api.md, "Transactions").</summary>
+/// <summary>Explains how to refund a transaction again after its refund was reversed (docs/reference/api/transactions.md).</summary>
 internal static class RefundAdvice
 {
     /// <summary>Adds the advice to a refusal that it applies to. Any other result is returned as it is.</summary>

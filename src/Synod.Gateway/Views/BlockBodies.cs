@@ -98,7 +98,7 @@ internal abstract record EntryBody
     public RefundBody? Refund { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), JsonPropertyOrder(2)]
-    [Description("The reservation of which it posts a part, or the rest; left out in all other entries.")]
+    [Description("The pending transaction of which it posts a part, or the rest; left out in all other entries.")]
     public CaptureBody? Capture { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), JsonPropertyOrder(3)]
@@ -114,7 +114,7 @@ internal abstract record EntryBody
     public IReadOnlyList<Bound>? Bounds { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), JsonPropertyOrder(4)]
-    [Description("When the reservation is posted by itself; left out for never.")]
+    [Description("When the pending transaction is posted by itself; left out for never.")]
     public Timestamp? PostAt { get; init; }
 
     public static EntryBody From(Entry entry, Attachment? attachment)
@@ -197,7 +197,7 @@ internal sealed record RefundBody(
         : new(refund.Original, refund.Before, refund.Now, refund.Previous, [.. additions.PendingRefunds?.Select(id => id.Value) ?? []]);
 }
 
-[Description("A reservation that is posted in parts.")]
+[Description("A pending transaction that is posted in parts.")]
 internal sealed record CaptureBody(
     string Reservation,
     [property: Description("True if nothing of it is left to be posted.")] bool IsLast,
@@ -251,13 +251,13 @@ internal sealed record MetadataChangedBody(
     [property: Description("Null if it was erased.")] IReadOnlyDictionary<string, string>? Metadata,
     string? MetadataSalt) : EntryBody;
 
-[Description("A reservation was posted, in full or in part.")]
+[Description("A pending transaction was posted, in full or in part.")]
 internal sealed record PendingPostedBody(string Id, IReadOnlyList<Transfer> Transfers) : EntryBody;
 
-[Description("A reservation was released at a client's request.")]
+[Description("A pending transaction was released at a client's request.")]
 internal sealed record PendingVoidedBody(string Id) : EntryBody;
 
-[Description("A reservation was released at its time-out.")]
+[Description("A pending transaction was released at its time-out.")]
 internal sealed record PendingExpiredBody(string Id) : EntryBody;
 
 [Description("A ledger was created; stands only in the ledger synod.")]

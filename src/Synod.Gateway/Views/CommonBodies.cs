@@ -54,7 +54,7 @@ internal sealed record BatchResultsBody(
 internal sealed record HealthBody([property: Description("live or ready")] string Status)
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    [Description("How far the ledgers' time is ahead of this machine's clock, less than 0 if it is behind; left out if it is not.")]
+    [Description("How far the ledgers' time is ahead of this node's clock, less than 0 if it is behind; left out if it is not.")]
     public long? SecondsAhead { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -4,7 +4,7 @@ using CsvHelper;
 
 namespace Synod.Gateway;
 
-/// <summary>The lists of the API as tables (docs/api.md, "Spreadsheets").</summary>
+/// <summary>The lists of the API as tables (docs/reference/api/README.md, "CSV").</summary>
 internal static class CsvTables
 {
     public static CsvTable<LedgerInfo> Ledgers { get; } = new(

@@ -152,7 +152,7 @@ internal sealed record PendingRequestBody
     public string? PostAt { get; init; }
 }
 
-[Description("How to post a reservation.")]
+[Description("How to post a pending transaction.")]
 internal record PostRequestBody
 {
     [RegularExpression(Patterns.Id)]

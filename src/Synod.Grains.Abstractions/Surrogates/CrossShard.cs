@@ -2,8 +2,8 @@ using Synod.Proofs;
 
 namespace Synod.Grains.Surrogates;
 
-// The steps of a transaction across shards (docs/cross-shard.md), which only shards and coordinators exchange. (The alias synod.Vote is
-// that of an acceptor's vote.)
+// The steps of a transaction across shards (docs/internals/cross-shard.md), which only shards and coordinators exchange. (The alias
+// synod.Vote is that of an acceptor's vote.)
 
 [GenerateSerializer, Immutable, Alias("synod.EntryReference")]
 internal record struct EntryReferenceSurrogate(ulong Position, Hash256 Leaf);

@@ -1,6 +1,6 @@
 namespace Synod.Grains.Surrogates;
 
-// An entry is sent as its canonical bytes (docs/formats.md, "Entry").
+// An entry is sent as its canonical bytes (docs/reference/formats.md, "Entry").
 
 /// <param name="Bytes">The canonical bytes.</param>
 [GenerateSerializer, Immutable, Alias("synod.Entry")]

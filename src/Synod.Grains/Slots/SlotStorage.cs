@@ -3,8 +3,8 @@ using Orleans.Storage;
 namespace Synod.Grains;
 
 /// <summary>
-/// The grain storages of the acceptors, and the names under which they keep votes (docs/formats.md, "Slot records in Azure tables").
-/// They start and stop with the silo, and are not among its named storages.
+/// The grain storages of the acceptors, and the names under which they keep votes (docs/reference/formats.md,
+/// "Slot records in Azure tables"). They start and stop with the silo, and are not among its named storages.
 /// </summary>
 internal sealed class SlotStorage(ClusterPorts ports) : ILifecycleParticipant<ISiloLifecycle>
 {
@@ -30,7 +30,7 @@ internal sealed class SlotStorage(ClusterPorts ports) : ILifecycleParticipant<IS
 [GenerateSerializer, Alias("synod.SlotVotes")]
 public sealed class SlotVotes
 {
-    /// <summary>The slot record (docs/formats.md, "Slot record"); null before the first write.</summary>
+    /// <summary>The slot record (docs/reference/formats.md, "Slot record"); null before the first write.</summary>
     [Id(0)]
     public byte[]? Record { get; set; }
 }

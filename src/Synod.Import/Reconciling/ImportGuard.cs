@@ -4,7 +4,8 @@ namespace Synod.Import;
 
 /// <summary>
 /// Keeps an import from booking a line twice: one that another file brought (<see cref="Overlap"/>), or one that an application has booked
-/// (docs/reconcile.md, "The import's guard"). Lines are held in memory only for accounts with postings that no import brought.
+/// (docs/guides/reconcile.md, "Duplicate detection during import"). Lines are held in memory only for accounts with postings that no import
+/// brought.
 /// </summary>
 internal sealed class ImportGuard(
     ImportMap map, MappedFile file, ILedgerLines source, ImportLedger ledger, ScratchFiles scratch, bool allowsSimilar)

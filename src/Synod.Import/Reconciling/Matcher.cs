@@ -4,7 +4,9 @@ using Candidate = (Synod.Import.Item One, System.ArraySegment<Synod.Import.Item>
 
 namespace Synod.Import;
 
-/// <summary>Pairs lines with postings (docs/reconcile.md, "Rules"). Each rule sees the items that the earlier ones left.</summary>
+/// <summary>
+/// Pairs lines with postings (docs/guides/reconcile.md, "Matching rules"). Each rule sees the items that the earlier ones left.
+/// </summary>
 internal sealed class Matcher
 {
     public const int DefaultDays = 5;

@@ -1,6 +1,6 @@
 namespace Synod.Import;
 
-/// <summary>Compares a bank's file with the books (docs/reconcile.md). It writes nothing.</summary>
+/// <summary>Compares a bank's file with the books (docs/guides/reconcile.md). It writes nothing.</summary>
 /// <param name="source">Reads the ledger.</param>
 /// <param name="ledger">The ledger's dates.</param>
 /// <param name="choices">The options.</param>

@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace Synod.Import;
 
-/// <summary>Finds the matches that a ledger has (docs/reconcile.md, "Marks and repeats").</summary>
+/// <summary>Finds the matches that a ledger has (docs/guides/reconcile.md, "How matches are stored").</summary>
 internal static class SavedMatches
 {
     /// <summary>

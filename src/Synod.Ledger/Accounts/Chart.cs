@@ -29,7 +29,7 @@ public sealed class Chart : IEquatable<Chart>
     /// <summary>The rules, in order. Those with an asset have a normal side and an overdraft.</summary>
     public ValueList<ChartRule> Rules { get; }
 
-    /// <summary>The canonical text (docs/formats.md, "Entry").</summary>
+    /// <summary>The canonical text (docs/reference/formats.md, "Entry").</summary>
     public string Text { get; }
 
     internal bool RestrictsTransfers { get; }

@@ -1,7 +1,7 @@
 namespace Synod.Ledger;
 
 /// <summary>
-/// Checks the chains of one ledger against each other (docs/cross-shard.md, "The audit of a whole ledger"). Every entry that one chain
+/// Checks the chains of one ledger against each other (docs/internals/cross-shard.md, "Auditing across shards"). Every entry that one chain
 /// names must exist in the other, and no transaction may be half done.
 /// </summary>
 /// <remarks>

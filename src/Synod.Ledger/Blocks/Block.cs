@@ -33,7 +33,7 @@ public sealed record Block(
 /// <param name="Metadata">The metadata, not empty.</param>
 public sealed record Attachment(int Position, MetadataSalt Salt, Metadata Metadata);
 
-/// <summary>A block's header (docs/formats.md, "Block header"). The next block names its hash.</summary>
+/// <summary>A block's header (docs/reference/formats.md, "Block header"). The next block names its hash.</summary>
 /// <param name="Shard">The shard whose chain it is in.</param>
 /// <param name="Height">Its place in the chain, 1 for the first.</param>
 /// <param name="Previous">The hash of the previous header; zero at height 1.</param>
@@ -63,7 +63,7 @@ public sealed record BlockHeader(
     {
         if (Height == 0 || Proposer == UInt128.Zero || Shard.Number is < 0 or >= ShardKey.MaxShards)
         {
-            throw new ArgumentException("A header has a height, a proposer and a shard (docs/formats.md).");
+            throw new ArgumentException("A header has a height, a proposer and a shard (docs/reference/formats.md).");
         }
 
         var writer = new ByteWriter(stackalloc byte[SizeFor(Shard)]);

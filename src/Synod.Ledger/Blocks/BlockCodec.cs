@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 
 namespace Synod.Ledger;
 
-/// <summary>The bytes of a block (docs/formats.md, "Block"), the value that Paxos decides.</summary>
+/// <summary>The bytes of a block (docs/reference/formats.md, "Block"), the value that Paxos decides.</summary>
 public static class BlockCodec
 {
     /// <summary>The block's bytes, made of its header, its <see cref="Block.EntryBytes"/> and its attachments.</summary>

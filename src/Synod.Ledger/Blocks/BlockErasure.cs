@@ -1,8 +1,8 @@
 namespace Synod.Ledger;
 
 /// <summary>
-/// Removes metadata from the bytes of a block (docs/erasure.md). Its header and its entries stay as they are, and with them its hash and
-/// every proof.
+/// Removes metadata from the bytes of a block (docs/operate/erasure.md). Its header and its entries stay as they are, and with them its
+/// hash and every proof.
 /// </summary>
 public static class BlockErasure
 {

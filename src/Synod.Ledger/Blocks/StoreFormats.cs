@@ -1,8 +1,8 @@
 namespace Synod.Ledger;
 
 /// <summary>
-/// The formats of stores (docs/formats.md, "Formats of a store"). A store has the lowest format that its entries need, so that an older
-/// program opens it for as long as it can read all of them.
+/// The formats of stores (docs/reference/formats.md, "Formats of a store"). A store has the lowest format that its entries need, so that an
+/// older program opens it for as long as it can read all of them.
 /// </summary>
 public static class StoreFormats
 {

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 
 namespace Synod.Ledger;
 
-/// <summary>The answer to <see cref="BulkTransactions"/> as bytes (docs/formats.md, "Bulk results").</summary>
+/// <summary>The answer to <see cref="BulkTransactions"/> as bytes (docs/reference/formats.md, "Bulk results").</summary>
 public static class BulkResults
 {
     /// <summary>The media type of such an answer.</summary>
@@ -72,7 +72,7 @@ public static class BulkResults
 /// <param name="Height">The block of its entry; 0 if there is none.</param>
 /// <param name="Index">The position of its entry in the shard's tree; 0 if there is none.</param>
 /// <param name="Timestamp">The time of its entry's block; 0 if there is none.</param>
-/// <param name="Problem">The name of the problem (docs/api.md, "Problems"); empty if it was done.</param>
+/// <param name="Problem">The name of the problem (docs/reference/api/errors.md); empty if it was done.</param>
 /// <param name="Detail">A sentence about this occurrence of the problem; empty if it was done.</param>
 public readonly record struct BulkResult(
     int Status, int Shard, ulong Height, ulong Index, Timestamp Timestamp, string Problem, string Detail)

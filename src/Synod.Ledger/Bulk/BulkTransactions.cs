@@ -1,8 +1,8 @@
 namespace Synod.Ledger;
 
 /// <summary>
-/// Many transactions in binary form, for volumes at which JSON is too slow (docs/formats.md, "Bulk transactions"). It is only used in the
-/// bodies of requests, and is never hashed, signed or stored.
+/// Many transactions in binary form, for volumes at which JSON is too slow (docs/reference/formats.md, "Bulk transactions"). It is only
+/// used in the bodies of requests, and is never hashed, signed or stored.
 /// </summary>
 public static class BulkTransactions
 {

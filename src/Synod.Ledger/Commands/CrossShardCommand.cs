@@ -1,7 +1,7 @@
 namespace Synod.Ledger;
 
 /// <summary>
-/// A step of a transaction across shards (docs/cross-shard.md). Ledgers send it to their shards; clients do not.
+/// A step of a transaction across shards (docs/internals/cross-shard.md). Ledgers send it to their shards; clients do not.
 /// </summary>
 public abstract record CrossShardCommand : Command
 {

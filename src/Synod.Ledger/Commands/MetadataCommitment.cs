@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Synod.Ledger;
 
-/// <summary>The salted hash by which a leaf commits to metadata that can be erased (docs/formats.md, "Metadata").</summary>
+/// <summary>The salted hash by which a leaf commits to metadata that can be erased (docs/reference/formats.md, "Metadata").</summary>
 public static class MetadataCommitment
 {
     // 'M'. RFC 6962 uses 0x00 for leaves and 0x01 for nodes.

@@ -3,8 +3,8 @@ using System.Collections;
 namespace Synod.Ledger;
 
 /// <summary>
-/// One step of many postings across shards, in columns (docs/cross-shard.md, "Batches"). A home gets the whole transactions, and a
-/// participant its <see cref="TransactionBatch.LegsOn">legs</see>. As a list, it creates a command at each access.
+/// One step of many postings across shards, in columns (docs/internals/cross-shard.md, "Batches"). A home gets the whole transactions, and
+/// a participant its <see cref="TransactionBatch.LegsOn">legs</see>. As a list, it creates a command at each access.
 /// </summary>
 /// <remarks>The arrays are kept, so the caller must not change them.</remarks>
 public sealed class StepBatch : IReadOnlyList<Command>

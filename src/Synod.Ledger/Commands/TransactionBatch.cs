@@ -8,7 +8,7 @@ namespace Synod.Ledger;
 /// it creates a command at each access.
 /// </summary>
 /// <remarks>
-/// The bytes of a transaction are those of its entry (docs/formats.md, "Entry"): id, transfers, reference. They are well-formed
+/// The bytes of a transaction are those of its entry (docs/reference/formats.md, "Entry"): id, transfers, reference. They are well-formed
 /// (<see cref="CommandSyntax"/>), and never change.
 /// </remarks>
 public sealed class TransactionBatch : IReadOnlyList<SubmitTransaction>

@@ -6,7 +6,7 @@ using System.Text.Unicode;
 namespace Synod.Ledger;
 
 /// <summary>
-/// Reads the primitives of docs/formats.md, in canonical form only. For bytes that <see cref="ByteWriter"/> would not have
+/// Reads the primitives of docs/reference/formats.md, in canonical form only. For bytes that <see cref="ByteWriter"/> would not have
 /// written it throws a <see cref="FormatException"/> that says what is wrong, and where.
 /// </summary>
 /// <param name="bytes">The bytes to read.</param>

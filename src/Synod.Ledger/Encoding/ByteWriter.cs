@@ -6,7 +6,7 @@ using System.Text;
 
 namespace Synod.Ledger;
 
-/// <summary>Writes the primitives of docs/formats.md. Refuses values that a reader would refuse.</summary>
+/// <summary>Writes the primitives of docs/reference/formats.md. Refuses values that a reader would refuse.</summary>
 /// <param name="start">The caller's buffer. When it is full, a larger one replaces it.</param>
 /// <param name="output">Receives the bytes of a full buffer, which then need not grow. Null to keep all bytes in the buffer.</param>
 internal ref struct ByteWriter(Span<byte> start, HashedOutput? output = null)
@@ -228,7 +228,7 @@ internal ref struct ByteWriter(Span<byte> start, HashedOutput? output = null)
     {
         if (!condition)
         {
-            throw new ArgumentException($"There is no encoding of {what} (docs/formats.md).");
+            throw new ArgumentException($"There is no encoding of {what} (docs/reference/formats.md).");
         }
     }
 

@@ -1,6 +1,6 @@
 namespace Synod.Ledger;
 
-/// <summary>The binary form of metadata (docs/formats.md, "Metadata"), which commitments hash.</summary>
+/// <summary>The binary form of metadata (docs/reference/formats.md, "Metadata"), which commitments hash.</summary>
 public static class MetadataCodec
 {
     /// <summary>The bytes of metadata.</summary>

@@ -1,6 +1,8 @@
 namespace Synod.Ledger;
 
-/// <summary>The fields of an entry of version 2 that version 1 lacks (docs/formats.md, "Additions"). Few entries have any.</summary>
+/// <summary>
+/// The fields of an entry of version 2 that version 1 lacks (docs/reference/formats.md, "Additions"). Few entries have any.
+/// </summary>
 public sealed record Additions
 {
     /// <summary>When it takes effect; null for the entry's own time.</summary>
@@ -354,7 +356,7 @@ public static partial class EntryCodec
         var bits = BitsOf(additions);
         if (bits == AdditionBits.None || (bits & ~AllowedFor(kind)) != AdditionBits.None || !BelongTogether(additions, kind))
         {
-            throw new ArgumentException($"{entry.GetType().Name} cannot have these additions (docs/formats.md).", nameof(entry));
+            throw new ArgumentException($"{entry.GetType().Name} cannot have these additions (docs/reference/formats.md).", nameof(entry));
         }
 
         WriteAdditions(ref writer, additions);

@@ -1,7 +1,7 @@
 namespace Synod.Ledger;
 
 /// <summary>
-/// The votes of a transaction's other shards, which its home has before it decides (docs/cross-shard.md). An entry with them
+/// The votes of a transaction's other shards, which its home has before it decides (docs/internals/cross-shard.md). An entry with them
 /// decides the transaction on all shards.
 /// </summary>
 /// <param name="Attempt">The attempt, from 1.</param>

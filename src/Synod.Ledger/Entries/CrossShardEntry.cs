@@ -109,7 +109,7 @@ public static partial class EntryCodec
     {
         if (assets.Count != transfers.Count)
         {
-            throw new ArgumentException("There is one asset for each transfer (docs/formats.md).", nameof(assets));
+            throw new ArgumentException("There is one asset for each transfer (docs/reference/formats.md).", nameof(assets));
         }
 
         foreach (var asset in assets)

@@ -1,7 +1,7 @@
 namespace Synod.Ledger;
 
 /// <summary>
-/// One atomic change in a block, with its outcome: one leaf of the shard's Merkle tree (docs/formats.md, "Entry").
+/// One atomic change in a block, with its outcome: one leaf of the shard's Merkle tree (docs/reference/formats.md, "Entry").
 /// </summary>
 /// <param name="Timestamp">The timestamp of its block, so that a receipt says when.</param>
 public abstract record Entry(Timestamp Timestamp)

@@ -1,6 +1,6 @@
 namespace Synod.Ledger;
 
-/// <summary>The canonical bytes of an entry (docs/formats.md, "Entry"), which a leaf of the Merkle tree hashes.</summary>
+/// <summary>The canonical bytes of an entry (docs/reference/formats.md, "Entry"), which a leaf of the Merkle tree hashes.</summary>
 public static partial class EntryCodec
 {
     private const byte Version = 1;
@@ -321,7 +321,7 @@ public static partial class EntryCodec
     {
         if (!hasAmounts)
         {
-            throw new ArgumentException("There is no encoding of a transaction that moves nothing (docs/formats.md).");
+            throw new ArgumentException("There is no encoding of a transaction that moves nothing (docs/reference/formats.md).");
         }
     }
 
@@ -341,7 +341,7 @@ public static partial class EntryCodec
     }
 }
 
-/// <summary>The second byte of an entry: which record follows (docs/formats.md, "Entry").</summary>
+/// <summary>The second byte of an entry: which record follows (docs/reference/formats.md, "Entry").</summary>
 internal enum EntryKind
 {
     ShardOpened = 1,

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Synod.Ledger;
 
 /// <summary>
-/// The record of an erasure in a chain (docs/erasure.md). Backups and mirrors that already have the blocks use it to repeat the erasure. It
-/// is stored as the text of a setting, so that older programs can read the chain.
+/// The record of an erasure in a chain (docs/operate/erasure.md). Backups and mirrors that already have the blocks use it to repeat the
+/// erasure. It is stored as the text of a setting, so that older programs can read the chain.
 /// </summary>
 /// <param name="Owner">The account or the transaction whose metadata was erased.</param>
 /// <param name="Entries">The positions in the shard's tree of the entries that came with the metadata.</param>

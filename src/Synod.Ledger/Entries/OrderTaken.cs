@@ -3,8 +3,8 @@ using System.Text;
 namespace Synod.Ledger;
 
 /// <summary>
-/// In a consortium ledger, the entry before those of a member's order (docs/consortium.md). The entries up to the next one of this kind are
-/// that member's, except expiries.
+/// In a consortium ledger, the entry before those of a member's order (docs/operate/consortium.md). The entries up to the next one of this
+/// kind are that member's, except expiries.
 /// </summary>
 /// <param name="Timestamp">The timestamp of its block.</param>
 /// <param name="Member">The member's number.</param>

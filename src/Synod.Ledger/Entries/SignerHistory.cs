@@ -67,7 +67,7 @@ public sealed class SignerHistory : IReadOnlyList<ShardSigner>
     /// <exception cref="ArgumentException">The key is not a P-256 key.</exception>
     public KeyChange ChangeTo(ReadOnlyMemory<byte> key, ulong position) => Change(Newest!.Origin, key, position);
 
-    /// <summary>The changes that the previous key has signed, as notes (docs/formats.md, "Change of key").</summary>
+    /// <summary>The changes that the previous key has signed, as notes (docs/reference/formats.md, "Change of key").</summary>
     public IEnumerable<SignedNote> Notes()
     {
         for (var i = 1; i < _signers.Count; i++)
@@ -81,8 +81,8 @@ public sealed class SignerHistory : IReadOnlyList<ShardSigner>
     }
 
     /// <summary>
-    /// A file of trusted keys that verifies every checkpoint of the chain (docs/formats.md, "Change of key"): the first key, the keys
-    /// without a signature of their predecessor, the first key of each timeline, and the signed changes.
+    /// A file of trusted keys that verifies every checkpoint of the chain (docs/reference/formats.md, "Change of key"): the first key, the
+    /// keys without a signature of their predecessor, the first key of each timeline, and the signed changes.
     /// </summary>
     public string ToTrustedKeys()
     {

@@ -79,7 +79,7 @@ public static partial class EntryCodec
     {
         if (FaultOf(entry) is { } fault)
         {
-            throw new ArgumentException($"There is no encoding of the transaction: {fault} (docs/formats.md).");
+            throw new ArgumentException($"There is no encoding of the transaction: {fault} (docs/reference/formats.md).");
         }
     }
 

@@ -1,6 +1,6 @@
 namespace Synod.Ledger;
 
-/// <content> The rules for postings, reservations, holds and aborted attempts (docs/cross-shard.md). </content>
+/// <content> The rules for postings, reservations, holds and aborted attempts (docs/internals/cross-shard.md). </content>
 internal sealed partial class BlockOverlay
 {
     /// <summary>

@@ -1,6 +1,6 @@
 namespace Synod.Ledger;
 
-/// <content>The steps of transactions across shards (docs/cross-shard.md).</content>
+/// <content>The steps of transactions across shards (docs/internals/cross-shard.md).</content>
 internal readonly ref partial struct CommandDecider
 {
     private Decision Decide(CrossShardCommand step) => step switch

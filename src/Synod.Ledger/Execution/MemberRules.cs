@@ -5,8 +5,8 @@ using System.Text;
 namespace Synod.Ledger;
 
 /// <summary>
-/// Who may do what in one block of a consortium ledger (docs/consortium.md, "What a member may do"). The rules are about entries, so they
-/// hold for a block that is replayed or audited, as for a new one.
+/// Who may do what in one block of a consortium ledger (docs/operate/consortium.md, "What a member may do"). The rules are about entries,
+/// so they hold for a block that is replayed or audited, as for a new one.
 /// </summary>
 /// <param name="signers">The lists of the chain.</param>
 internal sealed class MemberRules(SignerHistory signers)

@@ -3,8 +3,8 @@ using System.Text;
 namespace Synod.Ledger;
 
 /// <summary>
-/// The settings by which the members of a consortium agree on their next list (docs/members.md). The block after which a quorum has the
-/// same list is the last one of the present members.
+/// The settings by which the members of a consortium agree on their next list (docs/operate/members.md). The block after which a quorum has
+/// the same list is the last one of the present members.
 /// </summary>
 public static class NextMembers
 {

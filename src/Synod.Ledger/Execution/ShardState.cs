@@ -55,7 +55,7 @@ public sealed class ShardState
     /// <summary>The proposer of the newest block, which owns round 0 of the next slot; zero before block 1.</summary>
     public UInt128 HeadProposer => Head?.Proposer ?? UInt128.Zero;
 
-    /// <summary>The state digest (docs/formats.md, "State digest"); zero before block 1.</summary>
+    /// <summary>The state digest (docs/reference/formats.md, "State digest"); zero before block 1.</summary>
     public Hash256 Digest => Head?.StateDigest ?? Hash256.Zero;
 
     /// <summary>How many entries the shard's tree has.</summary>

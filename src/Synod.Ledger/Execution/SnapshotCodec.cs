@@ -3,7 +3,7 @@ using System.Text;
 namespace Synod.Ledger;
 
 /// <summary>
-/// The encoding of a shard's state (docs/formats.md, "Snapshot"), so that a start need not replay the chain. A snapshot is
+/// The encoding of a shard's state (docs/reference/formats.md, "Snapshot"), so that a start need not replay the chain. A snapshot is
 /// derived data: one that cannot be read is dropped.
 /// </summary>
 public static partial class SnapshotCodec

@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Synod.Ledger;
 
 /// <summary>
-/// The running digest of a shard's state (docs/formats.md, "State digest"): a replica that executed a block differently finds
+/// The running digest of a shard's state (docs/reference/formats.md, "State digest"): a replica that executed a block differently finds
 /// another digest, and stops.
 /// </summary>
 internal static class StateDigest

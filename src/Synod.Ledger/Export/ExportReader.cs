@@ -7,7 +7,7 @@ using System.Text.Unicode;
 namespace Synod.Ledger;
 
 /// <summary>
-/// Reads an export file record by record (docs/formats.md, "Export file"). It checks only the file's framing and checksums; a
+/// Reads an export file record by record (docs/reference/formats.md, "Export file"). It checks only the file's framing and checksums; a
 /// <see cref="ChainAuditor"/> checks the content of the records.
 /// </summary>
 public sealed class ExportReader

@@ -1,6 +1,6 @@
 namespace Synod.Ledger;
 
-/// <summary>A record of an export file (docs/formats.md, "Export file").</summary>
+/// <summary>A record of an export file (docs/reference/formats.md, "Export file").</summary>
 public abstract record ExportRecord
 {
     private ExportRecord()

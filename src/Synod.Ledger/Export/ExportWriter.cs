@@ -5,7 +5,7 @@ using System.Text;
 namespace Synod.Ledger;
 
 /// <summary>
-/// Writes an export file record by record (docs/formats.md, "Export file"): the keys, then for each shard its blocks in order
+/// Writes an export file record by record (docs/reference/formats.md, "Export file"): the keys, then for each shard its blocks in order
 /// and its newest checkpoint, then <see cref="End"/>. A file that was not ended reads as cut off.
 /// </summary>
 /// <remarks>It neither flushes nor closes the stream. After an exception the file is not to be used.</remarks>

@@ -1,6 +1,6 @@
 namespace Synod.Ledger;
 
-/// <summary>The bytes of the commands in an order (docs/formats.md, "Order").</summary>
+/// <summary>The bytes of the commands in an order (docs/reference/formats.md, "Order").</summary>
 internal static class CommandCodec
 {
     private const string NoExtendedOptions = "An order cannot have a total, bounds or a date to post at.";

@@ -1,6 +1,8 @@
 namespace Synod.Ledger;
 
-/// <summary>Commands of a member's clients, signed by the member (docs/formats.md, "Order"). Of metadata it has only commitments.</summary>
+/// <summary>
+/// Commands of a member's clients, signed by the member (docs/reference/formats.md, "Order"). Of metadata it has only commitments.
+/// </summary>
 public sealed class Order
 {
     /// <summary>The most commands of an order.</summary>

@@ -1,7 +1,7 @@
 namespace Synod.Ledger;
 
 /// <summary>
-/// A verified receipt (docs/formats.md, "Receipt"). For a transaction across shards, it proves the entries of all shards, and
+/// A verified receipt (docs/reference/formats.md, "Receipt"). For a transaction across shards, it proves the entries of all shards, and
 /// that they belong to one decision.
 /// </summary>
 /// <param name="Subject">The entry that the receipt is for.</param>

@@ -3,8 +3,8 @@ using System.Numerics;
 namespace Synod.Ledger;
 
 /// <summary>
-/// A verified statement (docs/formats.md, "Statement"): a balance, and all postings to the account since an earlier one. Postings only ever
-/// add to an account's debits and credits, so a missing one shows in the totals.
+/// A verified statement (docs/reference/formats.md, "Statement"): a balance, and all postings to the account since an earlier one. Postings
+/// only ever add to an account's debits and credits, so a missing one shows in the totals.
 /// </summary>
 /// <param name="Begin">The account's opening, or an earlier balance; null if the file proves a balance alone.</param>
 /// <param name="Postings">The postings in between, in the order of the chain.</param>

@@ -1,7 +1,7 @@
 namespace Synod.Ledger;
 
 /// <summary>
-/// A leg that a participant has prepared, and whose outcome is not in its chain yet (docs/cross-shard.md). It does not count in
+/// A leg that a participant has prepared, and whose outcome is not in its chain yet (docs/internals/cross-shard.md). It does not count in
 /// the totals of its accounts: a balance must not show an undecided transaction.
 /// </summary>
 /// <param name="Id">The transaction.</param>

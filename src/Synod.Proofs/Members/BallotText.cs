@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Synod.Proofs;
 
-/// <summary>The texts that members sign as their ballots (docs/formats.md, "Ballots").</summary>
+/// <summary>The texts that members sign as their ballots (docs/reference/formats.md, "Ballots").</summary>
 public static class BallotText
 {
     internal const string VoteWord = "vote";

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Synod.Proofs;
 
-/// <summary>Two ballots that convict a member of a lie, verified (docs/formats.md, "Evidence").</summary>
+/// <summary>Two ballots that convict a member of a lie, verified (docs/reference/formats.md, "Evidence").</summary>
 /// <param name="Origin">The ledger's origin.</param>
 /// <param name="Member">The faulty member's name.</param>
 /// <param name="Slot">The slot of both ballots.</param>

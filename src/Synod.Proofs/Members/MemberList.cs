@@ -4,7 +4,8 @@ using System.Text;
 namespace Synod.Proofs;
 
 /// <summary>
-/// The members of a consortium ledger (docs/formats.md, "Member list"). Without the addresses, the list is the ledger's public key.
+/// The members of a consortium ledger (docs/reference/formats.md, "Member list"). Without the addresses, the list is the ledger's public
+/// key.
 /// </summary>
 public sealed class MemberList
 {

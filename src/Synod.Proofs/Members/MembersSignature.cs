@@ -4,7 +4,8 @@ using System.Text;
 namespace Synod.Proofs;
 
 /// <summary>
-/// The signature under a consortium's checkpoint: the ballots that have decided its block (docs/formats.md, "Members' signature").
+/// The signature under a consortium's checkpoint: the ballots that have decided its block (docs/reference/formats.md,
+/// "Members' signature").
 /// </summary>
 /// <param name="AreFinals">True for finals of a quorum; false for votes of all.</param>
 /// <param name="Round">Their round.</param>

@@ -4,8 +4,8 @@ using System.Globalization;
 namespace Synod.Proofs;
 
 /// <summary>
-/// A log's statement that another key signs it from now on (docs/formats.md, "Change of key"). It is the text of a <see cref="SignedNote"/>
-/// signed by the previous key, so that trust in that key extends to the next.
+/// A log's statement that another key signs it from now on (docs/reference/formats.md, "Change of key"). It is the text of a
+/// <see cref="SignedNote"/> signed by the previous key, so that trust in that key extends to the next.
 /// </summary>
 /// <param name="Origin">The log, and the name of both keys.</param>
 /// <param name="TreeSize">The size of the largest tree that the previous key signs.</param>

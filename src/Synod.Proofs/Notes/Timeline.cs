@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace Synod.Proofs;
 
 /// <summary>
-/// The history of a store from one setback to the next (docs/timelines.md). Each is a log with an origin of its own, such as
+/// The history of a store from one setback to the next (docs/operate/timelines.md). Each is a log with an origin of its own, such as
 /// <c>example.com/timeline-7c41e0a9/bank/0</c>.
 /// </summary>
 /// <param name="Value">Its id; 0 for the history before any setback.</param>

@@ -5,7 +5,7 @@ namespace Synod.Proofs;
 
 /// <summary>
 /// A shard's statement of its tree's size and root, and of its newest block (C2SP tlog-checkpoint with one extension line;
-/// docs/formats.md, "Checkpoint"). It is the text of a <see cref="SignedNote"/>, and proves nothing without the signature.
+/// docs/reference/formats.md, "Checkpoint"). It is the text of a <see cref="SignedNote"/>, and proves nothing without the signature.
 /// </summary>
 /// <param name="Origin">The name of the key that signs. No spaces, no control characters, no '+'.</param>
 /// <param name="TreeSize">How many entries the tree has.</param>

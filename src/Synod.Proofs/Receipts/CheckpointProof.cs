@@ -4,7 +4,7 @@ namespace Synod.Proofs;
 
 /// <summary>
 /// A signed checkpoint, with the proof that its tree continues an earlier one. Its text is the body of the request <c>add-checkpoint</c> of
-/// C2SP tlog-witness (docs/formats.md, "Checkpoint with a proof").
+/// C2SP tlog-witness (docs/reference/formats.md, "Checkpoint with a proof").
 /// </summary>
 /// <param name="OldSize">How many entries the earlier tree has.</param>
 /// <param name="Path">The <see cref="ConsistencyProof"/>.</param>

@@ -5,7 +5,7 @@ using System.Text;
 namespace Synod.Proofs;
 
 /// <summary>
-/// An entry with its proof (C2SP tlog-proof@v1; docs/formats.md, "Receipt"). With the ledger's key, anyone can verify it offline.
+/// An entry with its proof (C2SP tlog-proof@v1; docs/reference/formats.md, "Receipt"). With the ledger's key, anyone can verify it offline.
 /// Reading it verifies nothing: <see cref="ReceiptVerifier"/> does.
 /// </summary>
 /// <param name="Entry">The entry's bytes, at least one.</param>

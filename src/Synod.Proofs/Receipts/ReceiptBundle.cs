@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace Synod.Proofs;
 
 /// <summary>
-/// A receipt's file: one or more proofs, one after the other (docs/formats.md, "Receipt"). Each part begins with a proof's first
+/// A receipt's file: one or more proofs, one after the other (docs/reference/formats.md, "Receipt"). Each part begins with a proof's first
 /// line, and is by itself a valid C2SP tlog-proof. Reading the file verifies neither the proofs nor that they belong together.
 /// </summary>
 /// <param name="Parts">The proofs, at least one.</param>

@@ -3,7 +3,9 @@ using System.Text.Unicode;
 
 namespace Synod.Proofs;
 
-/// <summary>Verifies receipts offline, with only the file and the trusted keys (C2SP tlog-proof; docs/formats.md, "Receipt").</summary>
+/// <summary>
+/// Verifies receipts offline, with only the file and the trusted keys (C2SP tlog-proof; docs/reference/formats.md, "Receipt").
+/// </summary>
 /// <remarks>
 /// A receipt that Synod made has one signature, and no byte of it can change unnoticed: every line has one form only, and every
 /// line is signed, leads to the signed root, or names the signer. Signatures by other keys, such as those of witnesses, are

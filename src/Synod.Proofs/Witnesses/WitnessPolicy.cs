@@ -1,6 +1,8 @@
 namespace Synod.Proofs;
 
-/// <summary>Which logs a verifier accepts, and which witnesses must have cosigned (C2SP tlog-policy; docs/formats.md, "Policy").</summary>
+/// <summary>
+/// Which logs a verifier accepts, and which witnesses must have cosigned (C2SP tlog-policy; docs/reference/formats.md, "Policy").
+/// </summary>
 public sealed class WitnessPolicy
 {
     /// <summary>The most characters that a policy may have: enough for tens of thousands of logs.</summary>

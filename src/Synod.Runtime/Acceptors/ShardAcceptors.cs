@@ -1,6 +1,8 @@
 namespace Synod.Runtime;
 
-/// <summary>Says which set of acceptors decides a slot of a chain (docs/acceptors.md, "How it works"). Any thread may use it.</summary>
+/// <summary>
+/// Says which set of acceptors decides a slot of a chain (docs/operate/acceptors.md, "How it works"). Any thread may use it.
+/// </summary>
 /// <remarks>
 /// A slot is decided by the newest set that the values below it name, or by the store's base set if that is newer. A proposer asks a slot
 /// only after it has applied the one below, so all proposers of an open slot ask the same set.

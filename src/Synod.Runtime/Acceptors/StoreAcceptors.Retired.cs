@@ -2,7 +2,9 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <content>The retired acceptors, whose votes still have the metadata of old blocks (docs/acceptors.md, "Retired acceptors").</content>
+/// <content>
+/// The retired acceptors, whose votes still have the metadata of old blocks (docs/operate/acceptors.md, "Retired acceptors").
+/// </content>
 public abstract partial class StoreAcceptors
 {
     private volatile IReadOnlyList<string> _unreached = [];

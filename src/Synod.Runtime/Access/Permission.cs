@@ -25,7 +25,7 @@ public enum Right
 }
 
 /// <summary>
-/// A right in one ledger or in all, for all accounts or for some (docs/access.md, "Who may do what"). Its text is
+/// A right in one ledger or in all, for all accounts or for some (docs/operate/access.md, "API keys and permissions"). Its text is
 /// <c>LEDGER/RIGHT:ACCOUNTS</c>, in which <c>LEDGER/</c> and <c>:ACCOUNTS</c> may be left out.
 /// </summary>
 /// <param name="Right">The right.</param>

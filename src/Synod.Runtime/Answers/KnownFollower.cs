@@ -24,7 +24,7 @@ public sealed record KnownFollower(string Address, DateOnly Seen)
     internal string SettingOf(AuthorId caller) => Folder + (caller == AuthorId.None ? "" : $"{caller}/")
         + Convert.ToHexStringLower(Hash256.Of(Encoding.UTF8.GetBytes(Address)).ToArray().AsSpan(0, 8));
 
-    /// <summary>The followers among a ledger's settings (docs/formats.md, "Followers").</summary>
+    /// <summary>The followers among a ledger's settings (docs/reference/formats.md, "Read replicas").</summary>
     public static IEnumerable<(KnownFollower Follower, Setting Setting)> In(IEnumerable<Setting> settings)
     {
         foreach (var setting in settings.Where(setting => setting.Name.StartsWith(Folder, StringComparison.Ordinal)))

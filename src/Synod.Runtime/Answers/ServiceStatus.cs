@@ -77,10 +77,10 @@ public sealed record ProcessStatus(string Name, UnavailableException? Unavailabl
     /// <summary>Warnings about its storage, for operators.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>A line for each of its acceptors in which it has found faulty votes since its start (docs/mending.md).</summary>
+    /// <summary>A line for each of its acceptors in which it has found faulty votes since its start (docs/operate/repair.md).</summary>
     public IReadOnlyList<string> Mending { get; init; } = [];
 
-    /// <summary>How far the witnesses are in the shards that it leads (docs/witnesses.md).</summary>
+    /// <summary>How far the witnesses are in the shards that it leads (docs/operate/witnesses.md).</summary>
     public IReadOnlyList<string> Witnessed { get; init; } = [];
 
     /// <summary>The disk of its index; null if unknown.</summary>

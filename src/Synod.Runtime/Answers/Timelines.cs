@@ -2,7 +2,7 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>The beginning of a timeline in a ledger (docs/timelines.md).</summary>
+/// <summary>The beginning of a timeline in a ledger (docs/operate/timelines.md).</summary>
 /// <param name="Timeline">The timeline.</param>
 /// <param name="Began">The time of its first block.</param>
 /// <param name="KeptEntries">How many entries each shard had before it.</param>

@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <summary>The work that a process does in the background (docs/operations.md, "Work in the background").</summary>
+/// <summary>The work that a process does in the background (docs/operate/monitoring.md, "Background tasks").</summary>
 public enum BackgroundWork
 {
     /// <summary>Writing damaged and missing votes anew.</summary>

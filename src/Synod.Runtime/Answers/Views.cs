@@ -109,7 +109,8 @@ public sealed record AccountView(
     public BigInteger Balance => Account.Totals.Balance(Account.NormalSide);
 
     /// <summary>
-    /// Its holds for transactions that other shards decide, which are not in its totals (docs/cross-shard.md). None in a read of the past.
+    /// Its holds for transactions that other shards decide, which are not in its totals (docs/internals/cross-shard.md). None in a read of
+    /// the past.
     /// </summary>
     public IReadOnlyList<Hold> Holds { get; init; } = [];
 
@@ -159,7 +160,7 @@ public sealed record StatementPeriod(Totals Opening, Totals Closing)
 }
 
 /// <summary>The proof of an account's balance, or why there is none.</summary>
-/// <param name="File">One receipt after another (docs/formats.md, "Statement"); null if there is none.</param>
+/// <param name="File">One receipt after another (docs/reference/formats.md, "Statement"); null if there is none.</param>
 /// <param name="Problem">Why the requested beginning is invalid; null if it is valid.</param>
 public sealed record BalanceProof(string? File, string? Problem);
 
@@ -305,7 +306,7 @@ public enum ReceiptOf
 /// <param name="Result">New, a repeat, or refused since it exists with other settings.</param>
 public sealed record LedgerCreation(LedgerInfo? Ledger, CommandResult Result);
 
-/// <summary>An erasure of metadata (docs/erasure.md).</summary>
+/// <summary>An erasure of metadata (docs/operate/erasure.md).</summary>
 /// <param name="Entries">How many entries had metadata of the account or the transaction, whether it was erased now or earlier.</param>
 /// <param name="MissingAcceptors">
 /// The numbers, from 1, of the shard's acceptors that may still have some of the metadata, since they did not answer. If there are any,

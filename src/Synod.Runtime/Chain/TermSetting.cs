@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace Synod.Runtime;
 
-/// <summary>The setting in which each shard has the newest term of its ledger's register of ids (docs/formats.md, "Entry").</summary>
+/// <summary>
+/// The setting in which each shard has the newest term of its ledger's register of ids (docs/reference/formats.md, "Entry").
+/// </summary>
 internal static class TermSetting
 {
     /// <summary>The setting's name.</summary>

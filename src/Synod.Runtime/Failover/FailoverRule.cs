@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <summary>Decides for one silo which silos are demoted (docs/cluster.md, "Failover"). Not thread-safe.</summary>
+/// <summary>Decides for one silo which silos are demoted (docs/internals/orleans.md, "Failover"). Not thread-safe.</summary>
 /// <remarks>
 /// It counts silence in its own ticks, so a pause of this silo accuses no other one. Safety never depends on it: two silos with different
 /// lists are two proposers.

@@ -5,8 +5,8 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A verified copy of all ledgers of another service (docs/followers.md). It answers reads, and refuses writes. Its votes are those of a
-/// restored store, so a server can go on from them.
+/// A verified copy of all ledgers of another service (docs/operate/followers.md). It answers reads, and refuses writes. Its votes are those
+/// of a restored store, so a server can go on from them.
 /// </summary>
 public sealed class Follower : LedgerService
 {

@@ -2,7 +2,7 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// Retries commands that were refused because of holds on an account: the refusal is final only when it is certain that no hold made a
-/// difference (docs/cross-shard.md).
+/// difference (docs/internals/cross-shard.md).
 /// </summary>
 /// <param name="resolver">Asks homes about the holds.</param>
 /// <param name="timeout">How long to try.</param>

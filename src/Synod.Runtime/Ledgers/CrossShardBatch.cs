@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <summary>Drives the transactions of a batch whose accounts are on several shards (docs/cross-shard.md, "Batches").</summary>
+/// <summary>Drives the transactions of a batch whose accounts are on several shards (docs/internals/cross-shard.md, "Batches").</summary>
 /// <remarks>
 /// Postings in one asset take each step together, with one <see cref="StepBatch"/> for each shard. Every other transaction goes on alone,
 /// as a <see cref="CrossShardTransaction"/>, and so does a posting after any refusal: a repeated step finds its hold again.

@@ -1,6 +1,8 @@
 namespace Synod.Runtime;
 
-/// <summary>Drives one transaction whose accounts are on several shards from its request to its answer (docs/cross-shard.md).</summary>
+/// <summary>
+/// Drives one transaction whose accounts are on several shards from its request to its answer (docs/internals/cross-shard.md).
+/// </summary>
 /// <remarks>
 /// The object may be lost at any time: all durable state is in the chains, and any reader or keeper that finds its holds resolves them.
 /// Several objects may drive the same transaction at once.

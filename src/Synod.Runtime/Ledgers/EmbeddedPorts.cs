@@ -8,7 +8,7 @@ namespace Synod.Runtime;
 /// <param name="Signer">The signer of checkpoints.</param>
 /// <param name="Entropy">Randomness.</param>
 /// <param name="Time">The clock.</param>
-/// <param name="OriginPrefix">The prefix of all shards' origins (docs/formats.md, "Checkpoint").</param>
+/// <param name="OriginPrefix">The prefix of all shards' origins (docs/reference/formats.md, "Checkpoint").</param>
 public sealed record EmbeddedPorts(
     IReadOnlyList<Func<ShardKey, IAcceptor>?> Acceptors,
     IShardIndex Index,

@@ -2,7 +2,7 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// The register of a ledger of several shards, in this process (<see cref="IdRegister"/>) or behind the network. It knows which
-/// transaction id is on its way to which home, so that no id reaches two (docs/cross-shard.md, "An id counts once").
+/// transaction id is on its way to which home, so that no id reaches two (docs/internals/cross-shard.md, "Unique ids").
 /// </summary>
 public interface IIdRegister
 {

@@ -70,7 +70,7 @@ public partial interface ILedgerService
     /// <summary>Creates a ledger. Repeating the call is harmless.</summary>
     ValueTask<LedgerCreation> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken);
 
-    /// <summary>Joins a consortium, and creates its ledger here (docs/consortium.md). Repeating the call is harmless.</summary>
+    /// <summary>Joins a consortium, and creates its ledger here (docs/operate/consortium.md). Repeating the call is harmless.</summary>
     /// <param name="membership">The list, and the name of this service's member.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>
     /// <exception cref="FormatException">The list names no ledger, or the key history does not fit it.</exception>
@@ -109,7 +109,7 @@ public partial interface ILedgerService
         LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Executes commands that open, submit, post, void or reverse (docs/api.md, "Batches and previews"). If the batch is refused as a
+    /// Executes commands that open, submit, post, void or reverse (docs/reference/api/batches.md). If the batch is refused as a
     /// whole, every result is that refusal, with its <see cref="Refusal.Item"/>.
     /// </summary>
     /// <param name="ledger">The ledger.</param>
@@ -124,8 +124,8 @@ public partial interface ILedgerService
             : SubmitAsync(ledger, commands, cancellationToken);
 
     /// <summary>
-    /// Erases the metadata of an account or a transaction for good (docs/erasure.md); null if there is none of that id. Repeating the call
-    /// completes an erasure that a failure interrupted.
+    /// Erases the metadata of an account or a transaction for good (docs/operate/erasure.md); null if there is none of that id. Repeating
+    /// the call completes an erasure that a failure interrupted.
     /// </summary>
     ValueTask<MetadataErasure?> EraseMetadataAsync(LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken) =>
         throw new NotSupportedException("This service erases nothing.");

@@ -1,8 +1,8 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The register of ids in the process that leads shard 0 (docs/cross-shard.md, "An id counts once"). Its claims are only in memory. So it
-/// begins a term before its first claim: it writes a higher number into every shard's chain, and from then on the homes refuse commands
+/// The register of ids in the process that leads shard 0 (docs/internals/cross-shard.md, "Unique ids"). Its claims are only in memory. So
+/// it begins a term before its first claim: it writes a higher number into every shard's chain, and from then on the homes refuse commands
 /// that were claimed in an older one.
 /// </summary>
 /// <remarks>A second register of the same ledger ends the terms of the first and the reverse. That slows both and harms neither.</remarks>

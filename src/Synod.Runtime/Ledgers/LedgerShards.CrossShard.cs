@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
 
-/// <content>Commands that concern more than one shard (docs/cross-shard.md).</content>
+/// <content>Commands that concern more than one shard (docs/internals/cross-shard.md).</content>
 public sealed partial class LedgerShards
 {
     /// <summary>Resolves a shard's holds periodically, until it is cancelled.</summary>

@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <content>Commands whose ids were claimed in a term that is over (docs/cross-shard.md, "An id counts once").</content>
+/// <content>Commands whose ids were claimed in a term that is over (docs/internals/cross-shard.md, "Unique ids").</content>
 public sealed partial class LedgerShards
 {
     /// <summary>Executes commands on several shards. Commands whose term was over are claimed and sent again.</summary>

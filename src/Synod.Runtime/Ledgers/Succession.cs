@@ -5,7 +5,7 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// Finds out whether another store has taken this one's place, by asking the followers that its ledgers have noted, and then fences this
-/// process (docs/timelines.md, "Fencing").
+/// process (docs/operate/timelines.md, "Fencing").
 /// </summary>
 /// <remarks>
 /// A round reads this process's memory, and needs the other shards only to confirm a suspicion. So a silo asks before it joins. A follower

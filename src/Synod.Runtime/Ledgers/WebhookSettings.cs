@@ -7,8 +7,8 @@ using System.Text.Json.Serialization;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Webhooks as settings (docs/formats.md, "Webhooks"): one for the definition, which never changes; one for a later address and secret;
-/// one for the progress, which changes all the time; and one for each event that the receiver refuses.
+/// Webhooks as settings (docs/reference/formats.md, "Webhooks"): one for the definition, which never changes; one for a later address and
+/// secret; one for the progress, which changes all the time; and one for each event that the receiver refuses.
 /// </summary>
 internal static class WebhookSettings
 {

@@ -192,7 +192,7 @@ public sealed partial class Webhooks
     }
 }
 
-/// <summary>An address to which a ledger's events are posted (docs/api.md, "Webhooks").</summary>
+/// <summary>An address to which a ledger's events are posted (docs/guides/webhooks.md).</summary>
 /// <param name="Name">Its name in the ledger.</param>
 /// <param name="Url">The address.</param>
 /// <param name="Filter">Which events.</param>

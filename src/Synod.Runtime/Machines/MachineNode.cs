@@ -4,7 +4,9 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>One of several machines that keep a store together: its start, and its answers to the others (docs/machines.md).</summary>
+/// <summary>
+/// One of several machines that keep a store together: its start, and its answers to the others (docs/operate/cluster.md).
+/// </summary>
 /// <remarks>
 /// The host writes the description down, creates this, offers its answers to the other machines, and only then starts it: machines that
 /// start together wait for each other's answers.

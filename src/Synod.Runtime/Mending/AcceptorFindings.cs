@@ -123,7 +123,7 @@ internal sealed class AcceptorFindings(int number)
             : $"Acceptor {number} has {Votes(_unmended.Count)} damaged, first in slot {slot} of {shard}, and "
                 + (isAlone
                     ? "there is no other acceptor. 'synod mend' takes the blocks of a data directory from a backup or a follower."
-                    : "no majority of the others shows the block now (docs/mending.md).");
+                    : "no majority of the others shows the block now (docs/operate/repair.md).");
     }
 
     private static string Text(long count) => count.ToString("N0", CultureInfo.InvariantCulture);

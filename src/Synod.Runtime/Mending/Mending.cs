@@ -4,7 +4,8 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Finds the damaged, missing and outdated votes of a process's own acceptors, and writes them anew from the others (docs/mending.md).
+/// Finds the damaged, missing and outdated votes of a process's own acceptors, and writes them anew from the others
+/// (docs/operate/repair.md).
 /// </summary>
 /// <remarks>
 /// One loop works in short rounds. Each mends the damage that reads have met, and takes one step of the search for gaps or of the weekly

@@ -24,7 +24,7 @@ internal enum MendOutcome
     Postponed,
 }
 
-/// <summary>Gives an acceptor the vote that a majority of the <em>other</em> acceptors has in a slot (docs/mending.md).</summary>
+/// <summary>Gives an acceptor the vote that a majority of the <em>other</em> acceptors has in a slot (docs/operate/repair.md).</summary>
 /// <remarks>
 /// A damaged record has lost its promise and its vote, which Paxos does not allow. It is harmless once a majority without this acceptor has
 /// voted on one ballot: that majority rejects all lower ballots, and shows its block to all higher ones. One other acceptor is not enough.

@@ -25,7 +25,7 @@ public enum ChangeStage
     Binding,
 }
 
-/// <summary>The acceptors of a store, and the change of them that is under way (docs/acceptors.md).</summary>
+/// <summary>The acceptors of a store, and the change of them that is under way (docs/operate/acceptors.md).</summary>
 /// <param name="Revision">Rises by one with each plan that is written; 0 for the one that a store begins with.</param>
 /// <param name="Set">The number of the base set: a majority of it has every block that an earlier set has chosen.</param>
 /// <param name="Acceptors">The base set, in the order of the numbers.</param>

@@ -2,7 +2,7 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>The ports of a follower (docs/followers.md): all that it asks of its host.</summary>
+/// <summary>The ports of a follower (docs/operate/followers.md): all that it asks of its host.</summary>
 /// <param name="Sources">The services that it copies and compares, the preferred one first.</param>
 /// <param name="Votes">Its only acceptor, which may be <see cref="BufferedVotes"/>. No other process may add blocks to it.</param>
 /// <param name="Index">Its look-ups on disk.</param>
@@ -36,7 +36,7 @@ public interface IBlockSource
     /// <summary>Its address, for operators and in evidence.</summary>
     string Name { get; }
 
-    /// <summary>Reads a page of blocks with their checkpoints (docs/formats.md, "Page of blocks").</summary>
+    /// <summary>Reads a page of blocks with their checkpoints (docs/reference/formats.md, "Page of blocks").</summary>
     /// <param name="shard">The shard.</param>
     /// <param name="from">The height of the first block.</param>
     /// <param name="wait">How long the source may wait for that block. The page is empty if it does not come.</param>

@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <summary>Keeps the progress of the weekly check across restarts (docs/mending.md). If it is lost, all is checked again.</summary>
+/// <summary>Keeps the progress of the weekly check across restarts (docs/operate/repair.md). If it is lost, all is checked again.</summary>
 public interface ICheckNotes
 {
     /// <summary>Reads the notes; empty if there are none, or they cannot be read.</summary>

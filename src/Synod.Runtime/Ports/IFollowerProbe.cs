@@ -2,7 +2,9 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>Asks the process at a follower's address what it is (docs/timelines.md, "Fencing"). None of its answers is trusted.</summary>
+/// <summary>
+/// Asks the process at a follower's address what it is (docs/operate/timelines.md, "Fencing"). None of its answers is trusted.
+/// </summary>
 public interface IFollowerProbe
 {
     /// <summary>Asks for three seconds at most. It throws only if it is cancelled.</summary>

@@ -3,7 +3,7 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>The disk of one of several machines that keep a store together (docs/machines.md).</summary>
+/// <summary>The disk of one of several machines that keep a store together (docs/operate/cluster.md).</summary>
 /// <remarks>A write is durable when it returns. Any call may fail with a <see cref="StoreException"/>.</remarks>
 public interface IMachineDisk
 {
@@ -58,7 +58,9 @@ public interface IMachinePeer
     ValueTask CreateAcceptorAsync(string store, int acceptor, AcceptorPlan requested, CancellationToken cancellationToken);
 }
 
-/// <summary>The description of a machine: the content of its <c>synod.json</c> (docs/formats.md, "Store on machines").</summary>
+/// <summary>
+/// The description of a machine: the content of its <c>synod.json</c> (docs/reference/formats.md, "Store on cluster nodes").
+/// </summary>
 public sealed record MachineDescription
 {
     /// <summary>The <see cref="Timeline"/> that begins with this store. All machines take its id from the store's.</summary>

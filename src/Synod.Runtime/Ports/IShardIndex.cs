@@ -76,7 +76,7 @@ public interface IShardIndex
     ValueTask<IReadOnlyList<StatementLine>> StatementAsync(
         ShardKey shard, AccountRef account, ulong before, int limit, CancellationToken cancellationToken);
 
-    /// <summary>The corrections of an account before a place in the order of dates (docs/formats.md, "Additions").</summary>
+    /// <summary>The corrections of an account before a place in the order of dates (docs/reference/formats.md, "Additions").</summary>
     /// <param name="shard">The shard.</param>
     /// <param name="account">The account.</param>
     /// <param name="before">The place.</param>
@@ -152,8 +152,8 @@ public interface IShardIndex
     ValueTask<IReadOnlyList<Hash256>?> TileAsync(ShardKey shard, TileId tile, CancellationToken cancellationToken);
 
     /// <summary>
-    /// The newest snapshot (docs/formats.md, "Snapshot"), as a stream to be read once from its beginning; null for none. The caller
-    /// disposes of it. The stream reports a failure of the store as <see cref="IOException"/>.
+    /// The newest snapshot (docs/reference/formats.md, "Snapshot"), as a stream to be read once from its beginning; null for none. The
+    /// caller disposes of it. The stream reports a failure of the store as <see cref="IOException"/>.
     /// </summary>
     ValueTask<Stream?> SnapshotAsync(ShardKey shard, CancellationToken cancellationToken);
 

@@ -129,7 +129,7 @@ public class StoreException : Exception
     }
 }
 
-/// <summary>A stored record is there and its bytes are wrong. Nothing repairs it silently (docs/mending.md).</summary>
+/// <summary>A stored record is there and its bytes are wrong. Nothing repairs it silently (docs/operate/repair.md).</summary>
 public sealed class CorruptRecordException(string message, Exception? inner = null) : StoreException(message, inner)
 {
     /// <summary>The damaged record of a slot; null if the damage is elsewhere, such as in the structure of a file.</summary>

@@ -3,7 +3,9 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>The witnesses of a service (docs/witnesses.md): its policy, and the network. None of their answers is trusted.</summary>
+/// <summary>
+/// The witnesses of a service (docs/operate/witnesses.md): its policy, and the network. None of their answers is trusted.
+/// </summary>
 public interface IWitnesses
 {
     /// <summary>The present policy: the same object until it changes.</summary>

@@ -2,7 +2,7 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>The consortia that a store is a member of (docs/consortium.md).</summary>
+/// <summary>The consortia that a store is a member of (docs/operate/consortium.md).</summary>
 public interface IMemberships
 {
     /// <summary>Durably replaces this store's membership in a ledger.</summary>

@@ -5,7 +5,7 @@ using System.Runtime.CompilerServices;
 namespace Synod.Runtime;
 
 /// <summary>
-/// An account's totals as four <c>amount</c>s (docs/formats.md, "Primitives"): most of them are a few bytes, not sixteen.
+/// An account's totals as four <c>amount</c>s (docs/reference/formats.md, "Primitives"): most of them are a few bytes, not sixteen.
 /// Every index keeps them so.
 /// </summary>
 public static class TotalsBytes

@@ -5,7 +5,7 @@ namespace Synod.Runtime;
 /// was delayed anywhere, in the network or behind a block in doubt, cannot take effect later.
 /// </summary>
 /// <param name="Term">
-/// The term in which the commands' new ids were claimed (docs/cross-shard.md, "An id counts once"); 0 if none was claimed.
+/// The term in which the commands' new ids were claimed (docs/internals/cross-shard.md, "Unique ids"); 0 if none was claimed.
 /// </param>
 /// <param name="NotAfter">The latest time of a block that may have them, in the shard's own time; null for any.</param>
 public readonly record struct Validity(long Term, Timestamp? NotAfter = null)

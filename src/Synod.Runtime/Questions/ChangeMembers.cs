@@ -2,7 +2,7 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>Gives a member of a consortium the list to change to (docs/members.md). Repeating it is harmless.</summary>
+/// <summary>Gives a member of a consortium the list to change to (docs/operate/members.md). Repeating it is harmless.</summary>
 /// <param name="Members">The text of the list, with addresses; null to cancel a planned change.</param>
 /// <param name="IsAfterStop">True if the present members cannot decide any more.</param>
 public sealed record ChangeMembers(string? Members, bool IsAfterStop = false) : ILedgerQuestion<ConsortiumView?>

@@ -2,7 +2,7 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// An account, now or at a past point; null if it does not (or did not yet) exist. A strong read includes every transaction decided before
-/// it began, on any shard (docs/cross-shard.md).
+/// it began, on any shard (docs/internals/cross-shard.md).
 /// </summary>
 /// <param name="Id">The account.</param>
 /// <param name="AsOf">The past time or block to read at; null for now. A future one is refused.</param>

@@ -3,8 +3,8 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A transaction's receipt, one tlog-proof or, if it is on several shards, one for each (docs/formats.md, "Receipt"); null if there is no
-/// such transaction.
+/// A transaction's receipt, one tlog-proof or, if it is on several shards, one for each (docs/reference/formats.md, "Receipt"); null if
+/// there is no such transaction.
 /// </summary>
 /// <param name="Id">The transaction.</param>
 /// <param name="Of">Which of its entries.</param>

@@ -1,7 +1,8 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The signed notes that lead from each earlier key of a shard to the next one, shard by shard in order (docs/formats.md, "Change of key").
+/// The signed notes that lead from each earlier key of a shard to the next one, shard by shard in order (docs/reference/formats.md,
+/// "Change of key").
 /// </summary>
 public sealed record ListKeyChanges : ShardQuestion<IReadOnlyList<string>>, ILedgerQuestion<IReadOnlyList<string>>
 {

@@ -4,8 +4,8 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A proof of an account's balance, and of all postings that led to it (docs/formats.md, "Statement"); null if there is no such account.
-/// The balance is recorded in the chain for this purpose, unless an entry of the same day has it.
+/// A proof of an account's balance, and of all postings that led to it (docs/reference/formats.md, "Statement"); null if there is no such
+/// account. The balance is recorded in the chain for this purpose, unless an entry of the same day has it.
 /// </summary>
 /// <param name="Id">The account.</param>
 /// <param name="From">

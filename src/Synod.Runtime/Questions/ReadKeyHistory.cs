@@ -1,7 +1,7 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// A file of trusted keys that verifies every checkpoint of the ledger, old or new (docs/formats.md, "Change of key").
+/// A file of trusted keys that verifies every checkpoint of the ledger, old or new (docs/reference/formats.md, "Change of key").
 /// </summary>
 public sealed record ReadKeyHistory : ShardQuestion<string>, ILedgerQuestion<string>
 {

@@ -1,8 +1,8 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Several accounts, on any shards, as of one moment (docs/cross-shard.md, "Sums"). Their totals include only postings effective before a
-/// date. A future date is refused.
+/// Several accounts, on any shards, as of one moment (docs/internals/cross-shard.md, "Sums"). Their totals include only postings effective
+/// before a date. A future date is refused.
 /// </summary>
 /// <param name="Ids">The accounts.</param>
 /// <param name="Past">The date, and how much of the chains is included.</param>

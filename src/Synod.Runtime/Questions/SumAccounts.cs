@@ -5,8 +5,8 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// The sums of the posted totals of accounts. Each transaction counts on all shards or on none, so that the balances of all accounts come
-/// to zero. The sums are those of one instant during the call, except as of a time or on a follower (docs/cross-shard.md, "Sums"). A future
-/// date is refused, unless it belongs to a period.
+/// to zero. The sums are those of one instant during the call, except as of a time or on a follower (docs/internals/cross-shard.md,
+/// "Sums"). A future date is refused, unless it belongs to a period.
 /// </summary>
 /// <param name="Filter">Which accounts, and which of their postings.</param>
 public sealed record SumAccounts(SumFilter Filter) : ShardQuestion<ShardSums>, ILedgerQuestion<IReadOnlyList<AccountSum>>

@@ -9,8 +9,8 @@ namespace Synod.Runtime;
 internal sealed record MendReport(long Blocks, long Mended);
 
 /// <summary>
-/// Writes damaged records anew where no majority of other acceptors can (docs/mending.md). The index, or the next block, names the hash of
-/// each chosen block, so a copy can come from anywhere.
+/// Writes damaged records anew where no majority of other acceptors can (docs/operate/repair.md). The index, or the next block, names the
+/// hash of each chosen block, so a copy can come from anywhere.
 /// </summary>
 /// <remarks>
 /// Each shard's whole chain is executed. That checks a copy's entries against its header, and finds the erasures that the copy has missed.

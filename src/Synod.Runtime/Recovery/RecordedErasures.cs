@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <summary>The erasures that a chain records (docs/erasure.md), to be repeated in older copies of its blocks.</summary>
+/// <summary>The erasures that a chain records (docs/operate/erasure.md), to be repeated in older copies of its blocks.</summary>
 internal sealed class RecordedErasures
 {
     // Each position with its owner: in a consortium, a faulty member may name the entries of others.

@@ -1,7 +1,7 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Sends commands to a shard behind the network, and again if a copy gets no answer (docs/cluster.md, "A command that is sent twice").
+/// Sends commands to a shard behind the network, and again if a copy gets no answer (docs/internals/orleans.md, "Resent commands").
 /// </summary>
 /// <remarks>
 /// A lost copy may still be on its way. So a refusal of a later copy is no refusal of the command: its outcome is unknown. Each copy has a

@@ -2,7 +2,7 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// The legs of a shard that a cut through all chains separates from their decisions: the leg is before the cut and the decision after it,
-/// or the reverse. Sums up to the cut must be corrected by them (docs/cross-shard.md, "Sums").
+/// or the reverse. Sums up to the cut must be corrected by them (docs/internals/cross-shard.md, "Sums").
 /// </summary>
 /// <param name="Sizes">The cut: how many entries of each shard count.</param>
 /// <param name="From">Only legs that were posted from this position on; null for legs that were posted around the cut.</param>

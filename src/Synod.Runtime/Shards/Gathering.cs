@@ -14,8 +14,8 @@ public static class Gathering
 }
 
 /// <summary>
-/// Lets calls share messages (docs/cluster.md, "Gathered calls"). A call is sent at once if no message is under way, and otherwise with the
-/// next one. So it is only answered by a message that was sent after it was made.
+/// Lets calls share messages (docs/internals/orleans.md, "Call batching"). A call is sent at once if no message is under way, and otherwise
+/// with the next one. So it is only answered by a message that was sent after it was made.
 /// </summary>
 /// <param name="send">Sends a message, and returns an answer for each call. Its exception goes to all callers.</param>
 /// <param name="time">The clock.</param>

@@ -6,7 +6,8 @@ internal static class SchedulerTask
     /// <summary>The source's task as one that <c>WaitAsync</c> and <c>WhenAll</c> may continue on the caller's scheduler.</summary>
     /// <remarks>
     /// These methods continue on the thread pool if the source runs its continuations asynchronously, as all sources here do. An await
-    /// in between continues on the caller's scheduler, which code of this project never leaves (docs/architecture.md, "Projects").
+    /// in between continues on the caller's scheduler, which code of this project never leaves (docs/internals/architecture.md,
+    /// "Projects").
     /// </remarks>
     public static async Task<T> StayOnScheduler<T>(this TaskCompletionSource<T> source) => await source.Task;
 

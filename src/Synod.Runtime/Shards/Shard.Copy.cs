@@ -3,8 +3,8 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <content>
-/// A follower's copy of a shard (docs/followers.md). Its loop never runs: the follower writes the votes and the chain, and the shard
-/// answers reads from them, however old they are.
+/// A follower's copy of a shard (docs/operate/followers.md). Its loop never runs: the follower writes the votes and the chain, and the
+/// shard answers reads from them, however old they are.
 /// </content>
 public sealed partial class Shard
 {

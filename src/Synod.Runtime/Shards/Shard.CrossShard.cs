@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <content>The queries of transactions across shards (docs/cross-shard.md).</content>
+/// <content>The queries of transactions across shards (docs/internals/cross-shard.md).</content>
 public sealed partial class Shard
 {
     /// <inheritdoc/>

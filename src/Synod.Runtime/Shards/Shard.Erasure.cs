@@ -2,8 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Synod.Runtime;
 
-/// <content> Erasure of metadata (docs/erasure.md). First an entry records the erasure, then the metadata is erased from the votes. An
-/// erasure that a crash interrupted is completed by the next one. </content>
+/// <content> Erasure of metadata (docs/operate/erasure.md). First an entry records the erasure, then the metadata is erased from the votes.
+/// An erasure that a crash interrupted is completed by the next one. </content>
 [SuppressMessage(
     "Reliability", "CA1001", Justification = "A SemaphoreSlim holds nothing to dispose of unless its wait handle is used.")]
 public sealed partial class Shard

@@ -2,7 +2,7 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <content>The lists that the operator gives to the running shard of a consortium ledger (docs/members.md).</content>
+/// <content>The lists that the operator gives to the running shard of a consortium ledger (docs/operate/members.md).</content>
 public sealed partial class Shard
 {
     /// <summary>Joins under a list of this ledger; false if nothing shows that it is one.</summary>

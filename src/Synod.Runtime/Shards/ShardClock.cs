@@ -2,7 +2,7 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// A shard's time. It advances with the steady clock and converges on the wall clock. So a wrong step of the wall clock neither expires
-/// reservations early nor keeps them too long (docs/operations.md, "The clock").
+/// reservations early nor keeps them too long (docs/operate/monitoring.md, "Ledger time and clock changes").
 /// </summary>
 /// <param name="start">The time of the newest block when the shard begins to lead; the epoch before the first.</param>
 /// <param name="longExpiry">

@@ -1,7 +1,8 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The pauses that readers of sums have asked of one shard. While one lasts, the loop begins no block (docs/cross-shard.md, "Sums").
+/// The pauses that readers of sums have asked of one shard. While one lasts, the loop begins no block (docs/internals/cross-shard.md,
+/// "Sums").
 /// </summary>
 /// <remarks>Pauses only help a reader to find all shards unchanged. Safety never depends on them, so they are not stored.</remarks>
 internal sealed class ShardPauses(TimeProvider time)

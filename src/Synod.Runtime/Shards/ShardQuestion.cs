@@ -3,8 +3,8 @@ namespace Synod.Runtime;
 /// <summary>A question to a shard, which may be on another silo.</summary>
 /// <remarks>
 /// Between silos it travels as the name of its record and the values of the constructor, in their order. A new value goes to the end and
-/// has a default. Any other change of a name, an order or a type changes the silos' protocol (docs/cluster.md, "Versions beside each
-/// other").
+/// has a default. Any other change of a name, an order or a type changes the silos' protocol (docs/internals/orleans.md,
+/// "Versions beside each other").
 /// </remarks>
 public abstract record ShardQuestion
 {

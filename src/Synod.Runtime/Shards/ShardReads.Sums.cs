@@ -2,9 +2,9 @@ using System.Runtime.CompilerServices;
 
 namespace Synod.Runtime;
 
-/// <content> One shard's part of the sums over several shards (docs/cross-shard.md, "Sums"). A sum of the past asks the index for each
-/// account, and is then cached. Memory stays small, regardless of the number of accounts and of concurrent callers (docs/architecture.md,
-/// "Reads"). </content>
+/// <content> One shard's part of the sums over several shards (docs/internals/cross-shard.md, "Sums"). A sum of the past asks the index for
+/// each account, and is then cached. Memory stays small, regardless of the number of accounts and of concurrent callers
+/// (docs/internals/architecture.md, "Reads"). </content>
 internal sealed partial class ShardReads
 {
     // The index is asked for this many accounts at a time, some 200 bytes each. Larger questions run one at a time.

@@ -2,7 +2,7 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <content>Whether the history that a reader knows is still the shard's (docs/timelines.md).</content>
+/// <content>Whether the history that a reader knows is still the shard's (docs/operate/timelines.md).</content>
 internal sealed partial class ShardReads
 {
     /// <summary>The position after so many entries of the present history.</summary>

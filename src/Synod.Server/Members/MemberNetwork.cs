@@ -7,8 +7,8 @@ using Synod.Proofs;
 namespace Synod.Members;
 
 /// <summary>
-/// A server's connections to the other members of its consortia: TCP with TLS (docs/formats.md, "Between members"). Each member dials
-/// each other one, and sends only on the connections that it has dialled.
+/// A server's connections to the other members of its consortia: TCP with TLS (docs/reference/formats.md, "Between members"). Each member
+/// dials each other one, and sends only on the connections that it has dialled.
 /// </summary>
 public sealed partial class MemberNetwork : IMemberNetwork, IAsyncDisposable
 {

@@ -9,7 +9,9 @@ using Problem = Synod.Gateway.Problem;
 
 namespace Synod.Import.Http;
 
-/// <summary>The previews of a bank's file (docs/import.md and docs/reconcile.md, "Preview"). They write nothing.</summary>
+/// <summary>
+/// The previews of a bank's file (docs/guides/import.md and docs/guides/reconcile.md, "Preview over HTTP"). They write nothing.
+/// </summary>
 public static class PreviewEndpoint
 {
     private const string RoomNeeded = "A preview needs some 200 MB there.";

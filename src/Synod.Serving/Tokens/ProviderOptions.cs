@@ -24,7 +24,7 @@ public sealed record ProviderOptions(string Issuer, string Audience, string Clai
     /// <summary>Why users may be able to choose their own permissions, for an operator; null if the claim is not one of scopes.</summary>
     public string? Warning => Claim is DefaultClaim or "scp"
         ? $"Permissions are read from the claim '{Claim}', and many providers give every user each scope that is asked for. Name a claim "
-            + "that only the provider's administrators fill, such as --permissions-claim roles (docs/access.md, \"Tokens\")."
+            + "that only the provider's administrators fill, such as --permissions-claim roles (docs/operate/access.md, \"Tokens\")."
         : null;
 
     /// <summary>Reads the options of the provider, with those of the console; null if no provider is configured.</summary>

@@ -8,7 +8,7 @@ using Synod.Ledger;
 
 namespace Synod.Storage.Machines;
 
-/// <summary>Answers the requests on the machines' port (docs/formats.md, "The machines' port").</summary>
+/// <summary>Answers the requests on the machines' port (docs/reference/formats.md, "Protocol between nodes").</summary>
 /// <param name="node">This machine.</param>
 /// <param name="signs">The signs of life that it has heard.</param>
 internal sealed class MachineRoutes(MachineNode node, SignsOfLife signs)

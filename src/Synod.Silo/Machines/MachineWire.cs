@@ -5,7 +5,7 @@ using Synod.Consensus;
 
 namespace Synod.Storage.Machines;
 
-/// <summary>The conventions that both ends of the machines' port share (docs/formats.md, "The machines' port").</summary>
+/// <summary>The conventions that both ends of the machines' port share (docs/reference/formats.md, "Protocol between nodes").</summary>
 internal static class MachineWire
 {
     /// <summary>The header that names the acceptor which a request is for.</summary>

@@ -7,7 +7,7 @@ namespace Synod.Storage.AzureTables;
 
 /// <summary>
 /// The votes of one acceptor in an Azure table, for all shards: a row for each slot, in exactly the layout of the Orleans
-/// table provider (docs/formats.md, "Slot records in Azure tables"), so that a cluster opens what one process wrote.
+/// table provider (docs/reference/formats.md, "Slot records in Azure tables"), so that a cluster opens what one process wrote.
 /// </summary>
 /// <remarks>
 /// A record's version is its row's ETag, so that the service itself decides every conditional write. A write is durable

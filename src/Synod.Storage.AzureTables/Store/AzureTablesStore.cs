@@ -17,7 +17,7 @@ public sealed record AzureTablesAcceptor(int Number, string Endpoint, ISlotStore
 /// </remarks>
 /// <param name="Place">The address of the store's home, at first the table service of the first acceptor.</param>
 /// <param name="StoreId">The store's id: 16 random bytes, as 32 hex digits.</param>
-/// <param name="Origin">The prefix of the shards' origins (docs/formats.md, "Checkpoint").</param>
+/// <param name="Origin">The prefix of the shards' origins (docs/reference/formats.md, "Checkpoint").</param>
 /// <param name="ServiceId">The service id of an Orleans cluster on the same tables: it begins the key of every vote.</param>
 /// <param name="Acceptors">The acceptors that it had when it was opened, in the order of their numbers, the lost ones too.</param>
 /// <param name="Checkpoints">The signed checkpoints that are kept beside the votes.</param>

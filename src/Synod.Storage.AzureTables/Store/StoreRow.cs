@@ -12,7 +12,7 @@ namespace Synod.Storage.AzureTables;
 /// <param name="StoreId">The store: 16 random bytes, in hex.</param>
 /// <param name="Acceptor">The acceptor's number, from 1; 0 in the row of a home that replaced a lost home.</param>
 /// <param name="Acceptors">How many acceptors the store began with: 1, 3, 5 or 7.</param>
-/// <param name="Origin">The prefix of the shards' origins (docs/formats.md, "Checkpoint").</param>
+/// <param name="Origin">The prefix of the shards' origins (docs/reference/formats.md, "Checkpoint").</param>
 /// <param name="ServiceId">The prefix of the keys of the votes.</param>
 /// <param name="CreatedAt">When the store was created, RFC 3339.</param>
 /// <param name="SigningKey">SHA-256 of the signing key's public half (SPKI), in hex.</param>

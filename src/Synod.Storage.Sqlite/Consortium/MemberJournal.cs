@@ -5,7 +5,7 @@ using Synod.Proofs;
 
 namespace Synod.Storage.Sqlite;
 
-/// <summary>A member's journal of one ledger, as files of a directory (docs/formats.md, "Journal of a member").</summary>
+/// <summary>A member's journal of one ledger, as files of a directory (docs/reference/formats.md, "Journal of a member").</summary>
 /// <param name="directory">The directory, which exists.</param>
 public sealed class MemberJournal(string directory) : IMemberJournal
 {

@@ -4,7 +4,9 @@ using Synod.Ledger;
 
 namespace Synod.Storage.Sqlite;
 
-/// <summary><c>checked.json</c> beside an index: the progress of the weekly check (docs/formats.md, "Notes of the check").</summary>
+/// <summary>
+/// <c>checked.json</c> beside an index: the progress of the weekly check (docs/reference/formats.md, "Progress of the weekly check").
+/// </summary>
 /// <param name="index">The index.</param>
 public sealed class CheckNotesFile(SqliteShardIndex index) : ICheckNotes
 {

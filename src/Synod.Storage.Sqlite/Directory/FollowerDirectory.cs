@@ -7,8 +7,8 @@ using Synod.Proofs;
 namespace Synod.Storage.Sqlite;
 
 /// <summary>
-/// The data directory of a follower (docs/formats.md, "Followers"): a store of one acceptor, and the folder <c>synod.follower</c>. As
-/// long as that folder is there, no server opens the store. One process at a time has the directory open.
+/// The data directory of a follower (docs/reference/formats.md, "Read replicas"): a store of one acceptor, and the folder
+/// <c>synod.follower</c>. As long as that folder is there, no server opens the store. One process at a time has the directory open.
 /// </summary>
 public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDisposable
 {

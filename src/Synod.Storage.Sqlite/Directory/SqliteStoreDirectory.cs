@@ -55,7 +55,7 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
     /// <summary>The store's id: 16 random bytes, as 32 hex digits.</summary>
     public string StoreId { get; }
 
-    /// <summary>The prefix of the shards' origins (docs/formats.md, "Checkpoint").</summary>
+    /// <summary>The prefix of the shards' origins (docs/reference/formats.md, "Checkpoint").</summary>
     public string Origin { get; }
 
     /// <summary>When the store was created.</summary>

@@ -25,7 +25,7 @@ internal sealed record StoreManifest
     /// <summary>How many acceptors the store began with: 1, 3, 5 or 7. The file of every acceptor names this number.</summary>
     public required int Acceptors { get; init; }
 
-    /// <summary>The prefix of the shards' origins (docs/formats.md, "Checkpoint").</summary>
+    /// <summary>The prefix of the shards' origins (docs/reference/formats.md, "Checkpoint").</summary>
     public required string Origin { get; init; }
 
     /// <summary>When the store was created.</summary>

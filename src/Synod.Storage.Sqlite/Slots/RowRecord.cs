@@ -4,7 +4,7 @@ namespace Synod.Storage.Sqlite;
 
 /// <summary>
 /// The content of a slot's row: a slot record, or the byte 2 and a slot record with the value's location in place of the value
-/// (docs/formats.md, "Values beside SQLite").
+/// (docs/reference/formats.md, "Values beside SQLite").
 /// </summary>
 /// <param name="State">The promise and the vote. If there is a location, the vote's value is not the block.</param>
 /// <param name="Location">Where the value is; null if it is in <paramref name="State"/>.</param>

@@ -278,7 +278,7 @@ internal sealed class ValueFile : IDisposable
 }
 
 /// <summary>
-/// The location and checksum of a value stored outside its row (docs/formats.md, "Values beside SQLite").
+/// The location and checksum of a value stored outside its row (docs/reference/formats.md, "Values beside SQLite").
 /// </summary>
 /// <param name="File">The number of its file.</param>
 /// <param name="Offset">Its first byte there.</param>

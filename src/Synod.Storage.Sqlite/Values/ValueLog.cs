@@ -7,7 +7,7 @@ namespace Synod.Storage.Sqlite;
 
 /// <summary>
 /// The values of one acceptor that are stored outside of its rows: append-only files in a directory beside its SQLite file
-/// (docs/architecture.md, "Votes on one machine"). A large value in a row would be written twice, into the write-ahead log and into the
+/// (docs/internals/storage.md, "Votes in SQLite"). A large value in a row would be written twice, into the write-ahead log and into the
 /// file.
 /// </summary>
 /// <remarks>

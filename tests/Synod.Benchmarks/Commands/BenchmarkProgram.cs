@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Synod.Benchmarks;
 
-/// <summary>The program's commands (docs/benchmarks.md).</summary>
+/// <summary>The program's commands (docs/reference/benchmarks.md).</summary>
 internal static class BenchmarkProgram
 {
     // After Ctrl+C, time to stop started processes and delete their files.

@@ -6,8 +6,8 @@ using Synod.Runtime;
 namespace Synod.Benchmarks;
 
 /// <summary>
-/// <c>check</c>: two servers with three acceptors get the same load in turn. One of them runs the weekly check (docs/mending.md) all the
-/// time, through an older ledger that was made long enough for that.
+/// <c>check</c>: two servers with three acceptors get the same load in turn. One of them runs the weekly check (docs/operate/repair.md) all
+/// the time, through an older ledger that was made long enough for that.
 /// </summary>
 /// <param name="parent">The parent of the stores' directories; null for the system's place.</param>
 /// <param name="rounds">How many pairs are measured.</param>

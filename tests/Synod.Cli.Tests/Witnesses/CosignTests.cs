@@ -8,7 +8,7 @@ using static Synod.Cli.Tests.Following;
 
 namespace Synod.Cli.Tests;
 
-/// <summary>Followers as witnesses (docs/witnesses.md).</summary>
+/// <summary>Followers as witnesses (docs/operate/witnesses.md).</summary>
 [Trait("Tier", "Thorough")]
 public sealed class CosignTests : IDisposable
 {

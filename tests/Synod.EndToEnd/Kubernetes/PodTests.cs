@@ -4,7 +4,9 @@ using Xunit.Abstractions;
 
 namespace Synod.EndToEnd.Kubernetes;
 
-/// <summary>docs/kubernetes.md, with the chart's own command lines, variables, mounts and probes, as processes in namespaces.</summary>
+/// <summary>
+/// docs/operate/kubernetes.md, with the chart's own command lines, variables, mounts and probes, as processes in namespaces.
+/// </summary>
 [Collection(nameof(ThreeMachines))]
 [Trait("Tier", "Thorough")]
 public sealed class PodTests(ITestOutputHelper output)

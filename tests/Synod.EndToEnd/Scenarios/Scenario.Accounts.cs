@@ -2,7 +2,7 @@ using Synod.Storage.Contract;
 
 namespace Synod.Scenarios;
 
-// docs/api.md, "Ledgers" and "Accounts".
+// docs/reference/api/ledgers.md and "Accounts".
 public partial class Scenario
 {
     private const string Ada = "accounts/my:ada";

@@ -2,7 +2,7 @@ using Synod.Storage.Contract;
 
 namespace Synod.Scenarios;
 
-// docs/api.md, "Balances and alerts".
+// docs/reference/api/events.md, "Balances and alerts".
 public partial class Scenario
 {
     [ContractFact]

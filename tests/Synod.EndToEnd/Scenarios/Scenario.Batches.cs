@@ -3,7 +3,7 @@ using static Synod.Scenarios.Bank;
 
 namespace Synod.Scenarios;
 
-// docs/api.md, "Batches and previews".
+// docs/reference/api/batches.md.
 public partial class Scenario
 {
     // All accounts of a scenario are then on one of the shards.

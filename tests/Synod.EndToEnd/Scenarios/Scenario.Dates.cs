@@ -4,7 +4,7 @@ using static Synod.Scenarios.Bank;
 
 namespace Synod.Scenarios;
 
-// docs/api.md: dates, closing, the past, and "Periods".
+// docs/reference/api/README.md: dates, closing, the past, and "Periods".
 public partial class Scenario
 {
     private const string NewYearsEve = "2025-12-31T23:59:59.000000Z";

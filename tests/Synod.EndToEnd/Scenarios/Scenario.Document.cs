@@ -3,7 +3,7 @@ using Synod.Storage.Contract;
 
 namespace Synod.Scenarios;
 
-// docs/api.md, "OpenAPI": requests as generated clients write them.
+// docs/reference/api/README.md, "OpenAPI": requests as generated clients write them.
 public partial class Scenario
 {
     [ContractFact]

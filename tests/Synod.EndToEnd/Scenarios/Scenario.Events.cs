@@ -3,7 +3,7 @@ using Synod.Storage.Contract;
 
 namespace Synod.Scenarios;
 
-// docs/api.md, "Events" and "Webhooks".
+// docs/reference/api/events.md and "Webhooks".
 public partial class Scenario
 {
     private const string Hook = "webhooks/orders";

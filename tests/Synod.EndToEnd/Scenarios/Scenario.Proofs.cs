@@ -6,7 +6,7 @@ using Synod.Storage.Contract;
 
 namespace Synod.Scenarios;
 
-// docs/api.md: receipts, proofs of balances, "Blocks" and "Tiles".
+// docs/reference/api/README.md: receipts, proofs of balances, "Blocks" and "Tiles".
 public partial class Scenario
 {
     [ContractFact]

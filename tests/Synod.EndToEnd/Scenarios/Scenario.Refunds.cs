@@ -2,7 +2,7 @@ using Synod.Storage.Contract;
 
 namespace Synod.Scenarios;
 
-// docs/api.md, "Refunding again".
+// docs/reference/api/refunds.md, "Refunding again".
 public partial class Scenario
 {
     [ContractFact]

@@ -3,7 +3,7 @@ using static Synod.Scenarios.Bank;
 
 namespace Synod.Scenarios;
 
-// docs/api.md, "Transactions": reservations and refunds.
+// docs/reference/api/transactions.md: reservations and refunds.
 public partial class Scenario
 {
     private const string Order = "transactions/my:order";

@@ -2,7 +2,7 @@ using Synod.Storage.Contract;
 
 namespace Synod.Scenarios;
 
-// docs/api.md, "Finding accounts".
+// docs/reference/api/accounts.md, "List and search accounts".
 public partial class Scenario
 {
     [ContractFact]

@@ -4,7 +4,7 @@ using static Synod.Scenarios.Bank;
 
 namespace Synod.Scenarios;
 
-// docs/api.md, "Transactions": payments, formulas, batches, marks and lists.
+// docs/reference/api/transactions.md: payments, formulas, batches, marks and lists.
 public partial class Scenario
 {
     private const string Lines = "application/x-ndjson";

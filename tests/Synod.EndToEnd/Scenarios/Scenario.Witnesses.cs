@@ -4,7 +4,7 @@ using Synod.Storage.Contract;
 
 namespace Synod.Scenarios;
 
-// docs/witnesses.md.
+// docs/operate/witnesses.md.
 public partial class Scenario
 {
     [ContractFact]

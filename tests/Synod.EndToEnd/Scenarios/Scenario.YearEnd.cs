@@ -5,7 +5,7 @@ using Synod.Storage.Contract;
 
 namespace Synod.Scenarios;
 
-// docs/month.md, "The year's end". Ada's account is the income, and Bob's the retained earnings.
+// docs/guides/month-end.md, "Year-end entries". Ada's account is the income, and Bob's the retained earnings.
 public partial class Scenario
 {
     private const string YearEnd = """ "effectiveAt": "2024-12-31", "metadata": {"year-end": "true"} """;

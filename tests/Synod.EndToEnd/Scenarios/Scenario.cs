@@ -3,7 +3,8 @@ using System.Reflection;
 namespace Synod.Scenarios;
 
 /// <summary>
-/// The behaviour of docs/api.md, written once. Each setting has a subclass, and so runs every scenario, each on a ledger of its own.
+/// The behaviour of docs/reference/api/README.md, written once. Each setting has a subclass, and so runs every scenario, each on a ledger
+/// of its own.
 /// </summary>
 /// <param name="setting">The setting.</param>
 public abstract partial class Scenario(Setting setting)

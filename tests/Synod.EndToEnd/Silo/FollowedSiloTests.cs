@@ -3,7 +3,7 @@ using Synod.Cli;
 
 namespace Synod.Silo.Tests;
 
-/// <summary>Silos as the source of a follower (docs/followers.md).</summary>
+/// <summary>Silos as the source of a follower (docs/operate/followers.md).</summary>
 [Collection(nameof(ThreeMachines))]
 [Trait("Tier", "Thorough")]
 public sealed class FollowedSiloTests

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace Synod.Silo.Tests;
 
-/// <summary>The first section of docs/operations.md, line by line, on real processes.</summary>
+/// <summary>The first section of docs/operate/monitoring.md, line by line, on real processes.</summary>
 [Collection(nameof(ThreeMachines))]
 [Trait("Tier", "Thorough")]
 public sealed class RunbookTests(ITestOutputHelper output) : IDisposable

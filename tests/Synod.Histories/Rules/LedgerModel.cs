@@ -3,8 +3,8 @@ using Synod.Ledger;
 namespace Synod.Histories;
 
 /// <summary>
-/// The ledger's rules as a sequential specification, written from docs/api.md. It shares types with the ledger, but no code of
-/// its execution. It has no shards, which clients cannot see, and no expiry.
+/// The ledger's rules as a sequential specification, written from docs/reference/api/README.md. It shares types with the ledger, but no
+/// code of its execution. It has no shards, which clients cannot see, and no expiry.
 /// </summary>
 public sealed class LedgerModel : IModel<LedgerState, Operation, Answer>
 {

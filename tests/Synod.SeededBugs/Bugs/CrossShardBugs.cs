@@ -2,7 +2,7 @@ using static Synod.SeededBugs.Checkers;
 
 namespace Synod.SeededBugs;
 
-/// <summary>Transactions across shards: votes, decisions, holds, and queries about them (docs/cross-shard.md).</summary>
+/// <summary>Transactions across shards: votes, decisions, holds, and queries about them (docs/internals/cross-shard.md).</summary>
 internal static class CrossShardBugs
 {
     private const string Transaction = "Synod.Runtime.CrossShardTransaction";

@@ -2,7 +2,7 @@ using static Synod.SeededBugs.Checkers;
 
 namespace Synod.SeededBugs;
 
-/// <summary>Calls that share a message (docs/cluster.md, "Gathered calls").</summary>
+/// <summary>Calls that share a message (docs/internals/orleans.md, "Call batching").</summary>
 internal static class GatheringBugs
 {
     private const string Gathering = "Synod.Runtime.Gathering";

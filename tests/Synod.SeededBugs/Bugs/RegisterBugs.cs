@@ -2,7 +2,7 @@ using static Synod.SeededBugs.Checkers;
 
 namespace Synod.SeededBugs;
 
-/// <summary>The register of ids (docs/cross-shard.md), and commands that are sent twice (docs/cluster.md).</summary>
+/// <summary>The register of ids (docs/internals/cross-shard.md), and commands that are sent twice (docs/internals/orleans.md).</summary>
 internal static class RegisterBugs
 {
     private const string Register = "Synod.Runtime.IdRegister";

@@ -2,7 +2,7 @@ using static Synod.SeededBugs.Checkers;
 
 namespace Synod.SeededBugs;
 
-/// <summary>The steps of plain transfers in columns, which bypass the ledger's rules (docs/cross-shard.md, "Batches").</summary>
+/// <summary>The steps of plain transfers in columns, which bypass the ledger's rules (docs/internals/cross-shard.md, "Batches").</summary>
 internal static class StepBugs
 {
     private const string BlockDraft = "Synod.Ledger.BlockDraft";

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "Accounts", lists.</summary>
+/// <summary>docs/reference/api/accounts.md, lists.</summary>
 public class AccountListTests(QuietHost quiet) : IClassFixture<QuietHost>
 {
     private const string Accounts = "/v1/ledgers/bank/accounts";

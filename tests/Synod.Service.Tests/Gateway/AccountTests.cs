@@ -4,7 +4,7 @@ using Synod.Runtime;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "Accounts".</summary>
+/// <summary>docs/reference/api/accounts.md.</summary>
 public class AccountTests(QuietHost quiet) : IClassFixture<QuietHost>
 {
     private const string Accounts = "/v1/ledgers/bank/accounts";

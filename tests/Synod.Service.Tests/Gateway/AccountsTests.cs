@@ -3,7 +3,7 @@ using Synod.Ledger;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "Accounts", several at once and what is held of them.</summary>
+/// <summary>docs/reference/api/accounts.md, several at once and what is held of them.</summary>
 public class AccountsTests(QuietHost quiet) : IClassFixture<QuietHost>
 {
     private const string Accounts = "/v1/ledgers/bank/accounts";

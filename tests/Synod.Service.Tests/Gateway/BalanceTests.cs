@@ -4,7 +4,7 @@ using Synod.Runtime;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "Accounts", sums.</summary>
+/// <summary>docs/reference/api/accounts.md, sums.</summary>
 public class BalanceTests(QuietHost quiet) : IClassFixture<QuietHost>
 {
     private const string Balances = "/v1/ledgers/bank/balances";

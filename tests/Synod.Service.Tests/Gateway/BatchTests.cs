@@ -6,7 +6,7 @@ using Synod.Runtime;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "Many at once".</summary>
+/// <summary>docs/reference/api/batches.md, "Bulk requests".</summary>
 public class BatchTests(QuietHost quiet) : IClassFixture<QuietHost>
 {
     private const string Transactions = "/v1/ledgers/bank/transactions";

@@ -4,7 +4,7 @@ using Synod.Proofs;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "Blocks", and checkpoints.</summary>
+/// <summary>docs/reference/api/blocks.md, and checkpoints.</summary>
 public class BlockTests
 {
     private const string Shard = "/v1/ledgers/bank/shards/0";

@@ -4,7 +4,7 @@ using Synod.Ledger;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "In bytes".</summary>
+/// <summary>docs/reference/api/batches.md, "Binary format".</summary>
 public class BulkTests(QuietHost quiet) : IClassFixture<QuietHost>
 {
     private const string Transactions = "/v1/ledgers/bank/transactions";

@@ -3,7 +3,10 @@ using Synod.Ledger;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "Conditions", on a real server: it decides what a 304 and an answer to HEAD look like on the wire.</summary>
+/// <summary>
+/// docs/reference/api/README.md, "Conditional requests", on a real server: it decides what a 304 and an answer to HEAD look like on the
+/// wire.
+/// </summary>
 public sealed class ConditionTests : IAsyncLifetime
 {
     private const string Bank = "/v1/ledgers/bank";

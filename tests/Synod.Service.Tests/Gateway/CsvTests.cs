@@ -4,7 +4,7 @@ using Synod.Ledger;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "Spreadsheets".</summary>
+/// <summary>docs/reference/api/README.md, "CSV".</summary>
 public class CsvTests
 {
     private const string Bank = "/v1/ledgers/bank";

@@ -5,7 +5,7 @@ using Synod.Runtime;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "Events".</summary>
+/// <summary>docs/reference/api/events.md.</summary>
 public class EventTests(QuietHost quiet) : IClassFixture<QuietHost>
 {
     private const string Events = "/v1/ledgers/bank/events";

@@ -10,7 +10,7 @@ using Synod.Storage.Memory;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "Webhooks": what becomes of events that an address does not take. Days pass in no time here.</summary>
+/// <summary>docs/guides/webhooks.md: what becomes of events that an address does not take. Days pass in no time here.</summary>
 /// <remarks>Tests that call the HTTP API need real threads, and assert no durations. All others are simulated.</remarks>
 [SuppressMessage("Reliability", "CA1001", Justification = "The asynchronous end disposes of them.")]
 public sealed partial class FailingWebhookTests : IAsyncLifetime

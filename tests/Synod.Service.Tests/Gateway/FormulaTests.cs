@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "Transactions": formulas, in a ledger of one shard and in one of four.</summary>
+/// <summary>docs/reference/api/transactions.md: formulas, in a ledger of one shard and in one of four.</summary>
 public class FormulaTests
 {
     private const string Transactions = "/v1/ledgers/bank/transactions";

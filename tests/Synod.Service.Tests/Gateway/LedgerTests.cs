@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "Ledgers".</summary>
+/// <summary>docs/reference/api/ledgers.md.</summary>
 public class LedgerTests(QuietHost quiet) : IClassFixture<QuietHost>
 {
     [Fact]

@@ -3,7 +3,7 @@ using Synod.Ledger;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "Transactions": post, void, reverse.</summary>
+/// <summary>docs/reference/api/transactions.md: post, void, reverse.</summary>
 public class PendingTests(QuietHost quiet) : IClassFixture<QuietHost>
 {
     private const string Transactions = "/v1/ledgers/bank/transactions";

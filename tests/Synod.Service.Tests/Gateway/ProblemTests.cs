@@ -5,7 +5,7 @@ using Synod.Runtime;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "Problems": every outcome of the ledger, and what the client sees of it.</summary>
+/// <summary>docs/reference/api/errors.md: every outcome of the ledger, and what the client sees of it.</summary>
 public class ProblemTests(QuietHost quiet) : IClassFixture<QuietHost>
 {
     private const string Transactions = "/v1/ledgers/bank/transactions";

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "Accounts", the statement.</summary>
+/// <summary>docs/reference/api/accounts.md, the statement.</summary>
 public class StatementTests(QuietHost quiet) : IClassFixture<QuietHost>
 {
     private const string Bank = "/v1/ledgers/bank";

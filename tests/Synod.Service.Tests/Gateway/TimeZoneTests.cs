@@ -4,7 +4,7 @@ using Synod.Runtime;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "Ledgers": the names of time zones.</summary>
+/// <summary>docs/reference/api/ledgers.md: the names of time zones.</summary>
 public class TimeZoneTests
 {
     private const string Shop = "/v1/ledgers/shop";

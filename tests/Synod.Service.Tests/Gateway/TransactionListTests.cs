@@ -3,7 +3,7 @@ using Synod.Runtime;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "Transactions", lists.</summary>
+/// <summary>docs/reference/api/transactions.md, lists.</summary>
 public class TransactionListTests(QuietHost quiet) : IClassFixture<QuietHost>
 {
     private const string Transactions = "/v1/ledgers/bank/transactions";

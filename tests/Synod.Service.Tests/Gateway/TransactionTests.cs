@@ -4,7 +4,7 @@ using Synod.Runtime;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "Transactions".</summary>
+/// <summary>docs/reference/api/transactions.md.</summary>
 public class TransactionTests(QuietHost quiet) : IClassFixture<QuietHost>
 {
     private const string Transactions = "/v1/ledgers/bank/transactions";

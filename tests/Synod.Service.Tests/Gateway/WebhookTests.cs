@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Synod.Gateway.Tests;
 
-/// <summary>docs/api.md, "Webhooks".</summary>
+/// <summary>docs/guides/webhooks.md.</summary>
 public class WebhookTests
 {
     private const string Hooks = "/v1/ledgers/bank/webhooks";

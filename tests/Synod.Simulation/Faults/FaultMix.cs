@@ -7,7 +7,7 @@ namespace Synod.Simulation;
 //
 // The network between clients and servers, and between servers and remote acceptors, may lose a message, deliver it twice,
 // delay it (and so reorder it), and be cut in one direction or both, for a while. It does not change a message and invents
-// none: nodes are trusted, as docs/consensus.md says.
+// none: nodes are trusted, as docs/internals/consensus.md says.
 //
 // Silos reach the register of ids over that network, and may disagree on which silo has it. A release may arrive again much later. In a
 // ledger of several shards, a copy of a command may be given up as lost or answered "unknown" and still arrive, even after it has expired.

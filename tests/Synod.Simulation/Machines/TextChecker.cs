@@ -12,7 +12,7 @@ namespace Synod.Simulation;
 /// <param name="acceptors">How many acceptors a store has.</param>
 internal sealed class TextChecker(int acceptors)
 {
-    // docs/formats.md, "Replicated values".
+    // docs/reference/formats.md, "Replicated values".
     private const int HeadBytes = 20;
 
     private readonly Dictionary<(string Store, int Acceptor), int> _writes = [];

@@ -6,7 +6,7 @@ namespace Synod.Simulation;
 /// <content>How long reservations last.</content>
 internal sealed partial class Client
 {
-    // The guarantees of docs/operations.md: the largest clock step that a shard follows at once, and the slowest rate of its time.
+    // The guarantees of docs/operate/monitoring.md: the largest clock step that a shard follows at once, and the slowest rate of its time.
     private static readonly TimeSpan FollowedStep = TimeSpan.FromSeconds(10);
     private const double Slowest = 0.9;
 

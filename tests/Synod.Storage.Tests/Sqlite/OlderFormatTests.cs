@@ -6,7 +6,7 @@ using Synod.Storage.Contract;
 namespace Synod.Storage.Sqlite.Tests;
 
 /// <summary>
-/// Acceptors' files on disks of users: each was made by the program of its time (docs/formats.md, "Values beside SQLite").
+/// Acceptors' files on disks of users: each was made by the program of its time (docs/reference/formats.md, "Values beside SQLite").
 /// </summary>
 public sealed class OlderFormatTests : IDisposable
 {

@@ -1,4 +1,4 @@
-"""The rules for repeating a request (docs/api.md, "Retries"), without input or output."""
+"""The rules for repeating a request (docs/reference/api/README.md, "Retries"), without input or output."""
 
 import random
 import time

@@ -104,7 +104,7 @@ __all__ = [
 
 @dataclass(kw_only=True, slots=True)
 class Held:
-    """The amounts of an account that are held for transactions of other shards (docs/cross-shard.md)."""
+    """The amounts of an account that are held for transactions of other shards (docs/internals/cross-shard.md)."""
 
     debits: Amount
     """The most that they may debit."""
@@ -192,7 +192,7 @@ class AccountSummary:
     balance: Amount
     """The posted balance on the normal side; negative if the account owes."""
     held: Held
-    """The amounts of an account that are held for transactions of other shards (docs/cross-shard.md)."""
+    """The amounts of an account that are held for transactions of other shards (docs/internals/cross-shard.md)."""
     available: Amount
     """The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not
     included."""

@@ -6,7 +6,7 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>The bytes of <see cref="MemberMessage"/>s (docs/formats.md, "Between members").</summary>
+/// <summary>The bytes of <see cref="MemberMessage"/>s (docs/reference/formats.md, "Between members").</summary>
 internal static class MemberCodec
 {
     // Far more than a slot can reach, and far from an overflow.

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The loop of a shard whose blocks a consortium decides (docs/consortium.md): it runs a <see cref="MemberSeat"/> for each given list, and
-/// stores their blocks. After any failure it is dropped, and a new one begins from the journal, as after a crash.
+/// The loop of a shard whose blocks a consortium decides (docs/operate/consortium.md): it runs a <see cref="MemberSeat"/> for each given
+/// list, and stores their blocks. After any failure it is dropped, and a new one begins from the journal, as after a crash.
 /// </summary>
 /// <param name="change">The member's lists.</param>
 /// <param name="chain">Its chain.</param>

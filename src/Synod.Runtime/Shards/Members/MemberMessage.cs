@@ -3,7 +3,7 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>A message between members, or a record of a member's journal (docs/formats.md, "Between members").</summary>
+/// <summary>A message between members, or a record of a member's journal (docs/reference/formats.md, "Between members").</summary>
 internal abstract record MemberMessage
 {
     private MemberMessage()

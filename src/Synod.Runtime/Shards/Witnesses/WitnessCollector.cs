@@ -4,8 +4,8 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Collects cosignatures for a shard that this process leads (docs/witnesses.md, "Collecting"). It only reads the shard, so no write waits
-/// for it. Its loop changes the state; any thread reads the volatile fields.
+/// Collects cosignatures for a shard that this process leads (docs/operate/witnesses.md, "Monitor witnesses"). It only reads the shard, so
+/// no write waits for it. Its loop changes the state; any thread reads the volatile fields.
 /// </summary>
 internal sealed class WitnessCollector(ShardReads shard, IWitnesses port, ILogger log)
 {

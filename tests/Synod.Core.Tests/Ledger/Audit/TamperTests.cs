@@ -165,7 +165,7 @@ public sealed class TamperTests : IDisposable
             auditor.Finish();
         });
 
-    /// <summary>Where a block's entries are, by the layout of docs/formats.md.</summary>
+    /// <summary>Where a block's entries are, by the layout of docs/reference/formats.md.</summary>
     private static IEnumerable<(int Position, int Start, int Length)> EntriesOf(byte[] block)
     {
         var at = 3 + BinaryPrimitives.ReadUInt16BigEndian(block.AsSpan(1));

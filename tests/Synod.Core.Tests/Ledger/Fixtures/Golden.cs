@@ -3,7 +3,7 @@ using Synod.Proofs;
 
 namespace Synod.Ledger.Tests;
 
-/// <summary>The golden files. Another program made them, in another language, from docs/formats.md alone.</summary>
+/// <summary>The golden files. Another program made them, in another language, from docs/reference/formats.md alone.</summary>
 internal static class Golden
 {
     public static byte[] Bytes(string name) => File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "Ledger", "golden", name));

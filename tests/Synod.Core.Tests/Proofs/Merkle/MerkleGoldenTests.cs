@@ -42,7 +42,7 @@ public class MerkleGoldenTests
     {
         var vectors = new
         {
-            Description = "Merkle tree vectors of docs/formats.md: all hashes in hex, proofs in the order of RFC 6962, "
+            Description = "Merkle tree vectors of docs/reference/formats.md: all hashes in hex, proofs in the order of RFC 6962, "
                 + "tile hashes as in C2SP tlog-tiles.",
             WellKnown = WellKnown(),
             Numbered = Numbered(),

@@ -13,7 +13,7 @@ public class ReceiptVerifierTests
         Assert.Equal(Golden.Key, proven.Key);
         Assert.Equal(MerkleHash.Leaf(proven.Entry.Span), proven.LeafHash);
 
-        // The entry of docs/formats.md: version 1, kind 3, and in it the transaction's id.
+        // The entry of docs/reference/formats.md: version 1, kind 3, and in it the transaction's id.
         Assert.Equal([1, 3], proven.Entry[..2].ToArray());
         Assert.Equal("t-5"u8.ToArray(), proven.Entry[11..14].ToArray());
     }

@@ -1,4 +1,4 @@
-"""Verifies receipts of a Synod ledger, offline (docs/formats.md). Needs the extra `verify`."""
+"""Verifies receipts of a Synod ledger, offline (docs/reference/formats.md). Needs the extra `verify`."""
 
 from ._entry import Entry, Kind
 from ._part import Checkpoint, Part, verify_checkpoint

@@ -1,4 +1,4 @@
-"""Reads the entries that stand in receipts (docs/formats.md, "Entry")."""
+"""Reads the entries that stand in receipts (docs/reference/formats.md, "Entry")."""
 
 from base64 import b64decode
 from collections.abc import Mapping

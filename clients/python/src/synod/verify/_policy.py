@@ -1,4 +1,4 @@
-"""Which logs count, and which witnesses must have cosigned (C2SP tlog-policy and tlog-cosignature; docs/formats.md, "Policy")."""
+"""Which logs count, and which witnesses must have cosigned (C2SP tlog-policy and tlog-cosignature; docs/reference/formats.md, "Policy")."""
 
 import re
 from datetime import UTC, datetime, timedelta

@@ -1,4 +1,4 @@
-"""Whether the parts of a receipt belong together (docs/formats.md, "Its parts")."""
+"""Whether the parts of a receipt belong together (docs/reference/formats.md, "Parts of a receipt")."""
 
 import re
 from collections.abc import Sequence
