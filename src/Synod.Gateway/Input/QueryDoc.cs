@@ -90,7 +90,7 @@ internal sealed record QueryDoc(
         "period", "A day, month, quarter or year of the ledger, such as 2026-Q4, in place of effectiveFrom and effectiveBefore.");
 
     public static QueryDoc Known { get; } = new(
-        "known", "With effectiveBefore: the value of known from an earlier response, to repeat that response regardless of later postings.");
+        "known", "With effectiveBefore: the value of known from an earlier response, to repeat it regardless of later postings.");
 
     public static QueryDoc AtTime { get; } = new(
         "at", "An RFC 3339 time: after the newest blocks that are not later.", Format: Formats.Time);
