@@ -71,11 +71,8 @@ public class UsageTests
     }
 
     [Theory]
-    [InlineData("backup --data data -o s3://127.0.0.1/b")]
     [InlineData("backup --data data -o AccountName=a;AccountKey=b")]
     [InlineData("restore backup --data gs://127.0.0.1/b")]
-    [InlineData("restore s3://127.0.0.1/b --data data")]
-    [InlineData("mend --data data --from s3://127.0.0.1/b")]
     [InlineData("export --ledger bank -o s3://127.0.0.1/b")]
     [InlineData("key create ops --may read --data s3://127.0.0.1/b")]
     [InlineData("serve --data s3://127.0.0.1/b")]
@@ -87,6 +84,19 @@ public class UsageTests
 
         Assert.Equal(ExitCode.Usage, run.Code);
         Assert.Contains("a path on this machine is expected", run.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("AccountKey=b", run.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("backup --data data -o gs://127.0.0.1/b")]
+    [InlineData("restore gs://127.0.0.1/b --data data")]
+    [InlineData("mend --data data --from gs://127.0.0.1/b")]
+    public async Task An_address_of_an_unknown_service_is_no_folder(string line)
+    {
+        var run = await CliRun.Of(CliRun.Split(line), CliRun.NoNetwork);
+
+        Assert.Equal(ExitCode.Usage, run.Code);
+        Assert.Contains("s3://BUCKET/PREFIX", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

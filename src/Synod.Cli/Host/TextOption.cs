@@ -39,7 +39,7 @@ internal sealed class TextOption<T> : Option<T>
         }
         catch (FormatException exception)
         {
-            throw CliException.Usage($"{Name}: '{text}' in the environment: {exception.Message}", exception);
+            throw CliException.Usage($"{Name}: {Parsed.Quote(text)} in the environment: {exception.Message}", exception);
         }
     }
 }
@@ -118,6 +118,10 @@ internal static class Parsed
     /// <summary>Reads the path of a file or a directory.</summary>
     public static string Path(string text) => LocalPath.ProblemOf(text) is { } problem ? throw new FormatException(problem) : text;
 
+    /// <summary>A refused value for a message. An address with parameters or a user may hold a secret, and is left out.</summary>
+    public static string Quote(string text) =>
+        LocalPath.ProblemOf(text) is not null && text.AsSpan().ContainsAny('=', '@') ? "The value" : $"'{text}'";
+
     public static T Read<T>(ArgumentResult result, Func<string, T> parse) => Read(result, result.Tokens[0].Value, parse);
 
     private static T Read<T>(ArgumentResult result, string text, Func<string, T> parse)
@@ -128,7 +132,7 @@ internal static class Parsed
         }
         catch (FormatException exception)
         {
-            result.AddError($"'{text}': {exception.Message}");
+            result.AddError($"{Quote(text)}: {exception.Message}");
             return default!;
         }
     }

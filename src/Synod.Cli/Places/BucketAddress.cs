@@ -27,7 +27,7 @@ internal sealed partial record BucketAddress(string Scheme, string Bucket, strin
 
     public override string ToString() => $"{Scheme}://{Bucket}/{Prefix}".TrimEnd('/');
 
-    [GeneratedRegex(@"^((?<scheme>s3)://(?![^/]*\.\.)|(?<scheme>azure)://(?![^/]*(\.|--)))"
+    [GeneratedRegex(@"^((?<scheme>s3)://(?![^/]*\.\.|\d+(\.\d+){3}(/|\z))|(?<scheme>azure)://(?![^/]*(\.|--)))"
         + @"(?<bucket>[a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(?<prefix>(/[\w.=-]*[\w=-])*)/?\z")]
     private static partial Regex Form();
 }

@@ -16,6 +16,7 @@ public sealed class PlaceTests : IDisposable
     [Theory]
     [InlineData("gs://books")]
     [InlineData("s3://Books")]
+    [InlineData("s3://127.0.0.1/b")]
     [InlineData("s3://id:hunter2@books")]
     [InlineData("s3://books/../x")]
     [InlineData("azure://my.books")]
