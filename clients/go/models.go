@@ -60,10 +60,10 @@ type Account struct {
 	// All credits ever posted.
 	CreditsPosted Amount `json:"creditsPosted"`
 
-	// Debits that reservations hold.
+	// Debits that pending transactions hold.
 	DebitsPending Amount `json:"debitsPending"`
 
-	// Credits that reservations hold.
+	// Credits that pending transactions hold.
 	CreditsPending Amount `json:"creditsPending"`
 
 	// The posted balance on the normal side; negative if the account owes.
@@ -106,10 +106,10 @@ type AccountSummary struct {
 	// All credits ever posted.
 	CreditsPosted Amount `json:"creditsPosted"`
 
-	// Debits that reservations hold.
+	// Debits that pending transactions hold.
 	DebitsPending Amount `json:"debitsPending"`
 
-	// Credits that reservations hold.
+	// Credits that pending transactions hold.
 	CreditsPending Amount `json:"creditsPending"`
 
 	// The posted balance on the normal side; negative if the account owes.
@@ -358,7 +358,7 @@ type MovedTransaction struct {
 	// The transaction that this one undoes; null for none.
 	Reverses string `json:"reverses,omitzero"`
 
-	// The reservation of which it is a part; null for none.
+	// The pending transaction of which it is a part; null for none.
 	PartOf string `json:"partOf,omitzero"`
 
 	// The asset of each transfer; null if there are none, and from an older service. Left out if null.
@@ -594,11 +594,11 @@ type Head struct {
 	// How many accounts the shard has.
 	Accounts int `json:"accounts"`
 
-	// How many seconds the shard's time is ahead of its machine's clock; less than 0 if it is behind.
+	// How many seconds the shard's time is ahead of its node's clock; less than 0 if it is behind.
 	SecondsAhead int64 `json:"secondsAhead"`
 }
 
-// Timeline: The history of a ledger from a setback on.
+// Timeline: The history of a ledger from a recovery with data loss on.
 type Timeline struct {
 	// Eight hex digits.
 	ID string `json:"id"`
@@ -714,7 +714,7 @@ type StatementLine struct {
 	// The transaction that the entry belongs to.
 	Transaction string `json:"transaction"`
 
-	// The transaction's reference; empty in an entry that ends a reservation or a hold.
+	// The transaction's reference; empty in an entry that ends a pending transaction or a hold.
 	Reference string `json:"reference"`
 
 	// The accounts that the transaction moves money to or from.
@@ -766,7 +766,7 @@ type StatementPage struct {
 	Closing *Amount `json:"closing,omitzero"`
 }
 
-// Resolution: How a reservation ended.
+// Resolution: How a pending transaction ended.
 type Resolution struct {
 	// Posted, voided or expired. Values: posted, voided, expired.
 	Kind string `json:"kind"`
@@ -834,7 +834,7 @@ type Transaction struct {
 	// When it takes effect; null if nothing is posted.
 	EffectiveAt time.Time `json:"effectiveAt,omitzero"`
 
-	// When the reservation expires; null for never, or for no reservation.
+	// When the pending transaction expires; null for never, or for no pending transaction.
 	ExpiresAt time.Time `json:"expiresAt,omitzero"`
 
 	// The transaction that this one undoes; null for none.
@@ -849,7 +849,7 @@ type Transaction struct {
 	// True if it was posted regardless of the overdrafts of its accounts.
 	PastOverdraft bool `json:"pastOverdraft"`
 
-	// The reservation of which it is a part; null for none.
+	// The pending transaction of which it is a part; null for none.
 	PartOf string `json:"partOf,omitzero"`
 
 	Resolution *Resolution `json:"resolution,omitzero"`
@@ -1012,7 +1012,7 @@ type MetadataChangeRequest struct {
 	Revision *int `json:"revision,omitzero"`
 }
 
-// PostRequest: How to post a reservation.
+// PostRequest: How to post a pending transaction.
 type PostRequest struct {
 	// Creates a separate transaction with this id, which can be refunded by itself. The rest stays reserved.
 	ID string `json:"id,omitzero"`
@@ -1246,7 +1246,7 @@ type AccountSetQuery struct {
 	// postings effective before it, whenever they were recorded, and nothing pending.
 	EffectiveBefore When `json:"effectiveBefore,omitzero"`
 
-	// With effectiveBefore: the value of known from an earlier answer, to repeat that answer regardless of later postings.
+	// With effectiveBefore: the value of known from an earlier response, to repeat it regardless of later postings.
 	Known string `json:"known,omitzero"`
 }
 

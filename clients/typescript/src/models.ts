@@ -116,9 +116,9 @@ export interface Account {
   debitsPosted: bigint;
   /** All credits ever posted. */
   creditsPosted: bigint;
-  /** Debits that reservations hold. */
+  /** Debits that pending transactions hold. */
   debitsPending: bigint;
-  /** Credits that reservations hold. */
+  /** Credits that pending transactions hold. */
   creditsPending: bigint;
   /** The posted balance on the normal side; negative if the account owes. */
   balance: bigint;
@@ -147,9 +147,9 @@ export interface AccountSummary {
   debitsPosted: bigint;
   /** All credits ever posted. */
   creditsPosted: bigint;
-  /** Debits that reservations hold. */
+  /** Debits that pending transactions hold. */
   debitsPending: bigint;
-  /** Credits that reservations hold. */
+  /** Credits that pending transactions hold. */
   creditsPending: bigint;
   /** The posted balance on the normal side; negative if the account owes. */
   balance: bigint;
@@ -355,7 +355,7 @@ export interface MovedTransaction {
   metadata: Record<string, string> | null;
   /** The transaction that this one undoes; null for none. */
   reverses: string | null;
-  /** The reservation of which it is a part; null for none. */
+  /** The pending transaction of which it is a part; null for none. */
   partOf: string | null;
   /** The asset of each transfer; null if there are none, and from an older service. Left out if null. */
   assets?: string[] | null;
@@ -534,11 +534,11 @@ export interface Head {
   timestamp: Time;
   /** How many accounts the shard has. */
   accounts: number;
-  /** How many seconds the shard's time is ahead of its machine's clock; less than 0 if it is behind. */
+  /** How many seconds the shard's time is ahead of its node's clock; less than 0 if it is behind. */
   secondsAhead: number;
 }
 
-/** The history of a ledger from a setback on. */
+/** The history of a ledger from a recovery with data loss on. */
 export interface Timeline {
   /** Eight hex digits. */
   id: string;
@@ -626,7 +626,7 @@ export interface StatementLine {
   kind: 'posted' | 'reserved' | 'pending-posted' | 'pending-voided' | 'pending-expired' | 'committed';
   /** The transaction that the entry belongs to. */
   transaction: string;
-  /** The transaction's reference; empty in an entry that ends a reservation or a hold. */
+  /** The transaction's reference; empty in an entry that ends a pending transaction or a hold. */
   reference: string;
   /** The accounts that the transaction moves money to or from. */
   otherSide: string[];
@@ -664,7 +664,7 @@ export interface StatementPage {
   closing?: bigint | null;
 }
 
-/** How a reservation ended. */
+/** How a pending transaction ended. */
 export interface Resolution {
   /** Posted, voided or expired. */
   kind: 'posted' | 'voided' | 'expired';
@@ -714,7 +714,7 @@ export interface Transaction {
   timestamp: Time;
   /** When it takes effect; null if nothing is posted. */
   effectiveAt: Time | null;
-  /** When the reservation expires; null for never, or for no reservation. */
+  /** When the pending transaction expires; null for never, or for no pending transaction. */
   expiresAt: Time | null;
   /** The transaction that this one undoes; null for none. */
   reverses: string | null;
@@ -724,7 +724,7 @@ export interface Transaction {
   reversals: string[];
   /** True if it was posted regardless of the overdrafts of its accounts. */
   pastOverdraft: boolean;
-  /** The reservation of which it is a part; null for none. */
+  /** The pending transaction of which it is a part; null for none. */
   partOf: string | null;
   resolution: Resolution | null;
   /** The block that the read saw. */
@@ -845,7 +845,7 @@ export interface MetadataChangeRequest {
   revision?: number | null;
 }
 
-/** How to post a reservation. */
+/** How to post a pending transaction. */
 export interface PostRequest {
   /** Creates a separate transaction with this id, which can be refunded by itself. The rest stays reserved. */
   id?: string | null;
@@ -1035,7 +1035,7 @@ export interface AccountSetQuery {
   /** An RFC 3339 time, or a day, month, quarter or year of the ledger such as 2026-02, not in the future. The totals include only
    * postings effective before it, whenever they were recorded, and nothing pending. */
   effectiveBefore?: When;
-  /** With effectiveBefore: the value of known from an earlier answer, to repeat that answer regardless of later postings. */
+  /** With effectiveBefore: the value of known from an earlier response, to repeat it regardless of later postings. */
   known?: string;
 }
 

@@ -151,9 +151,9 @@ class Account:
     credits_posted: Amount
     """All credits ever posted."""
     debits_pending: Amount
-    """Debits that reservations hold."""
+    """Debits that pending transactions hold."""
     credits_pending: Amount
-    """Credits that reservations hold."""
+    """Credits that pending transactions hold."""
     balance: Amount
     """The posted balance on the normal side; negative if the account owes."""
     held: Held
@@ -186,9 +186,9 @@ class AccountSummary:
     credits_posted: Amount
     """All credits ever posted."""
     debits_pending: Amount
-    """Debits that reservations hold."""
+    """Debits that pending transactions hold."""
     credits_pending: Amount
-    """Credits that reservations hold."""
+    """Credits that pending transactions hold."""
     balance: Amount
     """The posted balance on the normal side; negative if the account owes."""
     held: Held
@@ -428,7 +428,7 @@ class MovedTransaction:
     reverses: str | None
     """The transaction that this one undoes; null for none."""
     part_of: str | None
-    """The reservation of which it is a part; null for none."""
+    """The pending transaction of which it is a part; null for none."""
     assets: list[str] | None = None
     """The asset of each transfer; null if there are none, and from an older service. Left out if null."""
     original_reference: str | None = None
@@ -635,12 +635,12 @@ class Head:
     accounts: int
     """How many accounts the shard has."""
     seconds_ahead: int
-    """How many seconds the shard's time is ahead of its machine's clock; less than 0 if it is behind."""
+    """How many seconds the shard's time is ahead of its node's clock; less than 0 if it is behind."""
 
 
 @dataclass(kw_only=True, slots=True)
 class Timeline:
-    """The history of a ledger from a setback on."""
+    """The history of a ledger from a recovery with data loss on."""
 
     id: str
     """Eight hex digits."""
@@ -739,7 +739,7 @@ class StatementLine:
     transaction: str
     """The transaction that the entry belongs to."""
     reference: str
-    """The transaction's reference; empty in an entry that ends a reservation or a hold."""
+    """The transaction's reference; empty in an entry that ends a pending transaction or a hold."""
     other_side: list[str]
     """The accounts that the transaction moves money to or from."""
     debit_posted: Amount
@@ -780,7 +780,7 @@ class StatementPage:
 
 @dataclass(kw_only=True, slots=True)
 class Resolution:
-    """How a reservation ended."""
+    """How a pending transaction ended."""
 
     kind: Literal["posted", "voided", "expired"]
     """Posted, voided or expired."""
@@ -835,7 +835,7 @@ class Transaction:
     effective_at: datetime | None
     """When it takes effect; null if nothing is posted."""
     expires_at: datetime | None
-    """When the reservation expires; null for never, or for no reservation."""
+    """When the pending transaction expires; null for never, or for no pending transaction."""
     reverses: str | None
     """The transaction that this one undoes; null for none."""
     reversed_by: str | None
@@ -845,7 +845,7 @@ class Transaction:
     past_overdraft: bool
     """True if it was posted regardless of the overdrafts of its accounts."""
     part_of: str | None
-    """The reservation of which it is a part; null for none."""
+    """The pending transaction of which it is a part; null for none."""
     resolution: Resolution | None
     seen: Seen
     """The block that the read saw."""
@@ -1042,7 +1042,7 @@ class MetadataChangeOptions(TypedDict, total=False):
 
 @dataclass(kw_only=True, slots=True)
 class PostRequest:
-    """How to post a reservation."""
+    """How to post a pending transaction."""
 
     id: str | None = None
     """Creates a separate transaction with this id, which can be refunded by itself. The rest stays reserved."""
@@ -1328,7 +1328,7 @@ class AccountSetQuery(TypedDict, total=False):
     """An RFC 3339 time, or a day, month, quarter or year of the ledger such as 2026-02, not in the future. The totals include only
     postings effective before it, whenever they were recorded, and nothing pending."""
     known: str | None
-    """With effectiveBefore: the value of known from an earlier answer, to repeat that answer regardless of later postings."""
+    """With effectiveBefore: the value of known from an earlier response, to repeat it regardless of later postings."""
 
 
 class BalanceFilter(TypedDict, total=False):
