@@ -39,7 +39,7 @@ public class EventMergeTests
         Assert.Equal(Allowance + ShardReads.MostLookedAt, (int)(await bank.Ledger.AskAsync(none, default)).Next[0]);
         Assert.InRange(bank.Reads.Count, Shards, (2 * Shards) + 10);
 
-        bank.BeforeRead = _ => Task.Delay(TimeSpan.FromMilliseconds(600), Simulated.Time);
+        bank.BeforeRead = _ => Simulated.PassAsync(TimeSpan.FromMilliseconds(600));
         Assert.Equal(3 * Allowance, (int)(await bank.Ledger.AskAsync(none, default)).Next[0]);
     }
 

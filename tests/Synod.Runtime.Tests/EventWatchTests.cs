@@ -119,7 +119,7 @@ public class EventWatchTests
             Assert.Equal(ByShard(later.Events), ByShard(seen));
         }
 
-        Task PauseAsync() => Task.Delay(TimeSpan.FromMilliseconds(random.Next(8)), Simulated.Time);
+        Task PauseAsync() => Simulated.PassAsync(TimeSpan.FromMilliseconds(random.Next(8)));
 
         async Task DoAsync(Command command)
         {

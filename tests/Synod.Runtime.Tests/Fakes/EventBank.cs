@@ -34,7 +34,7 @@ internal sealed class EventBank : IAsyncDisposable
     public async Task<string[]> PayAsync(string debit, string credit, int count = 1)
     {
         string[] ids = [.. Enumerable.Range(0, count).Select(_ => $"t-{++_payments}")];
-        await Task.Delay(TimeSpan.FromMilliseconds(1), Simulated.Time);
+        await Simulated.PassAsync(TimeSpan.FromMilliseconds(1));
         var results = await Server.SubmitAsync(Machine.Bank, [.. ids.Select(id => Machine.Pay(id, debit, credit, 1))], default);
         Assert.All(results, result => Assert.IsType<CommandResult.Done>(result));
         return ids;

@@ -54,6 +54,9 @@ public sealed class Simulated
     /// <summary>Completes when nothing else is runnable. No time passes.</summary>
     public static Task RunUntilIdleAsync() => UntilAsync(() => Current._world.IsIdle);
 
+    /// <summary>Lets virtual time pass for one task, beside the others.</summary>
+    public static Task PassAsync(TimeSpan duration) => Current._process.PassAsync(duration);
+
     /// <summary>Lets time pass, and runs all work that becomes due.</summary>
     public static async Task AdvanceAsync(TimeSpan duration)
     {
