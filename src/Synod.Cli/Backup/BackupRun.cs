@@ -27,6 +27,9 @@ internal sealed class BackupRun(AuditedStore store, IBackupTarget target, Cancel
     /// <summary>True if the store's list of ledgers continues the backup's.</summary>
     public bool IsOfThisStore { get; private set; }
 
+    /// <summary>The id of the key that signs the list of ledgers; null until that list is copied.</summary>
+    public string? SignerId { get; private set; }
+
     /// <summary>True if too few acceptors can be read for a complete backup.</summary>
     public bool LacksMajority => store.Acceptors.Count(acceptor => acceptor.Votes is not null) < Quorum.Majority(store.Acceptors.Count);
 
@@ -110,6 +113,11 @@ internal sealed class BackupRun(AuditedStore store, IBackupTarget target, Cancel
                 {
                     await shard.CopyAsync(ChainOf(shard.Key));
                 }
+            }
+
+            if (ledger == LedgerName.Directory && shards[0].SignerKey is { IsEmpty: false } key)
+            {
+                SignerId = $"{Proofs.VerifierKey.For(ledger.Value, key).KeyId:x8}";
             }
 
             var isComplete = await ConsistentCut.ExtendAsync(shards, ChainOf);

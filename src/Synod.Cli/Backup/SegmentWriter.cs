@@ -25,6 +25,7 @@ internal sealed class SegmentWriter : IBackupTarget
     private string _tag;
     private long _committedAt;
     private long _uncommittedBytes;
+    private BackupRun? _run;
 
     /// <summary>Checks a place, and reads or creates its manifest.</summary>
     public SegmentWriter(IPlace place, TimeProvider clock)
@@ -44,7 +45,7 @@ internal sealed class SegmentWriter : IBackupTarget
     public long CommitBytes { get; init; } = 1 << 30;
 
     /// <summary>Returns the encrypted signing key; null to store none.</summary>
-    public Func<string>? SigningKey { get; init; }
+    public Func<BackupRun, string?>? SigningKey { get; init; }
 
     public ProgressBar Progress { get; init; } = new();
 
@@ -61,7 +62,7 @@ internal sealed class SegmentWriter : IBackupTarget
     {
         // An unreadable key would fail the commit, so it is tried before any upload.
         SigningKey?.Invoke();
-        var run = new BackupRun(store, this, cancel) { Progress = Progress };
+        var run = _run = new BackupRun(store, this, cancel) { Progress = Progress };
         await run.RunAsync();
         return (run, run.IsOfThisStore ? Commit(run.Faults.Count == 0 ? began : null) : null);
     }
@@ -117,7 +118,10 @@ internal sealed class SegmentWriter : IBackupTarget
         if (SigningKey is not null)
         {
             var tag = Place.Read(SigningKeyFile.Name)?.Tag;
-            Write(SigningKeyFile.Name, Encoding.UTF8.GetBytes(SigningKey()), tag);
+            if (SigningKey(_run!) is { } key)
+            {
+                Write(SigningKeyFile.Name, Encoding.UTF8.GetBytes(key), tag);
+            }
         }
 
         Replace(_manifest with

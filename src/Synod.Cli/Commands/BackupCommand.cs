@@ -60,7 +60,7 @@ internal sealed class BackupCommand
             : throw new FormatException("An interval is a whole number with s, m or h, from 10s to 168h.");
 
     private static async Task<BackupRun> ToFilesAsync(
-        CommandSession session, AuditedStore store, BackupFolder folder, Func<string>? key, ProgressBar progress)
+        CommandSession session, AuditedStore store, BackupFolder folder, Func<BackupRun, string?>? key, ProgressBar progress)
     {
         await using var held = FolderPlace.TryLock(folder.Root)
             ?? throw new CliException(ExitCode.Unavailable, $"Another backup is writing to '{folder.Root}'.");
@@ -70,9 +70,9 @@ internal sealed class BackupCommand
         folder.Clean();
 
         // The key file is saved after the blocks, so that it has every key that they name.
-        if (key is not null && run.IsOfThisStore)
+        if (run.IsOfThisStore && key?.Invoke(run) is { } text)
         {
-            DurableFile.WriteAllText(Path.Combine(folder.Root, SigningKeyFile.Name), key(), secret: true);
+            DurableFile.WriteAllText(Path.Combine(folder.Root, SigningKeyFile.Name), text, secret: true);
         }
 
         return run;
@@ -132,8 +132,7 @@ internal sealed class BackupCommand
         var inTables = directory is null ? await _tables.OpenAsync(session) : null;
         var store = inTables is null ? directory!.Store : AuditedStores.Of(inTables);
         var began = Timestamp.From(session.Host.Clock.GetUtcNow());
-        Func<string>? key = session.Get(_withKey) is not { } passphrase ? null : () => EncryptedSigningKey.Encrypt(
-            session.Get(_key) ?? DataDirectory.KeyOf(session.Get(_data)), OriginalKey.ReadPassphrase(passphrase));
+        Func<BackupRun, string?>? key = session.Get(_withKey) is { } passphrase ? run => KeyToSave(session, place, passphrase, run) : null;
         var (run, swept) = await session.Output.WithProgressAsync("backup", 0, async progress => UsesSegments(session, place)
             ? await new SegmentWriter(place, session.Host.Clock) { SigningKey = key, Progress = progress }
                 .BackUpAsync(store, began, session.Cancel)
@@ -152,6 +151,24 @@ internal sealed class BackupCommand
 
         await NoteAsync(session, inTables?.BackupNote ?? new BackupNoteFile(directory!.Store.Location), began);
         return Print(session, run.Report, swept);
+    }
+
+    // A restored copy has the original's chains until its first start, but its own key. That key must not replace the original's.
+    private string? KeyToSave(CommandSession session, IPlace place, string passphrase, BackupRun run)
+    {
+        var file = session.Get(_key) ?? DataDirectory.KeyOf(session.Get(_data));
+        var encrypted = EncryptedSigningKey.Encrypt(file, OriginalKey.ReadPassphrase(passphrase));
+        if (place.Read(SigningKeyFile.Name) is null || new SigningKeyEditor(file).List().Any(key => key.Id == run.SignerId))
+        {
+            return encrypted;
+        }
+
+        if (run.SignerId is not null)
+        {
+            session.Output.Note($"Warning: '{file}' does not sign these ledgers, so the backup keeps the signing key that it has.");
+        }
+
+        return null;
     }
 
     // An existing folder keeps its layout, so that an earlier version can go on with it.

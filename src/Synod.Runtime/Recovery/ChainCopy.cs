@@ -14,6 +14,9 @@ internal abstract class ChainCopy(ShardKey key)
     /// <summary>The shard.</summary>
     public ShardKey Key => key;
 
+    /// <summary>The public key that signs the chain at the copy's end; empty for an empty copy.</summary>
+    public ReadOnlyMemory<byte> SignerKey => State.SignerKey;
+
     /// <summary>How many blocks were copied.</summary>
     public long Copied { get; private set; }
 

@@ -157,6 +157,24 @@ public sealed class RestoreScopeTests : BackedUpBank
         await DoAsync($"backup verify {Folder} --key {Files["ours"]}");
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData(" --segments")]
+    public async Task A_copy_that_never_started_does_not_replace_the_signing_key(string layout)
+    {
+        var (withKey, key) = ($" --with-key {Files.Write("passphrase", "a rather long passphrase")}", Path.Combine(Folder, "signing.key"));
+        await DoAsync(BackUp + layout + withKey);
+        var first = await File.ReadAllTextAsync(key);
+        await DoAsync(BackUp + withKey);
+        var renewed = await File.ReadAllTextAsync(key);
+        await DoAsync(Restore);
+
+        await DoAsync($"backup --data {Copy} -o {Folder}{withKey}", words: "keeps the signing key");
+
+        Assert.NotEqual(first, renewed);
+        Assert.Equal(renewed, await File.ReadAllTextAsync(key));
+    }
+
     [Fact]
     public async Task Options_that_do_not_fit_are_refused()
     {
