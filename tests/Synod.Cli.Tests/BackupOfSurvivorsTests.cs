@@ -155,6 +155,9 @@ public sealed class BackupOfSurvivorsTests : IDisposable
 
         var copy = _directory["copy"];
         var refused = await CliRun.Of(["restore", Folder, "--data", copy]);
+        var untrue = await CliRun.Of(
+            ["restore", Folder, "--data", copy, "--cut", "--replace", "--nothing-lost", "--key", _scratch["data/signing.key"]]);
+        Assert.Contains("The cut drops blocks", untrue.Error, StringComparison.Ordinal);
         var restored = await CliRun.Of(["restore", Folder, "--data", copy, "--cut"]);
 
         Assert.Equal(ExitCode.VerificationFailed, refused.Code);

@@ -148,7 +148,9 @@ internal sealed class BackupAudit
             }
         }
 
+        var uncut = Run;
         (Run, Session) = Audit();
+        Run.AddFollowersOf(uncut);
     }
 
     private Timestamp SkippedClosingOf(LedgerName ledger) => Session.Ledgers.Where(verdict => verdict.Ledger == ledger)

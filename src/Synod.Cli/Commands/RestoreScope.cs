@@ -57,6 +57,11 @@ internal sealed class RestoreScope
 
         var audit = await BackupAudit.RunAsync(session.Output, source, session.Get(_cut), [], scratch);
         audit.RequireValid();
+        if (setback.Given(session) == "--nothing-lost" && source.Folder.Shards.Any(source.Folder.IsEnded))
+        {
+            throw new CliException(ExitCode.Refused, "The cut drops blocks, so --replace needs --after-loss.");
+        }
+
         if (session.Get(_until) is not { } time)
         {
             return (audit, null);
