@@ -47,6 +47,19 @@ public class ClosingTests
     }
 
     [Fact]
+    public async Task A_closing_that_has_begun_is_not_called_undone()
+    {
+        await using var bank = await StartAsync();
+        bank.Shards[2].Before = command => command is CloseBooks { IsSettled: true }
+            ? throw new UnavailableException(UnavailableReason.NoQuorum, "No majority.")
+            : Task.CompletedTask;
+
+        var result = await bank.Ledger.CloseBooksAsync(new Timestamp(9), default);
+
+        Assert.IsType<OutcomeUnknownException>(Assert.IsType<CommandResult.Failed>(result).Why);
+    }
+
+    [Fact]
     public async Task Books_close_up_to_now_at_most_and_never_open_again()
     {
         await using var bank = await StartAsync();

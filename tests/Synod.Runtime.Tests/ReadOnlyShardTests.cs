@@ -25,6 +25,7 @@ public class ReadOnlyShardTests
         var refused = Assert.IsType<CommandResult.Failed>(await server.SubmitOneAsync(Pay("later", "world", "a", 1)));
         Assert.Equal(UnavailableReason.NoQuorum, Assert.IsType<UnavailableException>(refused.Why).Reason);
         Assert.NotNull(server.Unavailable);
+        await Assert.ThrowsAsync<UnavailableException>(() => server.CloseBooksAsync(Bank, new Timestamp(9), default).AsTask());
     }
 
     [Theory]

@@ -35,7 +35,14 @@ internal abstract partial class LedgerCall
     public async Task<LedgerDetails> CloseBooksAsync(LedgerName ledger, Timestamp before)
     {
         Outcomes.Done(await WriteAsync("close-books", ledger, (ledgers, token) => ledgers.CloseBooksAsync(ledger, before, token)));
-        return await ReadLedgerAsync(ledger);
+        try
+        {
+            return await ReadLedgerAsync(ledger);
+        }
+        catch (UnavailableException e)
+        {
+            throw new OutcomeUnknownException("The books were closed, and cannot be read now: repeat the request to see them.", e);
+        }
     }
 
     public async Task<ChartDetails> SetChartAsync(LedgerName ledger, ChangeChart change) =>

@@ -49,22 +49,39 @@ public sealed partial class LedgerShards
                 RefusalCode.EffectiveInFuture, $"Books close at most up to now, which is {now}, and not before {before}."));
         }
 
+        // A shard that cannot write shows its head, but refuses this read. The other shards must not close without it.
+        await Task.WhenAll(shards.Select(shard => shard.SettingsAsync(cancellationToken).AsTask()));
         if (await CloseAllAsync(before, isSettled: false, cancellationToken) is not CommandResult.Done and var failure)
         {
             return failure;
         }
 
-        await Task.WhenAll(shards.Select(shard => ResolveAsync(shard, cancellationToken)));
-        return await CloseAllAsync(before, isSettled: true, cancellationToken);
+        try
+        {
+            await Task.WhenAll(shards.Select(shard => ResolveAsync(shard, cancellationToken)));
+            return await CloseAllAsync(before, isSettled: true, cancellationToken);
+        }
+        catch (UnavailableException e)
+        {
+            return HalfClosed(e);
+        }
     }
+
+    // "Unavailable" would wrongly claim that nothing happened.
+    private static CommandResult.Failed HalfClosed(UnavailableException why) =>
+        new(new OutcomeUnknownException($"The closing has begun: repeat it to complete it. {why.Message}", why));
 
     private async Task<CommandResult> CloseAllAsync(Timestamp before, bool isSettled, CancellationToken cancellationToken)
     {
         var results = await Task.WhenAll(
             shards.Select(async shard => (await shard.SubmitAsync([new CloseBooks(before, isSettled)], cancellationToken))[0]));
-        return Array.Find(results, result => result is not CommandResult.Done)
-            ?? Array.Find(results, result => result is CommandResult.Done { IsRepeat: false })
-            ?? results[0];
+        var hasBegun = isSettled || results.Any(result => result is CommandResult.Done);
+        return Array.Find(results, result => result is not CommandResult.Done) switch
+        {
+            CommandResult.Failed { Why: UnavailableException why } when hasBegun => HalfClosed(why),
+            { } failure => failure,
+            null => Array.Find(results, result => result is CommandResult.Done { IsRepeat: false }) ?? results[0],
+        };
     }
 
     private async Task ResolveAsync(IShard shard, CancellationToken cancellationToken)
