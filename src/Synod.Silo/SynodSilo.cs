@@ -273,7 +273,9 @@ public sealed class SynodSilo : IAsyncDisposable
             await _output.WriteLineAsync($"Listening on {address}");
         }
 
-        if (OpenDoor.Warning(_access, Addresses) is { } open)
+        // The gateway for client apps serves the whole API too.
+        var gateway = new IPEndPoint(options.IsAlone ? IPAddress.Loopback : SynodCluster.ListeningAddress(options), options.GatewayPort);
+        if (OpenDoor.Warning(_access, [.. Addresses, $"tcp://{gateway}"]) is { } open)
         {
             await _output.WriteLineAsync(open);
         }
