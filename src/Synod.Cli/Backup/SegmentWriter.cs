@@ -60,9 +60,10 @@ internal sealed class SegmentWriter : IBackupTarget
     /// <summary>Copies a store, and commits what it could copy, unless the backup is another store's.</summary>
     public async Task<(BackupRun Run, SweepResult? Swept)> BackUpAsync(AuditedStore store, Timestamp began, CancellationToken cancel)
     {
-        // An unreadable key would fail the commit, so it is tried before any upload.
-        SigningKey?.Invoke();
         var run = _run = new BackupRun(store, this, cancel) { Progress = Progress };
+
+        // An unreadable key would fail the commit, so it is tried before any upload.
+        SigningKey?.Invoke(run);
         await run.RunAsync();
         return (run, run.IsOfThisStore ? Commit(run.Faults.Count == 0 ? began : null) : null);
     }
