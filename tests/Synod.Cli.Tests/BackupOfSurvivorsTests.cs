@@ -156,7 +156,7 @@ public sealed class BackupOfSurvivorsTests : IDisposable
         var copy = _directory["copy"];
         var refused = await CliRun.Of(["restore", Folder, "--data", copy]);
         var untrue = await CliRun.Of(
-            ["restore", Folder, "--data", copy, "--cut", "--replace", "--nothing-lost", "--key", _scratch["data/signing.key"]]);
+            ["restore", Folder, "--data", copy, "--cut", "--replace", "--nothing-lost", "--key", _directory["data/signing.key"]]);
         Assert.Contains("The cut drops blocks", untrue.Error, StringComparison.Ordinal);
         var restored = await CliRun.Of(["restore", Folder, "--data", copy, "--cut"]);
 
