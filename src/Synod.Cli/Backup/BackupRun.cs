@@ -14,6 +14,7 @@ internal sealed class BackupRun(AuditedStore store, IBackupTarget target, Cancel
     private long _entries;
     private long _copied;
     private int _inDoubt;
+    private ReadOnlyMemory<byte> _signer;
 
     /// <summary>Faults of the store or the target, each of which leaves the backup incomplete.</summary>
     public IReadOnlyList<string> Faults => _faults;
@@ -28,7 +29,7 @@ internal sealed class BackupRun(AuditedStore store, IBackupTarget target, Cancel
     public bool IsOfThisStore { get; private set; }
 
     /// <summary>The id of the key that signs the list of ledgers; null until that list is copied.</summary>
-    public string? SignerId { get; private set; }
+    public string? SignerId => _signer.IsEmpty ? null : $"{Proofs.VerifierKey.For(LedgerName.Directory.Value, _signer).KeyId:x8}";
 
     /// <summary>True if too few acceptors can be read for a complete backup.</summary>
     public bool LacksMajority => store.Acceptors.Count(acceptor => acceptor.Votes is not null) < Quorum.Majority(store.Acceptors.Count);
@@ -115,9 +116,9 @@ internal sealed class BackupRun(AuditedStore store, IBackupTarget target, Cancel
                 }
             }
 
-            if (ledger == LedgerName.Directory && shards[0].SignerKey is { IsEmpty: false } key)
+            if (ledger == LedgerName.Directory)
             {
-                SignerId = $"{Proofs.VerifierKey.For(ledger.Value, key).KeyId:x8}";
+                _signer = shards[0].SignerKey;
             }
 
             var isComplete = await ConsistentCut.ExtendAsync(shards, ChainOf);
