@@ -158,7 +158,7 @@ internal sealed class BackupCommand
     {
         var file = session.Get(_key) ?? DataDirectory.KeyOf(session.Get(_data));
         var encrypted = EncryptedSigningKey.Encrypt(file, OriginalKey.ReadPassphrase(passphrase));
-        if (place.Read(SigningKeyFile.Name) is null || new SigningKeyEditor(file).List().Any(key => key.Id == run.SignerId))
+        if (place.Read(SigningKeyFile.Name) is null || new SigningKeyEditor(file).List().Any(key => key.CanSign && key.Id == run.SignerId))
         {
             return encrypted;
         }
