@@ -46,6 +46,8 @@ internal static class AccountEndpoints
             ],
             Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.EffectiveInFuture],
         });
+        // The first sum is written just after it has filled the heap with a copy of all totals.
+        GatewayJson.Load<BalanceList>();
         routes.MapGet("/v1/ledgers/{ledger}/balances", SumAsync).Produces<PeriodBalanceList>().Document(new()
         {
             Id = "GetBalances",

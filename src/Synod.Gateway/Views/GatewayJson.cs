@@ -48,6 +48,16 @@ internal static class GatewayJson
         SkipValidation = true,
     };
 
+    /// <summary>
+    /// Loads a body's contract now. Loading can run out of memory while the heap is at its limit, and the serializer would then repeat
+    /// that failure for every later request.
+    /// </summary>
+    public static void Load<T>()
+    {
+        Written.MakeReadOnly();
+        Written.GetTypeInfo(typeof(T));
+    }
+
     private static void OrderMembers(JsonTypeInfo type)
     {
         foreach (var (_, names) in Neighbours.Where(row => row.Model == type.Type))
