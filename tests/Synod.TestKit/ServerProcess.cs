@@ -115,6 +115,9 @@ internal sealed partial class ServerProcess : IAsyncDisposable
 
         // The .runsettings file sets a youngest generation larger than this whole heap. With both, .NET's collector crashes now and then.
         command.Environment.Remove("DOTNET_GCgen0size");
+
+        // It also crashes when so small a heap is nearly full. This makes it compact earlier, within the same limit.
+        command.Environment["DOTNET_GCConserveMemory"] = "7";
         var server = new ServerProcess(command);
         server.Url = await server._heard.Task;
         return server;
