@@ -2,7 +2,7 @@ using Synod.Ledger;
 
 namespace Synod.Client.Tests;
 
-/// <summary>What goes over the wire is docs/reference/api/README.md to the letter.</summary>
+/// <summary>Requests match docs/reference/api/README.md exactly.</summary>
 public class RequestTests
 {
     private static readonly AccountId Customer = AccountId.Parse("customers:42");
