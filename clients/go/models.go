@@ -692,6 +692,9 @@ type Problem struct {
 
 	// With history-lost for events: the cursor after the last entries that both histories have.
 	After string `json:"after,omitzero"`
+
+	// With upgrade-incomplete: the processes that are older, or do not answer.
+	Processes []string `json:"processes,omitzero"`
 }
 
 // StatementLine: One line of an account's statement. The four amounts are the entry's changes of the four totals.

@@ -90,6 +90,10 @@ public sealed record Problem(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? After { get; init; }
 
+    /// <summary>With <c>upgrade-incomplete</c>: the processes that are older, or do not answer.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Processes { get; init; }
+
     /// <summary>Creates a problem from its code.</summary>
     internal static Problem Of(string code, string detail) => new(Prefix + code, null, null, detail);
 }

@@ -54,6 +54,7 @@ public sealed partial class LeaderStandby(
         _open = await openAsync(cancellationToken);
         _processes ??= _open.Processes;
         _own = await _processes.EnterAsync(cancellationToken);
+        _open.Ledgers.Processes = _processes;
         var others = await _processes.OthersAsync(cancellationToken);
         _newest = others.Select(other => other.Number).Append(_own).Max();
         shown.Watch(_open.Ledgers);

@@ -66,6 +66,10 @@ public sealed partial class StartingLedgers : ILedgerService
     public void Close(UnavailableException why) => (_why, _watched, _opened) = (why, null, null);
 
     /// <inheritdoc/>
+    public ValueTask RequireFormatAsync(int format, CancellationToken cancellationToken) =>
+        Ledgers.RequireFormatAsync(format, cancellationToken);
+
+    /// <inheritdoc/>
     public ValueTask<LedgerCreation> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken) =>
         Ledgers.CreateLedgerAsync(ledger, cancellationToken);
 

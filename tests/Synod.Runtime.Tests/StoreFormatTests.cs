@@ -38,11 +38,26 @@ public class StoreFormatTests
         Assert.Equal((0, 2), (format.Failures, Assert.Single(format.Raised)));
     }
 
+    [Fact]
+    public async Task A_process_that_joins_while_the_format_is_raised_fails_this_use_and_the_next()
+    {
+        var format = new Marker();
+        var gate = new FormatGate(format, TimeProvider.System);
+
+        Assert.Equal(["late"], (await Assert.ThrowsAsync<UpgradeIncompleteException>(RequireAsync)).Processes);
+        Assert.Equal(5, await gate.TryReadAsync());
+        await Assert.ThrowsAsync<UpgradeIncompleteException>(RequireAsync);
+
+        Task RequireAsync() => gate.RequireAsync(5, () => new(format.Raised.Select(_ => "late")), default).AsTask();
+    }
+
     private sealed class Marker : IStoreFormat
     {
         public List<int> Raised { get; } = [];
 
         public int Failures { get; set; }
+
+        public ValueTask<int> ReadAsync(CancellationToken cancellationToken) => new(Raised.Append(StoreFormats.First).Max());
 
         public ValueTask RaiseAsync(int format, CancellationToken cancellationToken)
         {

@@ -610,6 +610,8 @@ export interface Problem {
   item?: number | null;
   /** With history-lost for events: the cursor after the last entries that both histories have. */
   after?: string | null;
+  /** With upgrade-incomplete: the processes that are older, or do not answer. */
+  processes?: string[] | null;
 }
 
 /** One line of an account's statement. The four amounts are the entry's changes of the four totals. */

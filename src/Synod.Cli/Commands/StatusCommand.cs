@@ -29,6 +29,7 @@ internal static class StatusCommand
             ("service", status.Status + (status.Following == false ? ", but it follows no source" : "")),
             ("copies", status.Copies?.Verdict),
             ("backup", status.LastBackup?.ToString() ?? "none is noted"),
+            ("format", status.Format is { } format ? Texts.Number(format) : null),
             .. (status.Followers ?? []).Select(follower => ("follower", (string?)TextOf(follower))),
             .. (status.Witnessed ?? []).Select(line => ("witnessed", (string?)line)),
             .. (status.Mending ?? []).Select(line => ("mending", (string?)line)),

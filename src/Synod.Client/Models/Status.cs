@@ -32,6 +32,10 @@ public sealed record ServiceDetails(
     /// <summary>Only of a follower: false while it has no source to copy some ledger from.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Following { get; init; }
+
+    /// <summary>The format of the store. Only versions that read it can open the store. Omitted while the store does not answer.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Format { get; init; }
 }
 
 /// <summary>A read replica that keeps a copy of the service.</summary>

@@ -13,7 +13,7 @@ internal static class Failures
         SynodException known => known,
         OutcomeUnknownException => new SynodOutcomeUnknownException(exception.Message, exception),
         UnavailableException or LedgerNotFoundException or NotYetException or RefusedException or HistoryLostException
-            or ProblemException => Of(Outcomes.ProblemOf(exception)),
+            or UpgradeIncompleteException or ProblemException => Of(Outcomes.ProblemOf(exception)),
         _ => null,
     };
 
@@ -58,5 +58,6 @@ internal static class Failures
         {
             Item = problem.Item,
             After = problem.After,
+            Processes = problem.Processes,
         });
 }

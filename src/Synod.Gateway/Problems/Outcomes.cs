@@ -28,6 +28,7 @@ internal static class Outcomes
         LedgerNotFoundException => new Problem(ProblemType.LedgerNotFound, exception.Message),
         UnavailableException unavailable => new Problem(TypeOf(unavailable.Reason), exception.Message),
         OutcomeUnknownException => new Problem(ProblemType.OutcomeUnknown, exception.Message),
+        UpgradeIncompleteException older => new Problem(ProblemType.UpgradeIncomplete, older.Message) { Processes = older.Processes },
         HistoryLostException => new Problem(ProblemType.HistoryLost, exception.Message),
         NotYetException { IsDate: true } => new Problem(ProblemType.EffectiveInFuture, exception.Message),
         NotYetException => Problem.Malformed([new InputError("query.at", exception.Message)]),

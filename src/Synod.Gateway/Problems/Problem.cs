@@ -19,6 +19,9 @@ internal sealed record Problem(ProblemType Type, string Detail, IReadOnlyList<In
     /// <summary>For lost events, the cursor after the last entries that both histories have; null for other problems.</summary>
     public string? After { get; init; }
 
+    /// <summary>For an incomplete upgrade, the processes that may be older; null for other problems.</summary>
+    public IReadOnlyList<string>? Processes { get; init; }
+
     /// <summary>The request is malformed in these places.</summary>
     public static Problem Malformed(IReadOnlyList<InputError> errors) => new(
         ProblemType.MalformedRequest,
@@ -70,6 +73,7 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
     public static ProblemType TransactionConflict { get; } = new(409, "transaction-conflict", "The transaction exists with other content.");
     public static ProblemType WebhookConflict { get; } = new(
         409, "webhook-conflict", "The webhook exists with other settings, or there are too many.");
+    public static ProblemType UpgradeIncomplete { get; } = new(409, "upgrade-incomplete", "Some processes may run an older version.");
     public static ProblemType HistoryLost { get; } = new(410, "history-lost", "This part of the history was lost in a setback.");
     public static ProblemType TooLarge { get; } = new(413, "too-large", "The request is too large.");
     public static ProblemType UnsupportedMediaType { get; } = new(

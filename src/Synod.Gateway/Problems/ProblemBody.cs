@@ -17,4 +17,7 @@ internal sealed record ProblemBody(
     int? Item,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     [property: Description("With history-lost for events: the cursor after the last entries that both histories have.")]
-    string? After);
+    string? After,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [property: Description("With upgrade-incomplete: the processes that are older, or do not answer.")]
+    IReadOnlyList<string>? Processes);

@@ -19,6 +19,7 @@ internal static partial class Details
 
         return new ServiceDetails(StateOf(unavailable), reason, warnings, [.. status.Processes.Select(Of)], [.. status.Shards.Select(Of)])
         {
+            Format = status.Format,
             Mending = status.Mending,
             Witnessed = status.Witnessed.Count > 0 ? status.Witnessed : null,
             Copies = status.Copies is { } copies ? new CopiesDetails(copies.SurviveALoss, copies.Verdict) : null,

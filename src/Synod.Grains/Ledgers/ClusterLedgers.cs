@@ -6,11 +6,13 @@ namespace Synod.Grains;
 /// <summary>The ledgers of a cluster as one silo sees them: shards are grains, wherever they are.</summary>
 internal sealed class ClusterLedgers(
     IGrainFactory grains, ShardOptions options, ClusterPorts ports, ShardLocations places, SiloReadiness readiness, SiloShards shards,
-    SiloReport report, ClusterReport cluster, ClusterWrites writes, ClusterLag lag, SiloSuccession fencing, ILogger<GrainShard> log)
+    SiloReport report, ClusterReport cluster, ClusterWrites writes, ClusterLag lag, SiloSuccession fencing, LedgerSilos silos,
+    ILogger<GrainShard> log)
     : LedgerService
 {
     private readonly ConcurrentDictionary<LedgerName, LedgerShards> _open = new();
     private readonly GrainShard _directory = new(grains, places, ShardKey.Directory, options, log);
+    private readonly FormatGate _format = new(ports.Format, ClusterPorts.SiloTime);
 
     public override UnavailableException? Unavailable => fencing.Fence ?? readiness.Unavailable;
 
@@ -37,7 +39,14 @@ internal sealed class ClusterLedgers(
 
     public override UnavailableException? WhyNotVoting => ports.Mending?.WhyNotVoting;
 
-    public override ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) => cluster.ReadAsync(cancellationToken);
+    public override async ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) =>
+        await cluster.ReadAsync(cancellationToken) with { Format = await _format.TryReadAsync() };
+
+    public override ValueTask RequireFormatAsync(int format, CancellationToken cancellationToken)
+    {
+        ThrowIfUnavailable();
+        return _format.RequireAsync(format, () => silos.FindOlderAsync(format, cancellationToken), cancellationToken);
+    }
 
     protected override ICheckpointSigner Signer => ports.Signer;
 

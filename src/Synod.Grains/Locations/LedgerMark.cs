@@ -9,11 +9,16 @@ namespace Synod.Grains;
 /// </summary>
 /// <param name="Version">The silo's version of Synod.</param>
 /// <param name="Store">Its <see cref="ClusterPorts.Store"/>; null for a version that does not tell.</param>
-internal sealed record LedgerMark(SiloVersion Version, string? Store)
+/// <param name="Format">The newest store format that it reads.</param>
+internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format)
 {
     private const string ProtocolName = "synod.protocol";
     private const string ProgramName = "synod.version";
     private const string StoreName = "synod.store";
+    private const string FormatName = "synod.format";
+
+    // A version that names no format reads at most this one.
+    private const int UnnamedFormat = 4;
 
     // The last protocol version without a mark. In its silos the shard grain has the type UnmarkedShards.
     private const int UnmarkedProtocol = 2;
@@ -27,12 +32,13 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store)
         {
             return new LedgerMark(
                 new SiloVersion(int.Parse(protocol, CultureInfo.InvariantCulture), told.GetValueOrDefault(ProgramName)),
-                told.GetValueOrDefault(StoreName));
+                told.GetValueOrDefault(StoreName),
+                told.TryGetValue(FormatName, out var format) ? int.Parse(format, CultureInfo.InvariantCulture) : UnnamedFormat);
         }
 
         var unmarked = manifest.Grains.GetValueOrDefault(UnmarkedShards)?.Properties;
         return unmarked?.GetValueOrDefault(WellKnownGrainTypeProperties.FullTypeName) == typeof(ShardGrain).FullName
-            ? new LedgerMark(new SiloVersion(UnmarkedProtocol, null), null)
+            ? new LedgerMark(new SiloVersion(UnmarkedProtocol, null), null, UnnamedFormat)
             : null;
     }
 
@@ -52,6 +58,7 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store)
                 properties[ProtocolName] = SiloProtocol.Version.ToString(CultureInfo.InvariantCulture);
                 properties[ProgramName] = ProcessStatus.OwnVersion ?? "unknown";
                 properties[StoreName] = ports.Store;
+                properties[FormatName] = StoreFormats.Newest.ToString(CultureInfo.InvariantCulture);
             }
         }
     }

@@ -39,6 +39,25 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
     public bool IsListed(SiloAddress silo) =>
         Active.Contains(silo) || members.CurrentSnapshot.GetSiloStatus(silo) is SiloStatus.ShuttingDown or SiloStatus.Stopping;
 
+    /// <summary>The silos that are not dead and may have a ledger that does not read a format, by the membership table itself.</summary>
+    /// <exception cref="StoreException">The table cannot be read.</exception>
+    public async ValueTask<IEnumerable<string>> FindOlderAsync(int format, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await members.Refresh(cancellationToken: cancellationToken);
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new StoreException($"The list of silos cannot be read: {e.Message}", e);
+        }
+
+        var known = manifests.Current.Silos;
+        return members.CurrentSnapshot.Members.Values.Where(member => member.Status != SiloStatus.Dead).Select(member => member.SiloAddress)
+            .Where(silo => !silo.Equals(Here) && (!known.TryGetValue(silo, out var manifest) || LedgerMark.Of(manifest)?.Format < format))
+            .Select(silo => $"silo {silo.Endpoint}");
+    }
+
     private View Current
     {
         get

@@ -10,7 +10,7 @@ public static class StoreFormats
     public const int First = 1;
 
     /// <summary>The newest format that this program reads.</summary>
-    public const int Newest = 4;
+    public const int Newest = 5;
 
     /// <summary>The first format whose programs know that the acceptors of a store can change.</summary>
     public const int WithAcceptorPlans = 3;
@@ -20,6 +20,12 @@ public static class StoreFormats
 
     /// <summary>The first format whose programs know member lists of version 2, and changes of the members.</summary>
     public const int WithMemberChanges = 4;
+
+    /// <summary>The first format whose programs know the key log.</summary>
+    public const int WithKeyLog = 5;
+
+    /// <summary>The first format whose programs know that a ledger can be deleted.</summary>
+    public const int WithDeletion = 5;
 
     private const int Second = 2;
     private const int Third = 3;

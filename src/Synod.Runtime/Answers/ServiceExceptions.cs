@@ -61,6 +61,15 @@ public sealed class RefusedException(Refusal why) : Exception(why.Detail)
     public Refusal Why { get; } = why;
 }
 
+/// <summary>A feature needs a store format that some processes may not read. The feature was not used.</summary>
+public sealed class UpgradeIncompleteException(int format, IReadOnlyList<string> processes) : Exception(
+    $"This needs store format {format}, and these processes are not known to read it: {string.Join(", ", processes)}. "
+    + "In a cluster, upgrade and start every node. Without one, stop the other servers of this store. Then try again.")
+{
+    /// <summary>The processes.</summary>
+    public IReadOnlyList<string> Processes { get; } = processes;
+}
+
 /// <summary>There is no ledger of that name.</summary>
 public sealed class LedgerNotFoundException(string name) : Exception(
     $"There is no ledger '{name}'." + (LedgerName.TryParse(name, out _) ? "" : " " + LedgerName.Rule))

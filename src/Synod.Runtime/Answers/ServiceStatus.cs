@@ -12,6 +12,9 @@ public sealed record ServiceStatus(IReadOnlyList<ProcessStatus> Processes)
     {
     }
 
+    /// <summary>The store's declared format; null if unknown.</summary>
+    public int? Format { get; init; }
+
     /// <summary>Warnings about its storage, for operators. With several processes, each warning names its process.</summary>
     public IReadOnlyList<string> Warnings { get; } = LinesOf(Processes, process => process.Warnings);
 

@@ -95,7 +95,7 @@ public sealed class Follower : LedgerService
         (_ledgers.GetValueOrDefault(ledger) ?? _directory).Shards[0].Read(state => state.Signers.TimelineOf(state.TreeSize));
 
     /// <inheritdoc/>
-    public override ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) => new(new ServiceStatus([
+    public override async ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) => new([
         new ProcessStatus("follower", Unavailable)
         {
             Acceptors = [null],
@@ -103,7 +103,13 @@ public sealed class Follower : LedgerService
             Mending = _check?.Summaries ?? [],
             Disk = _ports.Index.Disk,
             Led = [.. Shards.Select(shard => shard.Status)],
-        }]));
+        }])
+    {
+        Format = await new FormatGate(_ports.Format, _ports.Time).TryReadAsync(),
+    };
+
+    /// <inheritdoc/>
+    public override ValueTask RequireFormatAsync(int format, CancellationToken cancellationToken) => throw Shard.OnlyFollows;
 
     /// <inheritdoc/>
     public override ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(

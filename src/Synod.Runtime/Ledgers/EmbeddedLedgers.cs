@@ -27,6 +27,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     private readonly SemaphoreSlim _opening = new(1);
     private readonly Shard _directory;
     private readonly AcceptorCheck _quorum;
+    private readonly FormatGate _format;
     private readonly Mending? _mending;
     private readonly Succession? _succession;
     private readonly SharedQuestion<UnavailableException?> _leadership;
@@ -43,6 +44,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         _options = options;
         _logs = logs;
         _unavailable = _starting;
+        _format = new FormatGate(ports.Format, ports.Time);
         _directory = NewShard(ShardKey.Directory, new ShardLayout(1));
         _quorum = new AcceptorCheck(ports.Store, options.AcceptorTimeout, ports.Time, number => _mending?.Lost.GetValueOrDefault(number));
         _leadership = new SharedQuestion<UnavailableException?>(ConfirmLeadershipAsync, ports.Time);
@@ -105,7 +107,26 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
             Witnessed = Shard.SummarizeWitnesses(Shards),
             Disk = _ports.Index.Disk,
             Led = [.. Shards.Select(shard => shard.Status)],
-        }]);
+        }])
+    {
+        Format = await _format.TryReadAsync(),
+    };
+
+    /// <inheritdoc/>
+    public override ValueTask RequireFormatAsync(int format, CancellationToken cancellationToken)
+    {
+        ThrowIfUnavailable();
+
+        // Servers do not tell each other their versions, so any other one may be older.
+        return _format.RequireAsync(
+            format,
+            async () => (Processes is null ? [] : await Processes.OthersAsync(cancellationToken))
+                .Where(other => other.IsAlive).Select(other => $"{ProcessStatus.Server} {other.Number}"),
+            cancellationToken);
+    }
+
+    /// <summary>The processes of the store, among which this one is registered; null if it is alone.</summary>
+    public IStoreProcesses? Processes { get; set; }
 
     /// <summary>All shards, the directory's first.</summary>
     public IEnumerable<Shard> Shards => _ledgers.Values

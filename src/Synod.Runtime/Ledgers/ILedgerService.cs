@@ -67,6 +67,13 @@ public partial interface ILedgerService
     /// <summary>The timeline in which this process reads a ledger now.</summary>
     Proofs.Timeline TimelineOf(LedgerName ledger) => Proofs.Timeline.First;
 
+    /// <summary>
+    /// Raises the store's format for good, if every running process reads the new one. A feature calls this before its first use. The
+    /// processes are checked even if the store has the format, since an earlier call may have failed after raising it.
+    /// </summary>
+    /// <exception cref="UpgradeIncompleteException">Some processes are not known to read the format.</exception>
+    ValueTask RequireFormatAsync(int format, CancellationToken cancellationToken) => default;
+
     /// <summary>Creates a ledger. Repeating the call is harmless.</summary>
     ValueTask<LedgerCreation> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken);
 

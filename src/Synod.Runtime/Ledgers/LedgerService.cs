@@ -51,6 +51,9 @@ public abstract class LedgerService : ILedgerService
     public virtual ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) => new(new ServiceStatus(Unavailable));
 
     /// <inheritdoc/>
+    public virtual ValueTask RequireFormatAsync(int format, CancellationToken cancellationToken) => default;
+
+    /// <inheritdoc/>
     public Webhooks Webhooks => field ??= new Webhooks(
         (name, cancellationToken) =>
         {

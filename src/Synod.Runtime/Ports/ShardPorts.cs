@@ -77,6 +77,13 @@ public interface IStoreFormat
     /// <summary>Durably raises the store's declared format to at least this one.</summary>
     /// <exception cref="StoreException">The format may or may not have been raised.</exception>
     ValueTask RaiseAsync(int format, CancellationToken cancellationToken);
+
+    /// <summary>Reads the declared format, which another process may have raised.</summary>
+    /// <exception cref="StoreException">The store cannot be read now.</exception>
+    ValueTask<int> ReadAsync(CancellationToken cancellationToken);
+
+    /// <summary>The machines with acceptors that do not confirm that they read a format. Other stores have none.</summary>
+    ValueTask<IReadOnlyList<string>> FindOlderMachinesAsync(int format, CancellationToken cancellationToken) => new([]);
 }
 
 /// <summary>The contents of a shard's first block, and its ledger's time zone.</summary>

@@ -75,6 +75,10 @@ internal sealed class MachineLink(string address, PeerCertificates certificates,
                 : Request(HttpMethod.Post, $"{store}/alive/{Uri.EscapeDataString(silo)}"),
             cancellationToken);
 
+    /// <summary>The newest format that the machine's program reads. Programs before format 5 fail the request.</summary>
+    public ValueTask<int> NewestFormatAsync(string store, int place, CancellationToken cancellationToken) =>
+        AskAsync<int>(Request(HttpMethod.Get, $"{store}/format", place), cancellationToken);
+
     /// <summary>Makes the machine at a place of the list raise its format.</summary>
     public async ValueTask RaiseFormatAsync(string store, int place, int format, CancellationToken cancellationToken) =>
         await SendAsync(Request(HttpMethod.Post, $"{store}/format/{format}", place), answer => answer, cancellationToken);

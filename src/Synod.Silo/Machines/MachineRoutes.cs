@@ -158,6 +158,9 @@ internal sealed class MachineRoutes(MachineNode node, SignsOfLife signs)
             case ("POST", ["", var store, "alive", var silo]):
                 node.RequireStore(store);
                 return Json(signs.Hear(silo));
+            case ("GET", ["", var store, "format"]):
+                node.RequirePlace(store, AcceptorOf(http));
+                return Json(StoreFormats.Newest);
             case ("POST", ["", var store, "format", var format]):
                 node.RequirePlace(store, AcceptorOf(http));
                 await node.RaiseFormatAsync(Number<int>(format));

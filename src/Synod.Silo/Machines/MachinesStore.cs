@@ -157,6 +157,41 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
             : throw new StoreException($"No majority of the machines has format {format}. {string.Join(' ', failures)}");
     }
 
+    /// <inheritdoc/>
+    public async ValueTask<int> ReadAsync(CancellationToken cancellationToken)
+    {
+        var (formats, failures) = await AskMajorityAsync(async (link, _) =>
+        {
+            using var limit = LimitOfOneCall(cancellationToken);
+            return await link.DescribeAsync(limit.Token) is var machine && machine.Store == Id
+                ? machine.Format
+                : throw new StoreException("A machine has another store, or none yet.");
+        });
+        cancellationToken.ThrowIfCancellationRequested();
+        return formats.Count >= Quorum.Majority(Acceptors.Plan.Newest.Count)
+            ? Math.Max(formats.Max(), Description.Format)
+            : throw new StoreException($"No majority of the machines tells its format. {string.Join(' ', failures)}");
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<IReadOnlyList<string>> FindOlderMachinesAsync(int format, CancellationToken cancellationToken)
+    {
+        using var limit = LimitOfOneCall(cancellationToken);
+        var places = Acceptors.Plan.All;
+        var reads = await Task.WhenAll(places.Select(async place =>
+        {
+            try
+            {
+                return await _links[place.At].NewestFormatAsync(Id, place.Number, limit.Token) >= format;
+            }
+            catch (Exception e) when (e is StoreException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+            {
+                return false;
+            }
+        }));
+        return [.. places.Where((_, i) => !reads[i]).Select(place => $"machine {place.At}")];
+    }
+
     /// <summary>Reports a silo as alive to all machines, and reads from a majority the age of each silo's last sign of life.</summary>
     /// <param name="silo">The silo; null to tell of none.</param>
     public async Task<IReadOnlyDictionary<string, TimeSpan>> ExchangeSignsOfLifeAsync(string? silo)
@@ -210,6 +245,13 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
             await (store?.DisposeAsync() ?? directory.DisposeAsync());
             throw;
         }
+    }
+
+    private static CancellationTokenSource LimitOfOneCall(CancellationToken cancellationToken)
+    {
+        var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(Timeouts.Acceptor);
+        return limit;
     }
 
     private static PemCheckpointSigner OpenKey(MachineLocation location, bool isNew) =>

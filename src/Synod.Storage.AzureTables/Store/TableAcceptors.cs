@@ -66,6 +66,8 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
     public ValueTask RaiseAsync(int format, CancellationToken cancellationToken) =>
         ChangeRowsAsync(row => row.Format < format ? row with { Format = format } : null, cancellationToken);
 
+    public async ValueTask<int> ReadAsync(CancellationToken cancellationToken) => (int)(await ReadRowAsync(cancellationToken)).Format;
+
     /// <inheritdoc cref="AzureTablesStore.EnterAsync"/>
     public ValueTask EnterAsync(Timeline timeline, CancellationToken cancellationToken) => ChangeRowsAsync(
         row => timeline.IsFirst ? null : row with { Timeline = timeline, Format = Math.Max(row.Format, StoreFormats.WithTimelines) },
@@ -75,19 +77,8 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
     public Task EndRestoreAsync(CancellationToken cancellationToken) =>
         _home.ChangeRowAsync(_row.Acceptor, row => row with { Restoring = false }, cancellationToken);
 
-    protected override async ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await StoreRow.ReadAsync(_home.Store, _row.Acceptor, cancellationToken) is { } row && row.IsOfStore(_row)
-                ? row.PlanOrFirst
-                : throw new StoreException($"'{_home}' no longer has the store's row.");
-        }
-        catch (FormatException error)
-        {
-            throw new StoreException($"The store in '{_home}' cannot be read: {error.Message}.", error);
-        }
-    }
+    protected override async ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken) =>
+        (await ReadRowAsync(cancellationToken)).PlanOrFirst;
 
     protected override async ValueTask<bool> TryWritePlanAsync(AcceptorPlan plan, CancellationToken cancellationToken)
     {
@@ -164,6 +155,20 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
             throw new AcceptorChangeException(
                 $"'{tables}' has lost its table of votes, and acceptor {lost.Number} would come back empty in a new one. "
                 + "Name another account with --at.");
+        }
+    }
+
+    private async ValueTask<StoreRow> ReadRowAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await StoreRow.ReadAsync(_home.Store, _row.Acceptor, cancellationToken) is { } row && row.IsOfStore(_row)
+                ? row
+                : throw new StoreException($"'{_home}' no longer has the store's row.");
+        }
+        catch (FormatException error)
+        {
+            throw new StoreException($"The store in '{_home}' cannot be read: {error.Message}.", error);
         }
     }
 

@@ -152,7 +152,7 @@ public sealed class DirectoryAcceptors : StoreAcceptors, IAsyncDisposable
             // The format is raised, so that an older program refuses the store instead of using the original acceptors.
             manifest = manifest with { Format = Math.Max(manifest.Format, StoreFormats.WithAcceptorPlans), Plan = plan };
             manifest.Write(_files.Manifest);
-            CopyOutside(manifest, plan);
+            CopyOutside(manifest);
             return true;
         },
         cancellationToken);
@@ -202,9 +202,10 @@ public sealed class DirectoryAcceptors : StoreAcceptors, IAsyncDisposable
         }
     }
 
-    private static void CopyOutside(StoreManifest manifest, AcceptorPlan plan)
+    /// <summary>Renews the copies of the manifest. The caller holds the directory's lock.</summary>
+    internal static void CopyOutside(StoreManifest manifest)
     {
-        foreach (var directory in plan.All.Select(place => place.At).Distinct().Where(Directory.Exists))
+        foreach (var directory in manifest.PlanOrFirst().All.Select(place => place.At).Distinct().Where(Directory.Exists))
         {
             try
             {

@@ -142,6 +142,18 @@ internal sealed class ManifestFormat(StoreFiles files) : IStoreFormat
     public async ValueTask RaiseAsync(int format, CancellationToken cancellationToken) =>
         await Task.Run(() => Raise(format), cancellationToken);
 
+    public ValueTask<int> ReadAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return new(StoreManifest.Require(files).Format);
+        }
+        catch (StoreDirectoryException error)
+        {
+            throw new StoreException(error.Message, error);
+        }
+    }
+
     private void Raise(int format)
     {
         try
@@ -150,7 +162,10 @@ internal sealed class ManifestFormat(StoreFiles files) : IStoreFormat
             var manifest = StoreManifest.Read(files.Manifest) ?? throw new StoreException($"'{files.Manifest}' is missing.");
             if (manifest.Format < format)
             {
-                (manifest with { Format = format }).Write(files.Manifest);
+                // The copies come first, so that a repeat after a crash still writes them.
+                manifest = manifest with { Format = format };
+                DirectoryAcceptors.CopyOutside(manifest);
+                manifest.Write(files.Manifest);
             }
         }
         catch (Exception error) when (error is StoreDirectoryException or IOException or UnauthorizedAccessException)

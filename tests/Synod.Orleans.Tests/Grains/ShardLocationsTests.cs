@@ -22,6 +22,18 @@ public class ShardPlacesTests
     }
 
     [Fact]
+    public async Task A_silo_that_names_no_format_reads_format_4_and_counts_until_it_is_dead()
+    {
+        var members = new Members(Silo(1), Silo(2), Silo(3));
+        var silos = new LedgerSilos(members, members, new Here(Silo(1)));
+        members.Set(Silo(2), SiloStatus.ShuttingDown);
+        members.Set(Silo(3), SiloStatus.Dead);
+
+        Assert.Empty(await silos.FindOlderAsync(4, default));
+        Assert.Equal([$"silo {Silo(2).Endpoint}"], await silos.FindOlderAsync(5, default));
+    }
+
+    [Fact]
     public void When_a_silo_goes_only_its_shards_move_and_each_to_the_silo_that_has_followed_it()
     {
         var members = new Members(Silo(1), Silo(2), Silo(3));

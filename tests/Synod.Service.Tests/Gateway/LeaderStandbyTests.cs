@@ -45,6 +45,21 @@ public sealed class LeaderStandbyTests : IAsyncLifetime
         await first.CreateLedgerAsync("shop");
     }
 
+    [Fact]
+    public async Task The_format_is_raised_only_while_no_other_server_is_alive()
+    {
+        var (first, second) = (await StartAsync(), await StartAsync());
+
+        var refused = await Assert.ThrowsAsync<UpgradeIncompleteException>(async () => await second.Ledgers.RequireFormatAsync(5, default));
+        Assert.Equal(ProblemType.UpgradeIncomplete, Outcomes.ProblemOf(refused).Type);
+        Assert.Equal(["server 1"], Outcomes.ProblemOf(refused).Processes);
+        Assert.Equal(StoreFormats.First, (await second.Ledgers.StatusAsync(default)).Format);
+
+        await first.EndAsync();
+        await second.Ledgers.RequireFormatAsync(5, default);
+        Assert.Equal(5, (await second.Ledgers.StatusAsync(default)).Format);
+    }
+
     // Regression: the first process got no request while the second one ran, so it did not notice that it was deposed.
     [Fact]
     public async Task A_process_that_notices_too_late_leads_again_at_once()

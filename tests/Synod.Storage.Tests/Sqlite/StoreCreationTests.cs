@@ -134,7 +134,7 @@ public sealed class StoreCreationTests : StoreDirectoryTest
     }
 
     [Theory]
-    [InlineData("{\"format\": 5, \"shape\": \"unknown\"}", "has format 5; this program reads formats 1 to 4")]
+    [InlineData("{\"format\": 6, \"shape\": \"unknown\"}", "has format 6; this program reads formats 1 to 5")]
     [InlineData("{\"format\": 1}", "is unreadable")]
     [InlineData("{\"format\": \"one\"}", "is unreadable")]
     [InlineData("[]", "is unreadable")]
@@ -168,6 +168,17 @@ public sealed class StoreCreationTests : StoreDirectoryTest
         Assert.Equal(id, again.StoreId);
         File.Delete(In("synod.json"));
         await Assert.ThrowsAsync<StoreException>(() => again.Format.RaiseAsync(2, default).AsTask());
+    }
+
+    [Fact]
+    public async Task A_raised_format_reaches_the_copies_of_the_manifest()
+    {
+        await using var store = Open(1, "example.com/a");
+        await store.Sets.RequestChangeAsync([], [In("disk2"), In("disk3")], default);
+
+        await store.Format.RaiseAsync(5, default);
+
+        Assert.Equal((5, 5), (await store.Format.ReadAsync(default), StoreManifest.Read(In("disk3/synod.json.copy"))!.Format));
     }
 
     [Fact]

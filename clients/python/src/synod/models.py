@@ -720,6 +720,8 @@ class Problem:
     """The item for which a batch is refused, from 0."""
     after: str | None = None
     """With history-lost for events: the cursor after the last entries that both histories have."""
+    processes: list[str] | None = None
+    """With upgrade-incomplete: the processes that are older, or do not answer."""
 
 
 @dataclass(kw_only=True, slots=True)

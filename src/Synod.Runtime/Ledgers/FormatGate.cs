@@ -1,0 +1,58 @@
+namespace Synod.Runtime;
+
+/// <summary>Raises the format of a store that is in use. A process checks the format only when it opens the store.</summary>
+/// <param name="store">The declared format; null for a store that declares none.</param>
+/// <param name="time">The clock for time-outs.</param>
+public sealed class FormatGate(IStoreFormat? store, TimeProvider time)
+{
+    // The status must also answer while the store does not.
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(1);
+
+    /// <inheritdoc cref="ILedgerService.RequireFormatAsync"/>
+    /// <param name="format">The format.</param>
+    /// <param name="findOlder">Names the running processes that are not known to read it.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    public async ValueTask RequireAsync(int format, Func<ValueTask<IEnumerable<string>>> findOlder, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await CheckAsync();
+            await (store?.RaiseAsync(format, cancellationToken) ?? default);
+
+            // An older process may have opened the store between the first check and the write.
+            await CheckAsync();
+        }
+        catch (StoreException e)
+        {
+            throw new UnavailableException(UnavailableReason.NoQuorum, e.Message, e);
+        }
+
+        async Task CheckAsync()
+        {
+            var machines = store is null ? [] : await store.FindOlderMachinesAsync(format, cancellationToken);
+            if ((await findOlder()).Union(machines).Order(StringComparer.Ordinal).ToArray() is { Length: > 0 } older)
+            {
+                throw new UpgradeIncompleteException(format, older);
+            }
+        }
+    }
+
+    /// <summary>The format, for the status; null if the store declares none or does not answer.</summary>
+    public async ValueTask<int?> TryReadAsync()
+    {
+        if (store is null)
+        {
+            return null;
+        }
+
+        using var limit = new CancellationTokenSource(ReadTimeout, time);
+        try
+        {
+            return await store.ReadAsync(limit.Token);
+        }
+        catch (Exception e) when (e is StoreException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+}
