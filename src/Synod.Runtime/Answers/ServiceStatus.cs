@@ -30,25 +30,27 @@ public sealed record ServiceStatus(IReadOnlyList<ProcessStatus> Processes)
         .FirstOrDefault()?.Copies;
 
     /// <summary>All shards that a process leads or follows, by ledger and number.</summary>
-    public IReadOnlyList<ShardStatus> Shards { get; } = [.. Processes.SelectMany(process => process.Led.Select(led => led.Key))
-        .Union(Processes.SelectMany(process => process.Followed.Select(followed => followed.Key)))
-        .OrderBy(key => key.Ledger.Value, StringComparer.Ordinal).ThenBy(key => key.Number)
-        .Select(key => StatusOf(key, Processes))];
+    public IReadOnlyList<ShardStatus> Shards { get; } = ShardsOf(Processes);
 
     private static IReadOnlyList<string> LinesOf(IReadOnlyList<ProcessStatus> processes, Func<ProcessStatus, IReadOnlyList<string>> read) =>
         processes is [var only] ? read(only) : [.. processes.SelectMany(read, (process, line) => $"{process.Name}: {line}")];
 
-    // While a shard moves, two processes may lead it for a moment. The one with the higher block counts.
-    private static ShardStatus StatusOf(ShardKey key, IReadOnlyList<ProcessStatus> processes)
+    private static ShardStatus[] ShardsOf(IReadOnlyList<ProcessStatus> processes)
     {
-        var (leader, led) = processes
-            .SelectMany(process => process.Led.Where(led => led.Key == key), (process, led) => (process.Name, led))
-            .OrderBy(one => one.led.Unavailable is not null).ThenByDescending(one => one.led.Height).FirstOrDefault();
-        var followers = processes.SelectMany(
-            process => process.Followed.Where(followed => followed.Key == key),
-            (process, followed) => new FollowerStatus(
-                process.Name, followed.Height, led is null || led.Height < followed.Height ? 0 : led.Height - followed.Height));
-        return new ShardStatus(key, leader, led, [.. followers]);
+        var leaders = processes.SelectMany(process => process.Led, (process, led) => (process.Name, led)).ToLookup(one => one.led.Key);
+        var followers = processes.SelectMany(process => process.Followed, (process, one) => (process.Name, one.Key, one.Height))
+            .ToLookup(one => one.Key);
+        return [.. leaders.Select(shard => shard.Key).Union(followers.Select(shard => shard.Key))
+            .OrderBy(key => key.Ledger.Value, StringComparer.Ordinal).ThenBy(key => key.Number).Select(StatusOf)];
+
+        // While a shard moves, two processes may lead it for a moment. The one with the higher block counts.
+        ShardStatus StatusOf(ShardKey key)
+        {
+            var (leader, led) = leaders[key]
+                .OrderBy(one => one.led.Unavailable is not null).ThenByDescending(one => one.led.Height).FirstOrDefault();
+            return new ShardStatus(key, leader, led, [.. followers[key].Select(one =>
+                new FollowerStatus(one.Name, one.Height, led is null || led.Height < one.Height ? 0 : led.Height - one.Height))]);
+        }
     }
 }
 
