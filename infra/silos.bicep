@@ -167,6 +167,8 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
             { name: 'SYNOD_CONSOLE_CLIENT_ID', value: consoleClientId }
             { name: 'SYNOD_CONSOLE_SCOPE', value: consoleScope }
             { name: 'SYNOD_RATE_LIMIT', value: '10000' }
+            { name: 'SYNOD_TRANSACTION_RATE', value: '' }
+            { name: 'SYNOD_MAX_READERS', value: '1024' }
             { name: 'SYNOD_WITNESSES', value: '' }
             { name: 'SYNOD_WARN_DISK_FREE', value: '10' }
             { name: 'SYNOD_WARN_BACKUP_AGE', value: warnBackupAge }

@@ -43,6 +43,7 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
     {
         if (ports.Access?.Keys is not { } keys || !IsGuarded(context))
         {
+            Charge(context);
             return context.Invoke();
         }
 
@@ -51,6 +52,7 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
             throw new UnauthorizedAccessException(problem);
         }
 
+        Charge(context);
         return author == Authorship.Current ? context.Invoke() : InvokeForAsync(author, context);
     }
 
@@ -95,6 +97,23 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
             called == typeof(ILedgerGrain) && LedgerName.TryParse(context.TargetId.Key.ToString(), out var name) ? name : null;
         var lacking = RightsFor(context).Where(right => !key.May.Any(permission => permission.Covers(right, ledger))).ToArray();
         return lacking.Length == 0 ? null : $"The key '{key.Name}' lacks the permission {new Permission(lacking[0], ledger, null)}.";
+    }
+
+    // Without keys, all client apps share one rate. The silos' own calls have none.
+    private void Charge(IIncomingGrainCallContext context)
+    {
+        if (ports.Access is not { } access || context.InterfaceMethod.DeclaringType != typeof(ILedgerGrain)
+            || context.Request.GetArgumentCount() == 0 || context.Request.GetArgument(0) is not IReadOnlyList<Command> items)
+        {
+            return;
+        }
+
+        var sent = RequestContext.Get(SynodKey.ContextName) as string ?? "";
+        var key = access.Keys?.Find(sent);
+        if (!Own().All.Contains(sent) && access.Rates.Charge(key?.Name ?? "", key?.Rate, items.Count) is var (why, _))
+        {
+            throw new UnavailableException(UnavailableReason.Overloaded, why);
+        }
     }
 
     // During a change of the signing key, some silos use the new key and others the old.

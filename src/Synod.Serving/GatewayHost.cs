@@ -27,7 +27,13 @@ internal sealed class GatewayHost
     /// <exception cref="KeyFileException">The certificate cannot be used.</exception>
     public GatewayHost(ServiceOptions options, string urls, TextWriter output, bool isCertificateForOthers = false)
     {
-        _options = options.RateLimit < 1 ? throw new FormatException("--rate-limit is 1 or more.") : options;
+        _options = options switch
+        {
+            { RateLimit: < 1 } => throw new FormatException("--rate-limit is 1 or more."),
+            { TransactionRate: < 1 } => throw new FormatException("--transaction-rate is 1 or more."),
+            { MaxReaders: < 1 } => throw new FormatException("--max-readers is 1 or more."),
+            _ => options,
+        };
         Urls = urls.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         Certificate = CertificateFile.Open(
             options.Certificate, options.CertificateKey, urls, warning => output.WriteLine("Warning: " + warning), isCertificateForOthers);
@@ -46,7 +52,10 @@ internal sealed class GatewayHost
         }
 
         Access = new AccessControl(
-            new CryptographicEntropy(), TimeProvider.System, isLocked: _provider is not null || options.FirstKey is not null);
+            new CryptographicEntropy(), TimeProvider.System, isLocked: _provider is not null || options.FirstKey is not null)
+        {
+            Rates = new TransactionRates(TimeProvider.System, options.TransactionRate),
+        };
     }
 
     public string[] Urls { get; }
@@ -108,6 +117,7 @@ internal sealed class GatewayHost
         {
             AllowsPrivateWebhooks = _options.AllowsPrivateWebhooks,
             RequestsPerSecond = _options.RateLimit,
+            MaxEventReaders = _options.MaxReaders ?? new GatewayOptions().MaxEventReaders,
             HasConsole = _options.HasConsole,
             IsFollower = _options.IsFollower,
             PublicUrl = _publicUrl,

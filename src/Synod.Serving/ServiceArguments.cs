@@ -45,6 +45,14 @@ internal sealed class ServiceArguments(OptionMaker make)
     private readonly Option<int?> _rateLimit = make.Number(
         "--rate-limit", "The maximum requests per second from each caller to this process. Default: unlimited.");
 
+    private readonly Option<int?> _transactionRate = make.Number(
+        "--transaction-rate",
+        "The maximum transactions and other items per second from each caller to this process, unless its key has a rate. "
+        + "Default: unlimited.");
+
+    private readonly Option<int?> _maxReaders = make.Number(
+        "--max-readers", "The event streams and waiting reads that this process admits from any caller. Default: 1024.");
+
     private readonly Option<string?> _witnesses = make.Path(
         "--witnesses", "The policy file that names witnesses, and the logs that they cosign. It is reloaded when it changes.");
 
@@ -60,7 +68,7 @@ internal sealed class ServiceArguments(OptionMaker make)
     public IReadOnlyList<Option> All =>
     [
         _publicUrl, _certificate, _certificateKey, _privateWebhooks, _firstKey, _issuer, _audience, _permissionsClaim, _noConsole,
-        _consoleClientId, _consoleScope, _rateLimit, _witnesses, _warnDiskFree, _warnBackupAge, _log,
+        _consoleClientId, _consoleScope, _rateLimit, _transactionRate, _maxReaders, _witnesses, _warnDiskFree, _warnBackupAge, _log,
     ];
 
     /// <summary>Adds their values to other options.</summary>
@@ -79,6 +87,8 @@ internal sealed class ServiceArguments(OptionMaker make)
             ConsoleClientId = parsed.GetValue(_consoleClientId),
             ConsoleScope = parsed.GetValue(_consoleScope),
             RateLimit = parsed.GetValue(_rateLimit),
+            TransactionRate = parsed.GetValue(_transactionRate),
+            MaxReaders = parsed.GetValue(_maxReaders),
             Witnesses = parsed.GetValue(_witnesses),
             WarnAt = new WarningThresholds
             {

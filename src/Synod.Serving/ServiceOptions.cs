@@ -42,6 +42,12 @@ public abstract record ServiceOptions
     /// <summary>How many requests a caller may send in a second; null for any number.</summary>
     public int? RateLimit { get; init; }
 
+    /// <summary>How many items a caller may submit in a second, unless its key has a rate; null for any number.</summary>
+    public int? TransactionRate { get; init; }
+
+    /// <summary>The <see cref="Gateway.GatewayOptions.MaxEventReaders"/>; null for the default.</summary>
+    public int? MaxReaders { get; init; }
+
     /// <summary>
     /// The file with the policy of witnesses (docs/operate/witnesses.md), which is read again when it changes; null for none.
     /// </summary>

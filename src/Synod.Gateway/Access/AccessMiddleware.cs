@@ -37,7 +37,7 @@ internal sealed class AccessMiddleware(
         if (doc?.IsLocal == true)
         {
             // The endpoint answers all callers, with more detail for a key that may read everything.
-            httpContext.Features.Set(FindKey(SentBy(httpContext)) is { } known ? new Caller(known.Name, known.May) : null);
+            httpContext.Features.Set(FindKey(SentBy(httpContext)) is { } known ? Caller.Of(known) : null);
             return next(httpContext);
         }
 
@@ -56,7 +56,7 @@ internal sealed class AccessMiddleware(
         var sent = SentBy(httpContext);
         if (FindKey(sent) is { } key)
         {
-            return AnswerAsync(httpContext, doc, new Caller(key.Name, key.May), key.Author);
+            return AnswerAsync(httpContext, doc, Caller.Of(key), key.Author);
         }
 
         // A token has parts between dots, and a key has none.
@@ -117,12 +117,10 @@ internal sealed class AccessMiddleware(
             }
         }
 
-        // Without keys, callers are distinguished by their IP address.
-        return _rates?.AttemptAcquire(
-            caller == Caller.Anyone ? httpContext.Connection.RemoteIpAddress?.ToString() ?? "" : caller.Id).IsAcquired == false
-                ? Refuse(httpContext, new Problem(
-                    ProblemType.Overloaded, $"These are more than {options.RequestsPerSecond} requests in a second."))
-                : next(httpContext);
+        return _rates?.AttemptAcquire(caller.IdIn(httpContext)).IsAcquired == false
+            ? Refuse(httpContext, new Problem(
+                ProblemType.Overloaded, $"These are more than {options.RequestsPerSecond} requests in a second."))
+            : next(httpContext);
     }
 }
 

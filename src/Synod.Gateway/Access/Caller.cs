@@ -1,3 +1,5 @@
+using Microsoft.AspNetCore.Http;
+
 namespace Synod.Gateway;
 
 /// <summary>The caller of a request, with permissions.</summary>
@@ -18,8 +20,18 @@ internal sealed class Caller(string name, ValueList<Permission> may, bool hasTok
     /// <summary>True if the caller sent a token.</summary>
     public bool HasToken => hasToken;
 
-    /// <summary>A unique id of the caller: no key can have a name like a token's id.</summary>
-    public string Id => hasToken ? "token of " + name : name;
+    /// <summary>The <see cref="AccessKey.Rate"/> of the key.</summary>
+    public int? Rate { get; private init; }
+
+    /// <summary>The caller who has sent a key.</summary>
+    public static Caller Of(AccessKey key) => new(key.Name, key.May) { Rate = key.Rate };
+
+    /// <summary>The caller of a request that was admitted.</summary>
+    public static Caller Of(HttpContext httpContext) => httpContext.Features.Get<Caller>() ?? Anyone;
+
+    /// <summary>The id under which limits count the caller: without keys, its IP address. No key has a name like another id.</summary>
+    public string IdIn(HttpContext httpContext) =>
+        this == Anyone ? httpContext.Connection.RemoteIpAddress?.ToString() ?? "" : hasToken ? "token of " + name : name;
 
     /// <summary>True if the caller has a right for all accounts of a ledger; of all ledgers, if none is named.</summary>
     public bool May(Right right, LedgerName? ledger) => may.Any(permission => permission.Covers(right, ledger));

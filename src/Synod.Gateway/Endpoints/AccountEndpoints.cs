@@ -153,7 +153,8 @@ internal static class AccountEndpoints
     {
         var (name, filter) = (call.Path.Ledger(ledger), call.Query.Sums(call.Dates));
         call.Caller.RequireFor([filter.Prefix + "*"], Right.Read, name);
-        var sums = await call.AskAsync(name, new SumAccounts(await call.LearnCalendarAsync() ? call.Query.Sums(call.Dates) : filter));
+        var question = new SumAccounts(await call.LearnCalendarAsync() ? call.Query.Sums(call.Dates) : filter);
+        var sums = await (ScanTurns.AreFor(question) ? call.AskInTurnAsync(name, question) : call.AskAsync(name, question));
         if (sums.Count > SumAccounts.MaxSums)
         {
             call.Errors.AddAt("query.group", $"These are more than {SumAccounts.MaxSums} groups, the most of an answer: "

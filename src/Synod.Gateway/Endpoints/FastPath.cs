@@ -110,7 +110,7 @@ internal sealed class FastPath(
             return false;
         }
 
-        (caller, author) = (new Caller(key.Name, key.May), key.Author);
+        (caller, author) = (Caller.Of(key), key.Author);
         return caller.May(Right.Write, ledger) && caller.May(Right.Read, ledger);
     }
 
@@ -127,6 +127,7 @@ internal sealed class FastPath(
         try
         {
             caller.Require(ledger, transactions);
+            limits.Charge(httpContext, caller, submission.Charged);
             IReadOnlyList<CommandResult> results;
             using (var report = new RequestReport(submission, requestLog))
             {

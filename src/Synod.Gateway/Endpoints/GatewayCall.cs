@@ -25,7 +25,7 @@ internal sealed class GatewayCall : LedgerCall
     public QueryInput Query { get; }
 
     /// <summary>The caller.</summary>
-    public Caller Caller => field ??= Http.Features.Get<Caller>() ?? Caller.Anyone;
+    public Caller Caller => field ??= Caller.Of(Http);
 
     /// <summary>Reads the request's dates.</summary>
     public LedgerDates Dates { get; } = new();
@@ -51,16 +51,20 @@ internal sealed class GatewayCall : LedgerCall
         Errors.ThrowIfAny();
 
         // A follower refuses even a command that seems to change nothing, since its copy may be stale.
-        return Options.IsFollower && request is LedgerCommand or AcceptClockCommand or ProveMonth { MayState: true }
-            ? throw Shard.OnlyFollows
-            : _parts.Mediator.Send(request, Http.RequestAborted);
+        if (Options.IsFollower && request is LedgerCommand or AcceptClockCommand or ProveMonth { MayState: true })
+        {
+            throw Shard.OnlyFollows;
+        }
+
+        _parts.Limits.Charge(Http, Caller, (request as LedgerCommand)?.Charged ?? 0);
+        return _parts.Mediator.Send(request, Http.RequestAborted);
     }
 
     /// <summary>Asks for something that may be large, in the request's <see cref="Turn"/>.</summary>
     public override async Task<T> AskInTurnAsync<T>(LedgerName ledger, ILedgerQuestion<T> question)
     {
         Errors.ThrowIfAny();
-        await Turn.TakeAsync(ledger);
+        await Turn.TakeAsync(ledger, ScanTurns.AreFor(question) ? Caller.IdIn(Http) : null);
         return await AskAsync(ledger, question);
     }
 

@@ -19,7 +19,7 @@ public sealed record GatewayOptions
     /// <summary>The most items of an array or of NDJSON; over it the answer is 413 <c>too-large</c>.</summary>
     public int MaxItems { get; init; } = 8_192;
 
-    /// <summary>How many requests are worked on at the same time, health and documents not counted.</summary>
+    /// <summary>How many requests are worked on at the same time, health not counted. Reads get three quarters.</summary>
     public int MaxConcurrentRequests { get; init; } = 1_024;
 
     /// <summary>How many more may wait for their turn, first come first served; further requests get 429 <c>overloaded</c>.</summary>
@@ -27,7 +27,7 @@ public sealed record GatewayOptions
 
     /// <summary>
     /// True in an application that answers other requests too: then the gateway has no console and no OpenAPI document, and changes
-    /// nothing outside <c>/v1/ledgers</c> and <c>/health</c>.
+    /// nothing outside <c>/v1/ledgers</c>, <c>/v1/heads</c>, <c>/v1/clock</c> and <c>/health</c>.
     /// </summary>
     public bool IsGuest { get; init; }
 
@@ -37,7 +37,10 @@ public sealed record GatewayOptions
     /// <summary>False to serve no console: <c>/</c> then has a few links, for callers with a key.</summary>
     public bool HasConsole { get; init; } = true;
 
-    /// <summary>How many clients may wait for events at the same time; over it the answer is 429 <c>overloaded</c>.</summary>
+    /// <summary>
+    /// How many requests may wait for events at the same time; over it the answer is 429 <c>overloaded</c>. As many more are admitted from
+    /// callers who have only a few.
+    /// </summary>
     public int MaxEventReaders { get; init; } = 1_024;
 
     /// <summary>
@@ -56,6 +59,9 @@ public sealed record GatewayOptions
 
     /// <summary>The most memory of the process's heap: its own limit, or that of its container or machine.</summary>
     internal long Memory { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    /// <summary>How many searches and other scans of a ledger run at the same time. The other processors are left to payments.</summary>
+    internal int MaxScans { get; init; } = Math.Max(1, Environment.ProcessorCount / 2);
 
     /// <summary>The least <see cref="MaxBodyBytesTogether"/> with which the largest request can be read.</summary>
     internal long LeastBodyBytesTogether => Math.Max(MaxBodyBytes, BodyRegion.LeastMemory);

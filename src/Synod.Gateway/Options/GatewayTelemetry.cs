@@ -24,6 +24,9 @@ public static class GatewayTelemetry
     private static readonly Counter<long> Problems = Meter.CreateCounter<long>(
         "synod.gateway.problems", "{problem}", "Answers that were a problem, by type.");
 
+    private static readonly UpDownCounter<long> Readers = Meter.CreateUpDownCounter<long>(
+        "synod.gateway.readers", "{request}", "Requests that wait for events, blocks or witnesses.");
+
     internal static ActivitySource Source { get; } = new(Name);
 
     /// <summary>True if a listener collects the metrics of requests.</summary>
@@ -35,6 +38,8 @@ public static class GatewayTelemetry
         Requests.Add(1, tags);
         Durations.Record(duration.TotalSeconds, tags);
     }
+
+    internal static void CountReaders(int change) => Readers.Add(change);
 
     internal static void CountProblem(string type) => Problems.Add(1, new KeyValuePair<string, object?>("type", type));
 }

@@ -17,6 +17,7 @@ internal sealed class AnswerTurns(GatewayOptions options, TimeProvider time)
     private const long MemoryPerTurn = 64 << 20;
 
     private readonly SemaphoreSlim _free = new(CountOf(options));
+    private readonly ScanTurns _scans = new(options.MaxScans);
     private readonly TimeProvider _time = time;
 
     // One ledger gets three quarters of the turns at most, so that the readers of one that hangs leave some to the others and to the
@@ -43,15 +44,21 @@ internal sealed class AnswerTurns(GatewayOptions options, TimeProvider time)
     /// <summary>The turn of one request. A request that waits for news takes it once for each read.</summary>
     internal sealed class Turn(AnswerTurns turns, CancellationToken aborted) : IDisposable
     {
-        private ITimer? _lapse;
-
-        // The ledger's share while the turn is held; otherwise null.
-        private SemaphoreSlim? _held;
+        private Lease? _scan;
+        private Lease? _memory;
 
         /// <summary>Waits for the turn, first come first served.</summary>
-        public async Task TakeAsync(LedgerName ledger)
+        /// <param name="ledger">The ledger that is read.</param>
+        /// <param name="scanner">The caller, if the read needs one of the <see cref="ScanTurns"/> too; otherwise null.</param>
+        public async Task TakeAsync(LedgerName ledger, string? scanner = null)
         {
             End();
+            if (scanner is not null)
+            {
+                await turns._scans.TakeAsync(scanner, aborted);
+                _scan = new Lease(turns._time, turns._scans.Release);
+            }
+
             var share = turns.ShareOf(ledger);
             await share.WaitAsync(aborted);
             try
@@ -64,26 +71,41 @@ internal sealed class AnswerTurns(GatewayOptions options, TimeProvider time)
                 throw;
             }
 
-            Volatile.Write(ref _held, share);
-            _lapse = turns._time.CreateTimer(static turn => ((Turn)turn!).Release(), this, Longest, Timeout.InfiniteTimeSpan);
+            _memory = new Lease(turns._time, () =>
+            {
+                turns._free.Release();
+                share.Release();
+            });
         }
 
         /// <summary>Gives the turn to the next request, if this one has it.</summary>
         public void End()
         {
-            _lapse?.Dispose();
-            Release();
+            _memory?.Dispose();
+            _scan?.Dispose();
         }
 
         public void Dispose() => End();
+    }
 
-        private void Release()
+    /// <summary>Releases something once: when it is disposed of, or after the <see cref="Longest"/> time.</summary>
+    private sealed class Lease : IDisposable
+    {
+        private readonly ITimer _lapse;
+        private Action? _release;
+
+        public Lease(TimeProvider time, Action release)
         {
-            if (Interlocked.Exchange(ref _held, null) is { } share)
-            {
-                turns._free.Release();
-                share.Release();
-            }
+            _release = release;
+            _lapse = time.CreateTimer(static lease => ((Lease)lease!).Release(), this, Longest, Timeout.InfiniteTimeSpan);
         }
+
+        public void Dispose()
+        {
+            _lapse.Dispose();
+            Release();
+        }
+
+        private void Release() => Interlocked.Exchange(ref _release, null)?.Invoke();
     }
 }

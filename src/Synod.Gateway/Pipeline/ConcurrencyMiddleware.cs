@@ -1,23 +1,58 @@
+using System.Net.Mime;
 using Microsoft.AspNetCore.Http;
 
 namespace Synod.Gateway;
 
-/// <summary>Holds requests of the API to the <see cref="RequestLimits"/>, and refuses further ones at once.</summary>
-internal sealed class ConcurrencyMiddleware(RequestDelegate next, RequestLimits limits)
+/// <summary>Holds requests of the API to the <see cref="RequestLimits"/> or the <see cref="ReaderPlaces"/>.</summary>
+internal sealed class ConcurrencyMiddleware(RequestDelegate next, RequestLimits limits, ReaderPlaces readers)
 {
-    private static readonly Problem TooMany = new(
-        ProblemType.Overloaded, "Too many requests are waiting here. Send fewer at a time, or more items in each.");
-
-    public Task InvokeAsync(HttpContext httpContext) =>
-        GatewayParts.Of(httpContext) is null ? next(httpContext) : InvokeLimitedAsync(httpContext);
-
-    private async Task InvokeLimitedAsync(HttpContext httpContext)
+    public Task InvokeAsync(HttpContext httpContext)
     {
-        // Receipts that wait for absent witnesses must not take the places of payments.
-        var waits = httpContext.GetEndpoint()!.Metadata.GetMetadata<OperationDoc>()?.Waits == true
-            || (httpContext.Request.QueryString.HasValue && httpContext.Request.Query[QueryDoc.Witnessed.Name] == "true");
-        var limiter = waits ? limits.Waiting : limits.Working;
-        using var lease = await limiter.AcquireAsync(cancellationToken: httpContext.RequestAborted);
-        await (lease.IsAcquired ? next(httpContext) : new ProblemAnswer(TooMany).ExecuteAsync(httpContext));
+        if (GatewayParts.Of(httpContext) is null)
+        {
+            return next(httpContext);
+        }
+
+        var (request, doc) = (httpContext.Request, httpContext.GetEndpoint()!.Metadata.GetMetadata<OperationDoc>());
+        return Waits(request, doc) ? WaitAsync(httpContext)
+            : HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method) ? ReadAsync(httpContext)
+            : WorkAsync(httpContext);
+    }
+
+    // A stream ignores "wait". Receipts that wait for absent witnesses must not take the places of payments either.
+    private static bool Waits(HttpRequest request, OperationDoc? doc) => doc?.Waits == true
+        ? request.Query[QueryDoc.Wait.Name] != "0" || HeaderInput.Prefers(request, MediaTypeNames.Text.EventStream)
+        : request.QueryString.HasValue && request.Query[QueryDoc.Witnessed.Name] == "true";
+
+    private async Task WaitAsync(HttpContext httpContext)
+    {
+        var caller = Caller.Of(httpContext);
+        var id = caller.IdIn(httpContext);
+        if (readers.Take(id, caller.May(Right.Read, null)) is { } refusal)
+        {
+            await new ProblemAnswer(refusal).ExecuteAsync(httpContext);
+            return;
+        }
+
+        try
+        {
+            await next(httpContext);
+        }
+        finally
+        {
+            readers.Release(id);
+        }
+    }
+
+    private async Task ReadAsync(HttpContext httpContext)
+    {
+        using var lease = await limits.Reading.AcquireAsync(cancellationToken: httpContext.RequestAborted);
+        await (lease.IsAcquired ? WorkAsync(httpContext) : new ProblemAnswer(limits.TooMany).ExecuteAsync(httpContext));
+    }
+
+    private async Task WorkAsync(HttpContext httpContext)
+    {
+        using var lease = await limits.Working.AcquireAsync(cancellationToken: httpContext.RequestAborted);
+        await (lease.IsAcquired ? next(httpContext) : new ProblemAnswer(limits.TooMany).ExecuteAsync(httpContext));
     }
 }

@@ -13,10 +13,12 @@ namespace Synod.Gateway;
 /// <param name="Options">The limits.</param>
 /// <param name="Bodies">The limits for large bodies.</param>
 /// <param name="Turns">Limits how many large answers are made at once.</param>
+/// <param name="Limits">The limits of requests.</param>
 /// <param name="Time">Measures waits.</param>
 /// <param name="Stopping">Cancelled when the host begins to stop: requests that only wait have to end then.</param>
 internal sealed record GatewayParts(
-    IMediator Mediator, GatewayOptions Options, BodyLimits Bodies, AnswerTurns Turns, TimeProvider Time, CancellationToken Stopping)
+    IMediator Mediator, GatewayOptions Options, BodyLimits Bodies, AnswerTurns Turns, RequestLimits Limits, TimeProvider Time,
+    CancellationToken Stopping)
 {
     /// <summary>Resolves the parts from the host's services.</summary>
     public static GatewayParts From(IServiceProvider services) => new(
@@ -24,6 +26,7 @@ internal sealed record GatewayParts(
         services.GetRequiredService<GatewayOptions>(),
         services.GetRequiredService<BodyLimits>(),
         services.GetRequiredService<AnswerTurns>(),
+        services.GetRequiredService<RequestLimits>(),
         services.GetRequiredService<TimeProvider>(),
         services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
 

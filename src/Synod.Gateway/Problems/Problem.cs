@@ -22,6 +22,9 @@ internal sealed record Problem(ProblemType Type, string Detail, IReadOnlyList<In
     /// <summary>For an incomplete upgrade, the processes that may be older; null for other problems.</summary>
     public IReadOnlyList<string>? Processes { get; init; }
 
+    /// <summary>If waiting helps, for how long. The default is enough for a failed leader to be replaced.</summary>
+    public int RetryAfterSeconds { get; init; } = 1;
+
     /// <summary>The request is malformed in these places.</summary>
     public static Problem Malformed(IReadOnlyList<InputError> errors) => new(
         ProblemType.MalformedRequest,

@@ -34,6 +34,8 @@ internal sealed record AcceptClockCommand() : GatewayRequest("accept-clock"), IR
 internal sealed record SubmitMany(string Kind, LedgerName Name, IReadOnlyList<Command> Commands)
     : LedgerCommand(Kind, Name), IRunnable<IReadOnlyList<CommandResult>>
 {
+    public override int Charged => Commands.Count;
+
     public ValueTask<IReadOnlyList<CommandResult>> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken) =>
         ledgers.SubmitAsync(Name, Commands, cancellationToken);
 }
@@ -41,6 +43,8 @@ internal sealed record SubmitMany(string Kind, LedgerName Name, IReadOnlyList<Co
 /// <summary>Submits one command.</summary>
 internal sealed record SubmitOne(string Kind, LedgerName Name, Command Command) : LedgerCommand(Kind, Name), IRunnable<CommandResult>
 {
+    public override int Charged => 1;
+
     public async ValueTask<CommandResult> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken)
     {
         var results = await ledgers.SubmitAsync(Name, [Command], cancellationToken);

@@ -24,6 +24,9 @@ internal abstract record LedgerRequest(string Kind, LedgerName Name) : GatewayRe
 /// <summary>A request that writes to a ledger.</summary>
 internal abstract record LedgerCommand(string Kind, LedgerName Name) : LedgerRequest(Kind, Name)
 {
+    /// <summary>How many items count against the caller's rate.</summary>
+    public virtual int Charged => 0;
+
     public override void Check(InputErrors errors)
     {
         if (Name == LedgerName.Directory)

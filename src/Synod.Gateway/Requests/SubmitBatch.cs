@@ -4,6 +4,8 @@ namespace Synod.Gateway;
 internal sealed record SubmitBatch(LedgerName Name, IReadOnlyList<Command> Items, bool IsAtomic, bool IsPreview)
     : LedgerCommand("submit-batch", Name), IRunnable<IReadOnlyList<CommandResult>>
 {
+    public override int Charged => Items.Count;
+
     public override void Check(InputErrors errors)
     {
         base.Check(errors);

@@ -10,9 +10,6 @@ internal sealed class ProblemAnswer(Problem problem, int? status = null) : IResu
 {
     private const string MediaType = "application/problem+json";
 
-    // Long enough for a failed leader to be replaced, short enough to go unnoticed.
-    private const int RetryAfterSeconds = 1;
-
     public Task ExecuteAsync(HttpContext httpContext)
     {
         GatewayTelemetry.CountProblem(problem.Type.Name);
@@ -30,7 +27,7 @@ internal sealed class ProblemAnswer(Problem problem, int? status = null) : IResu
         response.StatusCode = answerStatus;
         if (problem.Type.WaitingHelps)
         {
-            response.Headers.RetryAfter = RetryAfterSeconds.ToString(CultureInfo.InvariantCulture);
+            response.Headers.RetryAfter = problem.RetryAfterSeconds.ToString(CultureInfo.InvariantCulture);
         }
 
         if (problem.Type == ProblemType.Unauthorized)

@@ -36,6 +36,9 @@ public sealed class AccessControl(IEntropy? entropy, TimeProvider time, bool isL
     /// <summary>Why <see cref="KeepRefreshingAsync"/> could not read the keys the last time; null if it could.</summary>
     public string? Trouble => _trouble;
 
+    /// <summary>The callers' rates.</summary>
+    public TransactionRates Rates { get; init; } = new(time);
+
     /// <summary>Begins to use a store.</summary>
     /// <exception cref="StoreException">It cannot be read.</exception>
     public async Task OpenAsync(IAccessStore store, CancellationToken cancellationToken)

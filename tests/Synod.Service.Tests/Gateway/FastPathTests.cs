@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 using Synod.Hosting;
 using Synod.Runtime;
 using Synod.Storage.Sqlite;
@@ -108,6 +109,19 @@ public sealed partial class FastPathTests : IDisposable
         Assert.StartsWith("HTTP/1.1 404", await first, StringComparison.Ordinal);
         Assert.StartsWith("HTTP/1.1 404", await host.SendAsync(Request(Payment("t-3"))), StringComparison.Ordinal);
         Assert.Equal(2, host.FastRequests);
+    }
+
+    [Fact]
+    public async Task Its_transactions_count_for_the_rate_of_their_caller()
+    {
+        var access = new AccessControl(entropy: null, TimeProvider.System) { Rates = new TransactionRates(new FakeTimeProvider(), 1) };
+        access.Rates.Charge("127.0.0.1", null, TransactionRates.Burst - 1);
+        await using var ledgers = new WatchedLedgers();
+        await using var host = await TwoPathHost.StartAsync(ledgers, access: access);
+
+        Assert.StartsWith("HTTP/1.1 404", await host.SendAsync(Request(Payment("t-1"))), StringComparison.Ordinal);
+        Assert.StartsWith("HTTP/1.1 429", await host.SendAsync(Request(Payment("t-2"))), StringComparison.Ordinal);
+        Assert.Equal((2, 1), (host.FastRequests, ledgers.Calls));
     }
 
     [Fact]

@@ -15,7 +15,7 @@ internal sealed class TwoPathHost : IAsyncDisposable
     private volatile TaskCompletionSource? _begun;
     private int _fastRequests;
 
-    public AccessControl Access { get; } = new(entropy: null, TimeProvider.System);
+    public AccessControl Access { get; private init; } = new(entropy: null, TimeProvider.System);
 
     public LogSink Logs => _host.Logs;
 
@@ -32,9 +32,9 @@ internal sealed class TwoPathHost : IAsyncDisposable
     }
 
     /// <summary>With the fast path, over a double.</summary>
-    public static async Task<TwoPathHost> StartAsync(ILedgerService ledgers, GatewayOptions? options = null)
+    public static async Task<TwoPathHost> StartAsync(ILedgerService ledgers, GatewayOptions? options = null, AccessControl? access = null)
     {
-        var host = new TwoPathHost();
+        var host = access is null ? new TwoPathHost() : new TwoPathHost { Access = access };
         await host.ListenAsync(ledgers, options, hasFastPath: true);
         return host;
     }
