@@ -34,6 +34,10 @@ public interface ISynodClient
     Task<ServiceDetails> ReadStatusAsync(CancellationToken cancellationToken = default) =>
         throw new NotSupportedException("This ledger is not asked over HTTP, and has no status: see WhyNotReadyAsync.");
 
+    /// <inheritdoc cref="SynodClient.ReadHeadsAsync"/>
+    Task<HeadList> ReadHeadsAsync(Timestamp? since = null, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException("This client lists no heads.");
+
     /// <inheritdoc cref="SynodClient.OpenAccountAsync"/>
     Task<Written<AccountDetails>> OpenAccountAsync(
         LedgerName ledger, OpenAccount account, CancellationToken cancellationToken = default);

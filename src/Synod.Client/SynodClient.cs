@@ -135,6 +135,12 @@ public sealed partial class SynodClient : ISynodClient
         };
     }
 
+    /// <summary>The heights of the shards of all ledgers, up to a second old. They show which ledgers are worth reading.</summary>
+    /// <param name="since">Only shards whose newest block is later than this; null for all.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    public async Task<HeadList> ReadHeadsAsync(Timestamp? since = null, CancellationToken cancellationToken = default) =>
+        await _sender.AskAsync(ApiRequest.Get(WithQuery("v1/heads", Query("since", since))), SynodJson.Default.HeadList, cancellationToken);
+
     private async Task<Written<T>> WriteAsync<T>(ApiRequest request, JsonTypeInfo<T> type, CancellationToken cancellationToken)
         where T : class
     {

@@ -40,6 +40,7 @@ namespace Synod.Client;
 [JsonSerializable(typeof(CallerDetails))]
 [JsonSerializable(typeof(ProviderDetails))]
 [JsonSerializable(typeof(ServiceDetails))]
+[JsonSerializable(typeof(HeadList))]
 [JsonSerializable(typeof(IReadOnlyList<KeyDetails>))]
 [JsonSerializable(typeof(IReadOnlyList<WebhookDetails>))]
 [JsonSerializable(typeof(IReadOnlyList<FailedEvent>))]

@@ -23,7 +23,7 @@ public static class GatewayApplication
             // The application has routing, errors and documents of its own.
             app.UseWhen(
                 httpContext => httpContext.Request.Path.StartsWithSegments("/v1/ledgers", StringComparison.Ordinal)
-                    || httpContext.Request.Path == "/v1/clock/accept",
+                    || httpContext.Request.Path == "/v1/clock/accept" || httpContext.Request.Path == HeadEndpoints.Route,
                 own => own.UseMiddleware<ProblemMiddleware>().UseMiddleware<ConcurrencyMiddleware>());
         }
         else
@@ -53,6 +53,7 @@ public static class GatewayApplication
         BlockEndpoints.Map(api);
         TileEndpoints.Map(api);
         FollowerEndpoints.MapBlocks(api);
+        HeadEndpoints.Map(api);
         if (!isGuest)
         {
             KeyEndpoints.Map(api);

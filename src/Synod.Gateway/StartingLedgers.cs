@@ -90,6 +90,13 @@ public sealed partial class StartingLedgers : ILedgerService
         Ledgers.FindLedgerAsync(name, cancellationToken);
 
     /// <inheritdoc/>
+    public ValueTask<LedgerCalendar> ReadCalendarAsync(LedgerName name, CancellationToken cancellationToken) =>
+        Ledgers.ReadCalendarAsync(name, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<ShardHeads> ReadHeadsAsync(CancellationToken cancellationToken) => Ledgers.ReadHeadsAsync(cancellationToken);
+
+    /// <inheritdoc/>
     public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) => Ledgers.AcceptClockAsync(cancellationToken);
 
     /// <inheritdoc/>

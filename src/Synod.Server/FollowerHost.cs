@@ -20,7 +20,6 @@ internal sealed class FollowerHost : IAsyncDisposable
     })
     {
         Timeout = Timeout.InfiniteTimeSpan,
-        MaxResponseContentBufferSize = HttpBlockSource.LongestAnswer,
     };
 
     private Task _running = Task.CompletedTask;

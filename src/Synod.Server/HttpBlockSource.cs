@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json;
+using Synod.Client;
 using Synod.Gateway;
 using Synod.Ledger;
 
@@ -13,10 +14,16 @@ namespace Synod.Server;
 /// <param name="own">Where the follower listens; null if that is no http address.</param>
 internal sealed class HttpBlockSource(HttpClient http, FollowedService source, string? own) : IBlockSource
 {
-    /// <summary>A full page, its last block, and room for the checkpoints.</summary>
-    public const int LongestAnswer = 8 << 20;
+    // A full page, its last block, and room for the checkpoints.
+    private const int LongestPage = 8 << 20;
+
+    // The heads of a million shards.
+    private const int LongestHeads = 128 << 20;
 
     private const int LongestDetail = 300;
+    private const int MostAttempts = 10;
+
+    private static readonly TimeSpan OverloadPause = TimeSpan.FromSeconds(1);
 
     public string Name { get; } = source.Url.GetLeftPart(UriPartial.Path).TrimEnd('/');
 
@@ -27,9 +34,56 @@ internal sealed class HttpBlockSource(HttpClient http, FollowedService source, s
     public ValueTask<ReadOnlyMemory<byte>> ProveAsync(ShardKey shard, ulong oldSize, ulong? height, CancellationToken cancellationToken) =>
         GetAsync(shard, $"checkpoint?old={oldSize}" + (height is null ? "" : $"&height={height}"), TimeSpan.Zero, cancellationToken);
 
+    public async ValueTask<ShardHeights?> ReadHeadsAsync(Timestamp? since, CancellationToken cancellationToken) =>
+        await SendAsync(since is null ? "heads" : $"heads?since={since}", TimeSpan.Zero, LongestHeads, cancellationToken) switch
+        {
+            (HttpStatusCode.OK, var body) => ParseHeads(body),
+
+            // An older version, or a key that names each ledger.
+            (HttpStatusCode.NotFound or HttpStatusCode.Forbidden, _) => null,
+            var (status, body) => throw new SourceException(Describe(status, body)),
+        };
+
+    private static ShardHeights ParseHeads(byte[] body)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(body, SynodJson.Default.HeadList) is (var now, { } heads) && heads.All(one => one is not null)
+                ? new ShardHeights(now, heads.ToDictionary(head => new ShardKey(head.Ledger, head.Shard), head => head.Height))
+                : throw new JsonException();
+        }
+        catch (Exception e) when (e is JsonException or ArgumentException)
+        {
+            throw new SourceException("Its list of heads is unreadable for this version of Synod.", e);
+        }
+    }
+
     private async ValueTask<ReadOnlyMemory<byte>> GetAsync(ShardKey shard, string rest, TimeSpan wait, CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, $"{Name}/v1/ledgers/{shard.Ledger}/shards/{shard.Number}/{rest}");
+        var (status, body) = await SendAsync($"ledgers/{shard.Ledger}/shards/{shard.Number}/{rest}", wait, LongestPage, cancellationToken);
+        return status == HttpStatusCode.OK ? body : throw new SourceException(Describe(status, body));
+    }
+
+    // A source's rate limit only slows the follower down. As a failure it would have all ledgers compared, with still more requests.
+    private async Task<(HttpStatusCode Status, byte[] Body)> SendAsync(
+        string path, TimeSpan wait, int longest, CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            var answer = await SendOnceAsync(path, wait, longest, cancellationToken);
+            if (answer.Status != HttpStatusCode.TooManyRequests || wait > TimeSpan.Zero || attempt == MostAttempts)
+            {
+                return answer;
+            }
+
+            await Task.Delay(OverloadPause, cancellationToken);
+        }
+    }
+
+    private async Task<(HttpStatusCode Status, byte[] Body)> SendOnceAsync(
+        string path, TimeSpan wait, int longest, CancellationToken cancellationToken)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"{Name}/v1/{path}");
         request.Headers.Authorization = source.Key is null ? null : new AuthenticationHeaderValue("Bearer", source.Key);
         if (own is not null)
         {
@@ -40,9 +94,9 @@ internal sealed class HttpBlockSource(HttpClient http, FollowedService source, s
         end.CancelAfter(wait + Timeouts.SourceAnswer);
         try
         {
-            using var answer = await http.SendAsync(request, end.Token);
-            var body = await answer.Content.ReadAsByteArrayAsync(end.Token);
-            return answer.StatusCode == HttpStatusCode.OK ? body : throw new SourceException(Describe(answer.StatusCode, body));
+            using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, end.Token);
+            await answer.Content.LoadIntoBufferAsync(longest, end.Token);
+            return (answer.StatusCode, await answer.Content.ReadAsByteArrayAsync(end.Token));
         }
         catch (HttpRequestException e)
         {

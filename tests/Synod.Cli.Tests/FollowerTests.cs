@@ -20,6 +20,29 @@ public sealed class FollowerTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
+    public async Task A_follower_of_many_shards_needs_no_place_among_the_readers_of_its_source()
+    {
+        await using var source = await RunningServer.StartAsync(new ServerOptions(_scratch.Data, "http://127.0.0.1:0", 1, null)
+        {
+            MaxReaders = 1,
+        });
+        await RunAsync(source.Url, "ledger create wide --shards 63");
+        await OpenBankAsync(source.Url, shards: 1, Trust);
+        await using var follower = await RunningServer.StartFollowerAsync(Copy, Trust, new FollowedService(new Uri(source.Url)));
+        await CaughtUpAsync(follower.Url, source.Url);
+
+        await PayAsync(source.Url, "later", 1);
+        await CaughtUpAsync(follower.Url, source.Url);
+
+        Assert.DoesNotContain("429:", (await RunAsync(follower.Url, "status --json")).Out, StringComparison.Ordinal);
+        Assert.Equal(65, (await RunAsync(follower.Url, "ledger heads --json")).Json.GetProperty("heads").GetArrayLength());
+        Assert.DoesNotMatch("bank", (await RunAsync(source.Url, "ledger heads --since 2200-01-01T00:00:00Z")).Out);
+        await AssertRefusedAsync("ledger heads --since yesterday", "Use a time such as");
+        await AssertRefusedAsync($"serve --data {_scratch["other"]} --max-readers 0", "--max-readers is 1 or more.");
+        await AssertRefusedAsync($"serve --data {_scratch["other"]} --transaction-rate 0", "--transaction-rate is 1 or more.");
+    }
+
+    [Fact]
     [Trait("Tier", "Long")]
     public async Task A_follower_ends_equal_to_the_byte_after_kills_of_either_side_an_absence_and_a_forked_source()
     {

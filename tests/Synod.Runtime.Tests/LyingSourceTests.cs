@@ -89,7 +89,7 @@ public sealed class LyingSourceTests : IAsyncDisposable
     {
         using var own = new TestSigner();
         using var stop = new CancellationTokenSource();
-        var notes = new Notes();
+        var notes = new FollowerNotes();
         var follower = new Follower(
             new FollowerPorts(
                 [source], new MemorySlotStore(), new MemoryShardIndex(), notes, own, new SeededEntropy(1), Simulated.Time),
@@ -115,22 +115,5 @@ public sealed class LyingSourceTests : IAsyncDisposable
 
         public async ValueTask<ReadOnlyMemory<byte>> ProveAsync(ShardKey shard, ulong oldSize, ulong? height, CancellationToken token) =>
             Encoding.UTF8.GetBytes((await proofs.AskAsync(shard.Ledger, new ProveCheckpoint(shard.Number, oldSize, height), token))!);
-    }
-
-    private sealed class Notes : IFollowerNotes
-    {
-        public TaskCompletionSource<Discrepancy> First { get; } = new();
-
-        public IReadOnlyList<Discrepancy> Evidence => First.Task.IsCompleted ? [First.Task.Result] : [];
-
-        public ValueTask KeepEvidenceAsync(Discrepancy discrepancy)
-        {
-            First.TrySetResult(discrepancy);
-            return default;
-        }
-
-        public ValueTask<IReadOnlyList<string>> ReadCheckpointsAsync(ShardKey shard) => new([]);
-
-        public ValueTask KeepCheckpointsAsync(ShardKey shard, IReadOnlyList<string> checkpoints) => default;
     }
 }

@@ -3,13 +3,14 @@ using Synod.Client;
 
 namespace Synod.Cli;
 
-/// <summary><c>synod ledger</c>: create, list, show, close.</summary>
+/// <summary><c>synod ledger</c>: create, list, heads, show, close.</summary>
 internal static class LedgerCommands
 {
     public static Command Build(CommonOptions options) => new("ledger", "Create and show ledgers.")
     {
         BuildCreate(options),
         BuildList(options),
+        BuildHeads(options),
         BuildShow(options),
         BuildClose(options),
     };
@@ -55,6 +56,21 @@ internal static class LedgerCommands
                     l.Name.Value, Texts.Number(l.Shards), LedgerTimes.CalendarOf(l.TimeZone).Show(l.CreatedAt),
                 })));
         });
+
+    private static Command BuildHeads(CommonOptions options)
+    {
+        var since = Parsed.Option<Timestamp?>(
+            "--since", "TIME", "List only shards whose newest block is later than this RFC 3339 time.",
+            text => Timestamp.TryParse(text, out var time) ? time : throw new FormatException("Use a time such as 2026-01-31T12:00:00Z."));
+        return options.Online(new Command("heads", "List the height of each shard of all ledgers.") { since })
+            .Does(options, async session =>
+            {
+                var list = await session.Client.ReadHeadsAsync(session.Get(since), session.Cancel);
+                session.Output.Result(list, SynodJson.Default.HeadList, console => console.WriteTable(
+                    ["ledger", ">shard", ">height"],
+                    list.Heads.Select(head => new[] { head.Ledger.Value, Texts.Number(head.Shard), Texts.Number(head.Height) })));
+            });
+    }
 
     private static Command BuildShow(CommonOptions options)
     {

@@ -103,3 +103,14 @@ public sealed record ChartDetails(int Revision, bool Complete, IReadOnlyList<Cha
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Warnings { get; init; }
 }
+
+/// <summary>The shards that have grown.</summary>
+/// <param name="Now">The service's clock when it read the heights.</param>
+/// <param name="Heads">The shards, by ledger and number.</param>
+public sealed record HeadList(Timestamp Now, IReadOnlyList<HeadSummary> Heads);
+
+/// <summary>The height of a shard.</summary>
+/// <param name="Ledger">The ledger.</param>
+/// <param name="Shard">The shard's number.</param>
+/// <param name="Height">Its newest block.</param>
+public sealed record HeadSummary(LedgerName Ledger, int Shard, ulong Height);

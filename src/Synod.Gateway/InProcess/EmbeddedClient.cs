@@ -53,6 +53,9 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
     public Task<ErasureDetails> EraseMetadataAsync(LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken) =>
         AskAsync(call => call.EraseMetadataAsync(ledger, owner), cancellationToken);
 
+    public Task<HeadList> ReadHeadsAsync(Timestamp? since, CancellationToken cancellationToken) =>
+        AskAsync(async call => Details.Of((await call.Ledgers.ReadHeadsAsync(cancellationToken)).Since(since)), cancellationToken);
+
     public async Task<string?> WhyNotReadyAsync(CancellationToken cancellationToken)
     {
         try

@@ -21,7 +21,8 @@ internal abstract partial class LedgerCall
 
     /// <summary>Asks for a ledger's calendar. That needs none of the ledger's shards.</summary>
     /// <exception cref="UnavailableException">This machine does not know the ledger's time zone.</exception>
-    public async Task<LedgerCalendar> ReadCalendarAsync(LedgerName ledger) => LedgerCalendars.Of(ledger, await ListLedgersAsync());
+    public Task<LedgerCalendar> ReadCalendarAsync(LedgerName ledger) =>
+        ReadAsync("read-calendar", ledger, (ledgers, token) => ledgers.ReadCalendarAsync(ledger, token));
 
     public Task<LedgerCreation> JoinAsync(LedgerName ledger, Membership membership) =>
         WriteAsync("join-consortium", ledger, (ledgers, token) => ledgers.JoinAsync(membership, token));

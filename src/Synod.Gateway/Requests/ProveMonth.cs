@@ -10,7 +10,7 @@ internal sealed record ProveMonth(LedgerName Name, AccountId Account, DateOnly M
     public async ValueTask<ClosedBalanceProof> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken)
     {
         var month = Month.ToString("yyyy-MM", CultureInfo.InvariantCulture);
-        if (!LedgerCalendars.Of(Name, await ledgers.ListLedgersAsync(cancellationToken)).TryParsePeriod(month, out _, out var end))
+        if (!(await ledgers.ReadCalendarAsync(Name, cancellationToken)).TryParsePeriod(month, out _, out var end))
         {
             throw new ProblemException(Problem.Malformed([new InputError("path.month", FieldRules.Month + ".")]));
         }

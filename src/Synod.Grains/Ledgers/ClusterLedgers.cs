@@ -65,6 +65,8 @@ internal sealed class ClusterLedgers(
         return new LedgerShards(info, all, options, ports.Time, register: all[0]);
     }));
 
+    protected override Task<LedShard[]> ListLedAsync() => writes.ListLedAsync();
+
     protected override bool Leads(ShardKey shard) => places.Here.Equals(places.LeaderOf(shard.ToString()));
 
     protected override void ThrowIfUnavailable()

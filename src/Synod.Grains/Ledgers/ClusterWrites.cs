@@ -22,12 +22,18 @@ internal sealed class ClusterWrites
             ? null
             : await _question.Ask().Answer.WaitAsync(cancellationToken);
 
+    /// <summary>The shards that the answering silos lead.</summary>
+    public async Task<LedShard[]> ListLedAsync()
+    {
+        var led = await Task.WhenAll(_silos.Active.Except([_places.Here, .. _places.Demoted]).Select(LedByAsync));
+        return [.. led.SelectMany(shards => shards), .. _shards.LedStatus];
+    }
+
     private static bool IsOfLedger(LedShard shard) => shard.Key != ShardKey.Directory;
 
     private async Task<UnavailableException?> FindProblemAsync()
     {
-        var led = await Task.WhenAll(_silos.Active.Except([_places.Here, .. _places.Demoted]).Select(LedByAsync));
-        LedShard[] all = [.. led.SelectMany(shards => shards), .. _shards.LedStatus];
+        var all = await ListLedAsync();
 
         // A shard without a leader gets one at its next request.
         return all.Count(IsOfLedger) < _shards.Known ? null : LedShard.WhyNoWrites(all);

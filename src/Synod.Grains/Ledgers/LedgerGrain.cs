@@ -186,8 +186,8 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
             ? (await _service.AskAsync(Name, new ProveClosedBalance(id, end, MayState: true), cancellationToken))!.Receipt
             : throw new ArgumentOutOfRangeException(nameof(month), "The ledger's calendar has no such month.");
 
-    private async Task<LedgerCalendar> ReadCalendarAsync(CancellationToken cancellationToken) =>
-        LedgerCalendars.Of(Name, await _service.ListLedgersAsync(cancellationToken));
+    private ValueTask<LedgerCalendar> ReadCalendarAsync(CancellationToken cancellationToken) =>
+        _service.ReadCalendarAsync(Name, cancellationToken);
 }
 
 /// <summary>The list of ledgers, for client apps. Like <see cref="LedgerGrain"/>, it routes and waits.</summary>

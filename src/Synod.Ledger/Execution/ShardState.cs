@@ -72,11 +72,14 @@ public sealed class ShardState
     /// when it created the ledger. For a ledger created before the newest change, this is the second newest set: the slots of all older
     /// sets are settled in it.
     /// </summary>
-    public IEnumerable<(LedgerCreated Entry, AcceptorSetId FirstSet)> LedgersWithSets => DirectoryBook.InOrder.Select(ledger => (
-        ledger.Entry,
+    public IEnumerable<(LedgerCreated Entry, AcceptorSetId FirstSet)> LedgersWithSets =>
+        DirectoryBook.InOrder.Select(ledger => (ledger.Entry, FirstSetOf(ledger.Entry.Name)));
+
+    /// <summary>The set that <see cref="LedgersWithSets"/> has for one of the <see cref="Ledgers"/>.</summary>
+    public AcceptorSetId FirstSetOf(LedgerName ledger) =>
         AcceptorChange is not ({ Set: var set }, var position) ? default
-        : ledger.Position > position ? set
-        : set with { Number = set.Number - 1 }));
+        : DirectoryBook.PositionOf(ledger) > position ? set
+        : set with { Number = set.Number - 1 };
 
     /// <summary>How many accounts there are.</summary>
     public int AccountCount => AccountBook.Count;

@@ -31,17 +31,18 @@ public sealed record LedgerInfo(LedgerName Name, int Shards, Timestamp CreatedAt
     public ShardLayout Layout => new(Shards, Together);
 
     /// <summary>The ledgers that a shard lists, by name.</summary>
-    internal static IReadOnlyList<LedgerInfo> ListedIn(ShardState state) => state.LedgersWithSets
-        .Select(ledger => new LedgerInfo(ledger.Entry.Name, ledger.Entry.Shards, ledger.Entry.Timestamp)
-        {
-            // Older versions stored other spellings, which clients may not know.
-            TimeZone = LedgerCalendar.TryFind(ledger.Entry.TimeZone, out var calendar) ? calendar.TimeZone : ledger.Entry.TimeZone,
-            Together = ledger.Entry.Layout.Together,
-            Members = ledger.Entry.Additions?.Members,
-            FirstSet = ledger.FirstSet,
-        })
-        .OrderBy(ledger => ledger.Name.Value, StringComparer.Ordinal)
-        .ToArray();
+    internal static IReadOnlyList<LedgerInfo> ListedIn(ShardState state) =>
+        state.Ledgers.Values.Select(entry => Of(entry, state)).OrderBy(ledger => ledger.Name.Value, StringComparer.Ordinal).ToArray();
+
+    /// <summary>One of the ledgers that a shard lists.</summary>
+    internal static LedgerInfo Of(LedgerCreated entry, ShardState state) => new(entry.Name, entry.Shards, entry.Timestamp)
+    {
+        // Older versions stored other spellings, which clients may not know.
+        TimeZone = LedgerCalendar.TryFind(entry.TimeZone, out var calendar) ? calendar.TimeZone : entry.TimeZone,
+        Together = entry.Layout.Together,
+        Members = entry.Additions?.Members,
+        FirstSet = state.FirstSetOf(entry.Name),
+    };
 }
 
 /// <summary>A ledger with the heads of its shards.</summary>

@@ -20,6 +20,8 @@ internal sealed partial class FollowedChain
     // The verified checkpoints of the newest blocks, by height. The index takes its signatures from here, in the background.
     private volatile Dictionary<ulong, SignedNote> _signed = [];
     private long _answeredAt;
+    private volatile SourceWatch? _sleepsOn;
+    private IDisposable? _turn;
     private bool _isLoaded;
     private int _format = StoreFormats.First;
 
@@ -40,8 +42,10 @@ internal sealed partial class FollowedChain
     /// <summary>Answers reads from the copy.</summary>
     public Shard Shard { get; }
 
-    /// <summary>The time since it has taken a page of blocks, even an empty one, or since its start.</summary>
-    public TimeSpan Silence => _ports.Time.GetElapsedTime(Volatile.Read(ref _answeredAt));
+    /// <summary>The time since it has taken a page of blocks, even an empty one, or seen an unchanged head, or since its start.</summary>
+    public TimeSpan Silence => _ports.Time.GetElapsedTime(AnsweredAt);
+
+    private long AnsweredAt => Math.Max(_sleepsOn?.AnsweredAt ?? long.MinValue, Volatile.Read(ref _answeredAt));
 
     private ShardKey Key => Shard.Key;
 
@@ -70,33 +74,33 @@ internal sealed partial class FollowedChain
 
     /// <summary>Copies a source's blocks until it is stopped, which happens only between two blocks, or until it throws.</summary>
     /// <param name="source">The source.</param>
+    /// <param name="watch">The watch over its heads.</param>
     /// <param name="shards">All shards of the ledger.</param>
     /// <param name="answered">Called after each page.</param>
     /// <param name="stop">Ends it with an <see cref="OperationCanceledException"/>.</param>
     /// <exception cref="SourceException">The source cannot be used now.</exception>
     /// <exception cref="DiscrepancyException">The source lies.</exception>
-    public async Task FollowAsync(IBlockSource source, IReadOnlyList<Shard> shards, Action answered, CancellationToken stop)
+    public async Task FollowAsync(
+        IBlockSource source, SourceWatch watch, IReadOnlyList<Shard> shards, Action answered, CancellationToken stop)
     {
         var progress = new ProgressLog($"Copying {Key}", Chain.State.Height, _ports.Time, _log);
         for (var wait = TimeSpan.Zero; ; wait = LongestWait)
         {
             stop.ThrowIfCancellationRequested();
             var start = _ports.Time.GetTimestamp();
-            var bytes = await source.ReadBlocksAsync(Key, Chain.State.Height + 1, wait, stop);
-            var page = Parse(() => BlockPage.Decode(bytes));
-            for (var taken = 0; taken < page.Count;)
-            {
-                taken += await TakeAsync(source, [.. page.Skip(taken)], shards, stop);
-            }
-
+            var (isEmpty, isFull) = await CopyPageAsync(source, watch, wait, shards, stop);
             Volatile.Write(ref _answeredAt, _ports.Time.GetTimestamp());
             answered();
-            if (BlockPage.IsFull(page) && progress.IsDue(Chain.State.Height))
+            if (isFull && progress.IsDue(Chain.State.Height))
             {
                 progress.Write(Chain.State.Height, (await ProveAsync(source, 0, null, stop)).Checkpoint.Height);
             }
 
-            if (!BlockPage.IsFull(page) && Pace - _ports.Time.GetElapsedTime(start) is { Ticks: > 0 } pause)
+            if (isEmpty && watch.IsOn)
+            {
+                await SleepAsync(watch, stop);
+            }
+            else if (!isFull && Pace - _ports.Time.GetElapsedTime(start) is { Ticks: > 0 } pause)
             {
                 await Task.Delay(pause, _ports.Time, stop);
             }
@@ -112,6 +116,34 @@ internal sealed partial class FollowedChain
         }
 
         await Chain.EndAsync();
+    }
+
+    private async Task<(bool IsEmpty, bool IsFull)> CopyPageAsync(
+        IBlockSource source, SourceWatch watch, TimeSpan wait, IReadOnlyList<Shard> shards, CancellationToken stop)
+    {
+        using var turn = _turn = await watch.TakeTurnAsync(stop);
+        var bytes = await source.ReadBlocksAsync(Key, Chain.State.Height + 1, turn is null ? wait : TimeSpan.Zero, stop);
+        var page = Parse(() => BlockPage.Decode(bytes));
+        for (var taken = 0; taken < page.Count;)
+        {
+            taken += await TakeAsync(source, [.. page.Skip(taken)], shards, stop);
+        }
+
+        return (page.Count == 0, BlockPage.IsFull(page));
+    }
+
+    private async Task SleepAsync(SourceWatch watch, CancellationToken stop)
+    {
+        _sleepsOn = watch;
+        try
+        {
+            await watch.UntilGrownAsync(Key, Chain.State.Height, stop);
+        }
+        finally
+        {
+            Volatile.Write(ref _answeredAt, AnsweredAt);
+            _sleepsOn = null;
+        }
     }
 
     /// <summary>Takes the leading blocks that one key signs, and returns how many they are.</summary>
@@ -191,6 +223,8 @@ internal sealed partial class FollowedChain
     {
         while (other.Read(state => isThere(state) ? default(ulong?) : state.TreeSize) is { } size)
         {
+            // The other shard may need the turn.
+            _turn?.Dispose();
             await other.Chain.GrowthAsync(size, Timeout.InfiniteTimeSpan, _ports.Time, stop);
         }
     }

@@ -100,14 +100,34 @@ internal sealed class FollowedLedger
 
     private async Task CompareAlwaysAsync(CancellationToken stop)
     {
+        var others = _sources.Usable.Where(source => source != _followed);
         while (true)
         {
-            foreach (var source in _sources.Usable.Where(source => source != _followed))
+            foreach (var source in others)
             {
                 await TryAsync(source, () => CompareAsync(source, stop));
             }
 
-            await Task.Delay(Period, _ports.Time, stop);
+            await PassPeriodAsync(() => others.Any() && others.All(IsUnchanged), stop);
+        }
+
+        bool IsUnchanged(IBlockSource source) =>
+            _sources.WatchOf(source) is { IsOn: true } watch && _problems.ContainsKey(source) == (watch.Problem is not null);
+    }
+
+    /// <summary>
+    /// Waits for a period, and for further ones while the heads give no reason to compare. Their number is random, so that thousands of
+    /// ledgers do not queue for their turns at the same moment.
+    /// </summary>
+    private async Task PassPeriodAsync(Func<bool> mayGoOn, CancellationToken stop)
+    {
+        var random = new byte[sizeof(ushort)];
+        _ports.Entropy.Fill(random);
+        var left = _ports.LongestUncompared * (1 - (0.5 * BitConverter.ToUInt16(random) / ushort.MaxValue));
+        await Task.Delay(Period, _ports.Time, stop);
+        while ((left -= Period) > TimeSpan.Zero && mayGoOn())
+        {
+            await Task.Delay(left < Period ? left : Period, _ports.Time, stop);
         }
     }
 
@@ -124,10 +144,12 @@ internal sealed class FollowedLedger
                 throw new SourceException($"It lacks blocks of the ledger {Router.Info.Name} that this copy has.");
             }
 
-            using var period = new CancellationTokenSource(Period, _ports.Time);
-            using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, period.Token, _sources.Dropped(source));
-            await UntilOneEndsAsync(
-                [.. _chains.Select(chain => chain.FollowAsync(source, Shards, () => _problems.TryRemove(source, out _), end.Token))], end);
+            var (watch, preferred) = (_sources.WatchOf(source), _sources.Usable.TakeWhile(other => other != source));
+            using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, _sources.Dropped(source));
+            var period = PassPeriodAsync(() => watch.IsOn && preferred.All(one => _sources.WatchOf(one).Problem is not null), end.Token);
+            var copying = _chains.Select(
+                chain => chain.FollowAsync(source, watch, Shards, () => _problems.TryRemove(source, out _), end.Token));
+            await UntilOneEndsAsync([period, .. copying], end);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
@@ -159,6 +181,7 @@ internal sealed class FollowedLedger
         var hasAll = true;
         foreach (var chain in _chains)
         {
+            using var turn = await _sources.WatchOf(source).TakeTurnAsync(stop);
             hasAll &= await chain.CompareAsync(source, stop);
         }
 
@@ -168,6 +191,12 @@ internal sealed class FollowedLedger
     /// <summary>Works with a source; false if that failed for a reason that may pass, or that another source may not have.</summary>
     private async Task<bool> TryAsync(IBlockSource source, Func<Task> work)
     {
+        if (_sources.WatchOf(source).Problem is not null && _problems.ContainsKey(source))
+        {
+            // The watch tries the source for all ledgers.
+            return false;
+        }
+
         try
         {
             await work();

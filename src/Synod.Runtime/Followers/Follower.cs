@@ -10,7 +10,10 @@ namespace Synod.Runtime;
 /// </summary>
 public sealed class Follower : LedgerService
 {
+    private const int MostProblems = 10;
+
     private readonly FollowerPorts _ports;
+    private readonly FollowerSources _sources;
     private readonly Func<LedgerInfo, FollowedLedger> _make;
     private readonly FollowedLedger _directory;
     private readonly Mending? _check;
@@ -26,7 +29,7 @@ public sealed class Follower : LedgerService
     {
         ArgumentNullException.ThrowIfNull(ports);
         var (sources, trust) = (new FollowerSources(ports, log), new FollowerTrust(trusted, () => List.Read(state => state.Signers)));
-        _ports = ports;
+        (_ports, _sources) = (ports, sources);
         _make = info => new FollowedLedger(info, ports, sources, trust, options, log);
         _directory = _make(new LedgerInfo(LedgerName.Directory, 1, default));
 
@@ -55,7 +58,7 @@ public sealed class Follower : LedgerService
     public override IReadOnlyList<Trouble> Troubles =>
     [
         .. Trouble.Of(BackgroundWork.Following, _ports.Notes.Evidence.Select(evidence => evidence.ToString())),
-        .. Trouble.Of(BackgroundWork.Following, Ledgers.SelectMany(ledger => ledger.Problems).Distinct()),
+        .. Trouble.Of(BackgroundWork.Following, Problems),
         .. Trouble.Of(BackgroundWork.Witnesses, Witness?.Forks ?? []),
         .. ProcessTroubles.Of(null, _check, Ledgers.SelectMany(ledger => ledger.Troubles)),
     ];
@@ -82,6 +85,10 @@ public sealed class Follower : LedgerService
 
     /// <inheritdoc/>
     protected override LedgerShards DirectoryShards => _directory.Router;
+
+    private string[] Problems => Ledgers.SelectMany(ledger => ledger.Problems).Distinct().ToArray() is var all && all.Length > MostProblems
+        ? [.. all[..MostProblems], $"Further problems with sources: {all.Length - MostProblems}."]
+        : all;
 
     private Shard List => _directory.Shards[0];
 
@@ -142,11 +149,13 @@ public sealed class Follower : LedgerService
     {
         var checks = _check?.RunAsync(stop) ?? Task.CompletedTask;
         var loops = new Dictionary<LedgerName, Task> { [LedgerName.Directory] = _directory.RunAsync(stop) };
+        Task? watching = null;
         try
         {
             while (true)
             {
                 var (size, listed) = List.Read(state => (state.TreeSize, LedgerInfo.ListedIn(state)));
+                watching ??= 1 + listed.Sum(info => info.Shards) > _ports.MostPolledShards ? _sources.WatchAsync(stop) : null;
                 foreach (var info in listed.Where(info => !loops.ContainsKey(info.Name)))
                 {
                     loops.Add(info.Name, Open(info).RunAsync(stop));
@@ -157,7 +166,7 @@ public sealed class Follower : LedgerService
         }
         catch (OperationCanceledException)
         {
-            await Task.WhenAll(loops.Values.Append(checks));
+            await Task.WhenAll(loops.Values.Append(checks).Append(watching ?? Task.CompletedTask));
         }
     }
 
@@ -173,6 +182,9 @@ public sealed class Follower : LedgerService
 
     /// <inheritdoc/>
     protected override Task<LedgerShards> OpenAsync(LedgerInfo info) => Task.FromResult(Open(info).Router);
+
+    /// <inheritdoc/>
+    protected override Task<LedShard[]> ListLedAsync() => Task.FromResult(Shards.Select(shard => shard.Status).ToArray());
 
     /// <inheritdoc/>
     protected override bool Leads(ShardKey shard) => false;

@@ -9,6 +9,9 @@ internal sealed class FollowerSources(FollowerPorts ports, ILogger log)
     private readonly Dictionary<IBlockSource, CancellationTokenSource> _dropped =
         ports.Sources.ToDictionary(source => source, _ => new CancellationTokenSource());
 
+    private readonly Dictionary<IBlockSource, SourceWatch> _watches =
+        ports.Sources.ToDictionary(source => source, source => new SourceWatch(source, ports.Time));
+
     private readonly ConcurrentDictionary<IBlockSource, bool> _failing = new();
 
     /// <summary>The sources against which there is no evidence, the preferred one first.</summary>
@@ -17,6 +20,15 @@ internal sealed class FollowerSources(FollowerPorts ports, ILogger log)
 
     /// <summary>Cancelled when a source is dropped.</summary>
     public CancellationToken Dropped(IBlockSource source) => _dropped[source].Token;
+
+    public SourceWatch WatchOf(IBlockSource source) => _watches[source];
+
+    /// <summary>Polls the heads of each source until it is dropped, or the follower stops.</summary>
+    public Task WatchAsync(CancellationToken stop) => Task.WhenAll(Usable.Select(async source =>
+    {
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, Dropped(source));
+        await WatchOf(source).RunAsync(end.Token);
+    }));
 
     /// <summary>Notes a failure; true if it is the first since a success, and so worth a line in the log.</summary>
     public bool NoteFailure(IBlockSource source) => _failing.TryAdd(source, true);

@@ -275,6 +275,10 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     }
 
     /// <inheritdoc/>
+    protected override Task<LedShard[]> ListLedAsync() =>
+        Task.FromResult(LedHere.Append(_directory).Select(shard => shard.Status).ToArray());
+
+    /// <inheritdoc/>
     protected override void ThrowIfUnavailable()
     {
         if ((_succession?.Fence ?? _unavailable) is { } unavailable)

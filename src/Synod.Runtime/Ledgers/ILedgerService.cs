@@ -95,6 +95,14 @@ public partial interface ILedgerService
     /// <summary>A ledger with the heads of its shards; null if there is none of that name.</summary>
     ValueTask<LedgerView?> FindLedgerAsync(LedgerName name, CancellationToken cancellationToken);
 
+    /// <summary>A ledger's calendar, as in <see cref="LedgerCalendars.Of"/>. That needs none of the ledger's shards.</summary>
+    async ValueTask<LedgerCalendar> ReadCalendarAsync(LedgerName name, CancellationToken cancellationToken) =>
+        LedgerCalendars.Of(name, await ListLedgersAsync(cancellationToken));
+
+    /// <summary>The newest blocks of all shards, as their leaders have them in memory.</summary>
+    ValueTask<ShardHeads> ReadHeadsAsync(CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This service lists no heads.");
+
     /// <summary>Advances the time of all ledgers to their machines' clocks, however far ahead these are.</summary>
     /// <returns>The largest advance of any shard's time.</returns>
     ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken);

@@ -132,6 +132,14 @@ public abstract class LedgerService : ILedgerService
         });
 
     /// <inheritdoc/>
+    public ValueTask<LedgerCalendar> ReadCalendarAsync(LedgerName name, CancellationToken cancellationToken) => AnswerAsync(async () =>
+        LedgerCalendars.Of(name, FindOpen(name) is { } open ? [open.Info] : await ListLedgersAsync(cancellationToken)));
+
+    /// <inheritdoc/>
+    public ValueTask<ShardHeads> ReadHeadsAsync(CancellationToken cancellationToken) =>
+        AnswerAsync(async () => new ShardHeads(Timestamp.From(DirectoryShards.Time.GetUtcNow()), await ListLedAsync()));
+
+    /// <inheritdoc/>
     public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) => AnswerAsync(async () =>
     {
         // Opening waits for a ledger that is being created. Its shards would refuse, and fail the request for all ledgers.
@@ -216,6 +224,9 @@ public abstract class LedgerService : ILedgerService
     /// <summary>Opens a ledger that the directory lists; completes when its shards answer.</summary>
     protected abstract Task<LedgerShards> OpenAsync(LedgerInfo info);
 
+    /// <summary>The status of every shard whose leader answers.</summary>
+    protected virtual Task<LedShard[]> ListLedAsync() => Task.FromResult<LedShard[]>([]);
+
     /// <summary>True if this process leads a shard. It always does, unless the shards are spread over several processes.</summary>
     protected virtual bool Leads(ShardKey shard) => true;
 
@@ -255,7 +266,7 @@ public abstract class LedgerService : ILedgerService
 
         try
         {
-            var info = (await Directory.LedgersAsync(CancellationToken.None)).Single(l => l.Name == ledger.Name);
+            var info = (await Directory.FindListedAsync(ledger.Name, CancellationToken.None))!;
             await OpenAsync(info);
             return new LedgerCreation(info, results[0]);
         }
@@ -290,7 +301,6 @@ public abstract class LedgerService : ILedgerService
 
         // Another process may have created it, so "no such ledger" counts only after leadership is confirmed.
         await Directory.ConfirmAsync(cancellationToken);
-        var ledgers = await Directory.LedgersAsync(cancellationToken);
-        return ledgers.SingleOrDefault(l => l.Name == name) is { } info ? await OpenAsync(info) : null;
+        return await Directory.FindListedAsync(name, cancellationToken) is { } info ? await OpenAsync(info) : null;
     }
 }

@@ -17,6 +17,12 @@ public sealed record FollowerPorts(
     /// <summary>The cache of blocks that all shards share.</summary>
     internal BlockCache Cache { get; } = new();
 
+    /// <summary>Up to this number of shards, each keeps a request waiting at the source. A source reserves as many places.</summary>
+    internal int MostPolledShards { get; init; } = 64;
+
+    /// <summary>With more shards, each is still fetched and compared once in this time.</summary>
+    internal TimeSpan LongestUncompared { get; init; } = TimeSpan.FromHours(1);
+
     /// <summary>The store's declared format; null for a store that declares none.</summary>
     public IStoreFormat? Format { get; init; }
 
@@ -51,7 +57,18 @@ public interface IBlockSource
     /// <param name="cancellationToken">Stops the waiting.</param>
     /// <exception cref="SourceException">It does not answer, or refuses.</exception>
     ValueTask<ReadOnlyMemory<byte>> ProveAsync(ShardKey shard, ulong oldSize, ulong? height, CancellationToken cancellationToken);
+
+    /// <summary>Reads the heights of the shards that have grown; null if the source does not list them.</summary>
+    /// <param name="since">A time of the source's clock; null for all shards.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <exception cref="SourceException">It does not answer, or refuses.</exception>
+    ValueTask<ShardHeights?> ReadHeadsAsync(Timestamp? since, CancellationToken cancellationToken) => default;
 }
+
+/// <summary>The heights of some shards of a service.</summary>
+/// <param name="Now">The service's clock, before it read them.</param>
+/// <param name="Heights">The newest block of each.</param>
+public sealed record ShardHeights(Timestamp Now, IReadOnlyDictionary<ShardKey, ulong> Heights);
 
 /// <summary>A source cannot be used now. That is no proof of a lie. The message is a sentence for an operator.</summary>
 public sealed class SourceException(string message, Exception? inner = null) : Exception(message, inner);

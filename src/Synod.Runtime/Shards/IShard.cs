@@ -47,6 +47,10 @@ public interface IShard
     /// <summary>The ledgers that this shard lists, by name, if it is the directory's.</summary>
     ValueTask<IReadOnlyList<LedgerInfo>> LedgersAsync(CancellationToken cancellationToken);
 
+    /// <summary>One of these ledgers; null if there is none of that name.</summary>
+    async ValueTask<LedgerInfo?> FindListedAsync(LedgerName name, CancellationToken cancellationToken) =>
+        (await LedgersAsync(cancellationToken)).FirstOrDefault(ledger => ledger.Name == name);
+
     /// <summary>A transaction; null if it has no entry in this shard.</summary>
     ValueTask<TransactionView?> FindTransactionAsync(
         TransactionId id, ReadConsistency consistency, CancellationToken cancellationToken);

@@ -35,6 +35,10 @@ public sealed partial class Shard
     public ValueTask<IReadOnlyList<LedgerInfo>> LedgersAsync(CancellationToken cancellationToken) => ReadStateAsync(LedgerInfo.ListedIn);
 
     /// <inheritdoc/>
+    public ValueTask<LedgerInfo?> FindListedAsync(LedgerName name, CancellationToken cancellationToken) =>
+        ReadStateAsync(state => state.Ledgers.TryGetValue(name, out var entry) ? LedgerInfo.Of(entry, state) : null);
+
+    /// <inheritdoc/>
     public ValueTask<IReadOnlyList<Setting>> SettingsAsync(CancellationToken cancellationToken)
     {
         ThrowIfUnavailable();

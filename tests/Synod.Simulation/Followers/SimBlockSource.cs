@@ -26,8 +26,12 @@ internal sealed class SimBlockSource(
             async ledgers => (await ledgers.AskAsync(shard.Ledger, new ProveCheckpoint(shard.Number, oldSize, height), default))!,
             cancellationToken));
 
-    private async Task<string> AskAsync(
-        ShardKey shard, string what, TimeSpan wait, Func<ILedgerService, Task<string>> ask, CancellationToken cancellationToken)
+    public async ValueTask<ShardHeights?> ReadHeadsAsync(Timestamp? since, CancellationToken cancellationToken) => await AskAsync(
+        ShardKey.Directory, "heads", TimeSpan.Zero, async ledgers => (await ledgers.ReadHeadsAsync(CancellationToken.None)).Since(since),
+        cancellationToken);
+
+    private async Task<T> AskAsync<T>(
+        ShardKey shard, string what, TimeSpan wait, Func<ILedgerService, Task<T>> ask, CancellationToken cancellationToken)
     {
         (SimProcess? Process, ILedgerService? Ledgers) callee = default;
         try

@@ -1,0 +1,34 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Synod.Client;
+
+namespace Synod.Gateway;
+
+/// <summary>The heights of all shards, for readers of many ledgers (docs/reference/api/blocks.md).</summary>
+internal static class HeadEndpoints
+{
+    public const string Route = "/v1/heads";
+
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        var parts = GatewayParts.From(routes.ServiceProvider);
+        var read = new PlainRead<ShardHeads>("read-heads", null, (ledgers, token) => ledgers.ReadHeadsAsync(token));
+        var heads = new SharedQuestion<ShardHeads>(() => parts.Mediator.Send(read), parts.Time);
+        routes.MapGet(Route, (GatewayCall call) => ReadAsync(heads, call)).Produces<HeadList>().Document(new()
+        {
+            Id = "ListHeads",
+            Tag = "Blocks",
+            Summary = "Lists the heights of the shards of all ledgers",
+            Description = "They may be a second old. A shard is left out while it has no leader.",
+            Query = [new("since", "An RFC 3339 time: only shards whose newest block is later.", Format: Formats.Time)],
+        });
+    }
+
+    private static async Task<IResult> ReadAsync(SharedQuestion<ShardHeads> heads, GatewayCall call)
+    {
+        var since = call.Query.Time("since");
+        call.Errors.ThrowIfAny();
+        return Answers.Json(Details.Of((await heads.Ask().Answer.WaitAsync(call.Http.RequestAborted)).Since(since)));
+    }
+}

@@ -1,0 +1,153 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
+
+namespace Synod.Runtime;
+
+/// <summary>
+/// Polls the heads of one source for a follower of many shards, and wakes those that have grown (docs/operate/followers.md, "Many
+/// ledgers"). Heads only decide when a shard is fetched, so a false one can delay a block, and nothing else.
+/// </summary>
+[SuppressMessage("Reliability", "CA1001", Justification = "No wait handle of the semaphore is used.")]
+internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
+{
+    /// <summary>How many shards are fetched or compared at once. It also bounds the pages that wait in memory for the disk.</summary>
+    public const int MostAtOnce = 16;
+
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+
+    // A block has its time before it is chosen, and from the clock of its leader. The list of all heads finds blocks that took longer.
+    private static readonly TimeSpan Overlap = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan PeriodOfAll = TimeSpan.FromMinutes(1);
+
+    private readonly ConcurrentDictionary<ShardKey, (ulong Height, TaskCompletionSource Woken)> _sleeping = new();
+    private readonly SemaphoreSlim _turns = new(MostAtOnce);
+    private volatile bool _isOn;
+    private volatile string? _problem;
+    private long _answeredAt = time.GetTimestamp();
+
+    /// <summary>False while shards poll for themselves: before <see cref="RunAsync"/>, and if the source lists no heads.</summary>
+    public bool IsOn => _isOn;
+
+    /// <summary>Why the last request for heads has failed; null if it has not.</summary>
+    public string? Problem => _problem;
+
+    /// <summary>The clock's timestamp when the source last listed its heads.</summary>
+    public long AnsweredAt => Volatile.Read(ref _answeredAt);
+
+    /// <summary>Polls until it is stopped.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        _isOn = true;
+        try
+        {
+            while (true)
+            {
+                await PollAsync(stop);
+                await Task.Delay(_isOn ? Period : PeriodOfAll, time, stop);
+            }
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // The follower ends, or the source was dropped.
+        }
+    }
+
+    /// <summary>Waits until it is worth asking for the block after a height.</summary>
+    /// <exception cref="SourceException">The source has stopped answering.</exception>
+    public async Task UntilGrownAsync(ShardKey shard, ulong height, CancellationToken stop)
+    {
+        var woken = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _sleeping[shard] = (height, woken);
+        try
+        {
+            await (_isOn ? woken.StayOnScheduler().WaitAsync(stop) : Task.CompletedTask);
+        }
+        finally
+        {
+            _sleeping.TryRemove(shard, out _);
+        }
+
+        ThrowIfFailing();
+    }
+
+    /// <summary>Waits for one of the <see cref="MostAtOnce"/> turns; null unless <see cref="IsOn"/>.</summary>
+    /// <exception cref="SourceException">The source has stopped answering, and the request would only time out.</exception>
+    public async ValueTask<IDisposable?> TakeTurnAsync(CancellationToken stop)
+    {
+        if (!_isOn)
+        {
+            return null;
+        }
+
+        // Without the token, which would continue on the thread pool and not on the caller's scheduler.
+        await _turns.WaitAsync(CancellationToken.None);
+        try
+        {
+            stop.ThrowIfCancellationRequested();
+            ThrowIfFailing();
+            return new Turn(_turns);
+        }
+        catch
+        {
+            _turns.Release();
+            throw;
+        }
+    }
+
+    /// <summary>Reads all heads, and then for a minute those that have changed.</summary>
+    private async Task PollAsync(CancellationToken stop)
+    {
+        var (start, since) = (time.GetTimestamp(), default(Timestamp?));
+        try
+        {
+            while (await source.ReadHeadsAsync(since, stop) is var (now, heights))
+            {
+                (_isOn, _problem) = (true, null);
+                Volatile.Write(ref _answeredAt, time.GetTimestamp());
+
+                // A shard that is missing from the whole list asks for itself, and so finds out what is wrong.
+                Wake((shard, own) => heights.TryGetValue(shard, out var height) ? height > own : since is null);
+                if (time.GetElapsedTime(start) >= PeriodOfAll)
+                {
+                    return;
+                }
+
+                since = new Timestamp(Math.Max(0, now.Microseconds - (long)Overlap.TotalMicroseconds));
+                await Task.Delay(Period, time, stop);
+            }
+
+            (_isOn, _problem) = (false, null);
+        }
+        catch (SourceException e)
+        {
+            _problem = _isOn ? e.Message : null;
+        }
+
+        Wake((_, _) => true);
+    }
+
+    // In a fixed order, since that of the dictionary differs between processes, and a simulation must repeat.
+    private void Wake(Func<ShardKey, ulong, bool> isDue)
+    {
+        foreach (var (_, sleeper) in _sleeping.Where(one => isDue(one.Key, one.Value.Height))
+            .OrderBy(one => one.Key.ToString(), StringComparer.Ordinal))
+        {
+            sleeper.Woken.TrySetResult();
+        }
+    }
+
+    private void ThrowIfFailing()
+    {
+        if (_problem is { } problem)
+        {
+            throw new SourceException(problem);
+        }
+    }
+
+    private sealed class Turn(SemaphoreSlim turns) : IDisposable
+    {
+        private SemaphoreSlim? _held = turns;
+
+        public void Dispose() => Interlocked.Exchange(ref _held, null)?.Release();
+    }
+}

@@ -1,0 +1,21 @@
+using Synod.Ledger;
+
+namespace Synod.Runtime.Tests;
+
+/// <summary>Keeps the first evidence of a follower, and no checkpoints.</summary>
+internal sealed class FollowerNotes : IFollowerNotes
+{
+    public TaskCompletionSource<Discrepancy> First { get; } = new();
+
+    public IReadOnlyList<Discrepancy> Evidence => First.Task.IsCompleted ? [First.Task.Result] : [];
+
+    public ValueTask KeepEvidenceAsync(Discrepancy discrepancy)
+    {
+        First.TrySetResult(discrepancy);
+        return default;
+    }
+
+    public ValueTask<IReadOnlyList<string>> ReadCheckpointsAsync(ShardKey shard) => new([]);
+
+    public ValueTask KeepCheckpointsAsync(ShardKey shard, IReadOnlyList<string> checkpoints) => default;
+}
