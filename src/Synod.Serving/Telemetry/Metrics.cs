@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
@@ -13,6 +14,12 @@ public static class Metrics
     private const string Orleans = "Microsoft.Orleans";
     private const string DotNet = "System.Runtime";
 
+    // OpenTelemetry merges all but 2,000 series of a metric, and allocates room for a higher limit in advance. So the gauges of shards
+    // get room only for as many as the memory can hold.
+    private const int LeastShards = 2_000;
+    private const int MostShards = 20_000;
+    private const int BytesPerShard = 64 << 10;
+
     /// <summary>Collects the process's metrics.</summary>
     /// <param name="services">The host's services.</param>
     /// <param name="service">The service's name, unless the environment has another.</param>
@@ -20,8 +27,14 @@ public static class Metrics
         .ConfigureResource(resource => TelemetryExport.Name(resource, service))
         .WithMetrics(metrics => metrics
             .AddMeter(GatewayTelemetry.Name, ShardTracing.Name, Orleans, DotNet)
+            .AddView(ViewOf)
             .AddPrometheusExporter());
 
     /// <summary>Answers <c>GET /metrics</c>.</summary>
     public static void MapMetrics(this IEndpointRouteBuilder routes) => routes.MapPrometheusScrapingEndpoint("/metrics");
+
+    private static MetricStreamConfiguration? ViewOf(Instrument instrument) =>
+        instrument.Name.Split('.') is ["synod", "shard" or "follower" or "copy", ..]
+            ? new() { CardinalityLimit = (int)Math.Clamp(new GatewayOptions().Memory / BytesPerShard, LeastShards, MostShards) }
+            : null;
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Hosting;
@@ -76,6 +77,19 @@ public sealed partial class MetricNamesTests : IDisposable
             work => Assert.Matches($"(?m)^synod_background_trouble{{[^}}]*work=\"{work.ToLowerInvariant()}\"", metrics));
     }
 
+    [Fact]
+    public async Task Thousands_of_shards_have_a_series_each()
+    {
+        using var meter = new Meter(ShardTracing.Name);
+        meter.CreateObservableGauge(
+            "synod.shard.many",
+            () => Enumerable.Range(0, 2_500).Select(shard => new Measurement<int>(1, KeyValuePair.Create("shard", (object?)shard))));
+
+        var lines = (await ReadMetricsAsync()).Split('\n');
+
+        Assert.Equal(2_500, lines.Count(line => line.StartsWith("synod_shard_many{", StringComparison.Ordinal)));
+    }
+
     public void Dispose() => Directory.Delete(_data, recursive: true);
 
     /// <summary>The metrics of a server on which something happened, with those of a silo that stands by, a follower and tokens.</summary>
@@ -99,6 +113,7 @@ public sealed partial class MetricNamesTests : IDisposable
         using var http = new HttpClient { BaseAddress = new Uri(server.Addresses.Single()) };
         await Patient.Client(http).CreateLedgerAsync(bank);
         await http.GetStringAsync("/v1/ledgers/bank/events?wait=0");
+        await http.GetByteArrayAsync("/v1/ledgers/bank/shards/0/blocks");
         await http.GetAsync("/v1/ledgers/none");
         var metrics = await http.GetStringAsync("/metrics");
         await server.StopAsync();
