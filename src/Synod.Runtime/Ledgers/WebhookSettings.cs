@@ -78,12 +78,18 @@ internal static class WebhookSettings
     [
         .. from setting in settings
            where IsDefinition(setting.Name)
-           select Read(setting, settings),
+           select Read(setting, PartsOf(setting, settings)),
     ];
 
     /// <summary>The webhook of a name; null if there is none.</summary>
     public static WebhookState? Find(IReadOnlyList<Setting> settings, string webhook) =>
-        settings.FirstOrDefault(setting => setting.Name == NameOf(webhook)) is { } found ? Read(found, settings) : null;
+        NameOf(webhook) is var name && settings.FirstOrDefault(setting => setting.Name == name) is { } found
+            ? Read(found, PartsOf(found, settings))
+            : null;
+
+    // One pass that builds no names, since a ledger may have ten thousand settings.
+    private static Setting[] PartsOf(Setting definition, IReadOnlyList<Setting> settings) =>
+        [.. settings.Where(other => other.Name.StartsWith(definition.Name, StringComparison.Ordinal))];
 
     private static WebhookState Read(Setting setting, IReadOnlyList<Setting> all)
     {
