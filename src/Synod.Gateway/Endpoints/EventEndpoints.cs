@@ -143,7 +143,7 @@ internal sealed class EventStream(
         using var lease = new BodyLease(GatewayParts.BodiesOf(httpContext));
         if (text.WrittenCount > BodyLimits.SmallBody && !lease.TryGrowTo(text.Capacity))
         {
-            GatewayTelemetry.CountProblem(BodyLimits.Exhausted.Type.Name);
+            GatewayTelemetry.CountProblem(ProblemType.Overloaded.Name);
             return false;
         }
 

@@ -138,7 +138,8 @@ public static class FollowerEndpoints
 
         if (text.Length > LongestAddress || !Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
         {
-            call.Errors.AddAt("header." + AddressHeader, "This is an address such as https://copy.example.com:5080.");
+            call.Errors.AddAt(
+                "header." + AddressHeader, $"This is an address such as https://copy.example.com:5080, up to {LongestAddress} characters.");
             return null;
         }
 

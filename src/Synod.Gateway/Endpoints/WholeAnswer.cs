@@ -47,7 +47,7 @@ internal sealed class WholeAnswer(ReadOnlyMemory<byte> bytes, string type, int s
         }
         else if (!lease.TryGrowTo(held))
         {
-            throw new ProblemException(BodyLimits.Exhausted);
+            throw new ProblemException(GatewayParts.BodiesOf(httpContext).Exhausted);
         }
     }
 

@@ -20,8 +20,8 @@ internal sealed class BodyLimits(GatewayOptions options, TimeProvider time)
     private long _taken;
 
     /// <summary>There is no memory left for another large body.</summary>
-    public static Problem Exhausted { get; } = new(
-        ProblemType.Overloaded, "Other large requests take all the memory that there is for them. Send fewer of them at a time.");
+    public Problem Exhausted => new(
+        ProblemType.Overloaded, $"Other large requests take all the {_most >> 20} MiB that there are for them. Send fewer at a time.");
 
     /// <summary>The most bytes of a request's body.</summary>
     public int MaxBytes => options.MaxBodyBytes;

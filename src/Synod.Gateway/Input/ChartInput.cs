@@ -6,7 +6,7 @@ namespace Synod.Gateway;
 /// <summary>Reads a change of the chart of accounts from JSON (docs/reference/api/chart.md).</summary>
 internal static class ChartInput
 {
-    private const string RulesRule = "Rules is an array of rules";
+    private const string RulesRule = "Rules is an array of rules whose text has at most 8,192 bytes";
     private const string PatternRule = "A pattern is a string like \"customers:*:promo\"";
 
     // More rules or patterns than this make a text that is too long anyway.

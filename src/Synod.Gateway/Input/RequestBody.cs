@@ -153,7 +153,7 @@ internal sealed class RequestBody : IDisposable
 
         if (needed > BodyLimits.SmallBody && !TryMakeRoom((int)needed, httpContext))
         {
-            return BodyLimits.Exhausted;
+            return _limits.Exhausted;
         }
 
         bytes.CopyTo(Buffer.Span[_length..]);

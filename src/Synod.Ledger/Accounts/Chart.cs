@@ -48,6 +48,13 @@ public sealed class Chart : IEquatable<Chart>
         return text.Length > Setting.MaxBytes ? null : new Chart(revision, new ValueList<ChartRule>([.. rules.Select(WithDefaults)]), text);
     }
 
+    /// <summary>How many of the leading rules fit in a chart of a revision.</summary>
+    public static int CountFitting(int revision, IEnumerable<ChartRule> rules)
+    {
+        var length = revision.ToString(CultureInfo.InvariantCulture).Length + 1;
+        return rules.TakeWhile(rule => (length += LineOf(rule).Length + 1) <= Setting.MaxBytes).Count();
+    }
+
     /// <summary>Reads a canonical text; false for any other.</summary>
     public static bool TryParse(string? text, [NotNullWhen(true)] out Chart? chart)
     {

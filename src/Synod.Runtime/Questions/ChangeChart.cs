@@ -54,9 +54,12 @@ public sealed record ChangeChart(IReadOnlyList<ChartRule> Rules, int? Revision) 
             throw new RefusedException(new(RefusalCode.ChartChanged, $"The chart was changed: its revision is {current.Revision}."));
         }
 
+        var next = others.Append(current).Max(chart => chart.Revision) + 1;
         return isSame && Array.TrueForAll(others, other => other.Revision < current.Revision || other.Equals(current))
             ? current
-            : Chart.Create(others.Append(current).Max(chart => chart.Revision) + 1, Rules)
-                ?? throw new RefusedException(new(RefusalCode.LimitReached, $"The text of a chart has at most {Setting.MaxBytes} bytes."));
+            : Chart.Create(next, Rules) ?? throw new RefusedException(new(
+                RefusalCode.LimitReached,
+                $"The text of a chart has at most {Setting.MaxBytes} bytes. That holds the first {Chart.CountFitting(next, Rules)} of "
+                + $"these {Rules.Count} rules: cover several accounts with one pattern."));
     }
 }

@@ -28,7 +28,8 @@ internal sealed class Mailbox(int maxCommands)
 
             if (_commands > 0 && _commands + submission.Count > maxCommands)
             {
-                return new UnavailableException(UnavailableReason.Overloaded, "Too many commands are waiting.");
+                return new UnavailableException(
+                    UnavailableReason.Overloaded, $"Too many commands are waiting: a shard queues at most {maxCommands}.");
             }
 
             _submissions.AddLast(submission);

@@ -3,7 +3,9 @@ namespace Synod.Runtime;
 /// <content>Atomic batches and previews, whose commands are executed together.</content>
 internal sealed partial class PendingBlock
 {
-    private static readonly Refusal TooLarge = new(RefusalCode.TooLarge, "The entries of the batch do not fit in one block.");
+    private static readonly Refusal TooLarge = new(
+        RefusalCode.TooLarge,
+        $"The entries of the batch do not fit in one block of {Block.MaxEntries} entries and {Block.MaxBytes >> 10} KiB.");
 
     /// <summary>Gives all commands of a piece their outcomes, or puts all back. Returns false if entries have to be undone.</summary>
     private bool TryExecuteTogether(int piece, History history, IEntropy entropy)

@@ -137,7 +137,7 @@ public static class PreviewEndpoint
         var length = answer.Sum(part => part.Length);
         if (length > BodyLimits.SmallBody && !GatewayParts.BodiesOf(httpContext).Lease(httpContext).TryGrowTo(AnswerWriter.BytesPerFlush))
         {
-            throw new ProblemException(BodyLimits.Exhausted);
+            throw new ProblemException(GatewayParts.BodiesOf(httpContext).Exhausted);
         }
 
         httpContext.Response.ContentType = Answers.JsonType;

@@ -28,6 +28,7 @@ internal sealed record PreviewForm(Stream File, string? Mapping, SuggestAnswers 
     private static readonly Problem TooLarge = new(
         ProblemType.TooLarge,
         $"A preview takes a file of {MaxFileBytes >> 20} MiB, a mapping of {MaxMappingBytes >> 10} KiB and {MaxParts:N0} parts at most. "
+        + $"An answer has up to {MaxAnswerBytes >> 10} KiB, and an option of a reconciliation {MaxChoiceBytes >> 10} KiB. "
         + "`synod import` takes a file of any length.");
 
     /// <summary>The form for the OpenAPI document.</summary>
