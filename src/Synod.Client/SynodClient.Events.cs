@@ -35,11 +35,24 @@ public sealed partial class SynodClient
     public async IAsyncEnumerable<LedgerEvent> WatchAsync(
         LedgerName ledger, string? after, EventQuery query, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
+        await foreach (var page in WatchPagesAsync(ledger, after, query, waits: true, cancellationToken))
+        {
+            foreach (var happened in page.Events)
+            {
+                yield return happened;
+            }
+        }
+    }
+
+    /// <summary>Streams pages of events, empty ones too.</summary>
+    internal async IAsyncEnumerable<EventSlice> WatchPagesAsync(
+        LedgerName ledger, string? after, EventQuery query, bool waits, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
         ArgumentNullException.ThrowIfNull(query);
         ArgumentNullException.ThrowIfNull(query.Prefix);
 
         // The answer has to come before the attempt is given up: by this client, or after 10 seconds by .NET's standard resilience handler.
-        var wait = Math.Min(8, (int)_options.Retry.AttemptTime.TotalSeconds / 2);
+        var wait = waits ? Math.Min(8, (int)_options.Retry.AttemptTime.TotalSeconds / 2) : 0;
         string[] parameters =
         [
             query.Prefix.Length == 0 ? "" : Query("prefix", query.Prefix),
@@ -53,11 +66,7 @@ public sealed partial class SynodClient
         {
             var path = WithQuery(ApiPath.Ledger(ledger) + "/events", [.. parameters, after is null ? "" : Query("after", after)]);
             var page = await _sender.AskAsync(ApiRequest.Get(path), WireJson.Default.EventSlice, cancellationToken);
-            foreach (var happened in page.Events)
-            {
-                yield return happened;
-            }
-
+            yield return page;
             after = page.Next;
         }
     }

@@ -27,15 +27,25 @@ internal static class WatchCommand
                 Balances = session.Get(balances.Balances),
                 Crosses = session.Get(balances.Crosses),
             };
-            var events = session.Client.WatchAsync(
-                session.Ledger, session.Get(after) is var cursor && cursor == "start" ? null : cursor, query, session.Cancel);
-            await foreach (var happened in events)
+            var cursor = session.Get(after) is var given && given == SynodClient.Start ? null : given;
+            var progress = session.Host.IsInteractive && cursor != SynodClient.Now
+                ? new WatchProgress(session.Ledger, cursor, session.Host.Clock, session.Output.Note, FindEndAsync)
+                : null;
+            await foreach (var page in session.Client.WatchPagesAsync(session.Ledger, cursor, query, waits: true, session.Cancel))
             {
-                session.Host.Out.WriteLine(session.Output.IsJson
-                    ? CommandOutput.ToJson(happened, SynodJson.Default.LedgerEvent)
-                    : await DescribeAsync(happened, assets, calendar) + string.Concat(happened.Data.Balances?.Select(Describe) ?? []));
-                await session.Host.Out.FlushAsync(session.Cancel);
+                foreach (var happened in page.Events)
+                {
+                    session.Host.Out.WriteLine(session.Output.IsJson
+                        ? CommandOutput.ToJson(happened, SynodJson.Default.LedgerEvent)
+                        : await DescribeAsync(happened, assets, calendar) + string.Concat(happened.Data.Balances?.Select(Describe) ?? []));
+                    await session.Host.Out.FlushAsync(session.Cancel);
+                }
+
+                await (progress?.ReportAsync(page.Next) ?? Task.CompletedTask);
             }
+
+            async Task<string> FindEndAsync() => (await session.Client
+                .WatchPagesAsync(session.Ledger, SynodClient.Now, query, waits: false, session.Cancel).FirstAsync(session.Cancel)).Next;
         });
     }
 

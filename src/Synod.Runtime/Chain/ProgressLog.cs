@@ -1,23 +1,31 @@
+using System.Globalization;
 using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
 
-/// <summary>Logs the progress of long work on blocks, with the time left at its recent speed. Short work logs nothing.</summary>
+/// <summary>Logs the progress of long work, with the time left at its recent speed. Short work logs nothing.</summary>
 /// <param name="work">The beginning of a line, such as <c>Replaying bank/0</c>.</param>
-/// <param name="first">How many blocks are done at the start.</param>
+/// <param name="first">How many items are done at the start.</param>
 /// <param name="time">The clock.</param>
-/// <param name="log">Gets the lines, as warnings: a shard is unavailable meanwhile, or a copy is incomplete.</param>
-internal sealed class ProgressLog(string work, ulong first, TimeProvider time, ILogger log)
+/// <param name="items">What is counted, such as <c>blocks</c>.</param>
+/// <param name="write">Gets the lines.</param>
+internal sealed class ProgressLog(string work, ulong first, TimeProvider time, string items, Action<string> write)
 {
     // The total may cost some fifty reads.
-    private const ulong LeastBlocks = 1024;
+    private const ulong LeastItems = 1024;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
     private (ulong Done, long At) _last = (first, time.GetTimestamp());
 
+    /// <summary>Counts blocks, and logs warnings: a shard is unavailable meanwhile, or a copy is incomplete.</summary>
+    public ProgressLog(string work, ulong first, TimeProvider time, ILogger log)
+        : this(work, first, time, "blocks", line => log.LogWarning("{Progress}", line))
+    {
+    }
+
     /// <summary>True if it is time for a line.</summary>
-    public bool IsDue(ulong done) => done >= _last.Done + LeastBlocks && time.GetElapsedTime(_last.At) >= Period;
+    public bool IsDue(ulong done) => done >= _last.Done + LeastItems && time.GetElapsedTime(_last.At) >= Period;
 
     /// <summary>Writes a line that <see cref="IsDue"/>, unless the work is done.</summary>
     public void Write(ulong done, ulong total)
@@ -26,7 +34,7 @@ internal sealed class ProgressLog(string work, ulong first, TimeProvider time, I
         {
             var seconds = time.GetElapsedTime(_last.At).TotalSeconds * (total - done) / (done - _last.Done);
             var (left, unit) = seconds < 120 ? (seconds, "s") : seconds < 18_000 ? (seconds / 60, "min") : (seconds / 3600, "h");
-            log.LogWarning("{Work}: {Done:N0} of {Total:N0} blocks, about {Left:N0} {Unit} left.", work, done, total, left, unit);
+            write(string.Create(CultureInfo.InvariantCulture, $"{work}: {done:N0} of {total:N0} {items}, about {left:N0} {unit} left."));
         }
 
         _last = (done, time.GetTimestamp());
