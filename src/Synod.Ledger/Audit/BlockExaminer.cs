@@ -10,21 +10,26 @@ internal readonly record struct BlockFault(int? EntryPosition, string Reason);
 /// <param name="frame">The block, taken apart.</param>
 internal sealed class BlockExaminer(ShardState before, BlockFrame frame)
 {
-    private readonly Hash256[] _leaves = MerkleHash.Leaves([.. frame.EntryBytes]);
+    private Hash256[] Leaves => field ??= MerkleHash.Leaves([.. frame.EntryBytes]);
 
     private BlockHeader Header => frame.Header;
 
-    private bool LeadsToHeader => LeadToHeader(_leaves);
+    private bool LeadsToHeader => LeadToHeader(Leaves);
 
-    /// <summary>Compares the entries with leaf hashes that were kept apart from the block; null if all agree.</summary>
-    public BlockFault? Compare(IReadOnlyList<Hash256> kept)
+    /// <summary>Compares the entries with leaf hashes that were kept apart from the block, if any; null if all agree.</summary>
+    public BlockFault? Compare(IReadOnlyList<Hash256>? kept)
     {
-        if (kept.Count != _leaves.Length)
+        if (kept is null)
         {
-            return new BlockFault(null, $"There are {kept.Count} kept leaf hashes for its {_leaves.Length} entries.");
+            return null;
         }
 
-        var differing = Enumerable.Range(0, _leaves.Length).Where(i => kept[i] != _leaves[i]).ToArray();
+        if (kept.Count != Leaves.Length)
+        {
+            return new BlockFault(null, $"There are {kept.Count} kept leaf hashes for its {Leaves.Length} entries.");
+        }
+
+        var differing = Enumerable.Range(0, Leaves.Length).Where(i => kept[i] != Leaves[i]).ToArray();
         if (differing.Length == 0)
         {
             return LeadsToHeader
@@ -69,7 +74,7 @@ internal sealed class BlockExaminer(ShardState before, BlockFrame frame)
 
         // If all entries agree on a time that differs from the header's, the header is wrong.
         var time = entries[0].Timestamp;
-        return LeadsToHeader && time != Header.Timestamp && entries.All(entry => entry.Timestamp == time)
+        return time != Header.Timestamp && LeadsToHeader && entries.All(entry => entry.Timestamp == time)
             ? new BlockFault(null, $"The time in its header was changed: its entries, which the tree root confirms, say {time}.")
             : null;
     }

@@ -187,8 +187,12 @@ public sealed partial class ChainAuditor
         }
 
         var header = frame.Header;
-        Require(header.Shard == _shard, $"Its header names shard {header.Shard}.");
-        Require(header.Height == NextHeight, $"Its header names height {header.Height}.");
+        if (header.Shard != _shard || header.Height != NextHeight)
+        {
+            var named = header.Shard != _shard ? $"shard {header.Shard}" : $"height {header.Height}";
+            throw Fault(NextHeight, null, $"Its header names {named}.");
+        }
+
         if (_doubt is { } doubt)
         {
             throw Fault(doubt.Resolve(header.Previous == doubt.Hash, "the block after it"));
@@ -196,11 +200,15 @@ public sealed partial class ChainAuditor
 
         if (header.Previous == _state.HeadHash)
         {
-            Accept(Examine(frame), frame);
+            Accept(Execute(frame));
             return;
         }
 
-        Require(_state.Height > 0, "It is the first block, and names another before it.");
+        if (_state.Height == 0)
+        {
+            throw Fault(NextHeight, null, "It is the first block, and names another before it.");
+        }
+
         _doubt = new LinkDoubt(header.Height, header.Hash(), header.Previous, _state.HeadHash);
         if (_signedHeight == _state.Height)
         {
@@ -208,29 +216,30 @@ public sealed partial class ChainAuditor
         }
     }
 
-    private Block Examine(BlockFrame frame)
+    // Executing a block checks its entries and its tree root. The examiner is needed only to locate a fault.
+    private BlockDraft Execute(BlockFrame frame)
     {
-        var examiner = new BlockExaminer(_state, frame);
         var kept = _leafHashes?.Invoke(_state.TreeSize, frame.EntryBytes.Count);
-        var fault = kept is null ? null : examiner.Compare(kept);
-        Block? block = null;
-        fault ??= examiner.Read(out block) ?? examiner.ExamineRoot(block);
-        return fault is { } found ? throw Fault(frame.Header.Height, found.EntryPosition, found.Reason) : block!;
-    }
+        var examiner = new BlockExaminer(_state, frame);
+        if (examiner.Read(out var block) is { } unreadable)
+        {
+            throw Fault(frame, examiner.Compare(kept) ?? unreadable);
+        }
 
-    private void Accept(Block block, BlockFrame frame)
-    {
-        var height = frame.Header.Height;
-        BlockDraft draft;
         try
         {
-            draft = _state.Replay(block);
+            var draft = _state.Replay(block);
+            return kept is null || kept.SequenceEqual(draft.LeafHashes) ? draft : throw Fault(frame, examiner.Compare(kept)!.Value);
         }
         catch (BlockRefusedException e)
         {
-            throw Fault(height, e.EntryPosition, e.Reason, e);
+            throw Fault(frame, examiner.Compare(kept) ?? examiner.ExamineRoot(block) ?? new BlockFault(e.EntryPosition, e.Reason), e);
         }
+    }
 
+    private void Accept(BlockDraft draft)
+    {
+        var (block, height) = (draft.Block, draft.Height);
         foreach (var dependency in Dependency.Of(block, _state))
         {
             var kind = (dependency.Shard, dependency.Named is null);
@@ -311,13 +320,8 @@ public sealed partial class ChainAuditor
         }
     }
 
-    private void Require(bool condition, string otherwise)
-    {
-        if (!condition)
-        {
-            throw Fault(NextHeight, null, otherwise);
-        }
-    }
+    private AuditException Fault(BlockFrame frame, BlockFault fault, Exception? inner = null) =>
+        Fault(frame.Header.Height, fault.EntryPosition, fault.Reason, inner);
 
     private AuditException Fault((ulong Height, string Reason) fault) => Fault(fault.Height, null, fault.Reason);
 

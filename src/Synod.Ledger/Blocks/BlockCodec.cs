@@ -118,7 +118,10 @@ public static class BlockCodec
         const int MostBytes = 512;
         try
         {
-            return block.Length <= MostBytes ? Decode(block).Entries[0] as AcceptorsChanged : null;
+            var first = 3 + HeaderOf(block.Span).Length + sizeof(uint) + BlockFrame.EntryOverhead;
+            return block.Length <= MostBytes && block.Length > first && block.Span[first..] is [_, (byte)EntryKind.AcceptorsChanged, ..]
+                ? Decode(block).Entries[0] as AcceptorsChanged
+                : null;
         }
         catch (FormatException)
         {

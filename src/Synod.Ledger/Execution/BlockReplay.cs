@@ -61,18 +61,16 @@ internal sealed class BlockReplay
     private void CheckPlace()
     {
         var header = _block.Header;
-        Require(header.Shard == _state.Key, $"Its header names shard {header.Shard}.");
-        Require(header.Height == _state.Height + 1, $"Its header names height {header.Height}.");
-        Require(
-            header.Previous == _state.HeadHash,
-            $"Its header names {header.Previous} as the block before, which is {_state.HeadHash}.");
-        Require(
-            header.Timestamp > _state.HeadTimestamp && header.Timestamp <= Timestamp.Max,
-            $"Its time, {header.Timestamp}, is not after that of the block before, {_state.HeadTimestamp}.");
-        Require(header.Proposer != UInt128.Zero, "Its header names no proposer.");
-        Require(
-            _block.Entries.Count is >= 1 and <= Block.MaxEntries && _block.EntryBytes.Count == _block.Entries.Count,
-            $"It has {_block.Entries.Count} entries.");
+        RefuseFor(
+            header.Shard != _state.Key ? $"Its header names shard {header.Shard}."
+            : header.Height != _state.Height + 1 ? $"Its header names height {header.Height}."
+            : header.Previous != _state.HeadHash ? $"Its header names {header.Previous} as the block before, which is {_state.HeadHash}."
+            : header.Timestamp <= _state.HeadTimestamp || header.Timestamp > Timestamp.Max
+                ? $"Its time, {header.Timestamp}, is not after that of the block before, {_state.HeadTimestamp}."
+            : header.Proposer == UInt128.Zero ? "Its header names no proposer."
+            : _block.Entries.Count is < 1 or > Block.MaxEntries || _block.EntryBytes.Count != _block.Entries.Count
+                ? $"It has {_block.Entries.Count} entries."
+            : null);
         if (Overlay.Members is not null && NextMembers.Misfit(_state, _block.Entries[0] as SignerChanged) is { } misfit)
         {
             throw Refuse(null, misfit);
@@ -284,18 +282,19 @@ internal sealed class BlockReplay
     private void CheckResult(BlockHeader made)
     {
         var stated = _block.Header;
-        Require(stated.TreeSize == made.TreeSize, $"Its header says {stated.TreeSize} entries in the tree, not {made.TreeSize}.");
-        Require(stated.TreeRoot == made.TreeRoot, $"Its header says tree root {stated.TreeRoot}, its entries give {made.TreeRoot}.");
-        Require(
-            stated.StateDigest == made.StateDigest,
-            $"Its header says state digest {stated.StateDigest}, executing it gives {made.StateDigest}.");
+        RefuseFor(
+            stated.TreeSize != made.TreeSize ? $"Its header says {stated.TreeSize} entries in the tree, not {made.TreeSize}."
+            : stated.TreeRoot != made.TreeRoot ? $"Its header says tree root {stated.TreeRoot}, its entries give {made.TreeRoot}."
+            : stated.StateDigest != made.StateDigest
+                ? $"Its header says state digest {stated.StateDigest}, executing it gives {made.StateDigest}."
+            : null);
     }
 
-    private void Require(bool condition, string otherwise)
+    private void RefuseFor(string? fault)
     {
-        if (!condition)
+        if (fault is not null)
         {
-            throw Refuse(null, otherwise);
+            throw Refuse(null, fault);
         }
     }
 

@@ -9,14 +9,12 @@ namespace Synod.Proofs;
 /// <remarks>Not thread-safe. To be able to undo appends, work on a <see cref="Clone"/>.</remarks>
 public sealed class MerkleFrontier
 {
-    private const int Heights = 64;
-
-    // By height. An element counts only if the size has that bit.
-    private readonly Hash256[] _roots;
+    // By height. An element counts only if the size has that bit. Each block clones the array, so it is no longer than needed.
+    private Hash256[] _roots;
 
     /// <summary>The frontier of an empty tree.</summary>
     public MerkleFrontier()
-        : this(0, new Hash256[Heights])
+        : this(0, [])
     {
     }
 
@@ -57,7 +55,7 @@ public sealed class MerkleFrontier
                 $"A tree of {size} entries has {expected} complete subtrees; there are {hashes.Count} hashes.", nameof(hashes));
         }
 
-        var frontier = new MerkleFrontier(size, new Hash256[Heights]);
+        var frontier = new MerkleFrontier(size, new Hash256[HeightsOf(size)]);
         for (var left = size; left != 0; left &= left - 1)
         {
             frontier._roots[BitOperations.TrailingZeroCount(left)] = hashes[BitOperations.PopCount(left & (left - 1))];
@@ -75,6 +73,7 @@ public sealed class MerkleFrontier
     {
         var newSize = checked(Size + (ulong)leafHashes.Length);
         var runs = new List<TileRun>();
+        Array.Resize(ref _roots, HeightsOf(newSize));
 
         // One height of the tree after the other, so that all nodes of one height are hashed at once.
         var hashes = leafHashes;
@@ -97,6 +96,8 @@ public sealed class MerkleFrontier
 
     /// <summary>An independent copy.</summary>
     public MerkleFrontier Clone() => new(Size, [.. _roots]);
+
+    private static int HeightsOf(ulong size) => 64 - BitOperations.LeadingZeroCount(size);
 
     /// <summary>Appends the roots of complete subtrees of one height. Returns the roots that this completes one height above.</summary>
     private Hash256[] AppendAt(int height, ReadOnlySpan<Hash256> hashes)
