@@ -23,6 +23,7 @@ internal static class IndexReader
         """;
 
     internal const string ByHeight = SelectBlock + " AND height = ?3";
+    internal const string FromHeight = SelectBlock + " AND height >= ?3 ORDER BY height";
     internal const string ByEntry = SelectBlock + " AND first_index <= ?3 ORDER BY first_index DESC, height DESC LIMIT 1";
     internal const string ByTime = SelectBlock + " AND timestamp <= ?3 ORDER BY timestamp DESC LIMIT 1";
 
@@ -86,9 +87,10 @@ internal static class IndexReader
     public static List<BlockRow> Blocks(SqliteSession session, ShardKey key, ulong first, int limit)
     {
         var rows = new List<BlockRow>();
-        while (rows.Count < limit && BlockAtHeight(session, key, first + (ulong)rows.Count) is { } row)
+        using var row = session.Query(FromHeight, key.Ledger.Value, key.Number, Clamped(first));
+        while (rows.Count < limit && row.Read() && (ulong)row.Integer(0) == first + (ulong)rows.Count)
         {
-            rows.Add(row);
+            rows.Add(BlockOf(row));
         }
 
         return rows;
@@ -103,11 +105,11 @@ internal static class IndexReader
     private static BlockRow? Block(SqliteSession session, string sql, ShardKey key, long value)
     {
         using var row = session.Query(sql, key.Ledger.Value, key.Number, value);
-        if (!row.Read())
-        {
-            return null;
-        }
+        return row.Read() ? BlockOf(row) : null;
+    }
 
+    private static BlockRow BlockOf(Statement.Rows row)
+    {
         var hash = row.Bytes(1);
         return hash.Length != Hash256.Size
             ? throw new FormatException("A block's hash does not have 32 bytes.")

@@ -24,6 +24,9 @@ public sealed partial class SqliteShardIndex : IShardIndex, IAsyncDisposable
     private const string DeleteIt =
         "The index is derived from the chain: stop the service, delete index.db with its -wal and -shm, and start again.";
 
+    // Appending this many entries costs less than a hand-over to another thread.
+    private const int FewEntries = 16;
+
     // Sums read many accounts in parallel. Half of a large machine is left to the writers.
     private static readonly int SummingThreads = Math.Max(2, Environment.ProcessorCount / 2);
 
@@ -123,13 +126,16 @@ public sealed partial class SqliteShardIndex : IShardIndex, IAsyncDisposable
             await WriteAsync(session => SaveRows(session, segments), cancellationToken);
         }
 
-        await Task.Run(
-            () => Describe(() =>
-            {
-                segments.Append(block);
-                return true;
-            }),
-            cancellationToken);
+        // An append may wait for the disk, so it must not run in a grain's turn or on the thread that polls the sockets.
+        _ = block.Row.EntryCount <= FewEntries && Thread.CurrentThread.IsThreadPoolThread && TaskScheduler.Current == TaskScheduler.Default
+            ? Append()
+            : await Task.Run(Append, cancellationToken);
+
+        bool Append() => Describe(() =>
+        {
+            segments.Append(block);
+            return true;
+        });
     }
 
     /// <inheritdoc/>
@@ -273,8 +279,7 @@ public sealed partial class SqliteShardIndex : IShardIndex, IAsyncDisposable
     {
         try
         {
-            return await ReadAsync(
-                session => session.InSnapshot(() => IndexReader.Blocks(session, shard, first, limit)), cancellationToken);
+            return await ReadAsync(session => IndexReader.Blocks(session, shard, first, limit), cancellationToken);
         }
         catch (CorruptRecordException)
         {

@@ -11,14 +11,18 @@ namespace Synod.Storage.Sqlite;
 internal sealed class UnsavedRows(AbortFilter? filter)
 {
     private const int MaxBlocks = 64;
+    private const int MaxBlocksOfCatchUp = 512;
     private const int MaxAborts = 1 << 15;
 
     private readonly List<BlockRow> _blocks = [];
     private readonly HashSet<ulong> _optionalCheckpoints = [];
     private readonly Dictionary<TransactionId, ulong> _aborts = [];
 
+    // Only a catch-up has unsigned blocks. No client waits for its writes, and each costs a follower a flush of its votes.
+    private bool _isCatchUp;
+
     /// <summary>True if the rows should be written to the tables.</summary>
-    public bool IsFull => _blocks.Count >= MaxBlocks || _aborts.Count >= MaxAborts;
+    public bool IsFull => _blocks.Count >= (_isCatchUp ? MaxBlocksOfCatchUp : MaxBlocks) || _aborts.Count >= MaxAborts;
 
     /// <summary>Checks that a block's rows can be stored.</summary>
     /// <exception cref="ArgumentOutOfRangeException">A height or a position is too high.</exception>
@@ -36,6 +40,7 @@ internal sealed class UnsavedRows(AbortFilter? filter)
     public void Add(IndexedBlock block)
     {
         _blocks.Add(block.Row);
+        _isCatchUp |= block.Row.Checkpoint.Length == 0;
         if (block.IsCheckpointOptional)
         {
             _optionalCheckpoints.Add(block.Row.Height);
@@ -78,6 +83,7 @@ internal sealed class UnsavedRows(AbortFilter? filter)
         _blocks.Clear();
         _optionalCheckpoints.Clear();
         _aborts.Clear();
+        _isCatchUp = false;
     }
 
     /// <summary>A block's row, if it is here.</summary>

@@ -46,9 +46,9 @@ internal sealed class HashFiles(SegmentDirectory directory, long shard, uint epo
     /// <exception cref="StoreException">The disk is full, or failed.</exception>
     public void Stage(IReadOnlyList<TileRun> runs)
     {
-        foreach (var level in _levels.OfType<Level>())
+        foreach (var level in _levels)
         {
-            level.Staged = level.Count;
+            level?.Staged = level.Count;
         }
 
         foreach (var run in runs)
@@ -68,9 +68,9 @@ internal sealed class HashFiles(SegmentDirectory directory, long shard, uint epo
     /// <summary>Commits the staged hashes. No thread may read meanwhile.</summary>
     public void CountStaged()
     {
-        foreach (var level in _levels.OfType<Level>())
+        foreach (var level in _levels)
         {
-            level.Count = level.Staged;
+            level?.Count = level.Staged;
         }
     }
 

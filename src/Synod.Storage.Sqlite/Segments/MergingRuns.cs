@@ -31,6 +31,9 @@ internal sealed class MergingRuns<TRun>(
     private TRun[] _merging = [];
     private Task<TRun>? _merge;
 
+    // Every block asks for a merge, and the runs seldom change.
+    private TRun[]? _due;
+
     /// <inheritdoc/>
     public int Count => _runs.Count;
 
@@ -43,7 +46,11 @@ internal sealed class MergingRuns<TRun>(
     public TRun this[int index] => _runs[index];
 
     /// <summary>Adds a run.</summary>
-    public void Add(TRun run) => _runs.Add(run);
+    public void Add(TRun run)
+    {
+        _runs.Add(run);
+        _due = null;
+    }
 
     /// <summary>Replaces the merged runs by the result of the merge.</summary>
     /// <returns>The files that can be deleted once no manifest names them.</returns>
@@ -66,7 +73,7 @@ internal sealed class MergingRuns<TRun>(
             run.Dispose();
         }
 
-        _runs.Add(merge.Result);
+        Add(merge.Result);
         return merged.Select(run => run.Name);
     }
 
@@ -76,7 +83,7 @@ internal sealed class MergingRuns<TRun>(
     /// </summary>
     public void BeginMerge()
     {
-        if (_merge is null && RunMerge.Due(_runs) is { Length: > 0 } due)
+        if (_merge is null && (_due ??= RunMerge.Due(_runs)) is { Length: > 0 } due)
         {
             var name = names();
             _merging = due;

@@ -218,6 +218,7 @@ public sealed class SqliteShardIndexTests : IAsyncLifetime
     [InlineData(IndexReader.SelectAbortedIds)]
     [InlineData(IndexReader.SelectManifest)]
     [InlineData(IndexReader.ByHeight)]
+    [InlineData(IndexReader.FromHeight)]
     [InlineData(IndexReader.ByEntry)]
     [InlineData(IndexReader.ByTime)]
     public async Task No_read_looks_at_more_rows_than_it_returns(string sql)
