@@ -19,7 +19,14 @@ internal sealed class HistoryBench(string program, int blocks, string? parent, T
     private readonly BenchDirectory _directory = BenchDirectory.Create(parent);
     private readonly IPAddress[] _addresses = MachinesPlan.Loopback(2);
     private readonly List<HistoryStep> _steps = [];
+    private readonly Dictionary<ChildProgram, double> _cpuSeconds = [];
     private volatile ChildProgram[] _programs = [];
+
+    /// <summary>The steps that no other step needs.</summary>
+    public static string[] OptionalSteps => ["audit", "backup", "export", "events", "erasure", "follower", "replacement"];
+
+    /// <summary>Those of the <see cref="OptionalSteps"/> that are left out.</summary>
+    public required string[] Skipped { get; init; }
 
     private string Data => PathOf("data");
 
@@ -32,13 +39,17 @@ internal sealed class HistoryBench(string program, int blocks, string? parent, T
             await MakeBackupAsync();
             await MeasureAsync(
                 "restore", () => CommandAsync("restore", PathOf("made"), "--data", Data, "--replace", "--nothing-lost", "--key", Key));
-            await MeasureAsync("index rebuild", () => ServeAsync(0, $"{Bench}/transactions/{IdOf(blocks - 1)}", "--data", Data));
+            await MeasureAsync("rebuild", () => ServeAsync(0, $"{Bench}/transactions/{IdOf(blocks - 1)}", "--data", Data));
             await _programs[^1].StopAsync();
             var bytes = new DirectoryInfo(Data).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
             await MeasureAsync("audit", () => CommandAsync("audit", Data));
             await MeasureAsync("backup", () => CommandAsync("backup", "--data", Data, "-o", PathOf("backup")));
             await MeasureServerAsync();
-            await MeasureReplacementAsync();
+            if (!Skipped.Contains("replacement"))
+            {
+                await MeasureReplacementAsync();
+            }
+
             return new HistoryRun(blocks, bytes, _steps);
         }
         finally
@@ -71,7 +82,7 @@ internal sealed class HistoryBench(string program, int blocks, string? parent, T
     private async Task MeasureServerAsync()
     {
         var last = $"{Bench}/transactions/{IdOf(blocks - 1)}";
-        var server = await ServeAsync(0, last, "--data", Data);
+        await ServeAsync(0, last, "--data", Data);
         await MeasureAsync("export", () => CommandAsync("export", "--server", UrlOf(0), "--ledger", "bench", "-o", PathOf("export")));
         await MeasureAsync("events", ReadEventsAsync);
         await MeasureAsync("erasure", async () =>
@@ -80,16 +91,18 @@ internal sealed class HistoryBench(string program, int blocks, string? parent, T
             answer.EnsureSuccessStatusCode();
         });
         await MeasureAsync(
-            "new follower", () => ServeAsync(1, last, "--data", PathOf("copy"), "--follow", UrlOf(0), "--trust", PathOf("trust")));
-        await _programs[^1].StopAsync();
-        await server.StopAsync();
+            "follower", () => ServeAsync(1, last, "--data", PathOf("copy"), "--follow", UrlOf(0), "--trust", PathOf("trust")));
+        foreach (var running in _programs.Where(one => !one.HasEnded).Reverse())
+        {
+            await running.StopAsync();
+        }
     }
 
     // The second machine gets the only acceptor, and builds an index meanwhile, as a new machine does.
     private async Task MeasureReplacementAsync()
     {
         await ServeAsync(0, $"{Bench}/transactions/{IdOf(0)}", OptionsOf(0, Data));
-        await MeasureAsync("replacing a machine", async () =>
+        await MeasureAsync("replacement", async () =>
         {
             await ServeAsync(1, "/health/ready", OptionsOf(1, PathOf("machine")));
             await CommandAsync("acceptors", "replace", "1", "--at", $"{_addresses[1]}:{BenchMachines.VotesPort}", "--data", Data);
@@ -120,24 +133,39 @@ internal sealed class HistoryBench(string program, int blocks, string? parent, T
 
     private async Task MeasureAsync(string name, Func<Task> work)
     {
-        var (start, peak) = (TimeProvider.System.GetTimestamp(), 0L);
+        if (Skipped.Contains(name))
+        {
+            return;
+        }
+
+        var (peak, cpu, start) = (_programs.Max(Sample), _cpuSeconds.Values.Sum(), TimeProvider.System.GetTimestamp());
         var running = work();
         do
         {
-            peak = Math.Max(peak, _programs.Max(MemoryOf));
+            await Task.WhenAny(running, Pause.ForAsync(LookPeriod, CancellationToken.None));
+            peak = Math.Max(peak, _programs.Max(Sample));
         }
-        while (await Task.WhenAny(running, Pause.ForAsync(LookPeriod, CancellationToken.None)) != running);
+        while (!running.IsCompleted);
 
         await running;
-        _steps.Add(new HistoryStep(name, TimeProvider.System.GetElapsedTime(start).TotalSeconds, peak >> 20));
+        var seconds = TimeProvider.System.GetElapsedTime(start).TotalSeconds;
+        _steps.Add(new HistoryStep(name, seconds, _cpuSeconds.Values.Sum() - cpu, peak >> 20));
         await output.WriteLineAsync($"  {_steps[^1]}");
     }
 
-    private static long MemoryOf(ChildProgram child)
+    // Notes a program's CPU time, which cannot be read after its end, and returns its resident memory.
+    private long Sample(ChildProgram child)
     {
         try
         {
-            return child.HasEnded ? 0 : child.Usage().Memory;
+            if (child.HasEnded)
+            {
+                return 0;
+            }
+
+            var usage = child.Usage();
+            _cpuSeconds[child] = usage.Cpu.TotalSeconds;
+            return usage.Memory;
         }
         catch (Exception e) when (e is InvalidOperationException or System.ComponentModel.Win32Exception)
         {

@@ -11,10 +11,12 @@ internal static class HistoryCommand
         blocks.AllowMultipleArgumentsPerToken = true;
         var program = LoadOptions.Of("--program", "The synod.dll to measure, which may be another version's.", BenchMachines.Synod);
         var directory = LoadOptions.Of<string?>("--directory", "Where stores are made, on a disk. They are deleted afterwards.", null);
+        var skip = LoadOptions.Of<string[]>("--skip", "Steps to leave out.", []).AcceptOnlyFromAmong(HistoryBench.OptionalSteps);
+        skip.AllowMultipleArgumentsPerToken = true;
         var json = LoadOptions.Of<string?>("--json", "A file for the result.", null);
         var command = new Command("history", "Restore, rebuild, audit, backup and other copies of a store with one payment in each block.")
         {
-            blocks, program, directory, json,
+            blocks, program, directory, skip, json,
         };
         command.SetAction(async (parsed, stop) =>
         {
@@ -28,7 +30,7 @@ internal static class HistoryCommand
             foreach (var size in sizes)
             {
                 await output.WriteLineAsync($"{size:N0} blocks");
-                using var bench = new HistoryBench(synod, size, parent, output, stop);
+                using var bench = new HistoryBench(synod, size, parent, output, stop) { Skipped = parsed.GetValue(skip)! };
                 runs.Add(await bench.RunAsync());
                 await output.WriteLineAsync($"  {runs[^1].Bytes:N0} bytes on disk, {runs[^1].Bytes / size:N0} a block");
             }
@@ -45,8 +47,8 @@ internal sealed record HistoryReport(MachineReport Machine, IReadOnlyList<Histor
 /// <summary>The size of a store with its index, and the cost of the work on it.</summary>
 internal sealed record HistoryRun(int Blocks, long Bytes, IReadOnlyList<HistoryStep> Steps);
 
-/// <summary>The time of a step, including the start of its process, and the most resident memory that one process had in it.</summary>
-internal sealed record HistoryStep(string Name, double Seconds, long PeakMiB)
+/// <summary>A step's time with the start of its process, the CPU time of all processes, and the most resident memory of one.</summary>
+internal sealed record HistoryStep(string Name, double Seconds, double CpuSeconds, long PeakMiB)
 {
-    public override string ToString() => $"{Name,-20}{Seconds,10:N3} s{PeakMiB,7:N0} MiB";
+    public override string ToString() => $"{Name,-20}{Seconds,10:N3} s{CpuSeconds,8:N2} s CPU{PeakMiB,7:N0} MiB";
 }
