@@ -89,7 +89,8 @@ public class KeptCheckpointTests
         machine.Index = new FaultyShardIndex();
         server = await machine.StartAsync();
 
-        // A read waits until the index has the newest block.
+        // A read waits until the index has the newest block. The list of ledgers is signed again too.
+        await server.AskAsync(LedgerName.Directory, new FindCheckpoint(0), default);
         await server.AskAsync(Bank, new FindCheckpoint(0), default);
         return server;
     }

@@ -99,11 +99,15 @@ internal sealed class BlockFile : IDisposable
     {
         var (place, length) = (_stream.Position, new byte[sizeof(int)]);
         if (_stream.ReadAtLeast(length, length.Length, throwOnEndOfStream: false) == length.Length
-            && BinaryPrimitives.ReadInt32BigEndian(length) is > 0 and var size && _stream.Length - _stream.Position >= size)
+            && BinaryPrimitives.ReadInt32BigEndian(length) is > 0 and var size
+            && (size <= Block.MaxBytes || size <= _stream.Length - _stream.Position))
         {
+            // The file's length costs a system call, so it is asked for only to bound a damaged size.
             var block = new byte[size];
-            _stream.ReadExactly(block);
-            return block;
+            if (_stream.ReadAtLeast(block, size, throwOnEndOfStream: false) == size)
+            {
+                return block;
+            }
         }
 
         _stream.Position = place;

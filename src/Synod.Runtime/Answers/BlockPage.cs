@@ -18,8 +18,7 @@ public static class BlockPage
     public const int EnoughBytes = 1 << 20;
 
     /// <summary>True if a page has reached a limit, so that more blocks may be waiting.</summary>
-    public static bool IsFull(IReadOnlyCollection<SignedBlock> page) =>
-        page.Count >= MostBlocks || page.Sum(block => block.Bytes.Length) >= EnoughBytes;
+    public static bool IsFull(IReadOnlyCollection<SignedBlock> page) => IsFull(page.Count, page.Sum(block => block.Bytes.Length));
 
     /// <summary>The bytes of a page.</summary>
     public static ReadOnlyMemory<byte> Encode(IReadOnlyCollection<SignedBlock> page)
@@ -49,6 +48,8 @@ public static class BlockPage
 
         return page;
     }
+
+    internal static bool IsFull(int blocks, int bytes) => blocks >= MostBlocks || bytes >= EnoughBytes;
 
     private static void Write(ref Span<byte> rest, scoped ReadOnlySpan<byte> part)
     {

@@ -20,6 +20,23 @@ internal sealed partial class ChosenBlocks
     // Guarded by _lock.
     private readonly List<(ulong First, ulong Last, Task<bool> Read)> _running = [];
 
+    /// <summary>Reads small blocks for a copy of the chain, which would only flood the cache. It may return fewer, or none.</summary>
+    public async ValueTask<SignedBlock[]> ReadUncachedAsync(ulong first, int limit, CancellationToken cancellationToken)
+    {
+        var rows = await index.BlocksAsync(shard, first, limit, cancellationToken);
+        var count = rows.Count(row => row.FirstIndex + (ulong)row.EntryCount - rows[0].FirstIndex <= MostRangeEntries);
+        try
+        {
+            var votes = count == 0 ? []
+                : await acceptors.Holders.FindVotesAsync(new Slot(first), count, (vote, i) => IsChosen(vote, rows[i]));
+            return [.. votes.Select((vote, i) => new SignedBlock(vote.Value, rows[i].Checkpoint))];
+        }
+        catch (StoreException)
+        {
+            return [];
+        }
+    }
+
     /// <summary>Reads a block as a part of a range, if one is in flight or a cached neighbour suggests a scan; otherwise null.</summary>
     private async ValueTask<ReadBlock?> ScanAsync(BlockRow row, CancellationToken cancellationToken)
     {
@@ -126,10 +143,11 @@ internal sealed partial class ChosenBlocks
             known = [.. known, .. await index.BlocksAsync(shard, low, (int)(high - low + 1), CancellationToken.None)];
         }
 
+        var byHeight = known.DistinctBy(row => row.Height).ToDictionary(row => row.Height);
         while (rows[^1].Height != end)
         {
             var height = Towards(rows[^1].Height, end);
-            var row = known.Find(one => one.Height == height) ?? await index.BlockAsync(shard, height, CancellationToken.None);
+            var row = byHeight.GetValueOrDefault(height) ?? await index.BlockAsync(shard, height, CancellationToken.None);
             if (row is null || (entries += row.EntryCount) > MostRangeEntries)
             {
                 break;

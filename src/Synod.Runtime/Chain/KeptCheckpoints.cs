@@ -25,7 +25,7 @@ internal static class KeptCheckpoints
     {
         try
         {
-            return block.Length < LargeBytes && !StoredBlock.Read(block).EntryBytes.Any(entry => EntryCodec.Decode(entry) is SignerChanged);
+            return block.Length < LargeBytes && !StoredBlock.Read(block).ChangesSigner;
         }
         catch (FormatException)
         {

@@ -14,6 +14,9 @@ internal sealed class ShardChain(
     // A snapshot has all accounts, so its interval grows by one entry for this many accounts: see ShardOptions.SnapshotEveryEntries.
     private const int AccountsPerEntry = 4;
 
+    // A catch-up indexes such a block itself: the hand-over to another thread would cost more.
+    private const int MostEntriesInline = 16;
+
     private readonly Lock _lock = new();
     private readonly BlockIndexing _indexing = new(shard, index, signer, decisionOf);
     private readonly TrailingSnapshots _snapshots = new(shard, log);
@@ -199,8 +202,8 @@ internal sealed class ShardChain(
             if (vote is not null)
             {
                 stop.ThrowIfCancellationRequested();
-                await CommitAsync(
-                    _state.Replay(BlockCodec.Decode(vote.Value)), null, next is null ? null : Quorum.FindChosen(next), cancellationToken);
+                var successor = next is null ? null : Quorum.FindChosen(next);
+                await CommitAsync(_state.Replay(BlockCodec.Decode(vote.Value)), null, successor?.Value, cancellationToken);
             }
 
             return vote is not null;
@@ -224,18 +227,30 @@ internal sealed class ShardChain(
         BlockDraft draft, IReadOnlyDictionary<TransactionId, TransactionPlace>? lookUp, CancellationToken cancellationToken) =>
         CommitAsync(draft, lookUp, next: null, cancellationToken);
 
-    // A block whose successor is known to be chosen may stay unsigned.
-    private async ValueTask CommitAsync(
-        BlockDraft draft, IReadOnlyDictionary<TransactionId, TransactionPlace>? lookUp, Vote? next, CancellationToken cancellationToken)
+    /// <summary>The same during a catch-up. A block whose successor is known to be chosen may stay unsigned.</summary>
+    public async ValueTask CommitAsync(
+        BlockDraft draft, IReadOnlyDictionary<TransactionId, TransactionPlace>? lookUp, ReadOnlyMemory<byte>? next,
+        CancellationToken cancellationToken)
     {
         var header = draft.Block.Header;
         if (header.Height > _indexHeight)
         {
             _indexing.CheckSigner(draft.SignerKey);
             var erasures = Index.Recent.Erasures;
-            await Index.AppendBehindAsync(draft, async () =>
-                Index.Recent.Add(draft.Block, await _indexing.AppendAsync(draft, lookUp, next?.Value, cancellationToken), erasures));
+            if (next is not null && draft.EntryCount <= MostEntriesInline)
+            {
+                await Index.DrainAsync();
+                await AppendAsync();
+            }
+            else
+            {
+                await Index.AppendBehindAsync(draft, AppendAsync);
+            }
+
             _indexHeight = header.Height;
+
+            async Task AppendAsync() =>
+                Index.Recent.Add(draft.Block, await _indexing.AppendAsync(draft, lookUp, next, cancellationToken), erasures);
         }
         else if (header.Height == _indexHeight)
         {

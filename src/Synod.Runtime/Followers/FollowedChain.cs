@@ -152,7 +152,7 @@ internal sealed partial class FollowedChain
         var first = await ExecuteAsync(source, blocks[0], stop);
         var run = await VerifyAsync(source, first, blocks, stop);
         await KeepCheckpointsAsync(run);
-        foreach (var (block, _, note) in run)
+        foreach (var (i, (block, _, note)) in run.Index())
         {
             var draft = block == blocks[0] ? first : await ExecuteAsync(source, block, stop);
             if (note is not null && draft.Signers.Count != first.Signers.Count)
@@ -162,7 +162,7 @@ internal sealed partial class FollowedChain
 
             await AwaitNamedAsync(source, draft.Block, block.Checkpoint, shards, stop);
             stop.ThrowIfCancellationRequested();
-            await WriteAsync(draft, block.Bytes, isLast: draft.Height == run[^1].Header.Height);
+            await WriteAsync(draft, block.Bytes, next: i + 1 < run.Count ? run[i + 1].Block : null);
         }
 
         return run.Count;
@@ -230,7 +230,7 @@ internal sealed partial class FollowedChain
     }
 
     // The last block of a run is never buffered. So a copy that shows the source's newest block has it on disk, with all before it.
-    private async ValueTask WriteAsync(BlockDraft draft, ReadOnlyMemory<byte> bytes, bool isLast)
+    private async ValueTask WriteAsync(BlockDraft draft, ReadOnlyMemory<byte> bytes, SignedBlock? next)
     {
         // Erases first, and then writes the block that records the erasure. After a crash, only unwritten blocks are fetched again.
         foreach (var erased in OtherThanPostings(draft.Block).Select(MetadataErased.In).OfType<MetadataErased>())
@@ -246,7 +246,7 @@ internal sealed partial class FollowedChain
 
         var ballot = new Ballot(0, new ProposerId(draft.Block.Header.Proposer));
         var (slot, state) = (new Slot(draft.Height), new SlotState(ballot, new Vote(ballot, bytes)));
-        if (!isLast && _ports.Votes is BufferedVotes buffer)
+        if (next is not null && _ports.Votes is BufferedVotes buffer)
         {
             buffer.Add(new NewSlot(Key, slot, state));
         }
@@ -255,7 +255,7 @@ internal sealed partial class FollowedChain
             throw new StoreException($"Block {draft.Height} of {Key} was written before, by a write whose outcome was unknown.");
         }
 
-        await Chain.CommitAsync(draft, null, CancellationToken.None);
+        await Chain.CommitAsync(draft, null, next?.Bytes, CancellationToken.None);
         Shard.OpenCopy();
     }
 

@@ -129,11 +129,7 @@ internal sealed class ChosenChain(
             }
         }
 
-        var chosen = votes
-            .GroupBy(v => v.Vote)
-            .Where(group => group.Count() >= _majority)
-            .Select(group => (ReadOnlyMemory<byte>?)group.Key.Value)
-            .FirstOrDefault();
+        var chosen = votes.Find(one => votes.Count(other => other.Vote == one.Vote) >= _majority).Vote?.Value;
         return new SlotVotes(slot, isThere, votes, unread) { Chosen = chosen };
     }
 
@@ -172,6 +168,11 @@ internal sealed class ChosenChain(
     private void CompareVotes(SlotVotes votes)
     {
         var chosen = votes.Chosen!.Value;
+        if (votes.Votes.All(v => v.Vote.Value.Span.SequenceEqual(chosen.Span)))
+        {
+            return;
+        }
+
         var lowest = votes.Votes
             .Where(v => BlockErasure.IsCopyOf(chosen, v.Vote.Value))
             .Select(v => v.Vote.Ballot)
@@ -259,7 +260,7 @@ internal sealed record SlotVotes(ulong Slot, bool IsThere, IReadOnlyList<(Audite
 internal sealed class AcceptorScan(
     AuditedAcceptor acceptor, ShardKey shard, Action<string> find, CancellationToken cancellationToken)
 {
-    private const int MostSlots = 64;
+    private const int MostSlots = 256;
     private const int WindowBytes = 4 << 20;
 
     private readonly Dictionary<ulong, SlotVote> _window = [];

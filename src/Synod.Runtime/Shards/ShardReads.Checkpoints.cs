@@ -26,10 +26,13 @@ internal sealed partial class ShardReads
     /// <summary>A follower's page of the blocks from a height up to the newest. It ends with a signed block if it has one.</summary>
     public async ValueTask<List<SignedBlock>> ReadPageAsync(ulong from, ulong newest, CancellationToken cancellationToken)
     {
+        var isOld = from < newest && newest - from >= SignedForFollowers;
+        var old = isOld ? await _blocks.ReadUncachedAsync(from, BlockPage.MostBlocks, cancellationToken) : [];
         var page = new List<SignedBlock>();
-        for (var next = from; next <= newest && !BlockPage.IsFull(page); next++)
+        for (var (next, bytes) = (from, 0); next <= newest && !BlockPage.IsFull(page.Count, bytes); next++)
         {
-            page.Add(await _blocks.SignedAsync(next, cancellationToken));
+            page.Add(page.Count < old.Length ? old[page.Count] : await _blocks.SignedAsync(next, cancellationToken));
+            bytes += page[^1].Bytes.Length;
         }
 
         var unsigned = Enumerable.Range(0, page.Count)
