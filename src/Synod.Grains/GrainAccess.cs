@@ -85,7 +85,13 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
             return "Only silos call this grain.";
         }
 
-        if (sent is null || keys.Find(sent) is not { } key)
+        var key = sent is null ? null : keys.Find(sent);
+        if (ports.Access!.IsClosed || (key is null && ports.Access.IsBehind))
+        {
+            throw new UnavailableException(UnavailableReason.Starting, AccessControl.ClosedMessage);
+        }
+
+        if (key is null)
         {
             return "This cluster wants to know who calls: send a key (SynodKey).";
         }

@@ -76,10 +76,12 @@ public sealed class SynodServer : IAsyncDisposable
         try
         {
             server = new SynodServer(options, output);
-            if (options.Stores.Count == 0 && options.FirstKey is null)
+            if (options.Stores.Count == 0 && options.FirstKey is null
+                && new AccessFile(options.Data ?? DirectoryStore.DefaultPath) is var file
+                && !AccessKeys.IsMarker(await file.ReadAsync(cancellationToken)))
             {
-                // The access rules are read before the first request is answered. A first key has to wait for the store.
-                await server._host.Access.OpenAsync(new AccessFile(options.Data ?? DirectoryStore.DefaultPath), cancellationToken);
+                // The access rules are read before the first request is answered. A first key and the key log have to wait for the store.
+                await server._host.Access.OpenAsync(file, cancellationToken);
             }
 
             await server.ListenAsync(options, cancellationToken);

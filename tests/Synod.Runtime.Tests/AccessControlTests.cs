@@ -19,7 +19,7 @@ public class AccessControlTests
         await refreshing;
 
         Assert.True(await revoking);
-        Assert.Null(access.Keys!.Without("goes"));
+        Assert.Null(access.Keys!.Named("goes"));
     }
 
     private sealed class SlowStore : IAccessStore

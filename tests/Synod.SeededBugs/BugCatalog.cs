@@ -14,6 +14,7 @@ public static class BugCatalog
         .. FollowerBugs.All,
         .. FailoverBugs.All,
         .. MachineBugs.All,
+        .. KeyBugs.All,
         .. SetBugs.All,
         .. MemberBugs.All,
         .. AnswerBugs.All,

@@ -89,6 +89,9 @@ public static class Checkers
     /// <summary>A planned change loses no block. One after a stop loses at most one, which no member of the new list has.</summary>
     public const string ChangesKeepBlocks = "changes keep blocks";
 
+    /// <summary>No API key is lost, works for over a minute after its revocation, or keeps an erased name.</summary>
+    public const string KeysHold = "keys hold";
+
     /// <summary>No key of an honest member signs two ballots that contradict each other.</summary>
     public const string BallotsAgree = "ballots agree";
 
@@ -99,7 +102,7 @@ public static class Checkers
     public static IReadOnlyList<string> All { get; } =
     [
         OneValueASlot, VotesNeverGoBack, AnswersAreDurable, OneValueABallot, SlotsFollowEachOther, ChosenPrefix, PastIsFinal,
-        IndexFollowsTheChain, ChainAudits, ListsEnd, OneChangeAList, ChangesKeepBlocks, BallotsAgree,
+        IndexFollowsTheChain, ChainAudits, ListsEnd, OneChangeAList, ChangesKeepBlocks, BallotsAgree, KeysHold,
         BooksBalance, AcknowledgedOnce, ReceiptsVerify, Linearizable, PastAddsUp, RulesHold, HoldsEndInTime, MemoryEqualsDisk,
         Progress, FailsOver, DoesNotFlap, DemotesFew, OneHistory, CosignedIsStored, Fences, NoCrash, Deterministic,
     ];

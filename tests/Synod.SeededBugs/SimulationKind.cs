@@ -7,6 +7,7 @@ public enum SimulationKind
     Sets,
     Machines,
     MachineSets,
+    Keys,
     Followers,
     Setbacks,
     Witnesses,

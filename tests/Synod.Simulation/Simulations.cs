@@ -19,6 +19,9 @@ public static class Simulations
             SimulationKind.MachineSets, "--machine-sets", MachinesSimulation.Run,
             "Three machines whose lost acceptors are replaced."),
         new(
+            SimulationKind.Keys, "--keys", KeysSimulation.Run,
+            "Three processes that change API keys and move them to the key log."),
+        new(
             SimulationKind.Followers, "--followers", FollowersSimulation.Run,
             "A follower of two sources, of which one is a fork of the other."),
         new(

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
@@ -12,20 +13,40 @@ namespace Synod.Runtime;
 /// True for a service that requires credentials even before it has a key, since it has a provider of tokens or gets a first key.
 /// </param>
 [SuppressMessage("Reliability", "CA1001", Justification = "It lives as long as the process, and no wait handle of the semaphore is used.")]
-public sealed class AccessControl(IEntropy? entropy, TimeProvider time, bool isLocked = false)
+public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, bool isLocked = false)
 {
+    /// <summary>What a caller is told while the key log cannot be read. It names no file, since the caller may be anyone.</summary>
+    public const string ClosedMessage = "This process cannot read the key log now; its own log says why. If the key log is lost for good, "
+        + "'synod key create NAME --may administer --start-over', with --data or --store, replaces all keys with a new one.";
+
     private static readonly TimeSpan UntilOpen = TimeSpan.FromSeconds(1);
 
     // Held from a read of the store until its keys are in use. A slow read would otherwise bring back a key that was revoked meanwhile.
     private readonly SemaphoreSlim _turn = new(1);
 
+    // By the hashes of keys that have had a waiting request.
+    private readonly ConcurrentDictionary<string, CancellationTokenSource> _watched = [];
+
+    // Guarded by _turn: the text that was last read, its keys, and whether the store is known to have neither text nor log.
+    private string? _text;
+    private AccessKeys? _ofText;
+    private bool _isKeyless;
+
+    // Written under _turn. _readAt is when the last successful read began.
+    private long _readAt;
+    private volatile bool _usesLog;
+    private volatile bool _isSound;
+    private volatile bool _isCurrent;
+    private volatile string? _ignored;
+    private volatile KeyLog? _log;
     private volatile IAccessStore? _store;
-    private volatile AccessKeys? _keys = isLocked ? new AccessKeys([], []) : null;
+    private volatile AccessKeys? _keys = isLocked ? AccessKeys.None : null;
+
     private volatile string? _trouble;
     private byte[]? _secret;
 
-    /// <summary>The keys; null while the service has never had one, and so requires none.</summary>
-    public AccessKeys? Keys => _keys;
+    /// <summary>The keys as last read; null while the service has never had one, and so requires none.</summary>
+    public AccessKeys? Keys => _usesLog ? _keys ?? AccessKeys.None : _keys;
 
     /// <summary>The store of the keys; null for a service that cannot have keys, and until the store is opened.</summary>
     public IAccessStore? Store => _store;
@@ -33,39 +54,60 @@ public sealed class AccessControl(IEntropy? entropy, TimeProvider time, bool isL
     /// <summary>True until it is known whether there are keys.</summary>
     public bool IsWaiting => entropy is not null && _store is null;
 
-    /// <summary>Why <see cref="KeepRefreshingAsync"/> could not read the keys the last time; null if it could.</summary>
+    /// <summary>True while <see cref="Keys"/> must admit no caller: the key log is damaged, or was last read over a minute ago.</summary>
+    public bool IsClosed => _usesLog && (!_isSound || time.GetElapsedTime(Volatile.Read(ref _readAt)) > Timeouts.KeyLog);
+
+    /// <summary>True if the last read of the key log failed, so that an unknown key may be a valid one.</summary>
+    public bool IsBehind => _usesLog && !_isCurrent;
+
+    /// <summary>What <see cref="KeepRefreshingAsync"/> found wrong the last time; null for nothing.</summary>
     public string? Trouble => _trouble;
 
     /// <summary>The callers' rates.</summary>
     public TransactionRates Rates { get; init; } = new(time);
 
-    /// <summary>Begins to use a store.</summary>
-    /// <exception cref="StoreException">It cannot be read.</exception>
-    public async Task OpenAsync(IAccessStore store, CancellationToken cancellationToken)
-    {
-        await ReadAsync(store, cancellationToken);
-        _store = store;
-    }
+    /// <inheritdoc cref="ReplicatedValue.ReadsOnly"/>
+    internal bool ReadsOnly { get; init; }
+
+    /// <summary>Begins to use a store. A key log that cannot be read leaves it <see cref="IsClosed"/>.</summary>
+    /// <exception cref="StoreException">The keys' text cannot be read.</exception>
+    public Task OpenAsync(IAccessStore store, CancellationToken cancellationToken) => InTurnAsync(
+        async () =>
+        {
+            _log = store.Acceptors is StoreAcceptors votes && entropy is not null ? new KeyLog(votes, entropy, time, ReadsOnly) : null;
+            _isKeyless = false;
+            try
+            {
+                await UseStoreAsync(() => LoadAsync(store, cancellationToken));
+            }
+            catch (StoreException) when (_usesLog)
+            {
+                // The host must start, to vote and to mend. The next refresh reports the failure.
+            }
+
+            return _store = store;
+        },
+        cancellationToken);
 
     /// <summary>Reloads the keys, which other processes may have changed.</summary>
     /// <exception cref="StoreException">The store cannot be read now. The keys are unchanged.</exception>
-    public Task RefreshAsync(CancellationToken cancellationToken) =>
-        _store is { } store ? ReadAsync(store, cancellationToken) : Task.CompletedTask;
+    public Task RefreshAsync(CancellationToken cancellationToken) => _store is null ? Task.CompletedTask : ReadAsync(cancellationToken);
 
     /// <summary>Refreshes the keys as often as their store asks for, until it is stopped.</summary>
     /// <param name="clock">Times the pauses.</param>
-    /// <param name="log">Gets a warning for each read that fails.</param>
+    /// <param name="log">Gets each new <see cref="Trouble"/>.</param>
     /// <param name="stop">Ends it, without an exception.</param>
     public async Task KeepRefreshingAsync(TimeProvider clock, ILogger log, CancellationToken stop)
     {
         using var gauge = new TroubleGauge(BackgroundWork.Keys, () => _trouble);
         while (!stop.IsCancellationRequested)
         {
+            var before = _trouble;
             try
             {
                 await Task.Delay(_store?.Patience ?? UntilOpen, clock, stop);
                 await RefreshAsync(stop);
-                _trouble = null;
+                _trouble = _ignored;
             }
             catch (OperationCanceledException)
             {
@@ -73,56 +115,25 @@ public sealed class AccessControl(IEntropy? entropy, TimeProvider time, bool isL
             }
             catch (StoreException e)
             {
-                _trouble = $"The keys of callers cannot be read again, so one that was revoked elsewhere still counts here. {e.Message}";
-                log.LogWarning("The keys stay as they are, since they cannot be read again: {Reason}", e.Message);
+                _trouble = IsClosed
+                    ? $"The keys of callers cannot be read, so this process accepts none. {e.Message}"
+                    : $"The keys of callers cannot be read again, so one that was revoked elsewhere still counts here. {e.Message}";
+                EndWatches();
+            }
+
+            if (_trouble is { } trouble && trouble != before)
+            {
+                log.LogWarning("{Trouble}", trouble);
             }
         }
     }
 
-    /// <summary>Makes a key.</summary>
-    /// <returns>The key with its secret, which is not stored; null if the name is taken, or if there are too many keys.</returns>
-    /// <exception cref="StoreException">It may or may not have been made.</exception>
-    public async Task<(AccessKey Key, string Secret)?> CreateAsync(
-        string name, IReadOnlyList<Permission> may, CancellationToken cancellationToken)
+    /// <summary>Returns a token that is cancelled when a key no longer admits its caller.</summary>
+    public CancellationToken Watch(AccessKey key)
     {
-        var created = AccessKey.Create(name, may, entropy ?? throw HasNone(), time);
-        var isNew = await ChangeAsync(keys => keys.With(created.Key), cancellationToken);
-        return isNew ? created : null;
-    }
-
-    /// <summary>
-    /// Gives a service that has never had a key its first one, which permits everything. Several processes may do so at the same time.
-    /// </summary>
-    /// <param name="hash">The key's <see cref="AccessKey.Hash"/>. Only the key's owner has the secret.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="StoreException">The key may or may not have been stored.</exception>
-    public async Task EnsureFirstAsync(string hash, CancellationToken cancellationToken)
-    {
-        var store = _store ?? throw HasNone();
-        while (await ReadAsync(store, cancellationToken) is null)
-        {
-            var first = AccessKey.Create(
-                AccessKey.FirstName, hash, [new Permission(Right.Administer, null, null)], entropy ?? throw HasNone(), time);
-            await store.ReplaceAsync(null, new AccessKeys([first], []).ToString(), cancellationToken);
-        }
-    }
-
-    /// <summary>Revokes a key. Its name is kept, to identify the author of its entries.</summary>
-    /// <returns>False if there is none of that name.</returns>
-    /// <exception cref="StoreException">It may or may not have been revoked.</exception>
-    public Task<bool> RevokeAsync(string name, CancellationToken cancellationToken) =>
-        ChangeAsync(keys => keys.Without(name), cancellationToken);
-
-    /// <summary>Permanently erases the name of revoked keys, so that the author of their entries can no longer be identified.</summary>
-    /// <returns>False if no revoked key has that name.</returns>
-    /// <exception cref="StoreException">It may or may not have been erased.</exception>
-    public async Task<bool> ForgetAsync(string name, CancellationToken cancellationToken)
-    {
-        var wasThere = await ChangeAsync(keys => keys.WithoutRevoked(name), cancellationToken);
-
-        // Runs even if the name is gone already, so that a repeat completes an interrupted call.
-        await _store!.EraseEarlierAsync(cancellationToken);
-        return wasThere;
+        ArgumentNullException.ThrowIfNull(key);
+        var token = _watched.GetOrAdd(key.Hash, _ => new CancellationTokenSource()).Token;
+        return Admits(key.Hash) ? token : new CancellationToken(canceled: true);
     }
 
     /// <summary>Sets the signing key from which the author ids of tokens are derived: see <see cref="AuthorOf"/>.</summary>
@@ -140,59 +151,113 @@ public sealed class AccessControl(IEntropy? entropy, TimeProvider time, bool isL
         ? AuthorId.None
         : AuthorId.Of(HMACSHA256.HashData(_secret, Encoding.UTF8.GetBytes(subject)));
 
-    private async Task<bool> ChangeAsync(Func<AccessKeys, AccessKeys?> change, CancellationToken cancellationToken)
-    {
-        var store = _store ?? throw HasNone();
-        await _turn.WaitAsync(cancellationToken);
-        try
-        {
-            while (true)
-            {
-                var text = Adopt(await store.ReadAsync(cancellationToken));
-                if (change(_keys ?? new AccessKeys([], [])) is not { } keys || keys.ToString() is { Length: > AccessKeys.MostText })
-                {
-                    return false;
-                }
-
-                if (await store.ReplaceAsync(text, keys.ToString(), cancellationToken))
-                {
-                    _keys = keys;
-                    return true;
-                }
-            }
-        }
-        finally
-        {
-            _turn.Release();
-        }
-    }
+    /// <summary>Reloads the keys, and returns them.</summary>
+    internal Task<AccessKeys> ReadAsync(CancellationToken cancellationToken) =>
+        InTurnAsync(() => LoadAsync(_store ?? throw HasNone(), cancellationToken), cancellationToken);
 
     private static InvalidOperationException HasNone() => new("This service keeps no keys.");
 
-    private async Task<string?> ReadAsync(IAccessStore store, CancellationToken cancellationToken)
-    {
-        await _turn.WaitAsync(cancellationToken);
-        try
-        {
-            return Adopt(await store.ReadAsync(cancellationToken));
-        }
-        finally
-        {
-            _turn.Release();
-        }
-    }
-
-    private string? Adopt(string? text)
+    private static async Task<T> UseStoreAsync<T>(Func<Task<T>> use)
     {
         try
         {
-            // Once a service has had keys, it stays locked, even if their text disappears from the store.
-            _keys = text is null ? _keys : AccessKeys.Parse(text);
-            return text;
+            return await use();
         }
         catch (FormatException e)
         {
             throw new CorruptRecordException(e.Message, e);
+        }
+        catch (NoQuorumException e)
+        {
+            throw new StoreException(e.Message, e);
+        }
+        catch (ObjectDisposedException e)
+        {
+            throw new StoreException("This process has closed the store, to stand by or to stop.", e);
+        }
+    }
+
+    private async Task<T> InTurnAsync<T>(Func<Task<T>> use, CancellationToken cancellationToken)
+    {
+        await _turn.WaitAsync(cancellationToken);
+        try
+        {
+            return await UseStoreAsync(use);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    private async Task<AccessKeys> LoadAsync(IAccessStore store, CancellationToken cancellationToken)
+    {
+        var began = time.GetTimestamp();
+        try
+        {
+            var text = await store.ReadAsync(cancellationToken);
+            (_ofText, _text) = (text == _text ? _ofText : text is null ? null : AccessKeys.Parse(text), text);
+            var keys = await FindKeysAsync(cancellationToken);
+            Use(keys);
+            Volatile.Write(ref _readAt, began);
+            (_isSound, _isCurrent, _usesLog) = (true, true, _ofText?.MovedTo is not null);
+            _ignored = _usesLog && _ofText!.Keys.Count > 0
+                ? "An older version of Synod has written keys beside the key log. They are ignored: make them again with this version."
+                : null;
+            return keys ?? AccessKeys.None;
+        }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            (_isSound, _isCurrent) = (_isSound && e is not FormatException, false);
+            throw;
+        }
+    }
+
+    // Sets _usesLog before it reads the log, so that a failure leaves the service locked.
+    private async Task<AccessKeys?> FindKeysAsync(CancellationToken cancellationToken)
+    {
+        _isKeyless &= _ofText is null;
+        if (_ofText?.MovedTo is { } first)
+        {
+            _usesLog = true;
+            return await (_log ?? throw new FormatException("The keys have moved to a key log that this store does not have."))
+                .ReadAsync(first, cancellationToken);
+        }
+
+        if (_ofText is null && _log is not null && !_isKeyless)
+        {
+            (_isSound, _usesLog) = (_isSound && _keys is not null, true);
+            if (await _log.HasKeysAsync(cancellationToken))
+            {
+                throw new FormatException("The store has a key log, and the marker that names its first slot is missing.");
+            }
+
+            _isKeyless = true;
+        }
+
+        // Once a service has had keys, it stays locked, even if their text disappears from the store.
+        return _ofText ?? _keys;
+    }
+
+    private void Use(AccessKeys? keys)
+    {
+        if (keys != _keys)
+        {
+            _keys = keys;
+            EndWatches();
+        }
+    }
+
+    private bool Admits(string hash) => !IsClosed && _keys?.HasHash(hash) == true;
+
+    private void EndWatches()
+    {
+        foreach (var hash in _watched.Keys.Where(hash => !Admits(hash)))
+        {
+            if (_watched.TryRemove(hash, out var watch))
+            {
+                watch.Cancel();
+            }
         }
     }
 }

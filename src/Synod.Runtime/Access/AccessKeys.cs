@@ -1,51 +1,111 @@
 using System.Buffers.Text;
+using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json;
-using System.Text.Json.Serialization;
 
 namespace Synod.Runtime;
 
 /// <summary>The keys of a service. Once it has had one, it requires a key from every caller, even if none is left.</summary>
-public sealed class AccessKeys
+/// <remarks>It is immutable. A change shares most of its memory with the state before, and takes logarithmic time.</remarks>
+public sealed partial class AccessKeys
 {
-    /// <summary>The most characters of the text of all keys: a row of a table has room for no more. That is some hundred keys.</summary>
-    public const int MostText = 30_000;
+    // The valid keys.
+    private readonly ImmutableDictionary<string, AccessKey> _byHash = ImmutableDictionary<string, AccessKey>.Empty;
+    private readonly ImmutableSortedSet<AccessKey> _byName =
+        ImmutableSortedSet.Create<AccessKey>(Comparer<AccessKey>.Create((one, other) => string.CompareOrdinal(one.Name, other.Name)));
 
-    private const int Version = 1;
-
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
-    {
-        WriteIndented = true,
-        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
-        RespectRequiredConstructorParameters = true,
-        RespectNullableAnnotations = true,
-    };
-
-    private readonly Dictionary<string, AccessKey> _byHash;
+    // All keys that there ever were. An erased name is null.
+    private readonly ImmutableDictionary<AuthorId, string?> _names = ImmutableDictionary<AuthorId, string?>.Empty;
+    private readonly ImmutableDictionary<string, AuthorId[]> _authors = ImmutableDictionary<string, AuthorId[]>.Empty;
+    private readonly ImmutableList<KeyRecord> _history = [];
 
     /// <summary>The keys.</summary>
     /// <param name="keys">The valid keys, with unique names.</param>
     /// <param name="revoked">The revoked keys whose names are not erased.</param>
     public AccessKeys(IEnumerable<AccessKey> keys, IReadOnlyList<RevokedKey> revoked)
+        : this(None, revoked.Select(key => new KeyRecord(KeyStep.Revoked, key.Author, key.Name))
+            .Concat(keys.OrderBy(key => key.CreatedAt).Select(KeyRecord.Of)))
     {
-        Keys = [.. keys.OrderBy(key => key.Name, StringComparer.Ordinal)];
-        Revoked = revoked;
-        _byHash = Keys.ToDictionary(key => key.Hash);
     }
 
+    private AccessKeys()
+    {
+    }
+
+    private AccessKeys(AccessKeys before, IEnumerable<KeyRecord> records)
+    {
+        var (byHash, byName) = (before._byHash.ToBuilder(), before._byName.ToBuilder());
+        var (names, authors, history) = (before._names.ToBuilder(), before._authors.ToBuilder(), before._history.ToBuilder());
+        foreach (var record in records)
+        {
+            history.Add(record);
+            if (names.TryAdd(record.Author, record.Name) && record.Name is not null)
+            {
+                authors[record.Name] = [.. authors.GetValueOrDefault(record.Name, []), record.Author];
+            }
+
+            // Only a revoked key loses its name, so a record without one grants nothing.
+            if ((record.Name ?? names[record.Author]) is not { } name)
+            {
+                continue;
+            }
+
+            if (record is { Step: KeyStep.Created, Hash: { } hash, At: { } at, May: { } may })
+            {
+                var key = new AccessKey(name, record.Author, hash, at, may) { Rate = record.Rate, CreatedBy = record.By };
+                if (!byHash.ContainsKey(hash) && byName.Add(key))
+                {
+                    byHash.Add(hash, key);
+                }
+            }
+            else if (byName.TryGetValue(Probe(name), out var key) && key.Author == record.Author)
+            {
+                byName.Remove(key);
+                byHash.Remove(key.Hash);
+            }
+
+            if (record.Step == KeyStep.Forgotten)
+            {
+                names[record.Author] = null;
+            }
+        }
+
+        (_byHash, _byName) = (byHash.ToImmutable(), byName.ToImmutable());
+        (_names, _authors, _history) = (names.ToImmutable(), authors.ToImmutable(), history.ToImmutable());
+    }
+
+    /// <summary>No keys.</summary>
+    public static AccessKeys None { get; } = new();
+
     /// <summary>The valid keys, by name.</summary>
-    public IReadOnlyList<AccessKey> Keys { get; }
+    public IReadOnlyList<AccessKey> Keys => _byName;
 
     /// <summary>The records of revoked keys, in the order of their revocation.</summary>
-    public IReadOnlyList<RevokedKey> Revoked { get; }
+    public IReadOnlyList<RevokedKey> Revoked => field ??=
+        [.. History(0).Where(one => one is { Step: KeyStep.Revoked, Name: { } }).Select(one => new RevokedKey(one.Name!, one.Author))];
 
     /// <summary>The key whose secret a caller sends; null if there is none.</summary>
     public AccessKey? Find(string secret) => _byHash.GetValueOrDefault(AccessKey.HashOf(secret));
 
+    /// <summary>The valid key of a name; null if there is none.</summary>
+    public AccessKey? Named(string name) => _byName.TryGetValue(Probe(name), out var key) ? key : null;
+
+    /// <summary>The valid keys that match some filters, by name. Null matches all.</summary>
+    /// <param name="ledger">A ledger that one of a key's permissions names.</param>
+    /// <param name="search">A part of its name, in upper or lower case.</param>
+    /// <param name="after">A name that comes before its own.</param>
+    public IEnumerable<AccessKey> Matching(LedgerName? ledger, string? search, string? after) =>
+        _byName.Skip(_byName.IndexOf(Probe(after ?? "")) is var index && index < 0 ? ~index : index + 1).Where(key =>
+            key.Name.Contains(search ?? "", StringComparison.OrdinalIgnoreCase)
+            && (ledger is null || key.May.Any(permission => permission.Ledger == ledger)));
+
+    /// <summary>The changes in their order, without erased names.</summary>
+    /// <param name="skipped">How many of the first to leave out.</param>
+    public IEnumerable<KeyRecord> History(int skipped) =>
+        _history.Skip(skipped).Select(record => NameOf(record.Author) is null ? record with { Name = null } : record);
+
     /// <summary>The name of an author's key; null if the author had no key, or the name was erased.</summary>
-    public string? NameOf(AuthorId author) => Keys.FirstOrDefault(key => key.Author == author)?.Name
-        ?? Revoked.FirstOrDefault(key => key.Author == author)?.Name;
+    public string? NameOf(AuthorId author) => _names.GetValueOrDefault(author);
 
     /// <summary>The authors that a text names: the one with this id, and those of all keys that have or had this name.</summary>
     /// <param name="text">A name or an id.</param>
@@ -53,64 +113,39 @@ public sealed class AccessKeys
     public static ValueList<AuthorId> AuthorsOf(string text, AccessKeys? keys) => new(
     [
         .. AuthorId.TryParse(text, out var id) ? [id] : Array.Empty<AuthorId>(),
-        .. (keys?.Keys ?? []).Where(key => key.Name == text).Select(key => key.Author),
-        .. (keys?.Revoked ?? []).Where(key => key.Name == text).Select(key => key.Author),
+        .. keys?.Named(text) is { } key ? [key.Author] : Array.Empty<AuthorId>(),
+        .. keys?.RevokedAs(text) ?? [],
     ]);
 
-    /// <summary>A copy with one more key; null if its name is taken.</summary>
-    internal AccessKeys? With(AccessKey key) => Keys.Any(other => other.Name == key.Name) ? null : new([.. Keys, key], Revoked);
+    /// <summary>True for the author of a valid or revoked key.</summary>
+    public bool Knows(AuthorId author) => _names.ContainsKey(author);
 
-    /// <summary>A copy with one key revoked; null if no key has that name.</summary>
-    internal AccessKeys? Without(string name) => Keys.FirstOrDefault(key => key.Name == name) is { } revoked
-        ? new(Keys.Where(key => key != revoked), [.. Revoked, new RevokedKey(name, revoked.Author)])
-        : null;
+    internal bool HasHash(string hash) => _byHash.ContainsKey(hash);
 
-    /// <summary>A copy without the revoked keys of a name; null if there are none.</summary>
-    internal AccessKeys? WithoutRevoked(string name) =>
-        Revoked.Any(key => key.Name == name) ? new(Keys, [.. Revoked.Where(key => key.Name != name)]) : null;
+    /// <summary>The authors of the revoked keys that still have this name.</summary>
+    internal IEnumerable<AuthorId> RevokedAs(string name) =>
+        (_authors.GetValueOrDefault(name) ?? []).Where(author => NameOf(author) is not null && author != Named(name)?.Author);
 
-    /// <summary>Reads what <see cref="ToString"/> wrote.</summary>
-    /// <exception cref="FormatException">This program does not understand it.</exception>
-    public static AccessKeys Parse(string text)
+    /// <summary>A copy with some changes.</summary>
+    internal AccessKeys With(IEnumerable<KeyRecord> records) => new(this, records);
+
+    /// <summary>The records of those keys of another store that conflict neither with these nor with each other.</summary>
+    internal List<KeyRecord> NewAmong(IEnumerable<IGrouping<AuthorId, KeyRecord>> others)
     {
-        try
+        var (keys, records) = (this, new List<KeyRecord>());
+        foreach (var other in others.Where(other => !Knows(other.Key)))
         {
-            return JsonSerializer.Deserialize<Document>(text, Json) is { Version: Version } document
-                ? new AccessKeys(
-                    document.Keys.Select(KeyOf), [.. document.Revoked.Select(row => new RevokedKey(row.Name, AuthorOf(row.Author)))])
-                : throw new FormatException("The keys are of another version of Synod.");
+            if (other.Last() is not { Step: KeyStep.Created } valid || (keys.Named(valid.Name!) is null && !keys.HasHash(valid.Hash!)))
+            {
+                keys = keys.With(other);
+                records.AddRange(other);
+            }
         }
-        catch (Exception e) when (e is JsonException or ArgumentException)
-        {
-            throw new FormatException($"The keys cannot be read: {e.Message}", e);
-        }
+
+        return records;
     }
 
-    /// <inheritdoc/>
-    public override string ToString()
-    {
-        var keys = Keys.Select(key => new Row(
-            key.Name, key.Author.ToString(), key.Hash, key.CreatedAt.ToString(),
-            [.. key.May.Select(permission => permission.ToString())]));
-        var revoked = Revoked.Select(key => new RevokedRow(key.Name, key.Author.ToString()));
-        return JsonSerializer.Serialize(new Document(Version, [.. keys], [.. revoked]), Json) + "\n";
-    }
-
-    private static AccessKey KeyOf(Row row) => new(
-        row.Name, AuthorOf(row.Author), row.Hash,
-        Timestamp.TryParse(row.CreatedAt, out var time) ? time : throw new FormatException($"'{row.CreatedAt}' is no time."),
-        new ValueList<Permission>([.. row.May.Select(text => Permission.TryParse(text, out var permission, out var problem)
-            ? permission
-            : throw new FormatException(problem))]));
-
-    private static AuthorId AuthorOf(string text) =>
-        AuthorId.TryParse(text, out var author) ? author : throw new FormatException($"'{text}' is no author's id.");
-
-    private sealed record Document(int Version, IReadOnlyList<Row> Keys, IReadOnlyList<RevokedRow> Revoked);
-
-    private sealed record Row(string Name, string Author, string Hash, string CreatedAt, IReadOnlyList<string> May);
-
-    private sealed record RevokedRow(string Name, string Author);
+    private static AccessKey Probe(string name) => new(name, default, "", default, new([]));
 }
 
 /// <summary>An access key. Only the hash of its secret is kept.</summary>
@@ -132,6 +167,9 @@ public sealed record AccessKey(string Name, AuthorId Author, string Hash, Timest
     /// <summary>How many items a second it may submit to one process; null for that process's default.</summary>
     public int? Rate { get; init; }
     private const int SecretSize = 32;
+
+    /// <inheritdoc cref="KeyRecord.By"/>
+    public AuthorId? CreatedBy { get; init; }
 
     /// <summary>True for a name: see <see cref="NameRule"/>.</summary>
     public static bool IsName(string? text) => Webhook.IsName(text);

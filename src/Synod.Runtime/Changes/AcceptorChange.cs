@@ -21,6 +21,8 @@ public sealed class AcceptorChange(
     // The retired acceptors are looked for with every twentieth read of the plan, and whenever it has changed.
     private const int ReadsPerLook = 20;
 
+    private readonly ReplicatedValue _keyLog = new(ReplicatedValue.KeyLog, store, entropy, time);
+
     // The progress of each chain in the change that _change identifies.
     private readonly Dictionary<ShardKey, SlotSettler> _settlers = [];
     private (int Set, string Next) _change;
@@ -32,6 +34,9 @@ public sealed class AcceptorChange(
 
     /// <summary>Keeps the progress across restarts; null to begin each time at the first slots.</summary>
     internal ICopyNotes? Notes { get; init; }
+
+    /// <summary>Says whether the store may have a key log; null if it cannot.</summary>
+    internal IStoreFormat? Format { get; init; }
 
     /// <summary>Reads the plan until it is stopped, carries out changes, and looks for retired acceptors. It never throws.</summary>
     /// <param name="isInCharge">True if this process is to carry out changes now.</param>
@@ -170,9 +175,12 @@ public sealed class AcceptorChange(
     /// <returns>How many slots were settled.</returns>
     private async Task<ulong> SettleAllAsync(AcceptorPlan plan, CancellationToken cancellationToken)
     {
+        // Read after the plan. The key log's first writer raises the format and then reads the plan, so one sees the other.
+        var hasKeyLog = Format is not null && await Format.ReadAsync(cancellationToken) >= StoreFormats.WithKeyLog;
+
         // The texts come first, since their values cannot be found by a hash if the old set loses its majority.
         var slots = 0UL;
-        foreach (var text in store.Texts)
+        foreach (var text in hasKeyLog ? store.Texts.Append(_keyLog) : store.Texts)
         {
             slots += await SettleAsync(plan, text.Key, await text.MoveAsync(plan, cancellationToken), cancellationToken);
         }

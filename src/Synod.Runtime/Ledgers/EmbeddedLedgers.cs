@@ -155,7 +155,8 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         // Before the shards: a recovery may need the records that are mended, and a plan that another process has written.
         _mends = _mending?.RunAsync(_drained.Token) ?? Task.CompletedTask;
         _loops.Enqueue(KeepAcceptorsAsync(
-            _ports.Store, _ports.Mending?.CopyNotes, _options, _ports.Entropy, _ports.Time, _logs.CreateLogger<Shard>(), _draining.Token));
+            _ports.Store, _ports.Mending?.CopyNotes, _ports.Format, _options, _ports.Entropy, _ports.Time, _logs.CreateLogger<Shard>(),
+            _draining.Token));
         Run(_directory);
         await _directory.Recovered.WaitAsync(cancellationToken);
         foreach (var info in await _directory.LedgersAsync(cancellationToken))

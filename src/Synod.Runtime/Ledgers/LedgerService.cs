@@ -178,18 +178,19 @@ public abstract class LedgerService : ILedgerService
     /// <summary>Keeps a store's plan up to date, and carries out its changes while this process leads the directory.</summary>
     /// <param name="store">The acceptors. Nothing is done for those that never change.</param>
     /// <param name="notes">Keeps the progress of a change across restarts; null if nothing does.</param>
+    /// <param name="format">The store's format; null if it declares none.</param>
     /// <param name="options">How long one acceptor may take.</param>
     /// <param name="entropy">Randomness.</param>
     /// <param name="time">The clock for time-outs and pauses.</param>
     /// <param name="log">Gets a warning when a change does not go on.</param>
     /// <param name="stop">Ends it, without an exception.</param>
     public Task KeepAcceptorsAsync(
-        IStoreAcceptors store, ICopyNotes? notes, ShardOptions options, IEntropy entropy, TimeProvider time, ILogger log,
-        CancellationToken stop)
+        IStoreAcceptors store, ICopyNotes? notes, IStoreFormat? format, ShardOptions options, IEntropy entropy, TimeProvider time,
+        ILogger log, CancellationToken stop)
     {
         ArgumentNullException.ThrowIfNull(options);
         return store is StoreAcceptors { CommandArguments: not null } changeable
-            ? new AcceptorChange(changeable, ListShardsAsync, options.AcceptorTimeout, entropy, time) { Notes = notes }
+            ? new AcceptorChange(changeable, ListShardsAsync, options.AcceptorTimeout, entropy, time) { Notes = notes, Format = format }
                 .RunAsync(IsInCharge, log, stop)
             : Task.CompletedTask;
 

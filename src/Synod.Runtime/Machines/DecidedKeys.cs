@@ -8,6 +8,9 @@ public sealed class DecidedKeys(ReplicatedValue keys) : IAccessStore
     public TimeSpan Patience { get; } = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc/>
+    public IStoreAcceptors Acceptors => keys.Store;
+
+    /// <inheritdoc/>
     public ValueTask<string?> ReadAsync(CancellationToken cancellationToken) =>
         UseAsync(async () => (await keys.ReadAsync(cancellationToken)).Text);
 

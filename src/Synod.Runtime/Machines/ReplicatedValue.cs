@@ -28,7 +28,7 @@ public sealed record TextVersion(ulong Number, string? Text)
 /// <param name="store">The acceptors.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for time-outs and pauses.</param>
-public sealed class ReplicatedValue(ShardKey chain, IStoreAcceptors store, IEntropy entropy, TimeProvider time) : IMovingChain
+public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors store, IEntropy entropy, TimeProvider time) : IMovingChain
 {
     // A value is the number of the set of acceptors (u32), 16 random bytes, and the text.
     private const int SetBytes = 4;
@@ -49,6 +49,8 @@ public sealed class ReplicatedValue(ShardKey chain, IStoreAcceptors store, IEntr
 
     /// <inheritdoc/>
     public ShardKey Key => chain;
+
+    internal IStoreAcceptors Store => store;
 
     /// <summary>The newest version that a read has returned. Later ones may be decided.</summary>
     public TextVersion Known
@@ -75,11 +77,7 @@ public sealed class ReplicatedValue(ShardKey chain, IStoreAcceptors store, IEntr
         while (await _slots.FindAsync(await SetAfterAsync(newest, cancellationToken), new Slot(newest.Number + 1), cancellationToken)
             is { } value)
         {
-            newest = new TextVersion(newest.Number + 1, value.Length > HeadBytes ? Encoding.UTF8.GetString(value.Span[HeadBytes..]) : null)
-            {
-                Set = SetOf(value),
-                Since = SetOf(value) > newest.Set ? newest.Number + 1 : newest.Since,
-            };
+            newest = After(newest, value);
         }
 
         lock (_lock)
@@ -103,21 +101,13 @@ public sealed class ReplicatedValue(ShardKey chain, IStoreAcceptors store, IEntr
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     public async Task EraseEarlierAsync(CancellationToken cancellationToken)
     {
-        // Repeats if the plan has new acceptors: a change that this process did not know of may have copied the texts to them.
-        for (var highest = 0; highest < store.Plan.Highest; await store.RefreshAsync(cancellationToken))
-        {
-            highest = store.Plan.Highest;
-            var newest = await ReadAsync(cancellationToken);
-            for (var number = 1UL; number < newest.Number; number++)
-            {
-                var set = _acceptors.Of(number > newest.Since ? newest.Set : newest.Set - 1);
-                await _slots.CutAsync(set, new Slot(number), HeadBytes, cancellationToken);
-            }
+        await RewriteAsync(Earlier, Cut, cancellationToken);
+        await store.EraseRetiredAsync(Key, [.. Earlier(Known).Select(number => new SlotErasure(new Slot(number), Cut))]);
 
-            await _acceptors.Holders.DestroyReplacedAsync(cancellationToken);
-            await store.EraseRetiredAsync(Key, [.. Enumerable.Range(1, Math.Max((int)newest.Number - 1, 0)).Select(
-                number => new SlotErasure(new Slot((ulong)number), value => value[..HeadBytes]))]);
-        }
+        static ReadOnlyMemory<byte> Cut(ReadOnlyMemory<byte> value) => value[..HeadBytes];
+
+        static IEnumerable<ulong> Earlier(TextVersion newest) =>
+            Enumerable.Range(1, Math.Max((int)newest.Number - 1, 0)).Select(number => (ulong)number);
     }
 
     /// <inheritdoc/>
@@ -127,7 +117,8 @@ public sealed class ReplicatedValue(ShardKey chain, IStoreAcceptors store, IEntr
         var newest = await ReadAsync(cancellationToken);
         while (plan.Stage == ChangeStage.Binding && newest.Set <= plan.Set && store.Plan.Set == plan.Set)
         {
-            await TryReplaceAsync(newest, newest.Text ?? "", plan.Set + 1, cancellationToken);
+            // A log must not repeat its last record.
+            await TryReplaceAsync(newest, chain == KeyLog ? "" : newest.Text ?? "", plan.Set + 1, cancellationToken);
             newest = await ReadAsync(cancellationToken);
         }
 
@@ -135,6 +126,34 @@ public sealed class ReplicatedValue(ShardKey chain, IStoreAcceptors store, IEntr
     }
 
     private static int SetOf(ReadOnlyMemory<byte> value) => BinaryPrimitives.ReadInt32BigEndian(value.Span);
+
+    private static string? TextOf(ReadOnlyMemory<byte> value) =>
+        value.Length > HeadBytes ? Encoding.UTF8.GetString(value.Span[HeadBytes..]) : null;
+
+    private static TextVersion After(TextVersion last, ReadOnlyMemory<byte> value) => new(last.Number + 1, TextOf(value))
+    {
+        Set = SetOf(value),
+        Since = SetOf(value) > last.Set ? last.Number + 1 : last.Since,
+    };
+
+    private async Task RewriteAsync(
+        Func<TextVersion, IEnumerable<ulong>> slotsBefore, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> rewrite,
+        CancellationToken cancellationToken)
+    {
+        // Repeats if the plan has new acceptors: a change that this process did not know of may have copied the texts to them.
+        for (var highest = 0; highest < store.Plan.Highest; await store.RefreshAsync(cancellationToken))
+        {
+            highest = store.Plan.Highest;
+            var newest = await ReadAsync(cancellationToken);
+            foreach (var number in slotsBefore(newest))
+            {
+                var set = _acceptors.Of(number > newest.Since ? newest.Set : newest.Set - 1);
+                await _slots.RewriteAsync(set, new Slot(number), rewrite, cancellationToken);
+            }
+
+            await _acceptors.Holders.DestroyReplacedAsync(cancellationToken);
+        }
+    }
 
     private ValueTask<AcceptorSet> SetAfterAsync(TextVersion version, CancellationToken cancellationToken) =>
         _acceptors.FindAsync(version.Set, cancellationToken);

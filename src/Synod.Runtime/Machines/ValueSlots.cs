@@ -47,13 +47,14 @@ internal sealed class ValueSlots(IEntropy entropy, TimeProvider time)
         }
     }
 
-    /// <summary>Cuts the value of a decided slot to its first bytes, in all acceptors that answer.</summary>
-    public async Task CutAsync(AcceptorSet acceptors, Slot slot, int length, CancellationToken cancellationToken)
+    /// <summary>Replaces the value of a decided slot with an equivalent one, in all acceptors that answer.</summary>
+    public async Task RewriteAsync(
+        AcceptorSet acceptors, Slot slot, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> rewrite, CancellationToken cancellationToken)
     {
         var proposer = NewProposer(acceptors, slot);
         for (var attempt = 0; ; attempt++)
         {
-            if (await acceptors.ProposeAgainAsync(proposer, value => value[..length], cancellationToken) is { } answers
+            if (await acceptors.ProposeAgainAsync(proposer, rewrite, cancellationToken) is { } answers
                 && !answers.Values.Any(answer => answer is Rejected))
             {
                 return;

@@ -65,8 +65,7 @@ public sealed partial class Mending(MendingPorts ports, Func<IEnumerable<Shard>>
             for (var (pause, written) = (IdlePause, ports.Time.GetTimestamp()); ;)
             {
                 // Read before the pause: after it, the votes that were on their way to the slowest acceptor have arrived.
-                _decided = ports.Machine?.Decided
-                    ?? led().Where(shard => shard.IsRecovered).ToDictionary(shard => shard.Key, shard => shard.Read(state => state.Height));
+                _decided = ports.Machine?.Decided ?? HeightsOfLed();
                 await Task.Delay(pause, ports.Time, stop);
                 var cost = await RoundAsync(stop);
 
@@ -92,6 +91,18 @@ public sealed partial class Mending(MendingPorts ports, Func<IEnumerable<Shard>>
             log.LogError(e, "Votes are not mended any more, until a restart.");
             throw;
         }
+    }
+
+    // The directory's leader also mends the key log, which has no leader.
+    private Dictionary<ShardKey, ulong> HeightsOfLed()
+    {
+        var heights = led().Where(shard => shard.IsRecovered).ToDictionary(shard => shard.Key, shard => shard.Read(state => state.Height));
+        if (ports.Store is StoreAcceptors { KeyLogEnd: > 0 and var end } && heights.ContainsKey(ShardKey.Directory))
+        {
+            heights[ReplicatedValue.KeyLog] = end;
+        }
+
+        return heights;
     }
 
     /// <returns>The cost of the round, in bytes; 0 if there was nothing to do.</returns>

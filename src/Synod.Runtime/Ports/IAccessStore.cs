@@ -6,6 +6,9 @@ public interface IAccessStore
     /// <summary>How long a change by another process may stay unseen.</summary>
     TimeSpan Patience { get; }
 
+    /// <summary>The acceptors that keep the key log; null for a store whose keys stay in the text.</summary>
+    IStoreAcceptors? Acceptors => null;
+
     /// <summary>Reads the text; null if there has never been one.</summary>
     /// <exception cref="StoreException">It cannot be read now.</exception>
     ValueTask<string?> ReadAsync(CancellationToken cancellationToken);

@@ -18,6 +18,9 @@ public static class Timeouts
     /// <summary>A silo's read of history for one query.</summary>
     public static TimeSpan HistoryRead => Seconds(25);
 
+    /// <summary>How long after its last read of the key log a process accepts keys.</summary>
+    public static TimeSpan KeyLog => Seconds(60);
+
     /// <summary>The wait for the lock of a data directory.</summary>
     public static TimeSpan DirectoryLock => Seconds(10);
 

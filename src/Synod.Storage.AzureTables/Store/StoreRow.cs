@@ -133,13 +133,16 @@ internal sealed record StoreRow(
 
 /// <summary>The access keys of a store, in a row of its home.</summary>
 /// <param name="table">The table with the acceptors' rows.</param>
-internal sealed class AccessRow(StoreTable table) : IAccessStore
+/// <param name="acceptors">The store's acceptors.</param>
+internal sealed class AccessRow(StoreTable table, IStoreAcceptors acceptors) : IAccessStore
 {
     private const string PartitionKey = "access";
     private const string RowKey = "keys";
     private const string Text = "Text";
 
     public TimeSpan Patience { get; } = TimeSpan.FromSeconds(10);
+
+    public IStoreAcceptors Acceptors => acceptors;
 
     public async ValueTask<string?> ReadAsync(CancellationToken cancellationToken) =>
         (await table.GetAsync(PartitionKey, RowKey, cancellationToken))?.GetString(Text);

@@ -48,7 +48,7 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
             Home = home.Connection,
             ConnectionOf = number => sets.ServiceOf(places.Single(place => place.Number == number)).Connection,
             Format = sets,
-            Access = new AccessRow(home.Store),
+            Access = new AccessRow(home.Store, sets),
             BackupNote = new BackupNoteRow(home.Store),
             Processes = new TableProcesses(home.Store),
         };

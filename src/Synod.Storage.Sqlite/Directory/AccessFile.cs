@@ -18,6 +18,9 @@ public sealed class AccessFile(string directory) : IAccessStore
     public TimeSpan Patience { get; } = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc/>
+    public IStoreAcceptors? Acceptors { get; init; }
+
+    /// <inheritdoc/>
     public ValueTask<string?> ReadAsync(CancellationToken cancellationToken) => new(Use(Read));
 
     /// <inheritdoc/>

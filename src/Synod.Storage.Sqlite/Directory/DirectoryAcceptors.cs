@@ -44,6 +44,13 @@ public sealed class DirectoryAcceptors : StoreAcceptors, IAsyncDisposable
         return new DirectoryAcceptors(files, StoreManifest.Require(files), readsOnly: true);
     }
 
+    /// <summary>Opens them for a command that votes, while a service may run; null if the directory has no store.</summary>
+    /// <exception cref="StoreDirectoryException">Its <c>synod.json</c> cannot be read.</exception>
+    public static DirectoryAcceptors? TryOpen(string path) =>
+        StoreFiles.In(path) is var files && StoreManifest.Read(files.Manifest) is { Complete: true } manifest
+            ? new DirectoryAcceptors(files, manifest, readsOnly: false)
+            : null;
+
     /// <inheritdoc/>
     public override ISlotStore? VotesOf(int number) => Find(number)?.Store;
 

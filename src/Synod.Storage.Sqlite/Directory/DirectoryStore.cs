@@ -45,7 +45,7 @@ public static class DirectoryStore
 
         public override ICheckpointSigner Signer => directory.Signer;
 
-        public override IAccessStore Keys { get; } = new AccessFile(directory.Root);
+        public override IAccessStore Keys { get; } = new AccessFile(directory.Root) { Acceptors = directory.Sets };
 
         public override IStoreFormat Format => directory.Format;
 

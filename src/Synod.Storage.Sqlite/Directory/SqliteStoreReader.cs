@@ -41,6 +41,9 @@ public sealed class SqliteStoreReader : IAsyncDisposable
     /// <summary>The id of this set of acceptors.</summary>
     public AcceptorSetId Set { get; }
 
+    /// <summary>The keys of callers.</summary>
+    public IAccessStore Keys => new AccessFile(Root) { Acceptors = _acceptors };
+
     /// <summary>The index; null if it cannot be read. An audit uses its checkpoints and leaf hashes as a cross-check.</summary>
     public SqliteShardIndex? Index { get; }
 

@@ -52,7 +52,8 @@ internal sealed class SimSilo(
     /// <param name="pass">Lets virtual time pass.</param>
     public async Task StartAsync(TimeSpan follows, Func<TimeSpan, Task> pass)
     {
-        _ = KeepAcceptorsAsync(ports.Store, null, options, ports.Entropy, ports.Time, logs.CreateLogger<Shard>(), CancellationToken.None);
+        _ = KeepAcceptorsAsync(
+            ports.Store, null, null, options, ports.Entropy, ports.Time, logs.CreateLogger<Shard>(), CancellationToken.None);
         var directory = Follow(ShardKey.Directory, default);
         for (var start = ports.Time.GetTimestamp(); ports.Time.GetElapsedTime(start) < follows;)
         {

@@ -1,0 +1,215 @@
+namespace Synod.Runtime;
+
+/// <content>Changes of the keys. Each is recorded under <see cref="Authorship.Current"/>.</content>
+public sealed partial class AccessControl
+{
+    // So many keys of the largest size fit into a slot.
+    private const int KeysInSlot = 25;
+
+    private enum ChangeOutcome
+    {
+        Unchanged,
+        Changed,
+        NeedsLog,
+    }
+
+    private IEntropy Entropy => entropy ?? throw HasNone();
+
+    /// <summary>Makes a key, without moving the keys to the key log.</summary>
+    /// <returns>The key with its secret, which is not stored; null if the name is taken, or if there is no room for it.</returns>
+    /// <exception cref="StoreException">It may or may not have been made.</exception>
+    public async Task<(AccessKey Key, string Secret)?> CreateAsync(
+        string name, IReadOnlyList<Permission> may, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await CreateAsync(name, may, rate: null, requireFormat: null, cancellationToken);
+        }
+        catch (KeyRefusedException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Makes a key. The keys move to the key log if it has a rate, or does not fit into their text.</summary>
+    /// <param name="name">Its name.</param>
+    /// <param name="may">Its permissions.</param>
+    /// <param name="rate">Its <see cref="AccessKey.Rate"/>.</param>
+    /// <param name="requireFormat">As for <see cref="MoveAsync"/>; null to refuse a key that needs the move.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>The key with its secret, which is not stored.</returns>
+    /// <exception cref="KeyRefusedException">The name is taken, the key is too large, or the keys cannot move.</exception>
+    /// <exception cref="StoreException">It may or may not have been made.</exception>
+    public async Task<(AccessKey Key, string Secret)> CreateAsync(
+        string name, IReadOnlyList<Permission> may, int? rate, Func<ValueTask>? requireFormat, CancellationToken cancellationToken)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(rate ?? 1, nameof(rate));
+        var (key, secret) = AccessKey.Create(name, may, Entropy, time);
+        var record = KeyRecord.Of(key) with { Rate = rate, By = Authorship.Current };
+        RequireFits(record);
+        while (await ChangeAsync(Create, cancellationToken) == ChangeOutcome.NeedsLog)
+        {
+            await MoveAsync(requireFormat ?? throw NeedsLog(), cancellationToken);
+        }
+
+        return (key with { Rate = rate, CreatedBy = _usesLog ? record.By : null }, secret);
+
+        KeyRecord[] Create(AccessKeys keys) =>
+            keys.Named(name) is null ? [record] : throw new KeyRefusedException($"There is a key '{name}'.");
+    }
+
+    /// <summary>
+    /// Gives a service that has never had a key its first one, which permits everything. Several processes may do so at the same time.
+    /// </summary>
+    /// <param name="hash">The key's <see cref="AccessKey.Hash"/>. Only the key's owner has the secret.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="StoreException">The key may or may not have been stored.</exception>
+    public async Task EnsureFirstAsync(string hash, CancellationToken cancellationToken)
+    {
+        var store = _store ?? throw HasNone();
+        while (await store.ReadAsync(cancellationToken) is null
+            && (_log is not { } log || !await UseStoreAsync(() => log.HasKeysAsync(cancellationToken))))
+        {
+            var first = AccessKey.Create(AccessKey.FirstName, hash, [new Permission(Right.Administer, null, null)], Entropy, time);
+            await store.ReplaceAsync(null, new AccessKeys([first], []).ToString(), cancellationToken);
+        }
+
+        await OpenAsync(store, cancellationToken);
+    }
+
+    /// <summary>Revokes a key. Its name is kept, to identify the author of its entries.</summary>
+    /// <returns>False if there is none of that name.</returns>
+    /// <exception cref="StoreException">It may or may not have been revoked.</exception>
+    public async Task<bool> RevokeAsync(string name, CancellationToken cancellationToken) => ChangeOutcome.Changed == await ChangeAsync(
+        keys => keys.Named(name) is { } key ? [RecordNow(KeyStep.Revoked, key.Author, name)] : [], cancellationToken);
+
+    /// <summary>Permanently erases the name of revoked keys, so that the author of their entries can no longer be identified.</summary>
+    /// <returns>False if no revoked key has that name.</returns>
+    /// <exception cref="StoreException">It may or may not have been erased.</exception>
+    public async Task<bool> ForgetAsync(string name, CancellationToken cancellationToken)
+    {
+        var wasThere = false;
+        while (await ChangeAsync(Forget, cancellationToken) == ChangeOutcome.Changed)
+        {
+            wasThere = true;
+        }
+
+        // Runs even if the name is gone already, so that a repeat completes an interrupted call. It reads the whole log, so it takes no
+        // turn: revocations must not wait for it.
+        await _store!.EraseEarlierAsync(cancellationToken);
+        return await UseStoreAsync(async () =>
+        {
+            await (_log?.EraseAsync(name, () => ReadAsync(cancellationToken), cancellationToken) ?? Task.CompletedTask);
+            return wasThere;
+        });
+
+        KeyRecord[] Forget(AccessKeys keys) =>
+            [.. keys.RevokedAs(name).Take(KeysInSlot).Select(author => RecordNow(KeyStep.Forgotten, author, null))];
+    }
+
+    /// <summary>Moves the keys from their text to the key log, unless they are there.</summary>
+    /// <param name="requireFormat">Raises the store's format to that of the key log, or throws.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="KeyRefusedException">The store cannot have a key log, or its acceptors are changing.</exception>
+    /// <exception cref="StoreException">They may or may not have moved.</exception>
+    public async Task MoveAsync(Func<ValueTask> requireFormat, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(requireFormat);
+        var log = _log ?? throw new KeyRefusedException(
+            "A read replica, or a store of an application's own, has no key log. It holds about 100 keys, without rates.");
+        var keys = await ReadAsync(cancellationToken);
+        await (_usesLog ? default : requireFormat());
+        while (!_usesLog)
+        {
+            keys = await InTurnAsync(
+                async () =>
+                {
+                    // A service with only tokens has no text yet, and a log without a text would close it.
+                    if (_text is not null || await _store!.ReplaceAsync(null, keys.ToString(), cancellationToken))
+                    {
+                        await log.TryMoveAsync(_store!, cancellationToken);
+                    }
+
+                    return await LoadAsync(_store!, cancellationToken);
+                },
+                cancellationToken);
+        }
+    }
+
+    /// <summary>Adds keys of another store with their history. Skips known authors, and valid keys with a taken name or hash.</summary>
+    /// <param name="records">All records of each key.</param>
+    /// <param name="requireFormat">As for <see cref="MoveAsync"/>.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>The authors of the keys that were added.</returns>
+    /// <exception cref="KeyRefusedException">A key is too large, or the keys cannot move.</exception>
+    /// <exception cref="StoreException">Some may have been added.</exception>
+    public async Task<IReadOnlySet<AuthorId>> ImportAsync(
+        IReadOnlyList<KeyRecord> records, Func<ValueTask> requireFormat, CancellationToken cancellationToken)
+    {
+        records.ToList().ForEach(RequireFits);
+        await MoveAsync(requireFormat, cancellationToken);
+        var added = new HashSet<AuthorId>();
+
+        // A key's records share a slot, so that an interruption leaves no revoked key valid.
+        foreach (var some in records.GroupBy(record => record.Author).Chunk(KeysInSlot))
+        {
+            KeyRecord[] taken = [];
+            var outcome = await ChangeAsync(keys => taken = [.. keys.NewAmong(some)], cancellationToken);
+            added.UnionWith(outcome == ChangeOutcome.NeedsLog ? throw NeedsLog() : taken.Select(record => record.Author));
+        }
+
+        return added;
+    }
+
+    /// <summary>Writes a text with only a new key where the text is missing, or is a marker. The key log then grants nothing.</summary>
+    /// <returns>Null if there is another text.</returns>
+    internal async Task<(AccessKey Key, string Secret)?> TryStartOverAsync(
+        IAccessStore store, string name, IReadOnlyList<Permission> may, bool replacesMarker, CancellationToken cancellationToken)
+    {
+        var made = AccessKey.Create(name, may, Entropy, time);
+        var (text, own) = (await store.ReadAsync(cancellationToken), new AccessKeys([made.Key], []).ToString());
+        return (text is null || (replacesMarker && AccessKeys.IsMarker(text))) && own.Length <= AccessKeys.MostText
+            && await store.ReplaceAsync(text, own, cancellationToken) ? made : null;
+    }
+
+    private static KeyRefusedException NeedsLog() => new(
+        "A key with a rate, or more than about 100 keys, need the key log. Run 'synod key upgrade' against the running service.");
+
+    private static void RequireFits(KeyRecord record)
+    {
+        if (new KeyBatch([record]).ToString().Length > AccessKeys.MostText)
+        {
+            throw new KeyRefusedException($"The key '{record.Name}' has too many permissions: the limit is 30,000 characters of JSON.");
+        }
+    }
+
+    private KeyRecord RecordNow(KeyStep step, AuthorId author, string? name) =>
+        new(step, author, name) { At = Timestamp.From(time.GetUtcNow()), By = Authorship.Current };
+
+    private Task<ChangeOutcome> ChangeAsync(Func<AccessKeys, KeyRecord[]> decide, CancellationToken cancellationToken) => InTurnAsync(
+        async () =>
+        {
+            var store = _store ?? throw HasNone();
+            while (await LoadAsync(store, cancellationToken) is var keys && decide(keys) is { Length: > 0 } records)
+            {
+                var text = _usesLog ? null : keys.With(records).ToString();
+                if (text is not null
+                    && records.Any(one => one.Rate > 0 || (one.Step == KeyStep.Created && text.Length > AccessKeys.MostText)))
+                {
+                    return ChangeOutcome.NeedsLog;
+                }
+
+                var changed = text is null ? await _log!.TryAppendAsync(records, cancellationToken)
+                    : await store.ReplaceAsync(_text, text, cancellationToken) ? AccessKeys.Parse(text)
+                    : null;
+                if (changed is not null)
+                {
+                    Use(changed);
+                    return ChangeOutcome.Changed;
+                }
+            }
+
+            return ChangeOutcome.Unchanged;
+        },
+        cancellationToken);
+}

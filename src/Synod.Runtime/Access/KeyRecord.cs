@@ -1,0 +1,116 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Synod.Runtime;
+
+/// <summary>The steps in the life of a key, in their order.</summary>
+public enum KeyStep
+{
+    /// <summary>The key was made.</summary>
+    Created,
+
+    /// <summary>It was revoked.</summary>
+    Revoked,
+
+    /// <summary>Its name was erased.</summary>
+    Forgotten,
+}
+
+/// <summary>A change of one access key.</summary>
+/// <param name="Step">The kind of change.</param>
+/// <param name="Author">The key's author id.</param>
+/// <param name="Name">The key's name; null once it is erased.</param>
+public sealed record KeyRecord(KeyStep Step, AuthorId Author, string? Name)
+{
+    private const string Machine = "machine";
+
+    private static readonly string[] Words = ["created", "revoked", "forgotten"];
+
+    /// <summary>For a creation, <see cref="AccessKey.Hash"/>.</summary>
+    public string? Hash { get; init; }
+
+    /// <summary>For a creation, the permissions.</summary>
+    public ValueList<Permission>? May { get; init; }
+
+    /// <summary>For a creation, <see cref="AccessKey.Rate"/>.</summary>
+    public int? Rate { get; init; }
+
+    /// <summary>When it happened; null for a revocation before the key log.</summary>
+    public Timestamp? At { get; init; }
+
+    /// <summary>Who did it: <see cref="AuthorId.None"/> for direct access to the store, and null before the key log.</summary>
+    public AuthorId? By { get; init; }
+
+    /// <summary><see cref="Step"/> as a word.</summary>
+    public string Change => Words[(int)Step];
+
+    /// <summary>The text of a <see cref="By"/>.</summary>
+    public static string? TextOf(AuthorId? by) => by == AuthorId.None ? Machine : by?.ToString();
+
+    /// <summary>Reads the text of a <see cref="By"/>.</summary>
+    public static bool TryParseBy(string? text, out AuthorId by) => AuthorId.TryParse(text, out by) || text == Machine;
+
+    /// <summary>Reads a <see cref="Change"/>.</summary>
+    public static bool TryParseStep(string? text, out KeyStep step) => (step = (KeyStep)Array.IndexOf(Words, text)) >= 0;
+
+    internal static KeyRecord Of(AccessKey key) => new(KeyStep.Created, key.Author, key.Name)
+    {
+        Hash = key.Hash,
+        May = key.May,
+        Rate = key.Rate,
+        At = key.CreatedAt,
+        By = key.CreatedBy,
+    };
+}
+
+/// <summary>The text of one slot of the key log, or of the keys in a backup (docs/reference/formats.md, "Key log").</summary>
+/// <param name="Records">The changes, which take effect together.</param>
+/// <param name="IsImport">True for a copy of the keys' text, which counts only if the marker names its slot.</param>
+internal sealed partial record KeyBatch(IReadOnlyList<KeyRecord> Records, bool IsImport = false)
+{
+    /// <exception cref="FormatException">This program does not understand it.</exception>
+    public static KeyBatch Parse(string text)
+    {
+        try
+        {
+            var document = JsonSerializer.Deserialize(text, Json.Default.Document) ?? throw new JsonException("It is null.");
+            return new KeyBatch([.. document.Changes.Select(RecordOf)], document.Imported);
+        }
+        catch (JsonException e)
+        {
+            throw new FormatException($"A record of the key log cannot be read: {e.Message}", e);
+        }
+    }
+
+    public override string ToString() =>
+        JsonSerializer.Serialize(new Document([.. Records.Select(RowOf)], IsImport), Json.Default.Document);
+
+    private static Row RowOf(KeyRecord record) => new(
+        record.Change, record.Author.ToString(), record.Name, record.Hash, record.May?.Select(may => may.ToString()).ToArray(), record.Rate,
+        record.At?.ToString(), KeyRecord.TextOf(record.By));
+
+    private static KeyRecord RecordOf(Row? row) =>
+        KeyRecord.TryParseStep(row?.Change, out var step) && (step != KeyStep.Created || row is { Hash: { }, May: { }, At: { } })
+            ? new KeyRecord(step, AccessKeys.AuthorOf(row!.Author), row.Name)
+            {
+                Hash = row.Hash,
+                May = row.May is null ? null : AccessKeys.PermissionsOf(row.May),
+                Rate = row.Rate,
+                At = row.At is null ? null : AccessKeys.TimeOf(row.At),
+                By = row.By is null ? null : KeyRecord.TryParseBy(row.By, out var by) ? by : throw new JsonException("'by' is no author."),
+            }
+            : throw new JsonException($"The change '{row?.Change}' is unknown or incomplete.");
+
+    private sealed record Document(Row[] Changes, bool Imported = false);
+
+    private sealed record Row(
+        string Change, string Author, string? Name = null, string? Hash = null, string[]? May = null, int? Rate = null, string? At = null,
+        string? By = null);
+
+    [JsonSourceGenerationOptions(
+        PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
+        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow, RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true)]
+    [JsonSerializable(typeof(Document))]
+    private sealed partial class Json : JsonSerializerContext;
+}

@@ -1,0 +1,100 @@
+using System.Text;
+using Synod.Consensus;
+
+namespace Synod.Runtime;
+
+/// <content>The use as a log, in which every version counts.</content>
+public sealed partial class ReplicatedValue
+{
+    private const int SlotsAtOnce = 512;
+
+    /// <summary>The chain of the key log.</summary>
+    internal static ShardKey KeyLog { get; } = new(LedgerName.Directory, 104);
+
+    /// <summary>True if <see cref="ReadAfterAsync"/> must not write. It may then return a version that is only proposed.</summary>
+    internal bool ReadsOnly { get; init; }
+
+    /// <summary>Reads the versions after one, in pages, up to the newest.</summary>
+    /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
+    internal async Task ReadAfterAsync(TextVersion last, Action<List<TextVersion>> take, CancellationToken cancellationToken)
+    {
+        // Most calls find nothing, and on tables one slot is cheaper to read than a range.
+        for (var limit = 1; await ReadPageAsync(last, limit, cancellationToken) is [.., var end] page; limit = SlotsAtOnce)
+        {
+            take(page);
+            last = end;
+        }
+    }
+
+    /// <summary>Erases a part of some versions, from the acceptors that answer.</summary>
+    /// <param name="versions">Versions that have the part, or may have had it before an interrupted call.</param>
+    /// <param name="last">The last version that may have it.</param>
+    /// <param name="erase">Returns a text without the part.</param>
+    /// <param name="cancellationToken">Cancels at any point.</param>
+    /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
+    internal async Task EraseAsync(
+        IReadOnlyList<TextVersion> versions, ulong last, Func<string, string> erase, CancellationToken cancellationToken)
+    {
+        // A single acceptor may also have the part in a vote that lost, or that an earlier call did not reach.
+        var slots = new SortedSet<ulong>(versions.Where(one => erase(one.Text!) != one.Text).Select(one => one.Number));
+        foreach (var place in store.Plan.All)
+        {
+            slots.UnionWith(await SearchAsync(place.Number, last, text => erase(text) != text, cancellationToken));
+        }
+
+        await RewriteAsync(_ => slots, Erase, cancellationToken);
+        await store.EraseRetiredAsync(Key, [.. versions.Select(version => new SlotErasure(new Slot(version.Number), Erase))]);
+
+        ReadOnlyMemory<byte> Erase(ReadOnlyMemory<byte> value) =>
+            TextOf(value) is { } text ? (byte[])[.. value.Span[..HeadBytes], .. Encoding.UTF8.GetBytes(erase(text))] : value;
+    }
+
+    private async Task<List<ulong>> SearchAsync(int number, ulong last, Func<string, bool> isWanted, CancellationToken cancellationToken)
+    {
+        var acceptor = new AcceptorSet([store.Open(number, chain)], MachineCalls.Timeout, time) { Numbers = [number] };
+        var found = new List<ulong>();
+        try
+        {
+            for (var slot = 1UL; slot <= last;)
+            {
+                var answers = await acceptor.ReadAsync(new Slot(slot), (int)Math.Min(last - slot + 1, SlotsAtOnce), cancellationToken);
+                foreach (var state in answers[0]!.DefaultIfEmpty(SlotState.Empty))
+                {
+                    found.AddRange(state.Vote is { } vote && TextOf(vote.Value) is { } text && isWanted(text) ? [slot] : []);
+                    slot++;
+                }
+            }
+        }
+        catch (NoQuorumException)
+        {
+            // It does not answer, so the erasure cannot reach it either.
+        }
+
+        return found;
+    }
+
+    private async Task<List<TextVersion>> ReadPageAsync(TextVersion last, int limit, CancellationToken cancellationToken)
+    {
+        var acceptors = await SetAfterAsync(last, cancellationToken);
+        var answers = await acceptors.ReadAsync(new Slot(last.Number + 1), limit, cancellationToken);
+        var page = new List<TextVersion>();
+        while (last.Set <= acceptors.Number)
+        {
+            SlotState?[] states = [.. answers.Select(answer => answer?.ElementAtOrDefault(page.Count))];
+            if (states.All(state => state?.Vote is null)
+                || (Quorum.FindChosen(states)?.Value ?? await FindAsync(new Slot(last.Number + 1))) is not { } value)
+            {
+                break;
+            }
+
+            page.Add(last = After(last, value));
+        }
+
+        return page;
+
+        // In a decided slot, the vote on the highest ballot of a majority is for the chosen value.
+        async Task<ReadOnlyMemory<byte>?> FindAsync(Slot slot) => ReadsOnly
+            ? (await ValueSlots.StatesAsync(acceptors, slot, cancellationToken)).MaxBy(state => state?.Vote?.Ballot)?.Vote?.Value
+            : await _slots.FindAsync(acceptors, slot, cancellationToken);
+    }
+}

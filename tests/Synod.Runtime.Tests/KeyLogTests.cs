@@ -1,0 +1,200 @@
+using System.Text;
+using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Consensus;
+using Synod.Ledger;
+using Synod.Storage.Memory;
+
+namespace Synod.Runtime.Tests;
+
+public sealed class KeyLogTests
+{
+    private static readonly Permission[] May = [new(Right.Read, null, null)];
+    private static readonly Func<ValueTask> Passes = () => default;
+
+    [Fact]
+    public async Task The_keys_move_only_when_one_does_not_fit_and_the_gate_lets_them()
+    {
+        var rig = new Rig();
+        var access = await rig.OpenAsync();
+        Permission[] many = [.. Enumerable.Repeat(May[0], 1_000)];
+        Func<ValueTask> refuses = () => throw new UpgradeIncompleteException(5, ["old"]);
+        var (_, first) = await access.CreateAsync("a", many, null, refuses, default);
+
+        await Assert.ThrowsAsync<UpgradeIncompleteException>(() => access.CreateAsync("b", many, null, refuses, default));
+        await Assert.ThrowsAsync<KeyRefusedException>(
+            () => access.CreateAsync("b", [.. Enumerable.Repeat(May[0], 5_000)], null, Passes, default));
+        Assert.Null(await access.CreateAsync("b", many, default));
+        Assert.Empty(await rig.VotesAsync(1));
+        var (_, second) = await access.CreateAsync("b", many, null, Passes, default);
+
+        var keys = (await rig.OpenAsync()).Keys!;
+        Assert.Equal((null, AuthorId.None), (keys.Find(first)!.CreatedBy, keys.Find(second)!.CreatedBy));
+        Assert.True(AccessKeys.Parse(rig.Text!) is { Keys: [], Revoked: [{ Name: "moved:2" }] });
+    }
+
+    [Fact]
+    public async Task An_erasure_spares_a_valid_key_of_the_name_and_its_repeat_reaches_an_acceptor_that_was_away()
+    {
+        var rig = new Rig();
+        var access = await rig.OpenAsync();
+        await access.CreateAsync("ann", May, default);
+        await access.RevokeAsync("ann", default);
+        await access.CreateAsync("ann", May, 5, Passes, default);
+        await access.RevokeAsync("ann", default);
+        var (valid, secret) = await access.CreateAsync("ann", May, 7, Passes, default);
+        var works = rig.Votes[2].BeforeWrite;
+        rig.Votes[2].BeforeWrite = (_, _, _) => throw new StoreException("Away.");
+
+        Assert.True(await access.ForgetAsync("ann", default));
+        Assert.Equal((1, 4), (await CountAsync(1), await CountAsync(3)));
+        rig.Votes[2].BeforeWrite = works;
+        Assert.False(await access.ForgetAsync("ann", default));
+
+        Assert.Equal(1, await CountAsync(3));
+        var keys = (await rig.OpenAsync()).Keys!;
+        Assert.Equal(valid, keys.Find(secret));
+        Assert.Equal(valid.Author, Assert.Single(AccessKeys.AuthorsOf("ann", access.Keys)));
+        Assert.Equal(keys.History(0), access.Keys!.History(0));
+
+        async Task<int> CountAsync(int number) =>
+            (await rig.VotesAsync(number)).Count(text => text.Contains("\"ann\"", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("no text")]
+    [InlineData("no log")]
+    [InlineData("{")]
+    [InlineData("""{"changes": [null]}""")]
+    [InlineData("""{"changes": [{"change": "suspended", "author": "00000000000000000000000000000001"}]}""")]
+    public async Task Damage_closes_running_and_starting_processes_until_a_start_over(string damage)
+    {
+        var rig = new Rig();
+        var running = await rig.OpenAsync();
+        await running.CreateAsync("old", May, 1, Passes, default);
+        rig.Text = damage == "no text" ? null : damage == "no log" ? AccessKeys.MarkerOf(9) : rig.Text;
+        var chain = new ReplicatedValue(ReplicatedValue.KeyLog, rig.Acceptors, new SeededEntropy(99), Simulated.Time);
+        await chain.TryReplaceAsync(await chain.ReadAsync(default), damage[0] == '{' ? damage : "", default);
+
+        await Assert.ThrowsAsync<CorruptRecordException>(() => running.RefreshAsync(default));
+        var starting = await rig.OpenAsync();
+        await starting.EnsureFirstAsync(AccessKey.HashOf("first"), default);
+        Assert.True(running.IsClosed && starting is { IsClosed: true, Keys.Keys: [] });
+
+        await starting.TryStartOverAsync(rig, "new", May, replacesMarker: true, default);
+        await starting.MoveAsync(Passes, default);
+        await running.RefreshAsync(default);
+        Assert.True(running is { IsClosed: false, Keys.Keys: [{ Name: "new" }] });
+    }
+
+    [Fact]
+    public async Task Keys_beside_the_marker_are_ignored_and_a_long_outage_ends_waiting_requests()
+    {
+        using var stop = new CancellationTokenSource();
+        var rig = new Rig();
+        var access = await rig.OpenAsync();
+        var watch = access.Watch((await access.CreateAsync("shop", May, 1, Passes, default)).Key);
+        var refreshing = access.KeepRefreshingAsync(Simulated.Time, NullLogger.Instance, stop.Token);
+        var (beside, secret) = AccessKey.Create("beside", May, new SeededEntropy(99), Simulated.Time);
+
+        rig.Text = new AccessKeys([beside], AccessKeys.Parse(rig.Text!).Revoked).ToString();
+        await Simulated.UntilAsync(() => access.Trouble is not null);
+        Assert.Null(access.Keys!.Find(secret));
+
+        var works = rig.Votes[0].BeforeRead;
+        rig.Votes[0].BeforeRead = rig.Votes[1].BeforeRead = () => throw new StoreException("Away.");
+        await Simulated.AdvanceAsync(Timeouts.KeyLog - TimeSpan.FromSeconds(2));
+        Assert.Equal((true, false, false), (access.IsBehind, access.IsClosed, watch.IsCancellationRequested));
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(4));
+        Assert.True(access.IsClosed && watch.IsCancellationRequested);
+        rig.Votes[0].BeforeRead = works;
+        await Simulated.UntilAsync(() => !access.IsClosed);
+
+        stop.Cancel();
+        await refreshing;
+    }
+
+    [Fact]
+    public async Task A_backup_finds_a_revocation_on_one_acceptor_of_its_majority_without_writing()
+    {
+        var rig = new Rig();
+        var access = await rig.OpenAsync();
+        await access.CreateAsync("shop", May, 1, Passes, default);
+        rig.Votes[0].BeforeWrite = (_, _, _) => throw new StoreException("Away.");
+        await access.RevokeAsync("shop", default);
+        rig.Votes[1].BeforeWrite = rig.Votes[2].BeforeWrite = rig.Votes[0].BeforeWrite;
+        rig.Votes[2].BeforeRead = () => throw new StoreException("Away.");
+
+        var backup = new AccessControl(new SeededEntropy(9), Simulated.Time) { ReadsOnly = true };
+        await backup.OpenAsync(rig, default);
+
+        Assert.True(backup.Keys is { Keys: [], Revoked: [{ Name: "shop" }] });
+    }
+
+    [Fact]
+    public async Task Missing_votes_of_the_log_are_mended()
+    {
+        using var stop = new CancellationTokenSource();
+        await using var store = new ChangingStore(3);
+        var (acceptors, works) = (store.Open(TimeSpan.FromMinutes(1)), store[3].BeforeWrite);
+        var server = await store.StartAsync(acceptors);
+        var rig = new Rig { Acceptors = acceptors };
+        store[3].BeforeWrite = (_, _, _) => throw new StoreException("Away.");
+        await (await rig.OpenAsync()).CreateAsync("shop", May, 1, Passes, default);
+        await Simulated.RunUntilIdleAsync();
+        store[3].BeforeWrite = works;
+
+        var ports = MendingPorts.Of(acceptors, rig, new SeededEntropy(9), Simulated.Time);
+        var mending = new Mending(ports, () => server.Shards, NullLogger.Instance).RunAsync(stop.Token);
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(10));
+
+        Assert.Equal(3, await ((ISlotStore)store[3]).CountAsync(ReplicatedValue.KeyLog, new Slot(1), 9, default));
+        stop.Cancel();
+        await mending;
+    }
+
+    [Fact]
+    public void A_slot_has_its_documented_text()
+    {
+        const string Text = """{"changes":[{"change":"created","author":"0000000000000000000000000000000a","name":"shop","hash":"ab","""
+            + "\"may\":[\"bank/write\"],\"rate\":5,\"at\":\"2026-01-31T12:00:00.000000Z\",\"by\":\"machine\"}],\"imported\":true}";
+
+        Assert.Equal(Text, KeyBatch.Parse(Text).ToString());
+    }
+
+    private sealed class Rig : IAccessStore, ICheckNotes
+    {
+        private int _opened;
+
+        public FaultySlotStore[] Votes { get; } = [new(), new(), new()];
+
+        public string? Text { get; set; }
+
+        public TimeSpan Patience => TimeSpan.FromSeconds(1);
+
+        public IStoreAcceptors Acceptors { get => field ?? StoreAcceptors.Fixed(Votes); init; }
+
+        public async Task<AccessControl> OpenAsync()
+        {
+            var access = new AccessControl(new SeededEntropy(++_opened), Simulated.Time);
+            await access.OpenAsync(this, default);
+            return access;
+        }
+
+        public async Task<IEnumerable<string>> VotesAsync(int number) =>
+            (await Votes[number - 1].ReadRangeAsync(ReplicatedValue.KeyLog, new Slot(1), 100, default))
+                .Select(stored => Encoding.Latin1.GetString(stored.State.Vote!.Value.Span));
+
+        public ValueTask<string?> ReadAsync(CancellationToken cancellationToken) => new(Text);
+
+        public ValueTask<bool> ReplaceAsync(string? read, string text, CancellationToken cancellationToken)
+        {
+            Assert.Equal(Text, read);
+            Text = text;
+            return new(true);
+        }
+
+        public ValueTask<IReadOnlyDictionary<ShardKey, CheckNote>> ReadAsync() => new(new Dictionary<ShardKey, CheckNote>());
+
+        public ValueTask WriteAsync(IReadOnlyDictionary<ShardKey, CheckNote> notes) => default;
+    }
+}
