@@ -11,6 +11,7 @@ const (
 	ErrNotYours                Code = "not-yours"
 	ErrKeyNotFound             Code = "key-not-found"
 	ErrKeyConflict             Code = "key-conflict"
+	ErrUpgradeIncomplete       Code = "upgrade-incomplete"
 	ErrLedgerNotFound          Code = "ledger-not-found"
 	ErrAccountNotFound         Code = "account-not-found"
 	ErrTransactionNotFound     Code = "transaction-not-found"

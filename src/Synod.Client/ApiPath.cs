@@ -13,6 +13,8 @@ internal static class ApiPath
 
     public const string Keys = "v1/keys";
 
+    public const string KeyLog = "v1/key-log";
+
     public static string Key(string name) => $"{Keys}/{Segment(name)}";
 
     public static string Author(string name) => $"v1/authors/{Segment(name)}";

@@ -269,6 +269,24 @@ public interface ISynodClient
     Task<KeyDetails> CreateKeyAsync(string name, IReadOnlyList<string> may, CancellationToken cancellationToken = default) =>
         throw HasNoKeys();
 
+    /// <inheritdoc cref="SynodClient.CreateKeyWithRateAsync"/>
+    Task<KeyDetails> CreateKeyWithRateAsync(
+        string name, IReadOnlyList<string> may, int rate, CancellationToken cancellationToken = default) => throw HasNoKeys();
+
+    /// <inheritdoc cref="SynodClient.FindKeysAsync"/>
+    IAsyncEnumerable<KeyDetails> FindKeysAsync(
+        LedgerName? ledger = null, string? search = null, CancellationToken cancellationToken = default) => throw HasNoKeys();
+
+    /// <inheritdoc cref="SynodClient.ReadKeyLogAsync"/>
+    IAsyncEnumerable<KeyLogChange> ReadKeyLogAsync(string? name = null, CancellationToken cancellationToken = default) => throw HasNoKeys();
+
+    /// <inheritdoc cref="SynodClient.UpgradeKeysAsync"/>
+    Task UpgradeKeysAsync(CancellationToken cancellationToken = default) => throw HasNoKeys();
+
+    /// <inheritdoc cref="SynodClient.ImportKeysAsync"/>
+    Task<KeyImportDetails> ImportKeysAsync(IReadOnlyList<KeyLogChange> changes, CancellationToken cancellationToken = default) =>
+        throw HasNoKeys();
+
     /// <inheritdoc cref="SynodClient.RevokeKeyAsync"/>
     Task<IReadOnlyList<KeyDetails>> RevokeKeyAsync(string name, CancellationToken cancellationToken = default) => throw HasNoKeys();
 

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Synod.Client;
 
 /// <content>Access keys.</content>
@@ -27,6 +29,55 @@ public sealed partial class SynodClient
     public async Task<IReadOnlyList<KeyDetails>> ListKeysAsync(CancellationToken cancellationToken = default) =>
         (await _sender.AskAsync(ApiRequest.Get(ApiPath.Keys), WireJson.Default.KeyList, cancellationToken)).Keys;
 
+    /// <summary>Some keys of the service, by name. They are fetched in pages.</summary>
+    /// <param name="ledger">Only keys with a permission that names this ledger.</param>
+    /// <param name="search">Only keys whose names contain this.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    public async IAsyncEnumerable<KeyDetails> FindKeysAsync(
+        LedgerName? ledger = null, string? search = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        for (KeyList? page = null; page is not { Next: null };)
+        {
+            var request = KeyPage(ApiPath.Keys, ("ledger", ledger?.Value), ("search", search), ("after", page?.Next));
+            page = await _sender.AskAsync(request, WireJson.Default.KeyList, cancellationToken);
+            foreach (var key in page.Keys)
+            {
+                yield return key;
+            }
+        }
+    }
+
+    /// <summary>Who made and revoked keys, and when, oldest first. The changes are fetched in pages.</summary>
+    /// <param name="name">Only the changes of keys with this name.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    public async IAsyncEnumerable<KeyLogChange> ReadKeyLogAsync(
+        string? name = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        for (KeyLogPage? page = null; page is not { Next: null };)
+        {
+            var request = KeyPage(ApiPath.KeyLog, ("name", name), ("after", page?.Next));
+            page = await _sender.AskAsync(request, WireJson.Default.KeyLogPage, cancellationToken);
+            foreach (var change in page.Changes)
+            {
+                yield return change;
+            }
+        }
+    }
+
+    /// <summary>Moves the keys to the key log, unless they are there. Versions without it can no longer open the store.</summary>
+    public async Task UpgradeKeysAsync(CancellationToken cancellationToken = default) =>
+        await _sender.AskAsync(ApiRequest.Put(ApiPath.KeyLog), WireJson.Default.KeyList, cancellationToken);
+
+    /// <summary>Adds keys of another store, and moves the keys to the key log. Repeating the call is harmless.</summary>
+    /// <param name="changes">All changes of each key, at most 1,000. A creation needs its <see cref="KeyLogChange.Hash"/>.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    public async Task<KeyImportDetails> ImportKeysAsync(IReadOnlyList<KeyLogChange> changes, CancellationToken cancellationToken = default)
+    {
+        var body = new KeyLogPage([.. changes.Select(change => change with { ByName = null })]);
+        return await _sender.AskAsync(
+            ApiRequest.Post(ApiPath.KeyLog, body, WireJson.Default.KeyLogPage), SynodJson.Default.KeyImportDetails, cancellationToken);
+    }
+
     /// <summary>
     /// Makes a key. Only this answer has its <see cref="KeyDetails.Secret"/>: if it was lost, revoke the key and make another one.
     /// </summary>
@@ -39,8 +90,16 @@ public sealed partial class SynodClient
         return await _sender.AskAsync(request, SynodJson.Default.KeyDetails, cancellationToken);
     }
 
+    /// <summary>As <see cref="CreateKeyAsync"/>, with a <see cref="KeyDetails.Rate"/>. This moves the keys to the key log.</summary>
+    public async Task<KeyDetails> CreateKeyWithRateAsync(
+        string name, IReadOnlyList<string> may, int rate, CancellationToken cancellationToken = default)
+    {
+        var request = ApiRequest.Put(ApiPath.Key(name), new KeyRequest(may, rate), WireJson.Default.KeyRequest);
+        return await _sender.AskAsync(request, SynodJson.Default.KeyDetails, cancellationToken);
+    }
+
     /// <summary>Revokes a key.</summary>
-    /// <returns>The remaining keys.</returns>
+    /// <returns>The first 200 of the remaining keys.</returns>
     public async Task<IReadOnlyList<KeyDetails>> RevokeKeyAsync(string name, CancellationToken cancellationToken = default) =>
         (await _sender.AskAsync(ApiRequest.Delete(ApiPath.Key(name)), WireJson.Default.KeyList, cancellationToken)).Keys;
 
@@ -53,4 +112,8 @@ public sealed partial class SynodClient
     /// <summary>Permanently erases the name of a revoked key. The entries submitted with the key are unchanged.</summary>
     public async Task EraseAuthorAsync(string name, CancellationToken cancellationToken = default) =>
         await _sender.AskAsync(ApiRequest.Delete(ApiPath.Author(name)), WireJson.Default.KeyList, cancellationToken);
+
+    private static ApiRequest KeyPage(string path, params (string Name, string? Value)[] query) => ApiRequest.Get(
+        path + "?limit=1000"
+        + string.Concat(query.Select(one => one.Value is null ? "" : $"&{one.Name}={Uri.EscapeDataString(one.Value)}")));
 }

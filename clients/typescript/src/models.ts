@@ -14,6 +14,7 @@ export type ProblemCode =
   | 'not-yours'
   | 'key-not-found'
   | 'key-conflict'
+  | 'upgrade-incomplete'
   | 'ledger-not-found'
   | 'account-not-found'
   | 'transaction-not-found'

@@ -7,9 +7,12 @@ using Synod.Storage.Sqlite;
 namespace Synod.Cli;
 
 /// <summary>A data directory's store, open for reading. For a machine's directory it is the store of all machines.</summary>
-internal sealed class DataDirectory(AuditedStore store, IAsyncDisposable reader) : IAsyncDisposable
+internal sealed class DataDirectory(AuditedStore store, IAccessStore keys, IAsyncDisposable reader) : IAsyncDisposable
 {
     public AuditedStore Store => store;
+
+    /// <summary>The keys of callers.</summary>
+    public IAccessStore Keys => keys;
 
     /// <summary>The file of a directory's signing key.</summary>
     public static string KeyOf(string path) => MachineDirectory.Describe(path)?.Key ?? Path.Combine(path, SigningKeyFile.Name);
@@ -21,7 +24,7 @@ internal sealed class DataDirectory(AuditedStore store, IAsyncDisposable reader)
         if (MachinesReader.Open(path, KeyVaultKeys.Connect) is not { } machines)
         {
             var single = SqliteStoreReader.Open(path);
-            return new DataDirectory(AuditedStores.Of(single), single);
+            return new DataDirectory(AuditedStores.Of(single), single.Keys, single);
         }
 
         var acceptors = await machines.OpenAcceptorsAsync(cancellationToken);
@@ -32,11 +35,11 @@ internal sealed class DataDirectory(AuditedStore store, IAsyncDisposable reader)
         };
         try
         {
-            return new DataDirectory(all with { Witness = new IndexWitness(machines.OpenIndex()) }, machines);
+            return new DataDirectory(all with { Witness = new IndexWitness(machines.OpenIndex()) }, machines.Keys, machines);
         }
         catch (StoreException e)
         {
-            return new DataDirectory(all with { WitnessLost = e.Message }, machines);
+            return new DataDirectory(all with { WitnessLost = e.Message }, machines.Keys, machines);
         }
     }
 

@@ -13,9 +13,10 @@ namespace Synod.Cli;
 /// <param name="Completed">When the last complete run began.</param>
 /// <param name="Partial">True if an incomplete run has added blocks since. The chains may then be no consistent cut.</param>
 /// <param name="Erasing">Unlisted objects up to this generation may hold erased metadata; 0 if none do.</param>
+/// <param name="Access">The callers' keys; null if they are not saved.</param>
 internal sealed record Manifest(
     int Version, long Generation, IReadOnlyList<ListedChain> Chains, string? Origin = null, DateTimeOffset? Completed = null,
-    bool Partial = false, long Erasing = 0)
+    bool Partial = false, long Erasing = 0, ListedObject? Access = null)
 {
     public const string Name = "manifest";
 
@@ -61,6 +62,7 @@ internal sealed record Manifest(
 
             var manifest = json.Deserialize(ManifestJson.Default.Manifest)!;
             return manifest.Chains.DistinctBy(chain => chain.Key).Count() == manifest.Chains.Count
+                && (manifest.Access is null || ObjectName.Parse(manifest.Access.Name)?.Kind == ObjectName.Access)
                 && manifest.Chains.All(chain => chain.Objects.All(one => ObjectName.Parse(one.Name)?.Shard == chain.Key)) ? manifest : null;
         }
         catch (Exception e) when (e is InvalidDataException or JsonException or KeyNotFoundException or InvalidOperationException

@@ -11,6 +11,7 @@ internal sealed partial record ObjectName(ShardKey Shard, ulong First, ulong Las
     public const string Blocks = "blocks";
     public const string State = "state";
     public const string InDoubt = "in-doubt";
+    public const string Access = "access";
 
     /// <summary>Null for a name of another form.</summary>
     public static ObjectName? Parse(string name)
@@ -27,6 +28,7 @@ internal sealed partial record ObjectName(ShardKey Shard, ulong First, ulong Las
     public string Draw() =>
         $"{Prefix}{Shard.Ledger}/{Shard.Number}/{First}-{Last}.{Generation}-{RandomNumberGenerator.GetHexString(16, true)}.{Kind}";
 
-    [GeneratedRegex(@"^chains/([^/]+)/([0-9]{1,9})/([0-9]{1,18})-([0-9]{1,18})\.([0-9]{1,18})-[0-9a-f]{16}\.(blocks|state|in-doubt)\z")]
+    [GeneratedRegex(
+        @"^chains/([^/]+)/([0-9]{1,9})/([0-9]{1,18})-([0-9]{1,18})\.([0-9]{1,18})-[0-9a-f]{16}\.(blocks|state|in-doubt|access)\z")]
     private static partial Regex Form();
 }

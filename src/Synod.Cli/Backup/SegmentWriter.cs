@@ -47,6 +47,9 @@ internal sealed class SegmentWriter : IBackupTarget
     /// <summary>Returns the encrypted signing key; null to store none.</summary>
     public Func<BackupRun, string?>? SigningKey { get; init; }
 
+    /// <summary>Saves the callers' keys; null to leave them as they are.</summary>
+    public SavedKeys? Keys { get; init; }
+
     public ProgressBar Progress { get; init; } = new();
 
     private long NextGeneration => _manifest.Generation + 1;
@@ -65,6 +68,12 @@ internal sealed class SegmentWriter : IBackupTarget
         // An unreadable key would fail the commit, so it is tried before any upload.
         SigningKey?.Invoke(run);
         await run.RunAsync();
+        if (run.IsOfThisStore && Keys is not null)
+        {
+            var access = await Keys.RenewAsync(this, _manifest.Access, cancel);
+            _manifest = _manifest with { Access = access };
+        }
+
         return (run, run.IsOfThisStore ? Commit(run.Faults.Count == 0 ? began : null) : null);
     }
 
@@ -96,6 +105,14 @@ internal sealed class SegmentWriter : IBackupTarget
         Write(name, bytes, null);
         _uncommittedBytes += bytes.Length;
         return new ListedObject(name, first, last.Height, last.TreeSize, bytes.Length, ListedObject.HashOf(bytes));
+    }
+
+    /// <summary>Uploads an object that covers no blocks.</summary>
+    public ListedObject Upload(string kind, ShardKey chain, byte[] bytes)
+    {
+        var name = new ObjectName(chain, 0, 0, NextGeneration, kind).Draw();
+        Write(name, bytes, null);
+        return new ListedObject(name, 0, 0, 0, bytes.Length, ListedObject.HashOf(bytes));
     }
 
     /// <summary>Null if the object is missing or damaged, and no other run can have swept it.</summary>
@@ -171,7 +188,7 @@ internal sealed class SegmentWriter : IBackupTarget
 
     private IEnumerable<ObjectVersion> Unlisted(long generation)
     {
-        var listed = _manifest.Chains.SelectMany(chain => chain.Objects).Select(one => one.Name).ToHashSet();
+        var listed = _manifest.Chains.SelectMany(chain => chain.Objects).Append(_manifest.Access).Select(one => one?.Name).ToHashSet();
         return Place.List(ObjectName.Prefix)
             .Where(one => !listed.Contains(one.Name) && ObjectName.Parse(one.Name)?.Generation <= generation);
     }

@@ -32,11 +32,16 @@ internal sealed class BackupCommand
         Description = "Store a new folder as immutable segments, as in a bucket. This is the default with --every.",
     };
 
+    private readonly Option<bool> _withAccess = new("--with-access")
+    {
+        Description = "Save the API keys too, as hashes with their history. Later runs keep them up to date. Implies --segments.",
+    };
+
     public Command Build(CommonOptions options) => new Command(
         "backup", "Back up all ledgers of a store to a folder or a bucket, and audit the new blocks. Servers may keep running.")
     {
         _data, _tables.Stores, _tables.ServiceId, _place, _places.S3Endpoint, _places.Blobs, _segments, _every, _withKey, _key,
-        VerifyBackupCommand.Build(options),
+        _withAccess, VerifyBackupCommand.Build(options),
     }.Does(options, async session =>
     {
         using var place = _places.Open(session, session.Get(_place) ?? throw CliException.Usage("Option '-o' is required."));
@@ -133,8 +138,9 @@ internal sealed class BackupCommand
         var store = inTables is null ? directory!.Store : AuditedStores.Of(inTables);
         var began = Timestamp.From(session.Host.Clock.GetUtcNow());
         Func<BackupRun, string?>? key = session.Get(_withKey) is { } passphrase ? run => KeyToSave(session, place, passphrase, run) : null;
+        var keys = new SavedKeys(inTables?.Access ?? directory!.Keys, session.Get(_withAccess), session.Host.Clock);
         var (run, swept) = await session.Output.WithProgressAsync("backup", 0, async progress => UsesSegments(session, place)
-            ? await new SegmentWriter(place, session.Host.Clock) { SigningKey = key, Progress = progress }
+            ? await new SegmentWriter(place, session.Host.Clock) { SigningKey = key, Keys = keys, Progress = progress }
                 .BackUpAsync(store, began, session.Cancel)
             : (await ToFilesAsync(session, store, new BackupFolder(place.Location), key, progress), default(SweepResult)));
         foreach (var lost in store.Acceptors.Select(acceptor => acceptor.Lost).OfType<string>())
@@ -150,7 +156,13 @@ internal sealed class BackupCommand
         }
 
         await NoteAsync(session, inTables?.BackupNote ?? new BackupNoteFile(directory!.Store.Location), began);
-        return Print(session, run.Report, swept);
+        if (keys.Failure is { } failure)
+        {
+            session.Output.Note("The ledgers are saved, but the API keys are not. " + failure);
+        }
+
+        var code = Print(session, run.Report, swept);
+        return keys.Failure is null ? code : ExitCode.Unavailable;
     }
 
     // A restored copy has the original's chains until its first start, but its own key. That key must not replace the original's.
@@ -180,8 +192,9 @@ internal sealed class BackupCommand
             return true;
         }
 
-        return hasFiles && session.Get(_segments)
-            ? throw CliException.Usage($"'{place.Location}' has a backup without segments. Use a new folder for --segments.")
-            : !hasFiles && (session.Get(_segments) || session.Has(_every));
+        var asking = Array.Find([_segments, _withAccess], option => session.Get(option));
+        return hasFiles && asking is not null
+            ? throw CliException.Usage($"'{place.Location}' has a backup without segments. Use a new folder for {asking.Name}.")
+            : !hasFiles && (asking is not null || session.Has(_every));
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Synod.Client;
+using Synod.Gateway;
 using Synod.Hosting;
 using Synod.Runtime;
 using Synod.Storage.AzureTables;
@@ -22,6 +23,9 @@ internal sealed class KeyCommands
         new KeyCommands().BuildCreate(options),
         new KeyCommands().BuildList(options),
         new KeyCommands().BuildRevoke(options),
+        new KeyCommands().BuildHistory(options),
+        BuildUpgrade(options),
+        KeyImportCommand.Build(options),
     };
 
     private Command BuildCreate(CommonOptions options)
@@ -35,36 +39,92 @@ internal sealed class KeyCommands
             Required = true,
             AllowMultipleArgumentsPerToken = true,
         };
-        return WithLocation(new Command("create", "Create an API key. Its secret is shown only once.") { name, may }, options)
-            .Does(options, async session =>
+        var rate = Parsed.Option<int?>(
+            "--rate", "N", "The maximum transactions per second from this key to each process. It needs the key log.",
+            text => Parsed.Whole<int>(text) is > 0 and var number ? number : throw new FormatException("A rate is at least 1."));
+        var startOver = new Option<bool>("--start-over")
+        {
+            Description = "With --data or --store: give up a lost key log. All its keys stop working, and only the new key counts.",
+        };
+        var command = new Command("create", "Create an API key. Its secret is shown only once.") { name, may, rate, startOver };
+        return WithLocation(command, options).Does(options, async session =>
+        {
+            var permissions = session.Get(may).Select(text => Permission.TryParse(text, out var permission, out var problem)
+                ? permission
+                : throw CliException.Usage(problem)).ToArray();
+            var store = await OpenStoreAsync(session);
+            if (session.Get(startOver) && (store is null || session.Has(rate)))
             {
-                var permissions = session.Get(may).Select(text => Permission.TryParse(text, out var permission, out var problem)
-                    ? permission
-                    : throw CliException.Usage(problem)).ToArray();
-                var key = await OpenAsync(session) is not { } access
-                    ? await session.Client.CreateKeyAsync(session.Get(name), session.Get(may), session.Cancel)
-                    : await access.CreateAsync(session.Get(name), permissions, session.Cancel) is { } made
-                        ? DetailsOf(made.Key) with { Secret = made.Secret }
-                        : throw new CliException(ExitCode.Refused, $"There is a key '{session.Get(name)}', or there are too many.");
-                session.Output.Result(key, SynodJson.Default.KeyDetails, console => console.WriteFields(
-                    ("key", key.Name), ("may", string.Join(", ", key.May)), ("secret", key.Secret)));
-                CheckOwner(session);
-            });
+                throw CliException.Usage("--start-over needs --data or --store, and takes no --rate.");
+            }
+
+            var (named, limit) = (session.Get(name), session.Get(rate));
+            var key = store is not null ? await CreateAsync(session, store, named, permissions, limit, session.Get(startOver))
+                : limit is null ? await session.Client.CreateKeyAsync(named, session.Get(may), session.Cancel)
+                : await session.Client.CreateKeyWithRateAsync(named, session.Get(may), limit.Value, session.Cancel);
+            session.Output.Result(key, SynodJson.Default.KeyDetails, console => console.WriteFields(
+                ("key", key.Name), ("may", string.Join(", ", key.May)), ("rate", RateOf(key)), ("secret", key.Secret)));
+            CheckOwner(session);
+        });
     }
 
-    private Command BuildList(CommonOptions options) =>
-        WithLocation(new Command("list", "List the API keys, without their secrets."), options).Does(options, async session =>
+    private static async Task<KeyDetails> CreateAsync(
+        CommandSession session, IAccessStore store, string name, Permission[] may, int? rate, bool startsOver)
+    {
+        var access = new AccessControl(new CryptographicEntropy(), session.Host.Clock);
+        if (rate is not null || await access.TryStartOverAsync(store, name, may, startsOver, session.Cancel) is not { } made)
         {
-            var access = await OpenAsync(session);
-            Print(session, access is null
-                ? await session.Client.ListKeysAsync(session.Cancel)
-                : [.. (access.Keys?.Keys ?? []).Select(DetailsOf)]);
+            // Only a running service knows whether all processes read the key log, so this command never moves the keys.
+            await access.OpenAsync(store, session.Cancel);
+            made = await access.CreateAsync(name, may, rate, requireFormat: null, session.Cancel);
+        }
+
+        return Details.Of(made.Key, null) with { Secret = made.Secret };
+    }
+
+    private Command BuildList(CommonOptions options)
+    {
+        var ledger = Parsed.Option<LedgerName?>(
+            "--ledger", "NAME", "Only keys with a permission that names this ledger.", text => LedgerName.Parse(text));
+        var search = Parsed.Option("--search", "TEXT", "Only keys whose names contain this.", text => text);
+        return WithLocation(new Command("list", "List the API keys, without their secrets.") { ledger, search }, options)
+            .Does(options, async session => Print(session, await ReadAsync(session) is { } keys
+                ? [.. keys.Matching(session.Get(ledger), session.Get(search), after: null).Select(key => Details.Of(key, keys))]
+                : await session.Client.FindKeysAsync(session.Get(ledger), session.Get(search), session.Cancel).ToListAsync()));
+    }
+
+    private Command BuildHistory(CommonOptions options)
+    {
+        var name = Name();
+        name.Arity = ArgumentArity.ZeroOrOne;
+        var command = new Command("history", "Show who created and revoked API keys, and when.") { name };
+        return WithLocation(command, options).Does(options, async session =>
+        {
+            var only = session.Line.GetValue(name);
+            IReadOnlyList<KeyLogChange> changes = await ReadAsync(session) is { } keys
+                ? [.. keys.History(0).Where(record => only is null || record.Name == only).Select(record => Details.Of(record, keys))]
+                : await session.Client.ReadKeyLogAsync(only, session.Cancel).ToListAsync();
+            session.Output.Result(changes, SynodJson.Default.IReadOnlyListKeyLogChange, console => console.WriteTable(
+                ["at", "change", "key", "by", "may"],
+                changes.Select(one => new[]
+                {
+                    $"{one.At}", one.Change, one.Name ?? one.Author, one.ByName ?? one.By ?? "", string.Join(", ", one.May ?? []),
+                })));
+        });
+    }
+
+    private static Command BuildUpgrade(CommonOptions options) => options.Online(
+        new Command("upgrade", "Move the API keys to the key log. Versions without it can no longer open the store."))
+        .Does(options, async session =>
+        {
+            await session.Client.UpgradeKeysAsync(session.Cancel);
+            session.Output.Note("The keys are in the key log. Save them with 'synod backup --with-access'.");
         });
 
     private Command BuildRevoke(CommonOptions options)
     {
         var name = Name();
-        return WithLocation(new Command("revoke", "Revoke an API key, and list the remaining keys.") { name }, options)
+        return WithLocation(new Command("revoke", "Revoke an API key, and list the first 200 remaining keys.") { name }, options)
             .Does(options, async session =>
             {
                 if (await OpenAsync(session) is not { } access)
@@ -78,7 +138,7 @@ internal sealed class KeyCommands
                     throw new CliException(ExitCode.Refused, $"There is no key '{session.Get(name)}'.");
                 }
 
-                Print(session, [.. access.Keys!.Keys.Select(DetailsOf)]);
+                Print(session, [.. access.Keys!.Keys.Take(KeyEndpoints.KeysAfterChange).Select(key => Details.Of(key, access.Keys))]);
                 CheckOwner(session);
             });
     }
@@ -89,12 +149,20 @@ internal sealed class KeyCommands
         "The key name: 1 to 63 characters of a-z, 0-9 and -.",
         text => AccessKey.IsName(text) ? text : throw new FormatException(AccessKey.NameRule));
 
-    private static KeyDetails DetailsOf(AccessKey key) =>
-        new(key.Name, [.. key.May.Select(may => may.ToString())], key.CreatedAt, key.Author.ToString());
+    private static string? RateOf(KeyDetails key) => key.Rate is { } rate ? Texts.Number(rate) + "/s" : null;
 
-    private static void Print(CommandSession session, IReadOnlyList<KeyDetails> keys) =>
+    private static void Print(CommandSession session, IReadOnlyList<KeyDetails> keys)
+    {
+        // The last two are known only in the key log.
+        string[] columns = ["key", "may", "made", "by", "rate"];
+        var shown = keys.Any(key => key.CreatedBy is not null || key.Rate is not null) ? .. : ..^2;
         session.Output.Result(keys, SynodJson.Default.IReadOnlyListKeyDetails, console => console.WriteTable(
-            ["key", "may", "made"], keys.Select(key => new[] { key.Name, string.Join(", ", key.May), key.CreatedAt.ToString() })));
+            columns[shown],
+            keys.Select(key => new[]
+            {
+                key.Name, string.Join(", ", key.May), key.CreatedAt.ToString(), key.CreatedByName ?? key.CreatedBy ?? "", RateOf(key) ?? "",
+            }[shown])));
+    }
 
     private void CheckOwner(CommandSession session)
     {
@@ -113,7 +181,7 @@ internal sealed class KeyCommands
     }
 
     /// <summary>Opens the keys in the store; null if the command should ask the service.</summary>
-    private async Task<AccessControl?> OpenAsync(CommandSession session)
+    private async Task<IAccessStore?> OpenStoreAsync(CommandSession session)
     {
         var data = session.Get(_data);
         if (_tables.IsGiven(session) && data is not null)
@@ -121,12 +189,21 @@ internal sealed class KeyCommands
             throw CliException.Usage("Keys are in a directory (--data) or in tables (--store).");
         }
 
-        var machines = data is null ? null : session.Keep(MachinesReader.Open(data, KeyVaultKeys.Connect));
-        var store = machines is not null ? machines.Keys
-            : data is not null ? new AccessFile(data)
-            : _tables.IsGiven(session) ? (await _tables.OpenAsync(session)).Access
-            : null;
-        if (store is null)
+        if (data is null)
+        {
+            return _tables.IsGiven(session) ? (await _tables.OpenAsync(session)).Access : null;
+        }
+
+        return session.Keep(MachinesReader.Open(data, KeyVaultKeys.Connect))?.Keys
+            ?? new AccessFile(data) { Acceptors = session.Keep(DirectoryAcceptors.TryOpen(data)) };
+    }
+
+    private async Task<AccessKeys?> ReadAsync(CommandSession session) =>
+        await OpenAsync(session) is { } access ? await access.ReadAsync(session.Cancel) : null;
+
+    private async Task<AccessControl?> OpenAsync(CommandSession session)
+    {
+        if (await OpenStoreAsync(session) is not { } store)
         {
             return null;
         }

@@ -25,6 +25,11 @@ internal static class VerifyBackupCommand
                 throw new CliException(ExitCode.VerificationFailed, $"No shard of the backup is that of the key {unused.Name}.");
             }
 
+            if (source.Segments?.Commit.Access is not null)
+            {
+                SavedKeys.Read(place);
+            }
+
             var states = source.Segments?.FindDamagedStates().Select(name => $"'{name}' is damaged. A restore does not need it.") ?? [];
             foreach (var warning in audit.Session.Damage.Concat(states))
             {

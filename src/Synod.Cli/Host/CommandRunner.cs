@@ -61,7 +61,7 @@ internal static class CommandRunner
         {
             return output.Fail(ExitCode.Unavailable, exception.Message);
         }
-        catch (AcceptorChangeException exception)
+        catch (Exception exception) when (exception is AcceptorChangeException or KeyRefusedException)
         {
             return output.Fail(ExitCode.Refused, exception.Message);
         }

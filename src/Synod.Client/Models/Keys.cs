@@ -12,7 +12,59 @@ public sealed record KeyDetails(string Name, IReadOnlyList<string> May, Timestam
     /// <summary>The secret to send with requests. Only the answer that created the key has it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Secret { get; init; }
+
+    /// <summary>Who made it: an author id, or <c>machine</c> for direct access to the store. Only the key log records it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? CreatedBy { get; init; }
+
+    /// <summary>The name of that author's key.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? CreatedByName { get; init; }
+
+    /// <summary>The most transactions that it may submit to one process in a second.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Rate { get; init; }
 }
+
+/// <summary>A change of an access key.</summary>
+/// <param name="Change"><c>created</c>, <c>revoked</c>, or <c>forgotten</c> for the erasure of its name.</param>
+/// <param name="Author">The key's author id: 32 hex digits.</param>
+public sealed record KeyLogChange(string Change, string Author)
+{
+    /// <summary>The key's name, unless it is erased.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Name { get; init; }
+
+    /// <summary>For a creation, the permissions.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? May { get; init; }
+
+    /// <summary>For a creation, the rate.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Rate { get; init; }
+
+    /// <summary>When it happened. Unknown for a revocation before the key log.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Timestamp? At { get; init; }
+
+    /// <summary>Who did it: an author id, or <c>machine</c> for direct access to the store. Unknown before the key log.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? By { get; init; }
+
+    /// <summary>The name of that author's key.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ByName { get; init; }
+
+    /// <summary>The SHA-256 of the secret, which an import needs. The service never returns it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Hash { get; init; }
+}
+
+/// <summary>The result of an import of keys.</summary>
+/// <param name="Imported">How many keys were added, including revoked ones.</param>
+/// <param name="Known">How many the service had already, valid or revoked. They are unchanged.</param>
+/// <param name="Taken">The keys that were skipped, because another key has their name or their secret.</param>
+public sealed record KeyImportDetails(int Imported, int Known, IReadOnlyList<string> Taken);
 
 /// <summary>The author of a transaction.</summary>
 /// <param name="Author">The author's id in the chain: 32 hex digits. Null if access control was off.</param>
@@ -33,7 +85,20 @@ public sealed record ProviderDetails(string Issuer, string Audience);
 internal sealed record ProtectedResource(
     [property: JsonPropertyName("authorization_servers")] IReadOnlyList<string> AuthorizationServers, string Audience);
 
-internal sealed record KeyRequest(IReadOnlyList<string> May);
+internal sealed record KeyRequest(IReadOnlyList<string> May, int? Rate = null);
 
 /// <summary>The keys, without their secrets.</summary>
-internal sealed record KeyList(IReadOnlyList<KeyDetails> Keys);
+internal sealed record KeyList(IReadOnlyList<KeyDetails> Keys)
+{
+    /// <summary>The <c>after</c> of the next page.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Next { get; init; }
+}
+
+/// <summary>Changes of keys, oldest first.</summary>
+internal sealed record KeyLogPage(IReadOnlyList<KeyLogChange> Changes)
+{
+    /// <summary>The <c>after</c> of the next page.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Next { get; init; }
+}

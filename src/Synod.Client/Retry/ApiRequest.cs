@@ -30,6 +30,8 @@ internal sealed record ApiRequest(HttpMethod Method, string Path, byte[]? Body, 
     public static ApiRequest PostBytes(string path, byte[] body, string contentType, string accept) =>
         new(HttpMethod.Post, path, body, accept, true) { ContentType = contentType };
 
+    public static ApiRequest Put(string path) => new(HttpMethod.Put, path, null, Json, true);
+
     public static ApiRequest Put<T>(string path, T body, JsonTypeInfo<T> type) =>
         new(HttpMethod.Put, path, JsonSerializer.SerializeToUtf8Bytes(body, type), Json, true);
 

@@ -54,19 +54,17 @@ internal sealed class AccessMiddleware(
         }
 
         var sent = SentBy(httpContext);
-        if (FindKey(sent) is { } key)
+
+        // An operator needs the status and the metrics during an outage, so these use the keys that were last read.
+        if ((!access.IsClosed || httpContext.Request.Path.Value is "/v1/status" or "/metrics") && FindKey(sent) is { } key)
         {
-            return AnswerAsync(httpContext, doc, Caller.Of(key), key.Author);
+            return doc?.Waits == true ? AnswerWhileValidAsync(httpContext, doc, key) : AnswerAsync(httpContext, doc, key);
         }
 
         // A token has parts between dots, and a key has none.
-        return tokens is null
-            ? Refuse(httpContext, new Problem(ProblemType.Unauthorized, "Send a key of this service as 'Authorization: Bearer KEY'."))
-            : sent?.Contains('.', StringComparison.Ordinal) == true
-                ? VerifyAsync(httpContext, doc, tokens, sent)
-                : Refuse(httpContext, new Problem(
-                    ProblemType.Unauthorized,
-                    "Send a key of this service, or a token of its provider, as 'Authorization: Bearer KEY-OR-TOKEN'."));
+        return tokens is not null && sent?.Contains('.', StringComparison.Ordinal) == true
+            ? VerifyAsync(httpContext, doc, tokens, sent)
+            : Refuse(httpContext, NotAdmitted());
     }
 
     /// <summary>The key or token of a request; null if it has none.</summary>
@@ -98,6 +96,35 @@ internal sealed class AccessMiddleware(
     }
 
     private AccessKey? FindKey(string? sent) => sent is null ? null : access.Keys?.Find(sent);
+
+    private Problem NotAdmitted() => access.IsClosed || access.IsBehind
+        ? new(ProblemType.Starting, AccessControl.ClosedMessage)
+        : new(ProblemType.Unauthorized, tokens is null
+            ? "Send a key of this service as 'Authorization: Bearer KEY'."
+            : "Send a key of this service, or a token of its provider, as 'Authorization: Bearer KEY-OR-TOKEN'.");
+
+    // A stream would otherwise outlive the revocation of its key.
+    private async Task AnswerWhileValidAsync(HttpContext httpContext, OperationDoc doc, AccessKey key)
+    {
+        var (aborted, revoked) = (httpContext.RequestAborted, access.Watch(key));
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(aborted, revoked);
+        httpContext.RequestAborted = either.Token;
+        try
+        {
+            await AnswerAsync(httpContext, doc, key);
+        }
+        catch (OperationCanceledException) when (revoked.IsCancellationRequested)
+        {
+            throw new ProblemException(NotAdmitted());
+        }
+        finally
+        {
+            httpContext.RequestAborted = aborted;
+        }
+    }
+
+    private Task AnswerAsync(HttpContext httpContext, OperationDoc? doc, AccessKey key) =>
+        AnswerAsync(httpContext, doc, Caller.Of(key), key.Author);
 
     private async Task VerifyAsync(HttpContext httpContext, OperationDoc? doc, ITokenVerifier verifier, string token)
     {

@@ -95,7 +95,7 @@ internal sealed class FastPath(
     private bool IsWriter(HttpRequest request, LedgerName ledger, out Caller caller, out AuthorId author)
     {
         (caller, author) = (Caller.Anyone, AuthorId.None);
-        if (access.IsWaiting || parts.Options.RequestsPerSecond is not null)
+        if (access.IsWaiting || access.IsClosed || parts.Options.RequestsPerSecond is not null)
         {
             return false;
         }

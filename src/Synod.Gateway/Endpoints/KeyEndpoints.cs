@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Synod.Client;
 
 namespace Synod.Gateway;
@@ -11,6 +12,11 @@ internal static class KeyEndpoints
 {
     private const string Tag = "Keys";
 
+    // The answer to a change lists this many. That is more than the text holds, so clients that ignore "next" get all of those.
+    public const int KeysAfterChange = 200;
+
+    private static readonly ProblemType[] OfMove = [ProblemType.KeyConflict, ProblemType.UpgradeIncomplete, ProblemType.OutcomeUnknown];
+
     public static void Map(IEndpointRouteBuilder routes)
     {
         routes.MapGet("/v1/keys", List).Produces<KeyList>().Document(new()
@@ -19,6 +25,13 @@ internal static class KeyEndpoints
             Tag = Tag,
             Summary = "Lists the keys, without their secrets",
             Right = Right.Administer,
+            Query =
+            [
+                new("ledger", "Only keys with a permission that names this ledger."),
+                new("search", "Only keys whose names contain this, in upper or lower case."),
+                new("after", "Only keys whose names come after this one: the previous page's next."),
+                new("limit", "The most keys of the page. Without it, all keys are listed.", Max: ReadStatement.MaxLimit),
+            ],
         });
         routes.MapPut("/v1/keys/{name}", CreateAsync).Produces<KeyDetails>(201).Document(new()
         {
@@ -26,69 +39,165 @@ internal static class KeyEndpoints
             Tag = Tag,
             Summary = "Makes a key, and shows its secret, once",
             Body = typeof(KeyRequestBody),
-            Problems = [ProblemType.KeyConflict],
+            Problems = OfMove,
         });
         routes.MapDelete("/v1/keys/{name}", RevokeAsync).Produces<KeyList>().Document(new()
         {
             Id = "RevokeKey",
             Tag = Tag,
-            Summary = "Revokes a key, and lists those that are left",
-            Problems = [ProblemType.KeyNotFound],
+            Summary = "Revokes a key, and lists the first 200 that are left",
+            Problems = [ProblemType.KeyNotFound, ProblemType.OutcomeUnknown],
         });
         routes.MapDelete("/v1/authors/{name}", ForgetAsync).Produces<KeyList>().Document(new()
         {
             Id = "EraseAuthor",
             Tag = Tag,
             Summary = "Permanently erases the name that a revoked key had, and lists the keys",
-            Problems = [ProblemType.KeyNotFound, ProblemType.KeyConflict],
+            Problems = [ProblemType.KeyNotFound, ProblemType.KeyConflict, ProblemType.OutcomeUnknown],
+        });
+        MapLog(routes);
+    }
+
+    private static void MapLog(IEndpointRouteBuilder routes)
+    {
+        routes.MapGet("/v1/key-log", ListChanges).Produces<KeyLogPage>().Document(new()
+        {
+            Id = "GetKeyLog",
+            Tag = Tag,
+            Summary = "Lists who made and revoked keys, and when",
+            Right = Right.Administer,
+            Query =
+            [
+                new("name", "Only the changes of keys with this name."),
+                new("after", "The previous page's next."),
+                QueryDoc.Limit with { Description = "The most changes of the page." },
+            ],
+        });
+        routes.MapPut("/v1/key-log", UpgradeAsync).Produces<KeyList>().Document(new()
+        {
+            Id = "UpgradeKeys",
+            Tag = Tag,
+            Summary = "Moves the keys to the key log for good, and lists the first 200",
+            Problems = OfMove,
+        });
+        routes.MapPost("/v1/key-log", ImportAsync).Produces<KeyImportDetails>().Document(new()
+        {
+            Id = "ImportKeys",
+            Tag = Tag,
+            Summary = "Adds the keys of a backup, with their history",
+            Body = typeof(KeyImportRequestBody),
+            Problems = OfMove,
         });
     }
 
-    private static IResult List(GatewayCall call) =>
-        Answers.Json(new KeyList([.. (AccessOf(call).Keys?.Keys ?? []).Select(Details.Of)]));
+    private static IResult List(GatewayCall call)
+    {
+        var ((ledger, search), after, limit) = (call.Query.Keys(), call.Query.KeyName("after"), call.Query.Limit(Array.MaxLength));
+        call.Errors.ThrowIfAny();
+        return Page(call, KeysOf(call).Matching(ledger, search, after), limit);
+    }
+
+    private static IResult Page(GatewayCall call, IEnumerable<AccessKey> matching, int limit)
+    {
+        var (keys, found) = (KeysOf(call), matching.Take(limit + 1).ToArray());
+        return Answers.Json(new KeyList([.. found.Take(limit).Select(key => Details.Of(key, keys))])
+        {
+            Next = found.Length > limit ? found[limit - 1].Name : null,
+        });
+    }
+
+    private static IResult FirstPage(GatewayCall call) => Page(call, KeysOf(call).Keys, KeysAfterChange);
+
+    private static IResult ListChanges(GatewayCall call)
+    {
+        var (keys, name, limit) = (KeysOf(call), call.Query.KeyName("name"), call.Query.Limit());
+        var after = int.CreateSaturating(call.Query.Whole("after") ?? 0);
+        call.Errors.ThrowIfAny();
+        var found = keys.History(after).Index().Where(one => name is null || one.Item.Name == name).Take(limit + 1).ToArray();
+        return Answers.Json(new KeyLogPage([.. found.Take(limit).Select(one => Details.Of(one.Item, keys))])
+        {
+            Next = found.Length > limit ? $"{after + found[limit].Index}" : null,
+        });
+    }
 
     private static async Task<IResult> CreateAsync(string name, GatewayCall call)
     {
-        var (access, key) = (AccessOf(call), call.Path.Key(name));
-        var may = await call.ReadObjectAsync(KeyInput.Read);
-        if (access.Keys is null)
-        {
-            // Otherwise the first caller from the network would own the service.
-            return new ProblemAnswer(new Problem(
-                ProblemType.Forbidden, "The first key is made on the machine: synod key create NAME --may administer --data DIR."));
-        }
-
-        if (await access.CreateAsync(key, may, call.Http.RequestAborted) is not { } made)
-        {
-            return new ProblemAnswer(new Problem(ProblemType.KeyConflict, $"There is a key '{key}', or there are too many."));
-        }
-
+        var named = call.Path.Key(name);
+        var (may, rate) = await call.ReadObjectAsync(KeyInput.Read);
+        var (key, secret) = await ChangeAsync(call, access => access.CreateAsync(named, may, rate, GateOf(call), call.Http.RequestAborted));
+        Log(call, $"created the key '{named}'");
         call.Http.Response.Headers.CacheControl = "no-store";
-        return Answers.Json(Details.Of(made.Key) with { Secret = made.Secret }, 201);
+        return Answers.Json(Details.Of(key, KeysOf(call)) with { Secret = secret }, 201);
     }
 
     private static async Task<IResult> RevokeAsync(string name, GatewayCall call)
     {
-        var (access, key) = (AccessOf(call), call.Path.Key(name));
+        var key = call.Path.Key(name);
         call.Errors.ThrowIfAny();
-        return access.Keys is not null && await access.RevokeAsync(key, call.Http.RequestAborted)
-            ? List(call)
-            : Answers.NotFound(ProblemType.KeyNotFound, $"There is no key '{key}'.");
+        if (AccessOf(call).Keys is null || !await ChangeAsync(call, access => access.RevokeAsync(key, call.Http.RequestAborted)))
+        {
+            return Answers.NotFound(ProblemType.KeyNotFound, $"There is no key '{key}'.");
+        }
+
+        Log(call, $"revoked the key '{key}'");
+        return FirstPage(call);
     }
 
     private static async Task<IResult> ForgetAsync(string name, GatewayCall call)
     {
-        var (access, key) = (AccessOf(call), call.Path.Key(name));
+        var key = call.Path.Key(name);
         call.Errors.ThrowIfAny();
-        if (access.Keys is not null && await access.ForgetAsync(key, call.Http.RequestAborted))
+        if (AccessOf(call).Keys is not null && await ChangeAsync(call, access => access.ForgetAsync(key, call.Http.RequestAborted)))
         {
-            return List(call);
+            return FirstPage(call);
         }
 
-        return access.Keys?.Keys.Any(other => other.Name == key) == true
+        return KeysOf(call).Named(key) is not null
             ? new ProblemAnswer(new Problem(ProblemType.KeyConflict, $"The key '{key}' counts. Revoke it, then erase its name."))
             : Answers.NotFound(ProblemType.KeyNotFound, $"There was no key '{key}', or its name is erased.");
     }
+
+    private static Task<IResult> UpgradeAsync(GatewayCall call) => ChangeAsync(call, async access =>
+    {
+        await access.MoveAsync(GateOf(call), call.Http.RequestAborted);
+        return FirstPage(call);
+    });
+
+    private static async Task<IResult> ImportAsync(GatewayCall call)
+    {
+        var records = await call.ReadObjectAsync(KeyInput.ReadImport);
+        var added = await ChangeAsync(call, access => access.ImportAsync(records, GateOf(call), call.Http.RequestAborted));
+        Log(call, $"imported {added.Count} keys");
+        var isKnown = records.ExceptBy(added, record => record.Author).ToLookup(record => KeysOf(call).Knows(record.Author));
+        return Answers.Json(new KeyImportDetails(added.Count, isKnown[true].Count(), [.. isKnown[false].Select(record => record.Name!)]));
+    }
+
+    private static async Task<T> ChangeAsync<T>(GatewayCall call, Func<AccessControl, Task<T>> change)
+    {
+        call.Errors.ThrowIfAny();
+        try
+        {
+            // Without this check, the first caller from the network would own the service.
+            return AccessOf(call) is { Keys: not null } access ? await change(access) : throw new ProblemException(new Problem(
+                ProblemType.Forbidden, "The first key is made on the machine: synod key create NAME --may administer --data DIR."));
+        }
+        catch (KeyRefusedException e)
+        {
+            throw new ProblemException(new Problem(ProblemType.KeyConflict, e.Message));
+        }
+        catch (StoreException e)
+        {
+            throw new ProblemException(new Problem(ProblemType.OutcomeUnknown, "The keys may or may not have changed. " + e.Message));
+        }
+    }
+
+    private static Func<ValueTask> GateOf(GatewayCall call) => () => call.Http.RequestServices.GetRequiredService<ILedgerService>()
+        .RequireFormatAsync(StoreFormats.WithKeyLog, call.Http.RequestAborted);
+
+    private static void Log(GatewayCall call, string change) => call.Http.RequestServices.GetRequiredService<ILogger<AccessControl>>()
+        .LogInformation("'{Caller}' (author {Author}) {Change}.", call.Caller.Name, Authorship.Current, change);
+
+    private static AccessKeys KeysOf(GatewayCall call) => AccessOf(call).Keys ?? AccessKeys.None;
 
     private static AccessControl AccessOf(GatewayCall call) => call.Http.RequestServices.GetRequiredService<AccessControl>();
 }

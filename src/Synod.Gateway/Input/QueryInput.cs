@@ -87,9 +87,17 @@ internal sealed class QueryInput
         _ => Wrong<bool>("by", "A history is by day or by month"),
     };
 
-    public int Limit() => One("limit") switch
+    /// <summary>A parameter that is the name of a key; null if it is not there.</summary>
+    public string? KeyName(string name) =>
+        One(name) is { } text && !AccessKey.IsName(text) ? Wrong<string>(name, AccessKey.NameRule[..^1]) : One(name);
+
+    /// <summary>The filters of keys.</summary>
+    public (LedgerName? Ledger, string? Search) Keys() =>
+        (Read<LedgerName>("ledger", LedgerName.TryParse, LedgerName.Rule.TrimEnd('.')), One("search"));
+
+    public int Limit(int fallback = DefaultLimit) => One("limit") switch
     {
-        null => DefaultLimit,
+        null => fallback,
         { } text when PathInput.TryParseWhole(text, out var limit) && limit is >= 1 and <= ReadStatement.MaxLimit => (int)limit,
         _ => Wrong<int>("limit", $"A limit is a whole number from 1 to {ReadStatement.MaxLimit}"),
     };

@@ -71,6 +71,7 @@ internal static class ModelSchemas
     {
         member.Enum = (model, name) switch
         {
+            ("KeyLogChange", "change") => ["created", "revoked", "forgotten"],
             ("Caller", "kind") => ["key", "token", "anyone"],
             ("Event", "specversion") => ["1.0"],
             ("FailedEvent", "status") => ["failing", "dead"],

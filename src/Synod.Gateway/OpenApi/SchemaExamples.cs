@@ -31,6 +31,7 @@ internal static class SchemaExamples
           "WebhookChange": [{"url": "https://shop.example/new"}],
           "ReplayRequest": [{"after": "start"}],
           "KeyRequest": [{"may": ["bank/write"]}],
+          "KeyImportRequest": [{"changes": [{"change": "revoked", "author": "5f0c1e7a9b3d4c6e8a2b7d9f1c3e5a70", "name": "shop"}]}],
           "ItemResult": [{"id": "t-1", "status": 201, "shard": 0, "height": 4, "index": 9}],
           "Event": [{
             "specversion": "1.0", "id": "0.9", "source": "/v1/ledgers/bank", "type": "synod.posted", "subject": "t-1",

@@ -138,7 +138,7 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
     public static IReadOnlyList<ProblemType> All { get; } =
     [
         MalformedRequest, Unauthorized, Forbidden, OtherSite, NotYours,
-        KeyNotFound, KeyConflict, LedgerNotFound, AccountNotFound, TransactionNotFound,
+        KeyNotFound, KeyConflict, UpgradeIncomplete, LedgerNotFound, AccountNotFound, TransactionNotFound,
         ShardNotFound, BlockNotFound, WebhookNotFound, EventNotFound, NotFound,
         MethodNotAllowed, RequestTimeout, LedgerConflict, AccountConflict, TransactionConflict, WebhookConflict, HistoryLost, TooLarge,
         UnsupportedMediaType, UnknownAccount, AssetMismatch, InsufficientFunds, Overflow, NotPending, AlreadyPosted, AlreadyVoided,

@@ -41,9 +41,6 @@ internal static partial class Details
     public static ErasureDetails Of(MetadataErasure erasure) =>
         new(erasure.Entries, erasure.MissingAcceptors) { RetiredAcceptors = erasure.RetiredAcceptors };
 
-    public static KeyDetails Of(AccessKey key) =>
-        new(key.Name, [.. key.May.Select(may => may.ToString())], key.CreatedAt, key.Author.ToString());
-
     public static AuthorDetails Of(AuthorId author, AccessKeys? keys) =>
         author == AuthorId.None ? new(null, null) : new(author.ToString(), keys?.NameOf(author));
 

@@ -108,6 +108,7 @@ internal static class GatewayJson
 [JsonSerializable(typeof(WebhookChangeBody))]
 [JsonSerializable(typeof(ReplayRequestBody))]
 [JsonSerializable(typeof(KeyRequestBody))]
+[JsonSerializable(typeof(KeyImportRequestBody))]
 [JsonSerializable(typeof(BlockBody))]
 [JsonSerializable(typeof(ResultsBody))]
 [JsonSerializable(typeof(BatchResultsBody))]

@@ -294,4 +294,37 @@ internal sealed record ReplayRequestBody
 
 internal sealed record KeyRequestBody(
     [property: Description("Its permissions: LEDGER/RIGHT:ACCOUNTS each, where LEDGER/ and :ACCOUNTS may be left out.")]
-    IReadOnlyList<string> May);
+    IReadOnlyList<string> May)
+{
+    [Range(1, int.MaxValue), Description("The most transactions that it may submit to one process in a second. It needs the key log.")]
+    public int? Rate { get; init; }
+}
+
+[Description("Keys of another store.")]
+internal sealed record KeyImportRequestBody(
+    [property: MaxLength(KeyInput.MaxChanges), Description("All changes of each key, in their order.")]
+    IReadOnlyList<ImportedKeyChangeBody> Changes);
+
+[Description("A change of a key, as a backup has it.")]
+internal sealed record ImportedKeyChangeBody(
+    [property: Description("created, revoked or forgotten.")] string Change,
+    [property: Description("The key's author id: 32 hex digits.")] string Author)
+{
+    [Description("The key's name, unless it is erased.")]
+    public string? Name { get; init; }
+
+    [Description("The SHA-256 of its secret, in hex. Required for a creation.")]
+    public string? Hash { get; init; }
+
+    [Description("Its permissions. Required for a creation.")]
+    public IReadOnlyList<string>? May { get; init; }
+
+    [Range(1, int.MaxValue), Description("Its rate, for a creation.")]
+    public int? Rate { get; init; }
+
+    [Description("When it happened, in RFC 3339. Required for a creation.")]
+    public string? At { get; init; }
+
+    [Description("Who did it: an author id, or machine.")]
+    public string? By { get; init; }
+}

@@ -163,10 +163,10 @@ public sealed record AccessKey(string Name, AuthorId Author, string Hash, Timest
     public const string FirstName = "first";
 
     private const string Prefix = "synod_";
+    private const int SecretSize = 32;
 
     /// <summary>How many items a second it may submit to one process; null for that process's default.</summary>
     public int? Rate { get; init; }
-    private const int SecretSize = 32;
 
     /// <inheritdoc cref="KeyRecord.By"/>
     public AuthorId? CreatedBy { get; init; }

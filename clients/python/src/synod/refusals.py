@@ -55,6 +55,7 @@ __all__ = [
     "TransactionNotFound",
     "Unauthorized",
     "UnsupportedMediaType",
+    "UpgradeIncomplete",
     "WebhookConflict",
     "WebhookNotFound",
 ]
@@ -86,6 +87,10 @@ class KeyNotFound(Refused):
 
 class KeyConflict(Refused):
     """The problem `key-conflict`."""
+
+
+class UpgradeIncomplete(Refused):
+    """The problem `upgrade-incomplete`."""
 
 
 class LedgerNotFound(Refused):
@@ -276,6 +281,7 @@ BY_CODE: dict[str, type[Refused]] = {
     "not-yours": NotYours,
     "key-not-found": KeyNotFound,
     "key-conflict": KeyConflict,
+    "upgrade-incomplete": UpgradeIncomplete,
     "ledger-not-found": LedgerNotFound,
     "account-not-found": AccountNotFound,
     "transaction-not-found": TransactionNotFound,

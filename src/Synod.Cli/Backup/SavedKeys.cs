@@ -1,0 +1,99 @@
+using System.Text;
+using Synod.Hosting;
+using Synod.Runtime;
+
+namespace Synod.Cli;
+
+/// <summary>The callers' keys in a segmented backup: their hashes and their history, in one object.</summary>
+/// <param name="store">The keys to save.</param>
+/// <param name="isAsked">True to save them in a backup that has none yet. One that has them is always renewed, for erasures.</param>
+/// <param name="clock">The clock for time-outs.</param>
+internal sealed class SavedKeys(IAccessStore store, bool isAsked, TimeProvider clock)
+{
+    /// <summary>Why the keys were not saved; null if they were, or need not be.</summary>
+    public string? Failure { get; private set; }
+
+    /// <summary>Reads the keys of a backup, while later runs may replace them; null if it has none.</summary>
+    /// <exception cref="CliException">They are damaged.</exception>
+    public static AccessKeys? Read(IPlace place)
+    {
+        for (var failed = default(ListedObject); Manifest.Read(place)?.Manifest.Access is { } listed; failed = listed)
+        {
+            if (listed.ReadFrom(place) is { } bytes)
+            {
+                return Decode(bytes);
+            }
+
+            if (listed == failed)
+            {
+                throw new CliException(
+                    ExitCode.VerificationFailed, $"The API keys in '{place.Location}' are missing or damaged: '{listed.Name}'.");
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Uploads the keys if they differ from the listed ones, and returns the object that the next commit lists.</summary>
+    public async Task<ListedObject?> RenewAsync(SegmentWriter writer, ListedObject? listed, CancellationToken cancel)
+    {
+        if ((listed is null && !isAsked) || await TryReadStoreAsync(cancel) is not { } keys)
+        {
+            return listed;
+        }
+
+        var bytes = Encoding.UTF8.GetBytes(new KeyBatch([.. keys.History(0)]).ToString());
+        if (listed is not null)
+        {
+            if (listed.Sha256 == ListedObject.HashOf(bytes))
+            {
+                return listed;
+            }
+
+            var saved = writer.Download(listed) is { } old ? Decode(old) : null;
+            if (saved is not null && HasLost(keys, saved))
+            {
+                Failure = "The store has none of the backup's keys, so the backup keeps them. Run 'synod key import', or use a new place.";
+                return listed;
+            }
+
+            if (saved?.History(0).Any(record => record.Name is not null && keys.NameOf(record.Author) is null) != false)
+            {
+                writer.NoteErasure();
+            }
+        }
+
+        return writer.Upload(ObjectName.Access, ReplicatedValue.KeyLog, bytes);
+    }
+
+    // After a restore or a start over, a scheduled run must not replace the only copy of the keys before they are imported.
+    private static bool HasLost(AccessKeys keys, AccessKeys saved) =>
+        !saved.History(0).Any(record => keys.Knows(record.Author)) && saved.Keys.Any(key => keys.Named(key.Name) is null);
+
+    private static AccessKeys Decode(byte[] bytes)
+    {
+        try
+        {
+            return AccessKeys.None.With(KeyBatch.Parse(Encoding.UTF8.GetString(bytes)).Records);
+        }
+        catch (FormatException e)
+        {
+            throw new CliException(ExitCode.VerificationFailed, e.Message);
+        }
+    }
+
+    private async Task<AccessKeys?> TryReadStoreAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var access = new AccessControl(new CryptographicEntropy(), clock) { ReadsOnly = true };
+            await access.OpenAsync(store, cancel);
+            return await access.ReadAsync(cancel);
+        }
+        catch (StoreException e)
+        {
+            Failure = e.Message;
+            return null;
+        }
+    }
+}

@@ -1,0 +1,124 @@
+using System.Net;
+using System.Text;
+using Synod.Client;
+using Synod.Server;
+
+namespace Synod.Cli.Tests;
+
+/// <summary>The key log of a real server: its commands, its backup, and the ways back in.</summary>
+[Trait("Tier", "Thorough")]
+public sealed class KeyLogTests : IDisposable
+{
+    private readonly Scratch _scratch = new();
+    private string _url = "";
+    private string _secret = "";
+
+    private string Data => $"--data {_scratch.Data}";
+
+    private string Backup => $"backup {Data} -o {_scratch["backup"]}";
+
+    private string Import => $"key import {_scratch["backup"]} --accept-revocations-lost";
+
+    public void Dispose() => _scratch.Dispose();
+
+    [Fact]
+    public async Task Keys_outlast_a_change_of_acceptors_and_come_back_from_a_backup_without_erased_names()
+    {
+        _secret = await CreateAsync($"admin {Data}");
+        await RunAsync($"key create early --may read --rate 5 {Data}", ExitCode.Refused);
+        string shop, gone;
+        await using (await ServeAsync())
+        {
+            gone = await CreateAsync("zacharias");
+            shop = await CreateAsync("shop --rate 5");
+            await RunAsync($"key revoke zacharias {Data}");
+            await RunAsync(Backup + " --with-access");
+            await RunAsync($"acceptors replace 1 {Data}");
+            await RunAsync("erase author zacharias");
+            await RunAsync(Backup);
+            Assert.Equal((await RunAsync("key history")).Out, (await RunAsync($"key history {Data}")).Out);
+            Assert.Matches("shop +administer +[^ ]+ +admin +5/s", (await RunAsync("key list --search HO")).Out);
+        }
+
+        Assert.DoesNotContain(
+            Directory.GetFiles(_scratch.Root, "*", SearchOption.AllDirectories),
+            file => File.ReadAllText(file, Encoding.Latin1).Contains("zacharias", StringComparison.Ordinal));
+        File.Delete(Path.Combine(_scratch.Data, "access.json"));
+        await RunAsync(Backup, ExitCode.Unavailable);
+        _secret = await CreateAsync($"admin {Data}");
+        Assert.Contains("none of the backup's keys", (await RunAsync(Backup, ExitCode.Unavailable)).Error, StringComparison.Ordinal);
+        await using var server = await ServeAsync();
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(shop));
+
+        await RunAsync($"key import {_scratch["backup"]}", ExitCode.Usage);
+        Assert.Matches(@"imported +2\s+known +0\s+taken +admin", (await RunAsync(Import)).Out);
+
+        Assert.Equal((HttpStatusCode.OK, HttpStatusCode.Unauthorized), (await StatusAsync(shop), await StatusAsync(gone)));
+        await RunAsync("key revoke shop");
+        Assert.Matches(@"imported +0\s+known +2", (await RunAsync(Import)).Out);
+        await RunAsync(Backup);
+        File.AppendAllText(Directory.GetFiles(_scratch["backup"], "*.access", SearchOption.AllDirectories).Single(), " ");
+        await RunAsync($"backup verify {_scratch["backup"]}", ExitCode.VerificationFailed);
+    }
+
+    [Fact]
+    public async Task Lists_go_on_past_a_page_a_revocation_ends_a_stream_and_a_lost_log_leaves_only_the_status()
+    {
+        _secret = await CreateAsync($"admin {Data}");
+        await using var server = await ServeAsync();
+        using var admin = Connect(_secret);
+        var client = Patient.Client(admin);
+        await client.ImportKeysAsync([.. Enumerable.Range(1, 1_000).Select(n => new KeyLogChange("created", $"{n:x32}")
+        {
+            Name = $"k{n}", Hash = $"{n:x64}", May = ["read"], At = new(1),
+        })]);
+        Assert.Equal((1_001, 1_001), (await client.FindKeysAsync().CountAsync(), await client.ReadKeyLogAsync().CountAsync()));
+        Assert.Equal((1_001, 200), ((await client.ListKeysAsync()).Count, (await client.RevokeKeyAsync("k1")).Count));
+
+        await RunAsync("ledger create bank");
+        using var reader = Connect(await CreateAsync("reader"));
+        reader.DefaultRequestHeaders.Add("Accept", "text/event-stream");
+        await using var stream = await reader.GetStreamAsync("/v1/ledgers/bank/events?after=now");
+        await RunAsync("key revoke reader");
+        await Assert.ThrowsAnyAsync<IOException>(() => stream.CopyToAsync(Stream.Null));
+
+        File.Move(_scratch.Write("marker", Runtime.AccessKeys.MarkerOf(999)), Path.Combine(_scratch.Data, "access.json"), overwrite: true);
+        await Eventually.TrueAsync(async () => await StatusAsync(_secret) == HttpStatusCode.ServiceUnavailable);
+        await Eventually.TrueAsync(async () => (await admin.GetStringAsync("/v1/status")).Contains("slot 999", StringComparison.Ordinal));
+        using var payment = new StringContent(
+            """{"id": "t", "transfers": [{"debit": "a", "credit": "b", "amount": "1"}]}""", Encoding.UTF8, "application/json");
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await admin.PostAsync("/v1/ledgers/bank/transactions", payment)).StatusCode);
+        await RunAsync($"key create new --may read {Data}", ExitCode.Unavailable);
+        await RunAsync("key create new --may read --start-over", ExitCode.Usage);
+        var anew = await CreateAsync($"new --start-over {Data}");
+        await Eventually.TrueAsync(async () => await StatusAsync(anew) == HttpStatusCode.OK);
+        Assert.Single((await RunAsync($"key list --json {Data}")).Json.EnumerateArray());
+    }
+
+    private async Task<SynodServer> ServeAsync()
+    {
+        var server = await SynodServer.StartAsync(new ServerOptions(_scratch.Data, "http://127.0.0.1:0"), TextWriter.Null, default);
+        _url = server.Addresses.Single();
+        return server;
+    }
+
+    private HttpClient Connect(string secret) =>
+        new() { BaseAddress = new Uri(_url), DefaultRequestHeaders = { { "Authorization", "Bearer " + secret } } };
+
+    private async Task<HttpStatusCode> StatusAsync(string secret)
+    {
+        using var http = Connect(secret);
+        return (await http.GetAsync("/v1/caller")).StatusCode;
+    }
+
+    private async Task<string> CreateAsync(string arguments) =>
+        (await RunAsync($"key create {arguments} --may administer --json")).Json.GetProperty("secret").GetString()!;
+
+    private async Task<CliRun> RunAsync(string line, ExitCode expected = ExitCode.Ok)
+    {
+        var environment = _url == "" ? null : new Dictionary<string, string> { ["SYNOD_SERVER"] = _url, ["SYNOD_API_KEY"] = _secret };
+        var run = await CliRun.Of(CliRun.Split(line), environment: environment);
+        Assert.True(run.Code == expected, $"{line}: {run}");
+        return run;
+    }
+}
