@@ -211,5 +211,5 @@ document.addEventListener('drop', async event => {
 addEventListener('popstate', () => shown !== currentAddress() && show());
 
 // The icon's relative address would lead elsewhere on the next page.
-document.querySelector('link[rel=icon]')?.setAttribute('href', `${root}/console/icon.svg`);
+document.querySelector('link[rel=icon]')?.setAttribute('href', import.meta.resolve('./icon.svg'));
 comeBack().finally(() => shareKey(show)).then(() => show(), error => draw(header(null, [], null), door(error, show)));

@@ -28,6 +28,18 @@ promise('the policy allows only the console’s own files, which need no key', a
   }
 });
 
+promise('a second visit asks for no file again, but a file under another build’s name is not kept', async ({ visit, frontOf }) => {
+  const front = await frontOf(open);
+  const page = await visit(front);
+  for (const isFirst of [true, false]) {
+    await read(page, '/status');
+    assert.equal(front.asked.splice(0).some(one => /\.(js|css)$/.test(one)), isFirst);
+  }
+
+  const { status, headers } = await fetch(`${front.url}/console/build/other/console/app.js`);
+  assert.deepEqual([status, headers.get('Cache-Control')], [200, 'no-cache']);
+});
+
 promise('users’ text stays text, and makes no link', async ({ visit, frontOf }) => {
   const TEXT = '<b>=1+1</b><img src=x> https://elsewhere.example';
   const [pay, front] = [await newLedger('texts'), await frontOf(open)];

@@ -16,6 +16,9 @@ public static class ConsoleFiles
     private const int BrotliQuality = 9;
     private const int BrotliWindow = 18;
 
+    // The module's id changes with any embedded file. The page names its files below it, so that browsers need not ask for them again.
+    private static readonly string Build = typeof(ConsoleFiles).Module.ModuleVersionId.ToString("N")[..16];
+
     // The files have nothing of any ledger, and so need no key.
     private static readonly OperationDoc Open = new() { Id = "GetConsole", Tag = "Console", Summary = "The console", IsLocal = true };
 
@@ -46,9 +49,13 @@ public static class ConsoleFiles
 
         foreach (var folder in (string[])["console", "verify"])
         {
-            group.MapGet($"/{folder}/{{**file}}", http => files.TryGetValue($"{folder}/{http.GetRouteValue("file")}", out var file)
-                ? SendAsync(http, file.Value, policy)
-                : TypedResults.NotFound().ExecuteAsync(http));
+            foreach (var prefix in (string[])["", "/console/build/{build}"])
+            {
+                group.MapGet($"{prefix}/{folder}/{{**file}}", http =>
+                    files.TryGetValue($"{folder}/{http.GetRouteValue("file")}", out var file)
+                        ? SendAsync(http, file.Value, policy)
+                        : TypedResults.NotFound().ExecuteAsync(http));
+            }
         }
     }
 
@@ -64,8 +71,13 @@ public static class ConsoleFiles
     {
         using var reader = new StreamReader(typeof(ConsoleFiles).Assembly.GetManifestResourceStream(resource)!);
         var text = reader.ReadToEnd();
-        var bytes = Encoding.UTF8.GetBytes(
-            resource == Page ? text.Replace(ServerTag, ServerTag + WebUtility.HtmlEncode(server), StringComparison.Ordinal) : text);
+        if (resource == Page)
+        {
+            text = text.Replace(ServerTag, ServerTag + WebUtility.HtmlEncode(server), StringComparison.Ordinal)
+                .Replace("./console/", $"./console/build/{Build}/console/", StringComparison.Ordinal);
+        }
+
+        var bytes = Encoding.UTF8.GetBytes(text);
         var packed = new byte[BrotliEncoder.GetMaxCompressedLength(bytes.Length)];
         return new ConsoleFile(
             Types[Path.GetExtension(resource)], bytes,
@@ -77,7 +89,10 @@ public static class ConsoleFiles
     {
         var packed = http.Request.GetTypedHeaders().AcceptEncoding.Any(one => one.Value == "br" && one.Quality != 0) ? file.Brotli : null;
         var (headers, tag) = (http.Response.Headers, $"\"{file.Hash}{(packed is null ? "" : "-br")}\"");
-        (headers.ETag, headers.CacheControl, headers.Vary) = (tag, "no-cache", "Accept-Encoding");
+
+        // During an upgrade a page may name another build. It gets this build's file, which must not stay under that name.
+        var caching = http.GetRouteValue("build") as string == Build ? "private, max-age=31536000, immutable" : "no-cache";
+        (headers.ETag, headers.CacheControl, headers.Vary) = (tag, caching, "Accept-Encoding");
         (headers.ContentSecurityPolicy, headers.XContentTypeOptions, headers["Referrer-Policy"]) = (policy, "nosniff", "no-referrer");
         if (HeaderInput.IsKnown(http.Request, tag))
         {
