@@ -43,8 +43,11 @@ export function money(minor, asset) {
   return format.format(/** @type {`${number}`} */ (`${BigInt(minor)}e-${scale}`)).replace('-', '\u2212');
 }
 
+/** @type {(minor: string | bigint, asset: string) => string} The same with its currency. */
+export const moneyText = (minor, asset) => `${money(minor, asset)} ${unit(asset)}`;
+
 /**
- * The same as an element, for a column whose title names the currency.
+ * The number as an element, for a column whose title names the currency.
  * @param {string | bigint} minor
  * @param {string} asset
  */
@@ -92,6 +95,28 @@ export function readMoney(text, asset) {
 }
 
 /**
+ * Splits a pasted amount, such as "42.50 EUR" or "−€42.50", into its number and its currency, which may be empty. Null for other text.
+ * @param {string} text
+ */
+export function splitMoney(text) {
+  const [, before, number, after] = /^[-−+]?([\p{L}\p{Sc}]*)\s*[-−+]?(\d[\d\s.,'’]{0,24})([\p{L}\p{Sc}]\S*)?$/u.exec(text) ?? [];
+  return number ? { number, currency: after ?? before } : null;
+}
+
+/**
+ * True if a text is an asset's code or one of its symbols.
+ * @param {string} text
+ * @param {string} asset
+ */
+export function namesAsset(text, asset) {
+  const currency = unit(asset);
+  const symbols = !/^[A-Z]{3}$/.test(currency) ? [] : /** @type {const} */ (['symbol', 'narrowSymbol']).map(currencyDisplay =>
+    new Intl.NumberFormat(undefined, { style: 'currency', currency, currencyDisplay })
+      .formatToParts(0).find(part => part.type === 'currency')?.value);
+  return [currency, ...symbols].some(name => name?.toUpperCase() === text.toUpperCase());
+}
+
+/**
  * Minor units for a field or a file: ASCII digits without groups.
  * @param {string | bigint} minor
  * @param {string} asset
@@ -119,6 +144,13 @@ export const time = text => h('time', { datetime: text, title: text }, moment(te
 export const date = text => h('time', { datetime: text, title: text }, clocks.day.format(new Date(text)));
 
 /**
+ * A date with its time of day. A posting that was given only a day has that day's midnight, which is left out.
+ * @param {string} text
+ */
+export const dateAndTime = text =>
+  [date(text), !wallClock(new Date(text)).endsWith('T00:00:00') && [' ', h('span.quiet', clocks.minute.format(new Date(text)))]];
+
+/**
  * The time of day if it is today, and else the date.
  * @param {string} text
  */
@@ -140,6 +172,9 @@ export const period = name => new Date(name).toLocaleDateString(
 export const dayOf = text => wallClock(new Date(text)).slice(0, 'yyyy-mm-dd'.length);
 
 export const today = () => dayOf(Date.now());
+
+/** @type {(day: string, days: number) => string} */
+export const dayAfter = (day, days) => new Date(Date.parse(day) + days * 86_400_000).toISOString().slice(0, 'yyyy-mm-dd'.length);
 
 /** @param {string} name A day or a month. */
 export function monthAfter(name, months = 1) {
@@ -181,6 +216,7 @@ function clocksOf(timeZone) {
     wall: new Intl.DateTimeFormat('en', {
       year: 'numeric', month: '2-digit', day: '2-digit', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23', timeZone,
     }),
+    minute: new Intl.DateTimeFormat(undefined, { timeStyle: 'short', timeZone }),
     hour: new Intl.DateTimeFormat(undefined, { timeStyle: 'medium', timeZone }),
   };
 }

@@ -2,7 +2,7 @@
 // The sums and texts of a payment.
 
 import { h } from './dom.js';
-import { amount, money, unit } from './format.js';
+import { amount, moneyText } from './format.js';
 
 /** @param {(string | bigint)[]} amounts */
 export const sum = amounts => amounts.map(BigInt).reduce((total, one) => total + one, 0n);
@@ -39,13 +39,30 @@ const totalsOf = moves => [...Map.groupBy(netDebits(moves), one => one.asset)]
   .map(([asset, all]) => ({ asset, minor: sum(all.map(one => one.net).filter(net => net > 0n)) }));
 
 /** @param {Move[]} moves */
-export const totalText = moves => totalsOf(moves).map(({ minor, asset }) => `${money(minor, asset)} ${unit(asset)}`).join(' and ');
+export const totalText = moves => totalsOf(moves).map(({ minor, asset }) => moneyText(minor, asset)).join(' and ');
+
+/** @param {Move[]} moves The accounts that pay: those with a net debit. */
+export const payersOf = moves => netDebits(moves).filter(one => one.net > 0n);
+
+/** @type {(payers: {account: string}[], moves: Move[]) => bigint} The net debit of some accounts of one asset. */
+export const paidBy = (payers, moves) =>
+  sum(netDebits(moves).filter(one => payers.some(payer => payer.account === one.account)).map(one => one.net));
+
+/**
+ * The amount that refunds give back to a payment's payers. A fee that returns to the seller is no part of it.
+ * @param {Move[]} original
+ * @param {Move[]} refunds
+ */
+export const refundedText = (original, refunds) => [...Map.groupBy(payersOf(original), one => one.asset)]
+  .map(([asset, payers]) => moneyText(-paidBy(payers, refunds), asset)).join(' and ') || totalText(refunds);
+
+/** @param {Move[]} moves */
+export const totals = moves => totalsOf(moves).map(({ minor, asset }) => h('span.total', amount(minor, asset)));
 
 /** @param {Api.Transaction} transaction A reservation that was posted only in parts shows the reserved total. */
 export function total(transaction) {
   const moves = movesOf(transaction);
-  return totalsOf(moves.some(one => one.amount !== '0') ? moves : movesOf({ ...transaction, resolution: null }))
-    .map(({ minor, asset }) => h('span.total', amount(minor, asset)));
+  return totals(moves.some(one => one.amount !== '0') ? moves : movesOf({ ...transaction, resolution: null }));
 }
 
 /**

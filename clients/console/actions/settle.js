@@ -4,10 +4,11 @@
 import { ask, path } from '../api.js';
 import { field, h } from '../dom.js';
 import { checkbox, dateField } from '../fields.js';
-import { money, readMoney, typed, unit } from '../format.js';
+import { moneyText } from '../format.js';
 import { transactionsOf } from '../lookup.js';
-import { movesOf, reversed, totalText } from '../payment.js';
+import { movesOf, paidBy, payersOf, refundedText, reversed, totalText } from '../payment.js';
 import { batch, preview, reviewOf } from './preview.js';
+import { shares } from './shares.js';
 
 /**
  * @param {string} ledger
@@ -16,18 +17,20 @@ import { batch, preview, reviewOf } from './preview.js';
  * @returns {Promise<Action>}
  */
 export async function refund(ledger, original, id) {
-  const left = await unrefunded(ledger, original);
+  const paid = movesOf(original);
+  const amounts = shares(paid, await unrefunded(ledger, original), 'Refund to', one => `From ${one.credit} back to ${one.debit}`);
   return {
     title: `Refund ${original.id}`,
-    fields: [
-      amountFields(left, one => `From ${one.credit} back to ${one.debit}`),
-      field('Reason', { name: 'reason', required: true, pattern: '.*\\S.*' }), dateField(),
-    ],
-    review(values) {
-      const [parts, day, metadata] = [partsOf(left, values), values.get('date'), { reason: values.get('reason') ?? '' }];
+    fields: [amounts.fields, field('Reason', { name: 'reason', required: true, pattern: '.*\\S.*' }), dateField()],
+    async review(values) {
+      const [parts, day, metadata] = [amounts.read(values), values.get('date'), { reason: values.get('reason') ?? '' }];
       const reverse = { transaction: original.id, id, amounts: parts.map(one => one.amount), metadata, effectiveAt: day };
       const moves = reversed(parts);
-      return reviewOf(ledger, `Refund ${totalText(moves)}`, { reverse }, { id, moves, day, metadata, reverses: original.id });
+      const returned = payersOf(paid).map(payer => ({ ...payer, net: paidBy([payer], parts) }));
+      const label = returned.some(one => one.net > 0n) ? `Refund ${refundedText(paid, moves)}` : `Reverse ${totalText(moves)}`;
+      const review = await reviewOf(ledger, label, { reverse }, { id, moves, day, metadata, reverses: original.id });
+      const gets = returned.map(({ account, net, asset }) => h('p.lead', account, ' gets ', h('strong', moneyText(net, asset)), ' back.'));
+      return { ...review, shown: [gets, review.shown] };
     },
   };
 }
@@ -40,14 +43,12 @@ export async function refund(ledger, original, id) {
  */
 export async function capture(ledger, reservation, id) {
   const left = await stillReserved(ledger, reservation);
+  const amounts = shares(movesOf(reservation), left, 'Capture from', one => `From ${one.debit} to ${one.credit}`);
   return {
     title: `Capture ${reservation.id}`,
-    fields: [
-      amountFields(left, one => `From ${one.debit} to ${one.credit}`),
-      reservation.reverses === null && checkbox('Keep the rest pending', 'keep'), dateField(),
-    ],
+    fields: [amounts.fields, reservation.reverses === null && checkbox('Keep the rest pending', 'keep'), dateField()],
     async review(values) {
-      const [moves, day, keeps] = [partsOf(left, values), values.get('date'), values.has('keep')];
+      const [moves, day, keeps] = [amounts.read(values), values.get('date'), values.has('keep')];
       const post = { transaction: reservation.id, id: keeps ? id : null, amounts: moves.map(one => one.amount), effectiveAt: day };
       const review = await reviewOf(ledger, `Capture ${totalText(moves)}`, { post },
         { moves, day, ...keeps ? { id, partOf: reservation.id } : { id: reservation.id } });
@@ -112,26 +113,4 @@ async function placesOf(ledger, { transfers, shard, height, index }, original) {
 async function stillReserved(ledger, reservation) {
   const [{ transfers }] = await preview(batch(ledger, [{ post: { transaction: reservation.id } }]));
   return transfers ? movesOf({ ...reservation, transfers }) : Promise.reject(new Error('The pending transaction has already been posted.'));
-}
-
-/**
- * @param {Move[]} left
- * @param {(move: Move) => string} describe
- */
-const amountFields = (left, describe) => left.map((one, i) => one.amount !== '0' && field(
-  `${describe(one)}, up to ${money(one.amount, one.asset)}\u00a0${unit(one.asset)}`,
-  { name: `amount${i}`, value: typed(one.amount, one.asset), inputmode: 'decimal' }));
-
-/**
- * @param {Move[]} left
- * @param {URLSearchParams} values
- */
-function partsOf(left, values) {
-  const parts = left.map((one, i) => ({ ...one, amount: String(readMoney(values.get(`amount${i}`) ?? '0', one.asset)) }));
-  const exceeded = left.find((one, i) => BigInt(parts[i].amount) > BigInt(one.amount));
-  if (exceeded || parts.every(one => one.amount === '0')) {
-    throw new Error(exceeded ? `Only ${totalText([exceeded])} is left of that transfer.` : 'Enter an amount above zero.');
-  }
-
-  return parts;
 }

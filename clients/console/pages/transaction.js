@@ -11,10 +11,10 @@ import { ask, askText, path } from '../api.js';
 import { compareRequest, compareTransaction } from '../claims.js';
 import { action } from '../dialog.js';
 import { fact, h, later, put, saving } from '../dom.js';
-import { amount, count, counted, date, keyName, time } from '../format.js';
+import { amount, count, counted, dateAndTime, keyName, time } from '../format.js';
 import { named, tagsOf, toAccount, toTransaction } from '../links.js';
 import { allTransactions, namesOf, transactionsOf } from '../lookup.js';
-import { movesOf, sidesOf, total, totalText } from '../payment.js';
+import { movesOf, refundedText, sidesOf, total, totalText } from '../payment.js';
 import { table } from '../table.js';
 import { Alarm, proofPath, prove } from '../trust.js';
 import { contradiction, deviation, provenance, verified, verifying, witnessedBy } from '../verdict.js';
@@ -147,7 +147,7 @@ async function details(page, shown) {
     table('table.transfers', columns.slice(0, posted.length === transfers.length ? 4 : 3), [...transfers.keys()]),
     h('dl.facts',
       fact('Status', shown.status, shown.pastOverdraft && ', past the overdraft'),
-      shown.effectiveAt && fact('Effective', date(shown.effectiveAt)),
+      shown.effectiveAt && fact('Effective', dateAndTime(shown.effectiveAt)),
       fact('Recorded', time(shown.timestamp)),
       resolution ? fact('Ended', time(resolution.timestamp)) : shown.expiresAt && fact('Expires', time(shown.expiresAt)),
       terms(shown, shown.postAt, assets),
@@ -187,12 +187,12 @@ async function refunds(ledger, shown) {
   const all = shown.reversals.flatMap(id => found.get(id) ?? []);
   return [
     h('h2', correction ? ['Corrected by ', toTransaction(ledger, correction.id)]
-      : `Refunded ${totalText(all.flatMap(movesOf))} of ${totalText(movesOf(shown))}`),
+      : `Refunded ${refundedText(movesOf(shown), all.flatMap(movesOf))} of ${totalText(movesOf(shown))}`),
     table('table.payments', [
-      ['Date', 'date', one => date(one.effectiveAt ?? one.timestamp)],
+      ['Date', 'date', one => dateAndTime(one.effectiveAt ?? one.timestamp)],
       ['Transaction', 'name', one => [toTransaction(ledger, one.id), tagsOf(one)]],
       ['Reason', 'text', one => one.metadata?.reason],
-      ['Amount', 'number', total],
+      ['Back to the payer', 'number', one => refundedText(movesOf(shown), movesOf(one))],
     ], all),
   ];
 }

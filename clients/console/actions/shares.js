@@ -1,0 +1,85 @@
+// @ts-check
+// The amounts of a refund or a capture: one for the payer, which is spread over the transfers, and one for each transfer.
+
+import { field, h } from '../dom.js';
+import { moneyText, parseMoney, readMoney, typed } from '../format.js';
+import { paidBy, payersOf, totalText } from '../payment.js';
+
+/**
+ * The fields, and a function that reads them.
+ * @param {Move[]} original
+ * @param {Move[]} left The same transfers with their remaining amounts.
+ * @param {string} title The words before the payer's name.
+ * @param {(move: Move) => string} describe
+ */
+export function shares(original, left, title, describe) {
+  const payers = payersOf(original).filter((one, _, [first]) => one.asset === first.asset);
+  const [{ asset }, most] = [payers[0] ?? left[0], paidBy(payers, left)];
+  const whole = amountField(`${title} ${payers.length === 1 ? payers[0].account : 'the payers'}`, 'whole', most, asset);
+  const each = left.map((one, i) => amountField(describe(one), `amount${i}`, BigInt(one.amount), one.asset));
+  const shown = each.filter((_, i) => left[i].amount !== '0').map(one => one.label);
+
+  whole.input.addEventListener('input', () => {
+    const wanted = parseMoney(whole.input.value, asset);
+    const parts = wanted !== null && wanted <= most && inProportion(left, payers.map(one => one.account), wanted, most);
+    each.forEach(({ input }, i) => input.value = parts ? typed(parts[i], left[i].asset) : '');
+  });
+  const oninput = () => {
+    const paid = paidBy(payers, left.map((one, i) => ({ ...one, amount: String(parseMoney(each[i].input.value, one.asset) ?? 0n) })));
+    whole.input.value = paid < 0n || paid > most ? '' : typed(paid, asset);
+  };
+  return {
+    fields: shown.length < 2 || most <= 0n ? shown
+      : [whole.label, h('fieldset.shares', { oninput }, h('legend', 'Shares: in proportion, unless you change them'), shown)],
+
+    /** @param {URLSearchParams} values */
+    read(values) {
+      const wanted = values.get('whole');
+      if (wanted !== null && readMoney(wanted, asset) > most) {
+        throw new Error(`Only ${moneyText(most, asset)} is left.`);
+      }
+
+      return partsOf(left, values);
+    },
+  };
+}
+
+/**
+ * Scales the transfers by `wanted / most`. It rounds the running sum of each debited account, and one of all payers, so that the parts of
+ * a split add up to the cent.
+ * @param {Move[]} moves
+ * @param {string[]} payers
+ * @param {bigint} wanted
+ * @param {bigint} most
+ */
+function inProportion(moves, payers, wanted, most) {
+  const scaled = (/** @type {bigint} */ minor) => (2n * minor * wanted + most) / (2n * most);
+  /** @type {Map<string, bigint>} */
+  const sums = new Map();
+  return moves.map(({ debit, amount }) => {
+    const source = payers.includes(debit) ? payers[0] : debit;
+    const before = sums.get(source) ?? 0n;
+    sums.set(source, before + BigInt(amount));
+    return scaled(before + BigInt(amount)) - scaled(before);
+  });
+}
+
+/** @type {(text: string, name: string, most: bigint, asset: string) => {label: HTMLElement, input: HTMLInputElement}} */
+function amountField(text, name, most, asset) {
+  const label = field(`${text}, up to ${moneyText(most, asset)}`, { name, value: typed(most, asset), inputmode: 'decimal' });
+  return { label, input: /** @type {HTMLInputElement} */ (label.lastChild) };
+}
+
+/**
+ * @param {Move[]} left
+ * @param {URLSearchParams} values
+ */
+function partsOf(left, values) {
+  const parts = left.map((one, i) => ({ ...one, amount: String(readMoney(values.get(`amount${i}`) ?? '0', one.asset)) }));
+  const exceeded = left.find((one, i) => BigInt(parts[i].amount) > BigInt(one.amount));
+  if (exceeded || parts.every(one => one.amount === '0')) {
+    throw new Error(exceeded ? `Only ${totalText([exceeded])} is left of that transfer.` : 'Enter an amount above zero.');
+  }
+
+  return parts;
+}
