@@ -2,33 +2,43 @@
 // The ledger `demo`: three months of an invented marketplace, made by the same requests that any program sends.
 
 import { path, send } from './api.js';
+import { dayAfter, monthAfter } from './format.js';
 
 export const DEMO = 'demo';
 
 const DAYS = 90;
-const CUSTOMERS = Array.from({ length: 12 }, (_, i) => `customers:${1001 + i}`);
+const NAMES = [
+  'Mira Novak', 'Jonas Weber', 'Amara Okafor', 'Luca Ferri', 'Ines Duarte', 'Kenji Mori',
+  'Sofia Lind', 'Omar Haddad', 'Clara Roux', 'Pavel Marek', 'Nora Quinn', 'Ravi Menon',
+];
+const CUSTOMERS = NAMES.map((_, i) => `customers:${1001 + i}`);
 const SELLERS = { 'sellers:bakery': 'Bread', 'sellers:books': 'Books', 'sellers:cycles': 'Repair', 'sellers:flowers': 'Bouquet' };
 
 /** Creates and fills the ledger. Ids are fixed, so a second run completes an interrupted one and repeats nothing. */
 export async function fillDemo() {
-  const asset = 'EUR/2';
+  const [asset, now] = ['EUR/2', new Date().toISOString()];
   await send('PUT', path(DEMO), { timeZone: 'UTC' });
   await send('POST', path(DEMO, 'accounts'), [
     ...['bank', 'expenses:hosting'].map(id => ({ id, asset, normalSide: 'debit' })),
-    ...['capital', 'income:fees', ...CUSTOMERS, ...Object.keys(SELLERS)].map(id => ({ id, asset })),
+    ...['capital', 'income:fees', ...Object.keys(SELLERS)].map(id => ({ id, asset })),
+    ...CUSTOMERS.map((id, i) => ({ id, asset, metadata: { name: NAMES[i] } })),
   ]);
-  const invented = invent();
+  const invented = invent(now);
   await send('POST', path(DEMO, 'transactions'), invented);
   const order = invented.findLast(one => one.id.startsWith('order-'))?.id ?? '';
   await send('POST', path(DEMO, 'transactions', order, 'reverse'), { id: 'refund-1', metadata: { reason: 'Returned unopened' } });
+  const postAt = `${monthAfter(now)}-05`;
   await send('POST', path(DEMO, 'transactions'), [
     { id: 'top-up-today', transfers: [move('bank', CUSTOMERS[0], 150_00n)], reference: 'Card payment' },
     { id: 'rental-deposit', transfers: [move(CUSTOMERS[0], 'sellers:cycles', 80_00n)], pending: {}, reference: 'Cargo bike' },
+    { id: 'cake-preorder', transfers: [move(CUSTOMERS[0], 'sellers:bakery', 24_00n)], pending: { timeout: 43_200 }, reference: 'Pickup order' },
+    { id: 'next-bill', transfers: [move('expenses:hosting', 'bank', 49_00n)], pending: { postAt }, reference: 'Servers' },
     { id: 'order-today', transfers: sale(CUSTOMERS[0], 'sellers:flowers', 42_50n), reference: 'ORD-TODAY', metadata: { item: 'Tulips' } },
   ]);
 }
 
-function invent() {
+/** @param {string} now */
+function invent(now) {
   let seed = 7n;
   /** @param {number} below */
   const random = below => {
@@ -41,10 +51,11 @@ function invent() {
   /** @type {{id: string, transfers: Api.Transfer[], effectiveAt: string, reference: string, metadata?: object}[]} */
   const all = [];
   for (let day = 0; day < DAYS; day++) {
-    const effectiveAt = new Date(Date.now() - (DAYS - day) * 86_400_000).toISOString().slice(0, 'yyyy-mm-dd'.length);
+    let clock = Date.parse(`${dayAfter(now, day - DAYS)}T08:00Z`);
     /** @type {(kind: string, transfers: Api.Transfer[], reference: string, metadata?: object) => void} */
     const add = (kind, transfers, reference, metadata) => {
-      all.push({ id: `${kind}-${all.length + 1}`, transfers, effectiveAt, reference, metadata });
+      clock += (5 + Number(random(60))) * 60_000;
+      all.push({ id: `${kind}-${all.length + 1}`, transfers, effectiveAt: new Date(clock).toISOString(), reference, metadata });
       for (const { debit, credit, amount } of transfers) {
         balances[debit] = (balances[debit] ?? 0n) - BigInt(amount);
         balances[credit] = (balances[credit] ?? 0n) + BigInt(amount);

@@ -3,6 +3,7 @@
 
 import { path, withQuery } from './api.js';
 import { h } from './dom.js';
+import { dateAndTime } from './format.js';
 
 /**
  * @param {string} ledger
@@ -17,9 +18,18 @@ export const toAccount = (ledger, id, dates = {}) => h('a', { href: withQuery(pa
  */
 export const toTransaction = (ledger, id) => h('a', { href: path(ledger, 'transactions', id) }, id);
 
-/** @param {Api.Transaction} transaction The tags of one that is not simply posted. */
-export const tagsOf = ({ status, reversals, reversedBy }) =>
-  [status !== 'posted' && h('span.tag', status), reversals.length > 0 && h('span.tag', reversedBy ? 'reversed' : 'refunded in part')];
+/** @param {{id: string, reverses?: string | null}} transaction Corrections and undone imports give their reversals these endings. */
+export const refundTag = ({ id, reverses }) => reverses && h('span.tag.refund', /\/(reversal|undo)$/.test(id) ? 'reversal' : 'refund');
+
+/** @param {Api.Transaction} transaction The tags of one that is not simply a posted payment. */
+export const tagsOf = ({ id, status, reverses, reversals, reversedBy }) => [
+  refundTag({ id, reverses }), status !== 'posted' && h('span.tag', status),
+  reversals.length > 0 && h('span.tag', reversedBy ? 'reversed' : 'refunded in part'),
+];
+
+/** @param {Api.Transaction} transaction When a pending one ends by itself. */
+export const endOf = ({ status, postAt, expiresAt }) =>
+  status === 'pending' && (postAt ? ['Posts ', dateAndTime(postAt)] : expiresAt && ['Expires ', dateAndTime(expiresAt)]);
 
 /**
  * @param {string} ledger

@@ -4,7 +4,8 @@
 import { ask, path, pause, withQuery } from './api.js';
 import { failure, h, isAbort, put } from './dom.js';
 import { amount, recent } from './format.js';
-import { toAccount, toTransaction } from './links.js';
+import { refundTag, toAccount, toTransaction } from './links.js';
+import { totals } from './payment.js';
 
 const LINES = 10;
 const PAGE = 100;
@@ -110,14 +111,15 @@ function lineOf(ledger, { type, time, subject, data: { transaction } }) {
  * @param {string} time
  * @param {Child} name
  * @param {string | undefined} word
- * @param {Pick<Api.MovedTransaction, 'transfers' | 'assets' | 'sides'>} moved
+ * @param {Pick<Api.MovedTransaction, 'transfers' | 'assets' | 'sides'> & {reverses?: string | null}} moved
  */
-function line(id, time, name, word, { transfers, assets, sides }) {
-  const moves = sides?.map(one => ({ ...one, text: `${one.side} ${one.account}` }))
-    ?? transfers.map((one, i) => ({ ...one, asset: assets?.[i], text: `${one.debit} → ${one.credit}` }));
+function line(id, time, name, word, { transfers, assets, sides, reverses }) {
+  const whole = transfers.map((one, i) => ({ ...one, asset: assets?.[i] ?? 'minor units', text: `${one.debit} → ${one.credit}` }));
+  const moves = sides?.map(one => ({ ...one, text: `${one.side} ${one.account}` })) ?? whole;
   const [first] = moves;
   const about = [word, first?.text, moves.length > 1 && `and ${moves.length - 1} more`].filter(Boolean).join(' · ');
-  return h('li', { 'data-id': id }, h('span.name', name), h('span.number', first && amount(first.amount, first.asset ?? undefined)),
+  return h('li', { 'data-id': id }, h('span.name', name, refundTag({ id, reverses })),
+    h('span.number', sides && first ? amount(first.amount, first.asset ?? undefined) : totals(whole)),
     h('span.quiet.small.name', about), h('span.quiet.small.number', recent(time)));
 }
 

@@ -24,15 +24,24 @@ export const accountsOf = (ledger, ids) => byId(ids, async some => (await Promis
   .catch(error => error instanceof Problem && error.status === 404 ? [] : Promise.reject(error))))).flat());
 
 /**
+ * The same with fewer requests, where the ledger allows that.
+ * @param {Api.Ledger} ledger
+ * @param {string[]} ids
+ */
+export async function existingAccounts({ name, shards }, ids) {
+  // A request for many waits for one instant of all their shards, which busy accounts may never have. A follower refuses it.
+  const atOnce = shards > 1 ? null : await byId(ids, some => ask(withQuery(path(name, 'accounts'), { id: some }))
+    .then((/** @type {Api.Schemas['Accounts']} */ answer) => answer.accounts)).catch(() => null);
+  return atOnce ?? accountsOf(name, ids);
+}
+
+/**
  * A function that gives an account's `name`. A list is shown also if its names cannot be read.
  * @param {Api.Ledger} ledger
  * @param {string[]} ids
  */
-export async function namesOf({ name, shards }, ids) {
-  // A request for many waits for one instant of all their shards, which busy accounts may never have. A follower refuses it.
-  const atOnce = shards > 1 ? null : await byId(ids, some => ask(withQuery(path(name, 'accounts'), { id: some }))
-    .then((/** @type {Api.Schemas['Accounts']} */ answer) => answer.accounts)).catch(() => null);
-  const accounts = atOnce ?? await accountsOf(name, ids).catch(() => null);
+export async function namesOf(ledger, ids) {
+  const accounts = await existingAccounts(ledger, ids).catch(() => null);
   return (/** @type {string} */ id) => accounts?.get(id)?.metadata?.name;
 }
 

@@ -5,15 +5,17 @@ import { root } from './address.js';
 import { ask, path, withQuery } from './api.js';
 import { assetsOf } from './assets.js';
 import { h, isAbort, put } from './dom.js';
-import { amount, parseMoney } from './format.js';
-import { total } from './payment.js';
+import { amount, dateAndTime, namesAsset, parseMoney, splitMoney } from './format.js';
+import { tagsOf } from './links.js';
+import { namesOf } from './lookup.js';
+import { sidesOf, total } from './payment.js';
 
 const TYPING_MILLISECONDS = 150;
 const EACH = 5;
 const MOST_ASSETS = 4;
 const ID = /^[\w:./-]{1,128}$/;
 
-/** @typedef {{href: string, name: Child, about?: Child}} Found */
+/** @typedef {{href: string, name: Child, about?: Child, tags?: Child, details?: Child}} Found */
 
 /**
  * The search field, a combobox (WAI-ARIA) whose options are links.
@@ -38,12 +40,13 @@ export function search(page) {
   }
 
   /** @param {Found[]} found */
-  function show(found, said = '') {
+  function show(found, said = '', isBusy = false) {
     // A slower answer must not move the choice to another option.
     const kept = chosen > 0 ? options.children[chosen]?.getAttribute('href') : null;
-    put(options, found.map(({ href, name, about }, i) =>
-      h('a', { role: 'option', tabindex: -1, id: `found-${i}`, href }, h('span', name), h('span.quiet', about))));
-    put(status, said);
+    put(options, found.map(({ href, name, about, tags, details }, i) => h('a', { role: 'option', tabindex: -1, id: `found-${i}`, href },
+      h('span', name), h('span', tags), h('span.number', about), details && h('span.quiet.small', details))));
+    put(status, isBusy ? 'Searching …' : said);
+    options.ariaBusy = isBusy ? 'true' : null;
     [options.hidden, popup.hidden] = [found.length === 0, found.length === 0 && said === ''];
     input.ariaExpanded = String(found.length > 0);
     choose(Math.max(0, found.findIndex(one => root + one.href === kept)));
@@ -67,6 +70,7 @@ export function search(page) {
     if (step !== undefined && length > 0) {
       event.preventDefault();
       choose((chosen + step + length) % length);
+      options.children[chosen].scrollIntoView({ block: 'nearest' });
     } else if (event.key === 'Enter') {
       /** @type {HTMLElement | undefined} */ (options.children[chosen])?.click();
     } else if (event.key === 'Escape') {
@@ -82,7 +86,7 @@ export function search(page) {
  * @param {Page} page
  * @param {string} text
  * @param {AbortSignal} signal
- * @param {(found: Found[], said: string) => void} show
+ * @param {(found: Found[], said: string, isBusy: boolean) => void} show
  */
 function find(page, text, signal, show) {
   const questions = questionsOf(page, text, signal);
@@ -92,7 +96,7 @@ function find(page, text, signal, show) {
   const update = () => {
     const found = [...new Map(answers.flat().map(one => [one.href, one])).values()];
     if (!signal.aborted) {
-      show(found, open > 0 ? 'Searching …' : problem || (found.length === 0 ? 'Nothing fits.' : ''));
+      show(found, problem || (found.length === 0 ? 'Nothing fits.' : ''), open > 0);
     }
   };
   update();
@@ -112,7 +116,8 @@ function find(page, text, signal, show) {
  * @param {AbortSignal} signal
  * @returns {Promise<Found[]>[]}
  */
-function questionsOf({ ledger: { name: ledger }, rights }, text, signal) {
+function questionsOf({ ledger: books, rights }, text, signal) {
+  const [ledger, pasted] = [books.name, splitMoney(text)];
   /** @param {Record<string, string>} filter */
   const accounts = async filter => {
     /** @type {Api.AccountList} */
@@ -130,12 +135,14 @@ function questionsOf({ ledger: { name: ledger }, rights }, text, signal) {
   const transactions = async (filter, rest) => {
     /** @type {Api.TransactionList} */
     const page = await ask(withQuery(path(ledger, 'transactions'), { ...filter, limit: EACH }), signal);
-    const found = page.transactions.map(one => ({ href: path(ledger, 'transactions', one.id), name: one.id, about: total(one) }));
+    const found = await paymentsOf(books, page.transactions);
     const all = { href: withQuery(path(ledger, 'transactions'), filter), name: ['All transactions with ', rest, ' …'] };
     return page.next !== null && rest ? [...found, all] : found;
   };
-  const byAmount = async () => {
-    const amounts = (await assetsOf(ledger)).map(asset => ({ asset, minor: parseMoney(text, asset) ?? 0n })).filter(one => one.minor > 0n);
+  /** @param {{number: string, currency: string}} typed */
+  const byAmount = async ({ number, currency }) => {
+    const amounts = (await assetsOf(ledger)).filter(asset => currency === '' || namesAsset(currency, asset))
+      .map(asset => ({ asset, minor: parseMoney(number, asset) ?? 0n })).filter(one => one.minor > 0n);
     return (await Promise.all(amounts.slice(0, MOST_ASSETS).flatMap(({ asset, minor }) => [
       transactions({ asset, sum: minor }, ['a total of ', amount(minor, asset)]),
       transactions({ asset, minAmount: minor, maxAmount: minor }, ['a transfer of ', amount(minor, asset)]),
@@ -150,9 +157,24 @@ function questionsOf({ ledger: { name: ledger }, rights }, text, signal) {
     // One request searches a million ids, but at first the metadata of only 10,000 accounts.
     ...isId ? rights.prefixes.map(prefix => accounts({ prefix, search: text })) : [],
     ...rights.prefixes.map(prefix => accounts({ prefix, text })),
-    ...rights.readsAll && /^\d[\d\s.,'’]{0,24}$/.test(text) ? [byAmount()] : [],
+    ...rights.readsAll && pasted ? [byAmount(pasted)] : [],
     ...rights.readsAll
       ? [transactions({ reference: text }), transactions({ originalReference: text }), transactions({ search: text }, `‘${text}’`)]
       : [],
   ];
+}
+
+/**
+ * Each transaction with its date, and the two sides of its first transfer.
+ * @param {Api.Ledger} ledger
+ * @param {Api.Transaction[]} transactions
+ * @returns {Promise<Found[]>}
+ */
+async function paymentsOf(ledger, transactions) {
+  const parties = transactions.map(one => sidesOf(one.transfers.slice(0, 1)));
+  const nameOf = await namesOf(ledger, parties.flat());
+  return transactions.map((one, i) => ({
+    href: path(ledger.name, 'transactions', one.id), name: one.id, tags: tagsOf(one), about: total(one),
+    details: [dateAndTime(one.effectiveAt ?? one.timestamp), parties[i].map((id, to) => [to ? ' → ' : ' · ', h('bdi', nameOf(id) ?? id)])],
+  }));
 }

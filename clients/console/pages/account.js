@@ -12,8 +12,8 @@ import { downloading } from '../csv.js';
 import { decline, overdraftOf, reservedOf } from '../decline.js';
 import { action } from '../dialog.js';
 import { button, fact, field, form, h, later, put, saving } from '../dom.js';
-import { amount, count, date, figure, time, timeOf, unit } from '../format.js';
-import { datesOf, named, toAccount, toAccounts, toTransaction } from '../links.js';
+import { amount, count, dateAndTime, figure, time, timeOf, unit } from '../format.js';
+import { datesOf, named, refundTag, toAccount, toAccounts, toTransaction } from '../links.js';
 import { namesOf, transactionsOf } from '../lookup.js';
 import { textOf } from '../payment.js';
 import { list } from '../table.js';
@@ -135,7 +135,7 @@ function postings(page, { asset }, dates) {
     const [made, nameOf] = await Promise.all(
       [transactionsOf(ledger, readable.map(line => line.transaction)), namesOf(page.ledger, readable.flatMap(line => line.otherSide))]);
     const items = entries.map(line => ({
-      ...line, text: textOf(made.get(line.transaction) ?? line),
+      ...line, text: textOf(made.get(line.transaction) ?? line), tag: refundTag(made.get(line.transaction) ?? { id: line.transaction }),
       others: line.otherSide.map((other, i) => [i > 0 && ', ', named(toAccount(ledger, other), nameOf(other))]),
     }));
     return { items, next };
@@ -144,8 +144,8 @@ function postings(page, { asset }, dates) {
 
   /** @type {import('../table.js').Column<Awaited<ReturnType<typeof read>>['items'][number]>[]} */
   const columns = [
-    ['Date', 'date', line => date(line.effectiveAt ?? line.timestamp)],
-    ['Transaction', 'name', line => rights.readsAll ? toTransaction(ledger, line.transaction) : line.transaction],
+    ['Date', 'date', line => dateAndTime(line.effectiveAt ?? line.timestamp)],
+    ['Transaction', 'name', line => rights.readsAll ? [toTransaction(ledger, line.transaction), line.tag] : line.transaction],
     ['Text', 'text', line => line.text || null],
     ['Other side', '', line => line.others],
     [`Debit, ${unit(asset)}`, 'number', line => side(line.debitPosted)],

@@ -5,8 +5,8 @@ import { ask, path, withQuery } from '../api.js';
 import { assetsOf } from '../assets.js';
 import { downloading } from '../csv.js';
 import { choice, field, form, h, put, titled } from '../dom.js';
-import { date, money, readMoney } from '../format.js';
-import { named, tagsOf, toAccount, toTransaction } from '../links.js';
+import { dateAndTime, money, readMoney } from '../format.js';
+import { endOf, named, tagsOf, toAccount, toTransaction } from '../links.js';
 import { namesOf } from '../lookup.js';
 import { sidesOf, textOf, total } from '../payment.js';
 import { list } from '../table.js';
@@ -34,9 +34,10 @@ export function transactions(page) {
     titled('Transactions', downloading(`${ledger}-transactions`, here, { ...filters, limit: 1000 })),
     filter(page),
     list('table.payments', [
-      ['Date', 'date', one => date(one.effectiveAt ?? one.timestamp)],
+      ['Date', 'date', one => dateAndTime(one.effectiveAt ?? one.timestamp)],
       ['Transaction', 'name', one => [toTransaction(ledger, one.id), tagsOf(one)]],
-      ['Text', 'text', textOf],
+      ['Text', 'text', one => [textOf(one), [one.reverses && ['Reverses ', toTransaction(ledger, one.reverses)], endOf(one)]
+        .map(remark => remark && h('div.quiet.small', remark))]],
       ['Debit', 'debit', one => one.debits],
       ['Credit', 'credit', ({ credits, transfers: { length } }) =>
         [credits, length > MOST_TRANSFERS && h('div.quiet', `and ${length - MOST_TRANSFERS} more`)]],
