@@ -1,11 +1,10 @@
 // @ts-check
 // The figures of `synod report` (docs/guides/month-end.md): a period's result, and the balance sheet at its end. A test compares the two.
 
+import { KINDS } from './kinds.js';
 import { allTransactions } from './lookup.js';
 import { movesOf, netDebits, sum } from './payment.js';
 import { sumsOf } from './trial.js';
-
-export const KINDS = ['income', 'expenses', 'assets', 'liabilities', 'equity'];
 
 // More groups of unnamed accounts than this are one line.
 const MOST_UNNAMED = 100;
@@ -13,12 +12,13 @@ const MOST_UNNAMED = 100;
 /** @typedef {{group: string, amount: bigint}} Line */
 
 /**
- * A report for each asset. The page's address has the prefixes of each kind.
+ * A report for each asset.
  * @param {Page} page
  * @param {Query} dates
+ * @param {URLSearchParams} chart The prefixes of each kind.
  */
-export async function readReports(page, dates) {
-  const under = KINDS.flatMap(kind => page.query.getAll(kind));
+export async function readReports(page, dates, chart) {
+  const under = KINDS.flatMap(kind => chart.getAll(kind));
   const twice = under.find((prefix, i) => under.indexOf(prefix) < i);
   if (twice !== undefined) {
     throw new Error(`The prefix ‘${twice}’ is named twice: an account has one place in a report.`);
@@ -38,8 +38,10 @@ export async function readReports(page, dates) {
     unused: under.filter(prefix => !balances.some(one => one.group === prefix)),
     reports: [...Map.groupBy(balances, one => one.asset)].map(([asset, groups]) => ({
       asset,
+      unassigned: groups.filter(one => !under.includes(one.group) && [one.opening ?? '0', one.debits, one.credits].some(BigInt))
+        .map(one => one.group),
       yearEnd: entries.filter(one => one.assets?.includes(asset)).map(one => one.id).reverse(),
-      ...sectionsOf(page.query, under, groups.map(({ group, opening, balance }) => ({
+      ...sectionsOf(chart, under, groups.map(({ group, opening, balance }) => ({
         group, opening: BigInt(opening ?? 0), change: sum([balance, ...yearEnd.get(`${asset} ${group}`)?.map(one => one.net) ?? []]),
       }))),
     })),

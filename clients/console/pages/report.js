@@ -8,63 +8,91 @@ import { downloading } from '../csv.js';
 import { action, beforeAndAfter } from '../dialog.js';
 import { button, field, form, h, later, put, titled } from '../dom.js';
 import { accountField } from '../fields.js';
-import { date, figure, monthAfter, period, today, unit } from '../format.js';
+import { count, date, figure, monthAfter, period, today, unit } from '../format.js';
+import { KINDS, usualKinds } from '../kinds.js';
 import { datesOf, datesText, toAccounts, toTransaction } from '../links.js';
-import { KINDS, readReports, totalOf } from '../result.js';
+import { readReports, totalOf } from '../result.js';
 import { sumsOf, trial } from '../trial.js';
 
 const EXAMPLES = ['sales:', 'costs:', 'bank cash', 'customers:', 'capital'];
+const MOST_NAMED = 8;
 
-/**
- * @param {Page} page
- * @returns {Child}
- */
+/** @param {Page} page */
 export function report(page) {
-  const { ledger: { name: ledger }, query, signal, open } = page;
-  const [here, memory] = [path(ledger, 'report'), `synod-report ${server} ${ledger}`];
-  if (query.size === 0) {
-    replaceAddress(withQuery(here, { period: monthAfter(today(), -1), ...JSON.parse(localStorage.getItem(memory) ?? '{}') }));
-    return report({ ...page, query: new URLSearchParams(location.search) });
+  const { ledger: { name: ledger }, signal } = page;
+  const remembered = !hasKinds(page.query) && JSON.parse(localStorage.getItem(memoryOf(ledger)) ?? '{}');
+  if (remembered) {
+    const asked = page.query.size === 0 ? { period: monthAfter(today(), -1) } : datesOf(page.query);
+    replaceAddress(withQuery(path(ledger, 'report'), { ...asked, ...remembered }));
   }
 
+  const query = new URLSearchParams(location.search);
   const [dates, month] = [datesOf(query), monthOf(query)];
-  /** @param {URLSearchParams} values */
-  const show = values => {
-    const chart = Object.fromEntries(KINDS.map(kind => [kind, values.get(kind)?.match(/[^\s,]+/g)]));
-    localStorage.setItem(memory, JSON.stringify(chart));
-    return open(withQuery(here, { ...!values.has('period') && dates, period: values.get('period'), ...chart }));
-  };
   return [
     titled(`Report of ${ledger}, ${month ? period(month) : datesText(dates) || 'all dates'}`,
       downloading(`${ledger}-journal-${datesText(dates) || 'all'}`, path(ledger, 'journal'), { ...dates, limit: 1000 },
         'Download the journal'),
       button('Print', () => print())),
-    form('form.filter.full', show, field('Period', { name: 'period', value: dates.period, placeholder: 'like 2026-Q4', size: 10 }),
-      KINDS.map((kind, i) => field(kind[0].toUpperCase() + kind.slice(1),
-        { name: kind, value: query.getAll(kind).join(' '), placeholder: `like ${EXAMPLES[i]}`, size: 13, autocapitalize: 'none' })),
-      h('button', 'Show')),
-    !KINDS.some(kind => query.has(kind))
-      && h('p.quiet', 'Name the accounts of each kind by the beginnings of their ids. This browser remembers them.'),
-    later(readReports(page, dates).then(({ unused, reports }) => [
-      unused.map(prefix => h('p.bad', `The prefix ‘${prefix}’ names no account.`)),
-      reports.map(one => sheets(ledger, dates, one)),
-    ]), 'Adding up the accounts …'),
+    later(figures(page, query), 'Adding up the accounts …'),
     month && later(ask(path(ledger), signal).then(books => closing(page, books, month)), ''),
   ];
 }
 
+/** @param {string} ledger */
+const memoryOf = ledger => `synod-report ${server} ${ledger}`;
+
+/** @param {URLSearchParams} query */
+const hasKinds = query => KINDS.some(kind => query.has(kind));
+
+/**
+ * The form and the sheets.
+ * @param {Page} page
+ * @param {URLSearchParams} query
+ */
+async function figures(page, query) {
+  const [ledger, dates, isUsual] = [page.ledger.name, datesOf(query), !hasKinds(query)];
+  const chart = isUsual ? usualKinds((await sumsOf(page, {}, [1])).balances) : query;
+
+  /** @param {URLSearchParams} values Unchanged usual names are not kept, so that later accounts are recognized too. */
+  const show = values => {
+    const isOwn = !isUsual || !values.has('period') || KINDS.some(kind => (values.get(kind) ?? '') !== chart.getAll(kind).join(' '));
+    const own = isOwn ? Object.fromEntries(KINDS.map(kind => [kind, values.get(kind)?.match(/[^\s,]+/g)])) : {};
+    localStorage.setItem(memoryOf(ledger), JSON.stringify(own));
+    return page.open(withQuery(path(ledger, 'report'), { ...!values.has('period') && dates, period: values.get('period'), ...own }));
+  };
+  return [
+    form('form.filter.full', show, field('Period', { name: 'period', value: dates.period, placeholder: 'like 2026-Q4', size: 10 }),
+      KINDS.map((kind, i) => field(kind[0].toUpperCase() + kind.slice(1),
+        { name: kind, value: chart.getAll(kind).join(' '), placeholder: `like ${EXAMPLES[i]}`, size: 13, autocapitalize: 'none' })),
+      h('button', 'Show')),
+    isUsual && chart.size > 0 && h('p.quiet', 'Accounts are assigned by their usual names. This browser remembers your changes.'),
+    later(readReports(page, dates, chart).then(({ unused, reports }) => [
+      !isUsual && unused.map(prefix => h('p.bad', `The prefix ‘${prefix}’ names no account.`)),
+      reports.map(one => [one.unassigned.length > 0 && incomplete(one), sheets(ledger, dates, one)]),
+    ]), 'Adding up the accounts …'),
+  ];
+}
+
+/** @param {{asset: string, unassigned: string[]}} report */
+const incomplete = ({ asset, unassigned }) => h('div.note.warning', h('strong', `The report in ${unit(asset)} is incomplete`), h('p',
+  'Unassigned accounts may have income or expenses: ', unassigned.slice(0, MOST_NAMED).join(', ') || 'all others',
+  unassigned.length > MOST_NAMED && ` and ${count(unassigned.length - MOST_NAMED)} more`,
+  '. Enter the beginnings of their ids above, separated by spaces.'));
+
 /**
  * @param {string} ledger
  * @param {Query} dates
- * @param {Awaited<ReturnType<typeof readReports>>['reports'][number]} figures
+ * @param {Awaited<ReturnType<typeof readReports>>['reports'][number]} report
  */
-function sheets(ledger, dates, { asset, income, expenses, assets, liabilities, equity, earlier, unnamedDebits, unnamedCredits, yearEnd }) {
+function sheets(ledger, dates, report) {
+  const { asset, income, expenses, assets, liabilities, equity, earlier, unnamedDebits, unnamedCredits, yearEnd } = report;
+  const tag = () => report.unassigned.length > 0 && [' ', h('span.tag.doubt', 'incomplete')];
   /** @type {(title: string, all: import('../result.js').Line[]) => Child} */
   const lines = (title, all) => all.map(({ group, amount }) => h('tr', h('th', { scope: 'row' }, title),
     h('td', group ? toAccounts(ledger, group, group, dates) : 'all others'), h('td.number', figure(amount, asset))));
   /** @type {(title: string, minor: bigint, name?: string) => Child} */
   const row = (title, minor, name = 'tr.sum') =>
-    h(name, h('th', { scope: 'row', colspan: 2 }, title), h('td.number', figure(minor, asset)));
+    h(name, h('th', { scope: 'row', colspan: 2 }, title, tag()), h('td.number', figure(minor, asset)));
   /** @type {(title: string, ...rows: Child[]) => Child} */
   const sheet = (title, ...rows) => h('section', h('h2', `${title}, ${unit(asset)}`), h('table', h('tbody', rows)));
   const result = totalOf(income) - totalOf(expenses);
@@ -72,10 +100,10 @@ function sheets(ledger, dates, { asset, income, expenses, assets, liabilities, e
     h('div.columns.halves',
       sheet('Profit and loss', lines('Income', income), row('Total income', totalOf(income)),
         lines('Expenses', expenses), row('Total expenses', totalOf(expenses)), row('Result', result)),
-      sheet('Balance sheet', lines('Assets', assets), lines('Not named', unnamedDebits),
+      sheet('Balance sheet', lines('Assets', assets), lines('Unassigned', unnamedDebits),
         row('Total assets', totalOf([...assets, ...unnamedDebits])),
         lines('Liabilities', liabilities), lines('Equity', equity), row('Earlier results', earlier, 'tr'), row('Result', result, 'tr'),
-        lines('Not named', unnamedCredits),
+        lines('Unassigned', unnamedCredits),
         row('Total liabilities and equity', totalOf([...liabilities, ...equity, ...unnamedCredits]) + earlier + result))),
     yearEnd.length > 0 && h('p.quiet', 'Before the year-end entries ', yearEnd.map((id, i) => [i > 0 && ', ', toTransaction(ledger, id)])),
   ];
