@@ -21,15 +21,12 @@ export const state = status => h(status === 'ready' ? 'span.good' : 'span.bad', 
  * The problems and warnings of the service. Many shards may give one reason, and a process's reason includes that of its acceptor.
  * @param {Api.Status} status
  */
-export function troubles({ reason, warnings, processes, shards }) {
+export function troublesOf({ reason, warnings, processes, shards }) {
   const parts = [{ reason }, ...processes, ...processes.flatMap(one => one.acceptors)];
   const ofShards = [...new Set(shards.flatMap(one => one.reason ?? []))].slice(0, MOST_REASONS);
   const all = [...new Set([...parts.flatMap(one => one.reason ?? []), ...ofShards])];
   const problems = all.filter(one => !all.some(other => other !== one && other.includes(one)));
-  return [
-    problems.map(text => h('div.note.warning', h('strong', 'Problem'), h('p', text))),
-    warnings.map(text => h('div.note.warning', h('strong', 'Warning'), h('p', text))),
-  ];
+  return [...problems.map(text => ({ kind: 'Problem', text })), ...warnings.map(text => ({ kind: 'Warning', text }))];
 }
 
 /** @param {Api.Status['processes'][number]} [process] */
@@ -56,22 +53,12 @@ const tally = shards => [...new Set(shards.map(one => one.status))]
  * The shards, those in trouble first. Of many, the others are only counted.
  * @param {Api.Status} status
  * @param {Api.Ledger[]} ledgers
- * @param {string} [only] The one ledger whose shards are shown, with fewer columns.
  */
-export function shardTable({ shards, processes, lastBackup }, ledgers, only) {
-  /** @typedef {import('./table.js').Column<Api.Status['shards'][number]>} Column */
-
+export function shardTable({ shards, processes, lastBackup }, ledgers) {
   // A backup has the ledgers that existed when it began.
   /** @param {string} name */
   const backup = name => lastBackup && !ledgers.some(one => one.name === name && one.createdAt > lastBackup) ? recent(lastBackup) : 'none';
-
-  /** @type {Column[]} */
-  const details = [
-    ['Block time', 'number', ({ timestamp }) => timestamp ? time(timestamp) : '—'],
-    ['Waiting', 'number', one => count(one.waiting)],
-    ['Clock', 'number', ({ secondsAhead }) => secondsAhead === 0 ? '—' : `${secondsAhead > 0 ? '+' : ''}${count(secondsAhead)} s`],
-  ];
-  const all = shards.filter(one => only === undefined || one.ledger === only).sort((one, other) => troubleOf(other) - troubleOf(one));
+  const all = shards.toSorted((one, other) => troubleOf(other) - troubleOf(one));
   const listed = all.length <= MOST_SHARDS ? all : all.filter(troubleOf).slice(0, MOST_SHARDS);
   const rest = all.slice(listed.length);
   const counts = rest.length > 0 && h('p', `${listed.length > 0 ? 'Other shards' : 'All shards'}: ${tally(rest)}`);
@@ -82,7 +69,9 @@ export function shardTable({ shards, processes, lastBackup }, ledgers, only) {
     ['Acceptors', 'number', one => acceptors(processes.find(process => process.name === one.leader))],
     ['Lag', 'number', ({ followers }) => followers.length > 0 ? counted(Math.max(...followers.map(one => one.behind)), 'block') : '—'],
     ['Block', 'number', one => count(one.height)],
-    ...only === undefined ? details : [],
+    ['Block time', 'number', ({ timestamp }) => timestamp ? time(timestamp) : '—'],
+    ['Waiting', 'number', one => count(one.waiting)],
+    ['Clock', 'number', ({ secondsAhead }) => secondsAhead === 0 ? '—' : `${secondsAhead > 0 ? '+' : ''}${count(secondsAhead)} s`],
     ['Last backup', 'number', one => backup(one.ledger)],
   ], listed), counts];
 }

@@ -1,45 +1,46 @@
 // @ts-check
-// A ledger at a glance: whether its chain holds, where the money is, and what happens now.
+// A ledger at a glance: the money that moves and is reserved, what needs attention, and whether its chain holds.
 
 import { ask, path, withQuery } from '../api.js';
+import { attention } from '../attention.js';
 import { fact, field, form, h, later } from '../dom.js';
 import { count, date, time } from '../format.js';
 import { live } from '../live.js';
-import { shardTable, troubles } from '../shards.js';
+import { pending, readPending, toPending } from '../pending.js';
 import { sumsOf, trialWithDownload } from '../trial.js';
 import { chain } from '../verdict.js';
+import { volume } from '../volume.js';
 
 /** @param {Page} page */
 export function overview(page) {
   const { ledger, query, signal, open } = page;
   const here = path(ledger.name);
-
-  /** @type {Promise<Api.Status | null>} */
-  const service = page.seesService ? ask('/status', signal) : Promise.resolve(null);
+  const [books, reserved] = [ask(here, signal), readPending(page)];
   return [
     h('h1', ledger.name),
-    later(ask(here, signal).then(facts)),
-    chain(page),
-    later(service.then(status => status && troubles(status), () => null), ''),
+    h('div.columns.glance',
+      h('section.volume', later(books.then(all => volume(page, all)))),
+      h('section', h('div.heading', h('h2', 'Needs attention')), attention(page, books, reserved), chain(page))),
     h('div.columns',
       h('div',
+        h('section',
+          h('div.heading', h('h2', 'Pending transactions'), toPending(ledger.name, 'Show all')),
+          later(reserved.then(list => pending(page, list)))),
         h('section',
           h('div.heading', h('h2', 'Trial balance'), form('form.inline', values => open(withQuery(here, Object.fromEntries(values))),
             field('Period', { name: 'period', value: query.get('period'), placeholder: 'all, or like 2026-Q4', size: 17 }),
             h('button', 'Show'))),
           later(sumsOf(page, { period: query.get('period') }, [1])
-            .then(sums => sums.balances.length > 0 ? trialWithDownload(page, sums) : noAccounts(page)), 'Adding up the accounts …')),
-        page.seesService && h('section',
-          h('h2', 'Shards'), later(service.then(status => status && shardTable(status, [ledger], ledger.name))))),
+            .then(sums => sums.balances.length > 0 ? trialWithDownload(page, sums) : noAccounts(page)), 'Adding up the accounts …'))),
       live(page, '')),
+    later(books.then(facts, () => null), ''),
   ];
 }
 
 /** @param {Api.LedgerWithHeads} ledger */
 function facts({ heads, closedBefore, timeZone, timelines }) {
-  const sum = (/** @type {'height' | 'entries' | 'accounts'} */ name) => count(heads.reduce((total, head) => total + head[name], 0));
-  return h('dl.facts.large',
-    fact('Accounts', sum('accounts')), fact('Entries', sum('entries')), fact('Blocks', sum('height')),
+  return h('dl.facts.foot',
+    fact('Accounts', count(heads.reduce((total, head) => total + head.accounts, 0))),
     fact('Last change', time(heads.map(head => head.timestamp).sort()[heads.length - 1])), fact('Time zone', timeZone),
     closedBefore && fact('Closed before', date(closedBefore)),
     timelines?.map(({ id, began }) => fact('Recovery with data loss', [time(began), `, timeline ${id}`])));

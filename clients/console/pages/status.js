@@ -4,7 +4,7 @@
 import { ask, pause } from '../api.js';
 import { fact, failure, h, isAbort, put } from '../dom.js';
 import { count, time } from '../format.js';
-import { acceptors, shardTable, state, troubles } from '../shards.js';
+import { acceptors, shardTable, state, troublesOf } from '../shards.js';
 import { table } from '../table.js';
 
 const REFRESH_MILLISECONDS = 5_000;
@@ -44,7 +44,7 @@ const report = (service, ledgers) => [
     fact('Last backup', service.lastBackup ? time(service.lastBackup) : ['none: ', h('code', 'synod backup'), ' makes one'])),
   service.copies ? h('p', service.copies.verdict) : [],
   (service.mending ?? []).map(line => h('p', `Repair: ${line}`)),
-  troubles(service),
+  troublesOf(service).map(({ kind, text }) => h('div.note.warning', h('strong', kind), h('p', text))),
   h('h2', 'Shards'), shardTable(service, ledgers),
   h('h2', 'Processes'), table('table.stacked', [
     ['Process', 'name', one => one.name],

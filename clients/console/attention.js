@@ -1,0 +1,75 @@
+// @ts-check
+// The matters in a ledger that need a person. A check that was incomplete, failed or is not permitted never counts as passed.
+
+import { ask, path, withQuery } from './api.js';
+import { h } from './dom.js';
+import { counted, dayOf, monthAfter, period, today } from './format.js';
+import { toTransaction } from './links.js';
+import { toPending } from './pending.js';
+import { troublesOf } from './shards.js';
+
+const DAY = 86_400_000;
+const STALE_DAYS = 7;
+
+/**
+ * Findings appear as they arrive, since a service in trouble may not answer every question.
+ * @param {Page} page
+ * @param {Promise<Api.LedgerWithHeads>} books
+ * @param {Promise<Api.TransactionList>} pending
+ */
+export function attention({ ledger: { name: ledger }, rights, seesService, signal }, books, pending) {
+  const checks = Object.entries({
+    'pending transactions': pending.then(list => ofPending(ledger, list)),
+    'closed months': books.then(ofClosing),
+    ...rights.administers && { webhooks: ask(path(ledger, 'webhooks'), signal).then(answer => ofWebhooks(ledger, answer.webhooks)) },
+    ...seesService && { 'the service': ask('/status', signal).then(status => ofService(ledger, status)) },
+  });
+  const findings = h('ul.attention', { 'aria-busy': 'true' });
+  /** @type {HTMLElement[][]} */
+  const lines = [];
+  Promise.all(checks.map(async ([name, check], i) => {
+    /** @type {Child[]} */
+    const found = await check.catch(error => [`Could not check ${name}: ${error.message}`]);
+    lines[i] = found.filter(Boolean).map(one => h('li', one));
+    findings.replaceChildren(...lines.flat());
+  })).then(() => findings.ariaBusy = null);
+  return [findings, h('p.quiet.if-empty',
+    `Nothing found in ${new Intl.ListFormat('en', { type: 'disjunction' }).format(checks.map(([name]) => name))}.`)];
+}
+
+/** @type {(ledger: string, list: Api.TransactionList) => Child[]} */
+function ofPending(ledger, { transactions, next }) {
+  /** @type {(all: Api.Transaction[], text: string) => Child} */
+  const finding = (all, text) => all.length > 0
+    && [text, all.length === 1 ? toTransaction(ledger, all[0].id) : toPending(ledger, counted(all.length, 'transaction'))];
+  return [
+    finding(transactions.filter(one => one.expiresAt && Date.parse(one.expiresAt) < Date.now() + DAY), 'Expiring within a day: '),
+    finding(transactions.filter(one => !one.expiresAt && !one.postAt && Date.parse(one.timestamp) < Date.now() - STALE_DAYS * DAY),
+      `Pending for over ${STALE_DAYS} days, with no expiry: `),
+    next !== null && ['Only the newest ', toPending(ledger, 'pending transactions'), ' were checked.'],
+  ];
+}
+
+/** @type {(books: Api.LedgerWithHeads) => Child[]} A ledger that was never closed is not expected to be. */
+function ofClosing({ name, closedBefore }) {
+  const month = closedBefore && monthAfter(dayOf(closedBefore), 0);
+  return [month && today() >= monthAfter(month)
+    && [h('a', { href: withQuery(path(name, 'report'), { period: month }) }, period(month)), ' is over, and not closed.']];
+}
+
+/** @type {(ledger: string, all: Api.Webhook[]) => Child[]} */
+const ofWebhooks = (ledger, all) => all.map(({ id, status, failed }) => (status !== 'active' || failed > 0) && [
+  'The webhook ', h('a', { href: path(ledger, 'webhooks') }, id),
+  status === 'active' ? ` has ${counted(failed, 'failed event')}.` : ` is ${status}.`,
+]);
+
+/** @type {(ledger: string, status: Api.Status) => Child[]} */
+function ofService(ledger, status) {
+  const shards = status.shards.filter(one => one.ledger === ledger);
+  const down = shards.filter(one => one.status !== 'ready').length;
+  return [
+    down > 0 && ['Not ready: ', h('a', { href: '/status' }, counted(down, 'shard')), ' of this ledger.'],
+    ...troublesOf({ ...status, shards }).map(one => one.text),
+    !status.lastBackup && ['No backup is recorded. ', h('code', 'synod backup'), ' makes one.'],
+  ];
+}

@@ -1,0 +1,47 @@
+// @ts-check
+// A ledger's newest pending transactions, and the money that is still reserved.
+
+import { ask, path, withQuery } from './api.js';
+import { fact, h } from './dom.js';
+import { amount, count } from './format.js';
+import { endOf, refundTag, toTransaction } from './links.js';
+import { existingAccounts } from './lookup.js';
+import { sum, textOf, total } from './payment.js';
+import { table } from './table.js';
+
+const MOST_READ = 50;
+const MOST_SHOWN = 5;
+
+/** @type {(page: Page) => Promise<Api.TransactionList>} */
+export const readPending = ({ ledger, signal }) =>
+  ask(withQuery(path(ledger.name, 'transactions'), { status: 'pending', limit: MOST_READ }), signal);
+
+/** @type {(ledger: string, text: string) => Child} */
+export const toPending = (ledger, text) => h('a', { href: withQuery(path(ledger, 'transactions'), { status: 'pending' }) }, text);
+
+/**
+ * @param {Page} page
+ * @param {Api.TransactionList} list
+ */
+export async function pending({ ledger }, { transactions, next }) {
+  if (transactions.length === 0) {
+    return h('p.quiet', next === null ? 'No money is reserved.' : 'None of the newest transactions is pending. Older ones may be.');
+  }
+
+  // A list has the original amounts. Only the accounts show how much captures have left of them.
+  const debited = [...new Set(transactions.flatMap(one => one.transfers.map(transfer => transfer.debit)))];
+  const accounts = await existingAccounts(ledger, debited.slice(0, MOST_READ));
+  const atLeast = () => h('span.unit', 'at least ');
+  return [
+    h('dl.facts.money',
+      [...Map.groupBy(accounts.values(), one => one.asset)].map(([asset, all]) => fact('Still reserved',
+        (next !== null || debited.length > MOST_READ) && atLeast(), amount(sum(all.map(one => one.debitsPending)), asset))),
+      fact('Transactions', next !== null && atLeast(), count(transactions.length))),
+    table('table.payments', [
+      ['Transaction', 'name', one => [toTransaction(ledger.name, one.id), refundTag(one)]],
+      ['Text', 'text', textOf],
+      ['Ends', 'date', one => endOf(one) || 'No expiry'],
+      ['Original amount', 'number', total],
+    ], transactions.slice(0, MOST_SHOWN)),
+  ];
+}
