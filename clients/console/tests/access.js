@@ -32,7 +32,7 @@ promise('a reader is offered no action, and a writer of one ledger no administra
   const [reader, writer] = [await visit(locked, { key: keys.reader }), await visit(locked, { key: keys.writer })];
   assert.deepEqual(await tabs(reader), ['Overview', 'Accounts', 'Transactions', 'Report', 'Verify a file', 'Service']);
   assert.deepEqual(await tabs(writer), ['Overview', 'Accounts', 'Transactions', 'Import', 'Reconcile', 'Report', 'Verify a file']);
-  await settled(writer);
+  assert.doesNotMatch(await settled(writer), /Could not check|backup/);
   assert.equal(await writer.getByRole('alert').count(), 0);
   has(await read(reader, '/ledgers/demo/import'), 'needs the permission demo/write');
   assert.doesNotMatch(await read(reader, '/ledgers'), /Make another/);

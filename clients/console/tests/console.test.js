@@ -1,14 +1,21 @@
 // One test for each promise of docs/guides/console.md, in one process, so that they share the browser and the servers.
+// Two lanes run side by side, since a test mostly waits for one process at a time. Only the second changes the server with keys, and its
+// first file expects a single ledger there.
 
-import { after } from 'node:test';
-import { close } from './world.js';
-import './verifying.js';
-import './using.js';
-import './access.js';
+import { after, describe, test } from 'node:test';
+import { promises } from './harness.js';
+import { close, TIMEOUT } from './world.js';
 
-// These add ledgers to the server with keys, on which the tests above expect only one.
-import './month.js';
-import './acting.js';
-import './rules.js';
+const lanes = [];
+for (const files of [['verifying', 'using', 'money', 'month'], ['access', 'rules', 'acting']]) {
+  for (const file of files) {
+    await import(`./${file}.js`);
+  }
+
+  lanes.push([files.join(', '), promises.splice(0)]);
+}
+
+describe('the console', { concurrency: true }, () => lanes.forEach(([title, tests]) =>
+  describe(title, { concurrency: 1 }, () => tests.forEach(([name, run]) => test(name, { timeout: 5 * TIMEOUT }, run)))));
 
 after(close);

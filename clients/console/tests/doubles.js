@@ -2,8 +2,11 @@
 
 import { createHash, generateKeyPairSync, sign } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer, request } from 'node:http';
+import { Agent, createServer, request } from 'node:http';
 import { buffer, text } from 'node:stream/consumers';
+
+// It drops idle connections long before a server does.
+const agent = new Agent({ keepAlive: true, timeout: 2_000 });
 
 /**
  * One address for whichever server `target(path)` names. `lie(path, body)` may change an answer of the API, or hold it back.
@@ -15,7 +18,7 @@ export async function startFront(server) {
     const [{ method, headers }, url, chunks] = [asked, asked.url.replace(front.root, ''), []];
     front.asked.push(`${method} ${asked.url}`);
     asked.on('data', chunk => chunks.push(chunk));
-    const passed = request(front.target(url) + url, { method, headers, agent: false }, async got => {
+    const passed = request(front.target(url) + url, { method, headers, agent }, async got => {
       const body = await buffer(got).catch(() => '');
       const sent = url.startsWith('/v1/') ? Buffer.from(await front.lie(url, body.toString())) : body;
       delete got.headers['transfer-encoding'];
@@ -29,7 +32,7 @@ export async function startFront(server) {
       }
     });
     passed.on('error', () => answer.destroy());
-    answer.on('close', () => passed.destroy());
+    answer.on('close', () => answer.writableEnded || passed.destroy());
     asked.pipe(passed);
   }));
 }

@@ -1,11 +1,13 @@
 // A test with the tabs and the fronts that it opens. It fails also if a tab has had a fault.
 
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import { startFront } from './doubles.js';
-import { newPage, TIMEOUT } from './world.js';
+import { newPage } from './world.js';
 
-export const promise = (name, check) => test(name, { timeout: 5 * TIMEOUT }, async () => {
+/** The tests that were declared, each as its name and its function. */
+export const promises = [];
+
+export const promise = (name, check) => promises.push([name, async () => {
   const [pages, fronts] = [[], []];
   const kept = async (all, one) => all[all.push(await one) - 1];
   try {
@@ -18,7 +20,7 @@ export const promise = (name, check) => test(name, { timeout: 5 * TIMEOUT }, asy
     await Promise.all(pages.map(page => page.context().close()));
     fronts.forEach(front => front.stop());
   }
-});
+}]);
 
 /** Asserts that a text has these parts. */
 export const has = (text, ...parts) => parts.forEach(part => assert.ok(text.includes(part), `'${part}' is not in: ${text}`));

@@ -1,11 +1,12 @@
 // Every screen of the console, with the way to it: for the rules that hold on all of them, and for their pictures.
 
-import axe from 'axe-core';
+import { readFileSync } from 'node:fs';
 import { startFront } from './doubles.js';
 import { CHART, failingWebhook, newShop, NOVEMBER } from './shop.js';
 import { plain } from './users.js';
-import { drop, keys, locked, newPage, open, read, settled } from './world.js';
+import { drop, keys, locked, newPage, open, read, search, settled } from './world.js';
 
+const AXE = readFileSync(new URL(import.meta.resolve('axe-core/axe.min.js')), 'utf8');
 const DEMO = '/ledgers/demo';
 let shops = 0;
 
@@ -51,7 +52,10 @@ export async function* screens(options) {
 
 /** The rules of WCAG 2.2 AA and of good practice that axe-core finds broken, and the width by which the page scrolls sideways. */
 export async function flawsOf(page) {
-  await page.evaluate(axe.source);
+  if (!await page.evaluate(() => 'axe' in window)) {
+    await page.evaluate(AXE);
+  }
+
   const { violations } = await page.evaluate(() =>
     window.axe.run({ resultTypes: ['violations'], preload: false, rules: { 'target-size': { enabled: true } } }));
   const excess = await page.evaluate(() =>
@@ -70,8 +74,7 @@ async function* withoutKeys(page, front) {
   yield await at('ledgers', '/ledgers');
   yield await at('transaction', `${DEMO}/transactions/order-today`);
   yield await at('overview', DEMO);
-  await page.getByRole('combobox', { name: 'Search' }).fill('bo');
-  await page.locator('.found:has([role=option]) [role=status]:empty').waitFor({ state: 'attached' });
+  await search(page, 'bo');
   yield ['search', page];
   yield await at('accounts', `${DEMO}/accounts`);
   await read(page, `${DEMO}/accounts/sellers:books?effectiveFrom=${new Date(Date.now() - 40 * 86_400_000).toISOString().slice(0, 10)}`);
@@ -80,6 +83,7 @@ async function* withoutKeys(page, front) {
   yield ['account', page];
   yield await at('statement', `${DEMO}/accounts/customers:1001/statement`);
   yield await at('transactions', `${DEMO}/transactions?account=customers:1001`);
+  yield await at('report-incomplete', `${DEMO}/report?income=income&assets=bank`);
   yield await at('service', '/status');
   await read(page, `${DEMO}/verify`);
   await drop(page, 'order-today.tlog-proof', await open.send('GET', `${DEMO}/transactions/order-today/receipt`));

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
-import { settled } from './world.js';
+import { settled, textWhen } from './world.js';
 
 const MOST_TABS = 80;
 
@@ -11,10 +11,7 @@ export function plain(page, hands = {}) {
   const { activate = one => one.click(), write = (one, text) => one.fill(text), check = one => one.check() } = hands;
   const top = page.locator('dialog[open], body:not(:has(dialog[open]))');
   const button = name => top.getByRole('button', { name, exact: true });
-  const sees = async () => {
-    await page.locator('body:has(main):not(:has([aria-busy]))').waitFor();
-    return (await top.innerText()).replaceAll(/\s+/g, ' ');
-  };
+  const sees = () => textWhen(page, 'body:has(main):not(:has([aria-busy]))', 'body, dialog[open]');
   const user = {
     button,
     sees,

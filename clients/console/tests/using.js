@@ -3,9 +3,7 @@
 import assert from 'node:assert/strict';
 import { has, promise } from './harness.js';
 import { answerQuestions, BANK_FILE } from './screens.js';
-import { drop, newLedger, open, read, settled } from './world.js';
-
-const searched = page => page.locator('.found:has([role=option]) [role=status]:empty').waitFor({ state: 'attached' });
+import { drop, newLedger, open, read, search, settled } from './world.js';
 
 promise('the keyboard alone finds a payment by its amount', async ({ visit }) => {
   const [pay, page] = [await newLedger('found'), await visit(open)];
@@ -19,8 +17,7 @@ promise('the keyboard alone finds a payment by its amount', async ({ visit }) =>
   await page.keyboard.press('Escape');
   assert.equal(await page.getByRole('option').count(), 0);
 
-  await page.getByRole('combobox').fill('1.234,50');
-  await searched(page);
+  await search(page, '1.234,50');
   assert.deepEqual(await page.locator('[role=option] > :first-child').allInnerTexts(), ['second', 'first']);
   await page.keyboard.press('ArrowDown');
   await page.keyboard.press('Enter');
@@ -35,8 +32,7 @@ promise('the search finds by parts of ids and texts, and no request fails for a 
   page.on('response', answer => answer.status() >= 400 && failed.push(answer.url()));
   await read(page, '/ledgers/demo/accounts');
   for (const [typed, found] of [['FLOWER', 'sellers:flowers'], ['tulip', 'order-today'], ['cargo bike', 'rental-deposit']]) {
-    await page.getByRole('combobox').fill(typed);
-    await searched(page);
+    await search(page, typed);
     assert.equal(await page.locator('[role=option] > :first-child').first().innerText(), found);
   }
 
@@ -53,8 +49,7 @@ promise('a customer is found by name, and shows what is available', async ({ vis
   const listed = await read(page, '/ledgers/named/accounts?text=lovelace');
   assert.match(listed, /ada.*5\.00/s);
   assert.doesNotMatch(listed, /cash/);
-  await page.getByRole('combobox').fill('of love');
-  await searched(page);
+  await search(page, 'of love');
   await page.getByRole('option', { name: 'ada (Countess of Lovelace)' }).click();
   await page.getByText('Normal side').waitFor();
   assert.match(await page.locator('dl.facts').first().innerText(), /Available\s+5\.00/);

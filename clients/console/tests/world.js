@@ -16,26 +16,26 @@ const executablePath = process.env.CHROMIUM
 // ledger.internal is this machine under a name that is not localhost. No other name leads anywhere.
 const args = ['--host-resolver-rules=MAP ledger.internal 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1', '--no-proxy-server'];
 
+// Chromium would spend over a second on the address bar of each window. This replaces Playwright's list, from which the last line is.
+args.push('--disable-gpu', `--disable-features=${[
+  'WebUIOmniboxPopup', 'WebUIOmniboxAimPopup', 'InitialWebUI', 'PreloadTopChromeWebUI', 'SpareRendererForSitePerProcess', 'RenderDocument',
+  'AvoidUnnecessaryBeforeUnloadCheckSync', 'HttpsUpgrades', 'HttpsFirstBalancedModeAutoEnable', 'PaintHolding', 'OptimizationHints',
+]}`);
+
 export const provider = await startProvider('ledger');
-const { secret: admin } = await synod('key', 'create', 'admin', '--may', 'administer', '--data', scratch('locked'));
+export const keys = {};
 export const [browser, open, locked] = await Promise.all([
   chromium.launch({ executablePath, args }),
   serve('open'),
-  serve('locked', '--private-webhooks',
-    '--issuer', provider.url, '--audience', 'ledger', '--console-client-id', 'console', '--console-scope', 'openid read'),
+  synod('key', 'create', 'admin', '--may', 'administer', '--data', scratch('locked')).then(({ secret }) => {
+    keys.admin = secret;
+    return serve('locked', '--private-webhooks',
+      '--issuer', provider.url, '--audience', 'ledger', '--console-client-id', 'console', '--console-scope', 'openid read');
+  }),
 ]);
 
-export const keys = { admin };
 for (const [name, may] of Object.entries({ reader: 'read', writer: 'demo/write', sellers: 'read:sellers:*', bank: 'demo/read:bank' })) {
-  keys[name] = (await locked.send('PUT', `/keys/${name}`, { may: [may] }, admin)).secret;
-}
-
-for (const server of [open, locked]) {
-  const page = await newPage(server.url, { key: server === locked ? admin : undefined });
-  await page.goto('/');
-  await page.getByRole('button', { name: 'Fill a demo ledger' }).click();
-  await page.getByRole('heading', { name: 'Trial balance' }).waitFor();
-  await page.context().close();
+  keys[name] = (await locked.send('PUT', `/keys/${name}`, { may: [may] }, keys.admin)).secret;
 }
 
 export async function close() {
@@ -53,7 +53,7 @@ export async function newPage(baseURL, { key, ...options } = {}) {
   page.on('console', message => /Content Security Policy|Trusted/.test(message.text()) && page.faults.push(message.text()));
   page.on('request', request => [baseURL, provider.url].includes(new URL(request.url()).origin) || page.faults.push(request.url()));
   if (key) {
-    await page.goto('/');
+    await read(page, '/');
     await page.getByLabel('Key or token').fill(key);
     await page.keyboard.press('Enter');
     await page.getByRole('navigation').waitFor();
@@ -62,10 +62,24 @@ export async function newPage(baseURL, { key, ...options } = {}) {
   return page;
 }
 
+/**
+ * Waits until one selector matches, and returns the text of another. A locator would look only twice a second, and would load
+ * Playwright's scripts into each new document.
+ */
+export const textWhen = (page, awaited, shown) => page.evaluate(selectors => new Promise(resolve => {
+  const look = () => document.querySelector(selectors.awaited)
+    ? resolve([...document.querySelectorAll(selectors.shown)].at(-1).innerText.replaceAll(/\s+/g, ' '))
+    : setTimeout(look, 10);
+  look();
+}), { awaited, shown });
+
 /** Waits until nothing on the page is on its way, and returns the text of its content. */
-export async function settled(page) {
-  await page.locator('main:not(:has([aria-busy]))').waitFor();
-  return (await page.locator('main').innerText()).replaceAll(/\s+/g, ' ');
+export const settled = page => textWhen(page, 'main:not(:has([aria-busy]))', 'main');
+
+/** Types into the search, and returns the text of its last answer. */
+export async function search(page, text) {
+  await page.getByRole('combobox', { name: 'Search' }).fill(text);
+  return textWhen(page, '.found:not([hidden], :has([aria-busy]))', '.found');
 }
 
 /** Loads an address, and returns the text of its content. */
@@ -94,3 +108,11 @@ export async function newLedger(name, options = {}, asset = 'EUR/2') {
   return (id, amount, more, server = open) =>
     server.send('POST', `/ledgers/${name}/transactions`, { id, transfers: [{ debit: 'cash', credit: 'ada', amount }], ...more });
 }
+
+await Promise.all([open, locked].map(async server => {
+  const page = await newPage(server.url, { key: server === locked ? keys.admin : undefined });
+  await read(page, '/');
+  await page.getByRole('button', { name: 'Fill a demo ledger' }).click();
+  await page.getByRole('heading', { name: 'Trial balance' }).waitFor();
+  await page.context().close();
+}));
