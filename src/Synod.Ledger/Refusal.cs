@@ -137,4 +137,10 @@ public enum RefusalCode
 
     /// <summary>The books are not closed for the date, so its balances may still change.</summary>
     BooksOpen,
+
+    /// <summary>The ledger is sealed for deletion.</summary>
+    LedgerSealed,
+
+    /// <summary>The ledger cannot be purged yet.</summary>
+    GracePeriod,
 }

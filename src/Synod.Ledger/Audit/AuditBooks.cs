@@ -38,7 +38,7 @@ internal sealed partial class AuditBooks(ITransactionHistory history)
         var position = Entries++;
         var refunded = entry is ResolutionEntry end ? _reserved.GetValueOrDefault(end.Id)?.Original : null;
         var audited = new AuditedEntry(new EntryReference(position, leaf), entry) { EndsRefundOf = refunded };
-        return history.Add(audited, bytes) ?? FaultOfTerms(entry, position) ?? entry switch
+        return history.Add(audited, bytes) ?? FaultOfDeletion(entry) ?? FaultOfTerms(entry, position) ?? entry switch
         {
             ShardOpened opened => Begin(opened),
             AccountOpened opened => Open(opened),

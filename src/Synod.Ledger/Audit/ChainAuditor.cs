@@ -98,6 +98,12 @@ public sealed partial class ChainAuditor
     /// <summary>How far the blocks checked so far have come.</summary>
     public ChainProgress Progress => ChainProgress.Of(_state);
 
+    /// <inheritdoc cref="ShardState.Stage"/>
+    public ShardStage Stage => _state.Stage;
+
+    /// <inheritdoc cref="ShardState.Deletions"/>
+    public IReadOnlyDictionary<LedgerName, LedgerDeletion> Deletions => _state.Deletions;
+
     internal AuditBooks Books => _books;
 
     internal Timestamp SettledBefore => _state.Closing.SettledBefore;

@@ -44,6 +44,7 @@ public static class StoreFormats
     /// <param name="entry">The decoded entry; null for a posting or a plain step, whose only addition is a date.</param>
     internal static int Of(ReadOnlySpan<byte> bytes, Entry? entry) => (EntryKind)bytes[1] switch
     {
+        EntryKind.LedgerStateChanged or EntryKind.ShardStateChanged => WithDeletion,
         EntryKind.ChartSet or EntryKind.ClosedBalanceStated => Fourth,
         _ when entry?.Additions is { Bounds: not null } or { Total: not null } or { PostAt: not null } => Fourth,
         > EntryKind.AuthorsNamed => Third,

@@ -43,6 +43,8 @@ public static class CommandSyntax
             StateBalance state => state.Id == default ? "The account is not named." : null,
             StateClosedBalance state => state.Id == default ? "The account is not named." : ProblemOfDate(state.Before),
             SetChart => null,
+            ChangeLedgerState change => change.EntryAt(default).IsValid ? null : $"It is no step: {LedgerStateChanged.Rule}.",
+            ChangeShardState change => change.EntryAt(default).IsValid ? null : $"It is no step: {ShardStateChanged.Rule}.",
             ChangeSetting change => Setting.IsValidChange(change.Name, change.Value) ? null : $"It is no setting: {Setting.Rule}.",
             _ => $"{command.GetType().Name} is not a kind of command.",
         };

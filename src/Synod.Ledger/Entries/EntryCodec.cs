@@ -110,6 +110,12 @@ public static partial class EntryCodec
             case AcceptorsChanged changed:
                 Write(ref writer, changed);
                 break;
+            case LedgerStateChanged changed:
+                Write(ref writer, changed);
+                break;
+            case ShardStateChanged changed:
+                Write(ref writer, changed);
+                break;
             case AuthorsNamed named:
                 Write(ref writer, named);
                 break;
@@ -165,6 +171,8 @@ public static partial class EntryCodec
             EntryKind.MetadataChanged => ReadMetadataChanged(ref reader, time),
             EntryKind.OrderTaken => ReadOrderTaken(ref reader, time),
             EntryKind.AcceptorsChanged => ReadAcceptorsChanged(ref reader, time),
+            EntryKind.LedgerStateChanged => ReadLedgerStateChanged(ref reader, time),
+            EntryKind.ShardStateChanged => ReadShardStateChanged(ref reader, time),
             _ => throw reader.Fault($"there is no kind {(int)kind}"),
         };
         if (version == VersionWithAdditions)
@@ -207,6 +215,8 @@ public static partial class EntryCodec
         MetadataChanged => EntryKind.MetadataChanged,
         OrderTaken => EntryKind.OrderTaken,
         AcceptorsChanged => EntryKind.AcceptorsChanged,
+        LedgerStateChanged => EntryKind.LedgerStateChanged,
+        ShardStateChanged => EntryKind.ShardStateChanged,
         _ => throw new ArgumentException($"{entry.GetType().Name} is not a kind of entry.", nameof(entry)),
     };
 
@@ -375,4 +385,6 @@ internal enum EntryKind
     AcceptorsChanged = 24,
     ChartSet = 30,
     ClosedBalanceStated = 31,
+    LedgerStateChanged = 32,
+    ShardStateChanged = 33,
 }

@@ -31,7 +31,7 @@ public sealed partial class BlockDraft
         var count = 0;
         foreach (var reservation in _state.PendingBook.ByExpiry)
         {
-            if (!reservation.IsDue(Timestamp))
+            if (Stage.HasEnded || !reservation.IsDue(Timestamp))
             {
                 break;
             }

@@ -45,7 +45,7 @@ public sealed partial class BlockDraft
     }
 
     /// <summary>Closes the block: computes the tree's root, the state digest and the header.</summary>
-    /// <exception cref="InvalidOperationException">The block is empty, or sealed already.</exception>
+    /// <exception cref="InvalidOperationException">The block is empty, sealed already, or after the shard's last.</exception>
     public Block Seal()
     {
         RequireOpen();
@@ -53,6 +53,11 @@ public sealed partial class BlockDraft
         if (IsEmpty)
         {
             throw new InvalidOperationException("There is no empty block: nothing happened, so there is nothing to decide.");
+        }
+
+        if (_state.Stage.HasEnded)
+        {
+            throw new InvalidOperationException($"Shard {Key} has ended: every replica would refuse another block.");
         }
 
         Seal(new Block(Close(), _entries.Bytes, _entries, _attachments));

@@ -29,7 +29,7 @@ public sealed partial class BlockDraft
         RequireOpen();
         RequireDecided();
         RequireLedger();
-        if (!steps.IsPlain(number))
+        if (Overlay.IsSealed || !steps.IsPlain(number))
         {
             var salt = steps.Transactions.MetadataOf(number).IsEmpty ? default : salts.Of(steps.Transactions, number).Salt;
             return TryExecuteWhole(steps[number], history, salt, out index, out other);

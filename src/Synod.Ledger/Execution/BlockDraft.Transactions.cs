@@ -144,6 +144,12 @@ public sealed partial class BlockDraft
 
     private Refusal? Post(TransactionBatch transactions, int number, Timestamp? effectiveAt, out ArraySegment<AccountTotals> accounts)
     {
+        if (Overlay.IsSealed)
+        {
+            accounts = default;
+            return ShardStage.Sealed(Key.Ledger);
+        }
+
         if (Overlay.Members is not null && RefusalOfMember(transactions, number, effectiveAt is not null) is { } foreign)
         {
             accounts = default;

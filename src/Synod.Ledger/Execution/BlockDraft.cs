@@ -81,6 +81,12 @@ public sealed partial class BlockDraft
     /// <summary>True if the block so far aborts an attempt at any transaction.</summary>
     public bool HasAborts => Overlay.HasAborts;
 
+    /// <summary>The shard.</summary>
+    public ShardKey Key => _state.Key;
+
+    /// <summary>The shard's step of a deletion, after the block's entries so far.</summary>
+    public ShardStage Stage => Overlay.ShardStage;
+
     internal BlockOverlay Overlay { get; }
 
     /// <summary>True if it only changes the totals of accounts, and adds accounts and transactions.</summary>
@@ -196,7 +202,7 @@ public sealed partial class BlockDraft
         RequireOpen();
         RequirePlace(command);
         outcome = null;
-        if (!TryExpireFor(command, history))
+        if (!Stage.HasEnded && !TryExpireFor(command, history))
         {
             return false;
         }
@@ -356,7 +362,7 @@ public sealed partial class BlockDraft
 
     private void RequirePlace(Command command)
     {
-        if (command is not CreateLedger)
+        if (command is not (CreateLedger or ChangeLedgerState))
         {
             RequireLedger();
         }

@@ -100,6 +100,11 @@ internal sealed partial class BlockOverlay(
     {
         Begin();
 
+        if (IsSealed && !PassesSeal(entry))
+        {
+            return ShardStage.Sealed(Key.Ledger);
+        }
+
         if (Members?.RefusalOf(entry, Accounts, Pendings) is { } foreign)
         {
             return foreign;
@@ -128,6 +133,8 @@ internal sealed partial class BlockOverlay(
             ClosedBalanceStated stated when stated.Before > Closing.SettledBefore => Refusals.BooksOpen(stated.Before),
             AccountChanged changed => StageChange(changed),
             BooksClosed closed => StageClosing(closed),
+            LedgerStateChanged changed => RefusalOfStep(changed),
+            ShardStateChanged changed when changed.Step <= ShardStage.Step => Refusals.Overtaken(Key.Ledger, ShardStage.Step),
             LedgerCreated created when FindLedger(created.Name) is { } ledger =>
                 Refusals.LedgerConflict(ledger.Entry),
             _ => null,
@@ -206,6 +213,13 @@ internal sealed partial class BlockOverlay(
                 break;
             case LedgerCreated created:
                 _ledgers.Add(created.Name, (created, index));
+                break;
+            case LedgerStateChanged changed:
+                Deletions = Deletions.SetItem(changed.Name, DeletionOf(changed.Name).After(changed, index));
+                break;
+            case ShardStateChanged changed:
+                ShardStage = new ShardStage(changed.State, changed.Step);
+                Set(new Setting(Setting.OfStage, ShardStage.Text, index));
                 break;
             case AcceptorsChanged changed:
                 _acceptors = (changed, index);
@@ -351,6 +365,8 @@ internal sealed partial class BlockOverlay(
         target.Closing = Closing;
         target.Settings = Settings;
         target.Chart = Chart;
+        target.Stage = ShardStage;
+        target.Deletions = Deletions;
         foreach (var (entry, index) in _ledgers.Values)
         {
             target.DirectoryBook.Add(entry, index);

@@ -67,6 +67,7 @@ internal sealed class BlockReplay
             : header.Previous != _state.HeadHash ? $"Its header names {header.Previous} as the block before, which is {_state.HeadHash}."
             : header.Timestamp <= _state.HeadTimestamp || header.Timestamp > Timestamp.Max
                 ? $"Its time, {header.Timestamp}, is not after that of the block before, {_state.HeadTimestamp}."
+            : _state.Stage.HasEnded ? "The shard has ended with the block before."
             : header.Proposer == UInt128.Zero ? "Its header names no proposer."
             : _block.Entries.Count is < 1 or > Block.MaxEntries || _block.EntryBytes.Count != _block.Entries.Count
                 ? $"It has {_block.Entries.Count} entries."
@@ -133,7 +134,7 @@ internal sealed class BlockReplay
         }
 
         if (entry is not (ShardOpened or SignerChanged or AcceptorsChanged or AuthorsNamed)
-            && Overlay.IsDirectory != entry is LedgerCreated)
+            && Overlay.IsDirectory != entry is LedgerCreated or LedgerStateChanged)
         {
             return Overlay.IsDirectory ? "The directory holds ledgers only." : "Ledgers are created in the directory only.";
         }

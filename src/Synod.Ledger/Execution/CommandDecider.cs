@@ -25,6 +25,8 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         OpenAccount open => Decide(open),
         ChangeAccount change => Decide(change),
         CreateLedger create => Decide(create),
+        ChangeLedgerState change => Decide(change),
+        ChangeShardState change => Decide(change),
         ChangeSetting change => Decide(change),
         StateBalance state => Decide(state),
         StateClosedBalance state => Decide(state),
@@ -311,6 +313,11 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             });
         }
 
+        if (overlay.DeletionOf(create.Name).State >= LedgerState.Ending)
+        {
+            return Decision.Refused(Refusals.NameIsSpent(create.Name));
+        }
+
         // Older versions stored "localtime", which is shown, and repeated, as the zone that it stands for.
         var isSameZone = TimeZoneNames.AreSame(ledger.Entry.TimeZone, create.TimeZone)
             || (LedgerCalendar.TryFind(ledger.Entry.TimeZone, out var shown) && shown.TimeZone == (create.TimeZone ?? LedgerCalendar.Utc));
@@ -319,6 +326,15 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             ? Decision.Repeated(ledger.Index)
             : Decision.Refused(Refusals.LedgerConflict(ledger.Entry));
     }
+
+    private Decision Decide(ChangeLedgerState change) =>
+        overlay.DeletionOf(change.Name) is var known && (known.Step, known.State) == (change.Step, change.State)
+            ? Decision.Repeated(known.Position)
+            : Decision.Try(change.EntryAt(Time));
+
+    private Decision Decide(ChangeShardState change) => change.Step <= overlay.ShardStage.Step
+        ? Decision.Repeated(overlay.Settings[Setting.OfStage].Position)
+        : Decision.Try(change.EntryAt(Time));
 
     private Decision Decide(ChangeSetting change)
     {

@@ -156,6 +156,12 @@ internal static class Refusals
         Held = isHeld ? account.Id : null,
     };
 
+    public static Refusal Overtaken(LedgerName ledger, int step) =>
+        new(RefusalCode.Undecided, $"The deletion of the ledger '{ledger}' is at step {step}.");
+
+    public static Refusal NameIsSpent(LedgerName ledger) =>
+        new(RefusalCode.LedgerConflict, $"The ledger '{ledger}' was deleted, and its name cannot be used again.");
+
     public static Refusal LedgerConflict(LedgerCreated ledger) => new(
         RefusalCode.LedgerConflict,
         ledger.Additions?.Members is { } list

@@ -94,7 +94,7 @@ public sealed class ShardState
     public IReadOnlyCollection<TransactionId> PendingIds => PendingBook.Ids;
 
     /// <summary>When the first of the open reservations expires; null if none of them does.</summary>
-    public Timestamp? NextExpiry => PendingBook.NextExpiry;
+    public Timestamp? NextExpiry => Stage.HasEnded ? null : PendingBook.NextExpiry;
 
     /// <summary>The earliest expiry of an open reservation after a time; null for none.</summary>
     public Timestamp? NextExpiryAfter(Timestamp time) => PendingBook.NextExpiryAfter(time);
@@ -112,6 +112,13 @@ public sealed class ShardState
     /// <summary>The chart of accounts.</summary>
     public Chart Chart { get; internal set; } = Chart.None;
 
+    /// <summary>The shard's step of its ledger's deletion.</summary>
+    public ShardStage Stage { get; internal set; }
+
+    /// <summary>The ledgers that were ever sealed. Empty in every shard but <see cref="ShardKey.Directory"/>.</summary>
+    public ImmutableDictionary<LedgerName, LedgerDeletion> Deletions { get; internal set; } =
+        ImmutableDictionary<LedgerName, LedgerDeletion>.Empty;
+
     /// <summary>The most accounts that the shard can have.</summary>
     internal int MaxAccounts { get; init; } = AccountHashes.MaxCapacity;
 
@@ -124,6 +131,9 @@ public sealed class ShardState
     internal DirectoryBook DirectoryBook { get; } = new();
 
     internal MerkleFrontier Frontier => _frontier;
+
+    /// <summary>In the directory: a ledger's deletion, at step 0 if it was never sealed.</summary>
+    public LedgerDeletion DeletionOf(LedgerName name) => Deletions.GetValueOrDefault(name) ?? new(name, LedgerState.Open, 0);
 
     /// <summary>Finds an account.</summary>
     public bool TryGetAccount(AccountId id, [NotNullWhen(true)] out Account? account) => AccountBook.TryGet(id, out account);

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Synod.Ledger;
 
-/// <content>The additions of versions 3 and 4: the closing, changed accounts, settings, and the keys that followed the first.</content>
+/// <content>The additions from version 3 on: the closing, changed accounts, settings, later keys, acceptors and deletions.</content>
 public static partial class SnapshotCodec
 {
     private static void WriteChanges(ref ByteWriter writer, IReadOnlyList<(int Place, ChangedAccount Account)> changed)
@@ -109,6 +109,31 @@ public static partial class SnapshotCodec
             }
 
             state.Signers = state.Signers.Add(new ShardSigner(position, origin, entry.SignerKey, entry.Signature));
+        }
+    }
+
+    private static void WriteDeletions(ref ByteWriter writer, IReadOnlyList<LedgerDeletion> deletions)
+    {
+        writer.U32(deletions.Count);
+        foreach (var deletion in deletions)
+        {
+            deletion.Write(ref writer);
+        }
+    }
+
+    private static void ReadDeletions(ref ByteReader reader, ShardState state)
+    {
+        state.Stage = ShardStage.In(state.Settings.Values);
+        for (var (left, before) = (reader.U32(), 0UL); left > 0; left--)
+        {
+            var deletion = LedgerDeletion.Read(ref reader);
+            if (deletion.Position <= before || deletion.Position >= state.TreeSize || !state.Ledgers.ContainsKey(deletion.Name)
+                || state.Deletions.ContainsKey(deletion.Name))
+            {
+                throw reader.Fault($"the deletion of '{deletion.Name}' is out of order, there twice, or of no ledger");
+            }
+
+            (before, state.Deletions) = (deletion.Position, state.Deletions.Add(deletion.Name, deletion));
         }
     }
 

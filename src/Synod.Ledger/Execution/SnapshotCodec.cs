@@ -10,7 +10,8 @@ public static partial class SnapshotCodec
 {
     // Version 1 has no list of holds, version 2 no closing, no changed accounts, no parts of reservations and no settings, version 3 no
     // changes of the signer, version 4 no "together", version 5 no consortium among its ledgers, and version 6 no change of the acceptors.
-    // Version 7 has no reservations that are posted at a date. The lowest version that can hold the state is written.
+    // Version 7 has no reservations that are posted at a date, and version 8 no deletions. The lowest version that can hold
+    // the state is written.
     private const byte WithoutHolds = 1;
     private const byte WithHolds = 2;
     private const byte WithChanges = 3;
@@ -19,6 +20,7 @@ public static partial class SnapshotCodec
     private const byte WithConsortia = 6;
     private const byte WithAcceptors = 7;
     private const byte WithPostAt = 8;
+    private const byte WithDeletions = 9;
 
     // A snapshot is written in pieces: for a million accounts it is larger than the accounts in memory.
     private const int PieceBytes = 1 << 16;
@@ -49,7 +51,8 @@ public static partial class SnapshotCodec
         var writer = new ByteWriter(new byte[PieceBytes], output);
         var isChanged = state.Closing != default || state.Accounts.Changed.Count > 0 || state.HasParts || state.HasTimeZones
             || state.Settings.Count > 0;
-        var version = state.HasPostAt ? WithPostAt
+        var version = state.Deletions.Count > 0 || state.Settings.ContainsKey(Setting.OfStage) ? WithDeletions
+            : state.HasPostAt ? WithPostAt
             : state.AcceptorChange is not null ? WithAcceptors
             : state.Ledgers.Any(ledger => ledger.Entry.Additions?.Members is not null) ? WithConsortia
             : state.HasTogether ? WithTogether
@@ -94,6 +97,11 @@ public static partial class SnapshotCodec
             writer.Bytes16(EntryCodec.Encode(change));
         }
 
+        if (version >= WithDeletions)
+        {
+            WriteDeletions(ref writer, state.Deletions);
+        }
+
         writer.Flush();
 
         // The checksum comes last.
@@ -112,7 +120,7 @@ public static partial class SnapshotCodec
         ArgumentNullException.ThrowIfNull(snapshot);
         using var input = new SnapshotInput(snapshot);
         var reader = new ByteReader(default, "a snapshot", input);
-        var version = reader.Version(WithoutHolds, WithPostAt);
+        var version = reader.Version(WithoutHolds, WithDeletions);
 
         var head = BlockHeader.Decode(reader.Bytes16());
         var state = new ShardState(head.Shard);
@@ -141,6 +149,11 @@ public static partial class SnapshotCodec
         if (version >= WithPostAt ? reader.Flag() : version == WithAcceptors)
         {
             ReadAcceptorChange(ref reader, state);
+        }
+
+        if (version >= WithDeletions)
+        {
+            ReadDeletions(ref reader, state);
         }
 
         reader.End();

@@ -22,6 +22,7 @@ public sealed class StateCopy
         Holds = [.. state.Holds];
         Closing = state.Closing;
         Settings = state.Settings;
+        Deletions = [.. state.Deletions.Values.OrderBy(deletion => deletion.Position)];
     }
 
     /// <summary>The height of its newest block.</summary>
@@ -60,6 +61,8 @@ public sealed class StateCopy
     internal bool HasTogether => Layout.Together is not null || Ledgers.Any(ledger => ledger.Entry.Layout.Together is not null);
 
     internal IReadOnlyList<Hold> Holds { get; }
+
+    internal IReadOnlyList<LedgerDeletion> Deletions { get; }
 
     internal Closing Closing { get; }
 

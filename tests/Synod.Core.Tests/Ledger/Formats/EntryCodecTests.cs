@@ -67,7 +67,7 @@ public class EntryCodecTests
     [InlineData("a date and more", "02 03" + Time + "01 61" + Legs + "0000 00 00 01 0000000000000000 00")]
     [InlineData("a void with a date", "02 06" + Time + "01 61 01 0000000000000000")]
     [InlineData("a reservation with a date", "02 04" + Time + "01 61" + Legs + "0000000000000000 0000 00 01 0000000000000000")]
-    [InlineData("no such kind", "01 20" + Time + "01 61")]
+    [InlineData("no such kind", "01 22" + Time + "01 61")]
     [InlineData("a change of revision 0", "01 10" + Time + "01 61 00000000 0000000000000000 00 00 00 00")]
     [InlineData("a status of 3", "01 10" + Time + "01 61 00000001 0000000000000000 00 00 03 00")]
     [InlineData("a change with a date", "02 10" + Time + "01 61 00000001 0000000000000000 00 00 00 00 01 0000000000000000")]
