@@ -153,6 +153,12 @@ groups:
         annotations:
           summary: "A witness does not cosign, or has seen another history"
           action: "synod status says why."
+      - alert: SynodDeletionStands
+        expr: synod_background_trouble{work="deletion"} > 0
+        for: 10m
+        annotations:
+          summary: "The deletion of a ledger is not complete"
+          action: "synod status names the ledger, and the acceptors that still have its blocks."
       - alert: SynodIsNotWitnessed
         expr: synod_shard_unwitnessed_seconds > 300
         annotations:

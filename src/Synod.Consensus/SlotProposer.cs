@@ -69,7 +69,14 @@ public sealed class SlotProposer
     public bool IsRejectedByAll => int.PopCount(_against) == _acceptors;
 
     /// <summary>Notes a ballot that was seen elsewhere, so that the next attempt begins above it and is not rejected.</summary>
-    public void Observe(Ballot ballot) => _highestRound = Math.Max(_highestRound, ballot.Round);
+    /// <remarks>There is no round above a stub's. Its acceptor rejects all attempts, like one that is lost.</remarks>
+    public void Observe(Ballot ballot)
+    {
+        if (ballot != SlotStub.Ballot)
+        {
+            _highestRound = Math.Max(_highestRound, ballot.Round);
+        }
+    }
 
     /// <summary>Begins a new attempt in a round that this incarnation has not used, above every ballot it has seen.</summary>
     public PrepareRequest Prepare()

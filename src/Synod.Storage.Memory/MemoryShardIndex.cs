@@ -16,6 +16,13 @@ public sealed class MemoryShardIndex : IShardIndex
         Read(Of(shard, cancellationToken), r => (ulong)r.Blocks.Count);
 
     /// <inheritdoc/>
+    public ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken)
+    {
+        _shards.TryRemove(shard, out _);
+        return default;
+    }
+
+    /// <inheritdoc/>
     public ValueTask AppendAsync(ShardKey shard, IndexedBlock block, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(block);

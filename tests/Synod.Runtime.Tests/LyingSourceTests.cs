@@ -103,17 +103,20 @@ public sealed class LyingSourceTests : IAsyncDisposable
         return (evidence, follower.Heads.ToDictionary(head => head.Shard, head => head.Height));
     }
 
-    private sealed class Source(EmbeddedLedgers blocks, EmbeddedLedgers proofs, Func<SignedBlock, SignedBlock> change) : IBlockSource
+    internal sealed class Source(EmbeddedLedgers blocks, EmbeddedLedgers proofs, Func<SignedBlock, SignedBlock> change) : IBlockSource
     {
         public string Name => "liar";
 
         public async ValueTask<ReadOnlyMemory<byte>> ReadBlocksAsync(ShardKey shard, ulong from, TimeSpan wait, CancellationToken token)
         {
-            var page = await blocks.AskAsync(shard.Ledger, new ReadBlocks(shard.Number, from), token);
+            var page = await AskAsync(blocks, shard, new ReadBlocks(shard.Number, from), token);
             return BlockPage.Encode([.. BlockPage.Decode(page!.Value).Select(change)]);
         }
 
         public async ValueTask<ReadOnlyMemory<byte>> ProveAsync(ShardKey shard, ulong oldSize, ulong? height, CancellationToken token) =>
-            Encoding.UTF8.GetBytes((await proofs.AskAsync(shard.Ledger, new ProveCheckpoint(shard.Number, oldSize, height), token))!);
+            Encoding.UTF8.GetBytes((await AskAsync(proofs, shard, new ProveCheckpoint(shard.Number, oldSize, height), token))!);
+
+        private static ValueTask<T> AskAsync<T>(EmbeddedLedgers server, ShardKey shard, ILedgerQuestion<T> ask, CancellationToken token) =>
+            server.Shards.Any(one => one.Key == shard) ? server.AskAsync(shard.Ledger, ask, token) : throw new SourceException("Gone.");
     }
 }

@@ -102,7 +102,8 @@ internal sealed partial class WebhookService(
         {
             await work();
         }
-        catch (Exception e) when (stop.IsCancellationRequested || e is UnavailableException or OutcomeUnknownException)
+        catch (Exception e) when (
+            stop.IsCancellationRequested || e is UnavailableException or OutcomeUnknownException or LedgerNotFoundException)
         {
             // The ledger reports this itself, or the host stops.
         }

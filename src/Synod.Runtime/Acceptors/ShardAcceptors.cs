@@ -1,3 +1,5 @@
+using Synod.Consensus;
+
 namespace Synod.Runtime;
 
 /// <summary>
@@ -82,6 +84,14 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
     public AcceptorSet? Find(int named) => Current is var sets && named <= sets.Base.Number ? sets.Base
         : named == sets.Next?.Number ? sets.Next
         : null;
+
+    /// <summary>Looks for a block in any acceptor; null if none has it.</summary>
+    /// <exception cref="UnavailableException">The slot is purged.</exception>
+    public async ValueTask<Vote?> FindBlockAsync(Slot slot, Func<Vote, bool> isWanted, CancellationToken cancellationToken)
+    {
+        var vote = await Holders.FindVoteAsync(slot, vote => vote.Ballot == SlotStub.Ballot || isWanted(vote), cancellationToken);
+        return vote?.Ballot == SlotStub.Ballot ? throw UnavailableException.Deleted(chain.Ledger) : vote;
+    }
 
     private int NumberOf(AcceptorSetId set) => set.Store == store.Store ? set.Number : 0;
 

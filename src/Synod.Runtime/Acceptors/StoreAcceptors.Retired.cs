@@ -72,7 +72,8 @@ public abstract partial class StoreAcceptors
             $"Acceptor {one.First.Number} is retired, and erasures do not reach it. {one.Second.Failure} {AdviceOn(one.First)}")];
     }
 
-    private async Task<(bool IsReached, string? Failure)> TryReachAsync(
+    /// <summary>As <see cref="ReachRetiredAsync"/>, but returns a failure as a sentence.</summary>
+    internal async Task<(bool IsReached, string? Failure)> TryReachAsync(
         AcceptorPlace place, Func<ISlotStore, Task>? erase, CancellationToken cancellationToken)
     {
         try

@@ -51,6 +51,7 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
             cancellationToken.ThrowIfCancellationRequested();
             var known = _memory is { } memory && memory.Slot == request.Slot ? memory.Stored
                 : request.Ballot.Round == 0 ? Untouched
+                : request.Ballot == SlotStub.Ballot ? await ReadForStubAsync(request.Slot, cancellationToken)
                 : await ReadOneAsync(request.Slot, cancellationToken);
 
             // A repeat of this loop means that another process has written the slot, so the system as a whole makes progress.
@@ -105,6 +106,19 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
 
     private async ValueTask<StoredSlot> ReadOneAsync(Slot slot, CancellationToken cancellationToken) =>
         await store.ReadAsync(shard, slot, cancellationToken) ?? Untouched;
+
+    // A stub is above every promise that a damaged record may have had.
+    private async ValueTask<StoredSlot> ReadForStubAsync(Slot slot, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ReadOneAsync(slot, cancellationToken);
+        }
+        catch (CorruptRecordException e) when (e.Record is { } damaged)
+        {
+            return Untouched with { Version = damaged.Version };
+        }
+    }
 
     private sealed record Remembered(Slot Slot, StoredSlot Stored);
 }

@@ -38,6 +38,9 @@ public enum UnavailableReason
 
     /// <summary>Too few witnesses have cosigned an entry in time.</summary>
     NotWitnessed,
+
+    /// <summary>The shard has ended for good, since its ledger is deleted. A retry is pointless.</summary>
+    Deleted,
 }
 
 /// <summary>The service cannot answer, and the request had no effect.</summary>
@@ -46,6 +49,9 @@ public sealed class UnavailableException(UnavailableReason reason, string messag
 {
     /// <summary>Why.</summary>
     public UnavailableReason Reason { get; } = reason;
+
+    /// <summary>The answer of a deleted ledger's shard.</summary>
+    public static UnavailableException Deleted(LedgerName ledger) => new(UnavailableReason.Deleted, $"The ledger '{ledger}' was deleted.");
 }
 
 /// <summary>
@@ -71,9 +77,19 @@ public sealed class UpgradeIncompleteException(int format, IReadOnlyList<string>
 }
 
 /// <summary>There is no ledger of that name.</summary>
-public sealed class LedgerNotFoundException(string name) : Exception(
-    $"There is no ledger '{name}'." + (LedgerName.TryParse(name, out _) ? "" : " " + LedgerName.Rule))
+public sealed class LedgerNotFoundException(string name, bool isDeleted) : Exception(isDeleted
+    ? $"The ledger '{name}' was deleted."
+    : $"There is no ledger '{name}'." + (LedgerName.TryParse(name, out _) ? "" : " " + LedgerName.Rule))
 {
+    /// <summary>There never was one.</summary>
+    public LedgerNotFoundException(string name)
+        : this(name, isDeleted: false)
+    {
+    }
+
+    /// <summary>True if there was one, which is deleted.</summary>
+    public bool IsDeleted { get; } = isDeleted;
+
     /// <summary>The name.</summary>
     public string Name { get; } = name;
 }
@@ -91,6 +107,21 @@ public static class ServiceAnswer
     /// <summary>The result for a command that was not executed, because a preliminary request failed.</summary>
     internal static CommandResult.Failed NotExecuted(Exception why) =>
         new(why as UnavailableException ?? new UnavailableException(UnavailableReason.NoQuorum, why.Message, why));
+
+    /// <summary>Runs the rest of a request after its first write. "Unavailable" would now wrongly claim that nothing happened.</summary>
+    /// <param name="advice">What has happened, and how to complete it, in sentences.</param>
+    /// <param name="rest">The rest.</param>
+    internal static async ValueTask<T> AfterWriteAsync<T>(string advice, Func<ValueTask<T>> rest)
+    {
+        try
+        {
+            return await OfAsync(rest);
+        }
+        catch (UnavailableException e)
+        {
+            throw new OutcomeUnknownException($"{advice} {e.Message}", e);
+        }
+    }
 
     /// <summary>Runs a query, and translates failures of stores.</summary>
     /// <exception cref="UnavailableException">A store failed, or too few acceptors answered.</exception>

@@ -119,7 +119,8 @@ public sealed record LedShard(
     /// </summary>
     public static UnavailableException? WhyNoWrites(IEnumerable<LedShard> shards)
     {
-        var reasons = shards.ToLookup(shard => shard.Key == ShardKey.Directory, shard => shard.Unavailable);
+        var reasons = shards.Where(shard => shard.Unavailable?.Reason != UnavailableReason.Deleted)
+            .ToLookup(shard => shard.Key == ShardKey.Directory, shard => shard.Unavailable);
         var counted = reasons[false].Any() ? reasons[false] : reasons[true];
         return counted.All(why => why is { Reason: not UnavailableReason.Starting }) ? counted.FirstOrDefault() : null;
     }

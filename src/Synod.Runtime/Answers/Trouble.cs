@@ -41,6 +41,9 @@ public enum BackgroundWork
 
     /// <summary>Collecting cosignatures, or giving them as a follower.</summary>
     Witnesses,
+
+    /// <summary>Completing the deletion of a ledger, and purging it.</summary>
+    Deletion,
 }
 
 /// <summary>Work in the background that fails now.</summary>

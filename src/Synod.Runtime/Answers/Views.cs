@@ -30,7 +30,16 @@ public sealed record LedgerInfo(LedgerName Name, int Shards, Timestamp CreatedAt
     /// <summary>Where its accounts are.</summary>
     public ShardLayout Layout => new(Shards, Together);
 
-    /// <summary>The ledgers that a shard lists, by name.</summary>
+    /// <summary>Its deletion when it was listed; null if it was never sealed.</summary>
+    public LedgerDeletion? Deletion { get; init; }
+
+    /// <summary>Its state when it was listed.</summary>
+    public LedgerState State => Deletion?.State ?? LedgerState.Open;
+
+    /// <summary>True if it has a tombstone. It must never be opened then: a shard without votes would begin anew.</summary>
+    public bool IsDeleted => Deletion is { IsDeleted: true };
+
+    /// <summary>The ledgers that a shard lists, by name, deleted ones included.</summary>
     internal static IReadOnlyList<LedgerInfo> ListedIn(ShardState state) =>
         state.Ledgers.Values.Select(entry => Of(entry, state)).OrderBy(ledger => ledger.Name.Value, StringComparer.Ordinal).ToArray();
 
@@ -42,6 +51,7 @@ public sealed record LedgerInfo(LedgerName Name, int Shards, Timestamp CreatedAt
         Together = entry.Layout.Together,
         Members = entry.Additions?.Members,
         FirstSet = state.FirstSetOf(entry.Name),
+        Deletion = state.Deletions.GetValueOrDefault(entry.Name),
     };
 }
 

@@ -105,7 +105,7 @@ internal sealed partial class ChosenBlocks(
     {
         try
         {
-            return await acceptors.Holders.FindVoteAsync(new Slot(row.Height), vote => IsChosen(vote, row), cancellationToken)
+            return await acceptors.FindBlockAsync(new Slot(row.Height), vote => IsChosen(vote, row), cancellationToken)
                 ?? throw new CorruptRecordException($"No acceptor has block {row.Height} of {shard} with the hash {row.Hash}.");
         }
         catch (CorruptRecordException e)

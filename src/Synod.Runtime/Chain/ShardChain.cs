@@ -164,6 +164,11 @@ internal sealed class ShardChain(
         while (true)
         {
             var (slots, areFull) = await reading.NextAsync();
+            if (slots.Any(states => states.Any(SlotStub.Is)))
+            {
+                throw UnavailableException.Deleted(shard.Ledger);
+            }
+
             foreach (var (i, states) in slots.Index())
             {
                 if (open is not null && !await TryApplyAsync(NamedBlock.Find(open, states), states))
@@ -299,7 +304,7 @@ internal sealed class ShardChain(
     public async ValueTask SnapshotAsync(CancellationToken cancellationToken)
     {
         await _snapshots.DrainAsync();
-        if (_state.TreeSize > _snapshotTreeSize)
+        if (_state.TreeSize > _snapshotTreeSize && !_state.Stage.HasEnded)
         {
             await BeginSnapshotAsync(cancellationToken);
             await _snapshots.DrainAsync();
@@ -331,7 +336,7 @@ internal sealed class ShardChain(
     // swapped. So its newest block must be among the votes.
     private async ValueTask RequireHeadAsync(ShardState state, CancellationToken cancellationToken)
     {
-        if (await acceptors.Holders.FindVoteAsync(
+        if (await acceptors.FindBlockAsync(
             new Slot(state.Height), v => BlockCodec.TryReadHash(v.Value, out var hash) && hash == state.HeadHash,
             cancellationToken) is null)
         {

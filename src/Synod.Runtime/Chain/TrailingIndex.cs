@@ -15,10 +15,13 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     /// <summary>How many appends may be in flight.</summary>
     private const int MaxBlocks = 2;
 
+    private readonly LedgerName _ledger = shard.Ledger;
     private readonly Lock _lock = new();
 
     // Guarded by _lock: the appends in flight, in order. Empty when everything is written.
     private readonly List<Append> _behind = [];
+
+    private volatile bool _isDropped;
 
     /// <summary>The damage that reads of the shard have found.</summary>
     public FoundDamage Damage { get; } = new(shard);
@@ -45,6 +48,9 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     /// <summary>Waits until everything is written.</summary>
     /// <exception cref="StoreException">It cannot be written now.</exception>
     public ValueTask DrainAsync() => DrainAsync(atMost: 0);
+
+    /// <summary>Fails all reads, running ones too, before a deleted shard's rows are dropped. They would miss rows otherwise.</summary>
+    public void PrepareDrop() => _isDropped = true;
 
     /// <summary>Waits until all writes have ended, and ignores their failures.</summary>
     public async ValueTask EndAsync()
@@ -220,7 +226,12 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     {
         try
         {
-            return await answer;
+            var found = await answer;
+            return _isDropped ? throw UnavailableException.Deleted(_ledger) : found;
+        }
+        catch (StoreException) when (_isDropped)
+        {
+            throw UnavailableException.Deleted(_ledger);
         }
         catch (CorruptRecordException e)
         {

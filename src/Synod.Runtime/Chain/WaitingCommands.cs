@@ -62,6 +62,12 @@ internal sealed class WaitingCommands(IReadOnlyList<Command> commands, Validity 
     /// <summary>Why the commands may not go into this draft in its current state; null if they may.</summary>
     public UnavailableException? WhyNotIn(BlockDraft draft)
     {
+        // Not a refusal: callers that change a setting would read it and try again.
+        if (draft.Stage.HasEnded)
+        {
+            return UnavailableException.Deleted(draft.Key.Ledger);
+        }
+
         if (draft.Timestamp > validity.NotAfter)
         {
             return new UnavailableException(UnavailableReason.TooLate, "The command has waited too long for its turn.");

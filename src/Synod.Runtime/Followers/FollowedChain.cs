@@ -161,6 +161,11 @@ internal sealed partial class FollowedChain
             }
 
             await AwaitNamedAsync(source, draft.Block, block.Checkpoint, shards, stop);
+            if (draft.Stage != Chain.State.Stage)
+            {
+                await UntilAsync(_trust.Directory, list => draft.Stage.IsCoveredBy(list.DeletionOf(Key.Ledger)), stop);
+            }
+
             stop.ThrowIfCancellationRequested();
             await WriteAsync(draft, block.Bytes, next: i + 1 < run.Count ? run[i + 1].Block : null);
         }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
@@ -7,6 +8,7 @@ namespace Synod.Runtime;
 /// Copies one ledger. All its shards follow the same source, and only after all of them were compared with it: so a fork in one shard keeps
 /// the source's blocks out of the others too.
 /// </summary>
+[SuppressMessage("Reliability", "CA1001", Justification = "The token source has no timer and no wait handle.")]
 internal sealed class FollowedLedger
 {
     // How often all sources are compared, and how long a source is followed before the preferred one is tried again.
@@ -17,6 +19,7 @@ internal sealed class FollowedLedger
     private readonly FollowerSources _sources;
     private readonly ILogger _log;
     private readonly FollowedChain[] _chains;
+    private readonly CancellationTokenSource _halted = new();
 
     // The latest failure with each source, until it answers again.
     private readonly ConcurrentDictionary<IBlockSource, string> _problems = new();
@@ -62,12 +65,12 @@ internal sealed class FollowedLedger
     /// <summary>Follows and compares until it is stopped, or the copy has a fault that needs an operator. It never throws.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, _halted.Token);
         try
         {
             await UntilOneEndsAsync([FollowAlwaysAsync(end.Token), CompareAlwaysAsync(end.Token)], end);
         }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (stop.IsCancellationRequested || _halted.IsCancellationRequested)
         {
             // A normal stop, which happens between two blocks.
         }
@@ -77,6 +80,9 @@ internal sealed class FollowedLedger
             Array.ForEach(_chains, chain => chain.Shard.StopCopy(e));
         }
     }
+
+    /// <summary>Ends <see cref="RunAsync"/> between two blocks, for good.</summary>
+    public void Halt() => _halted.Cancel();
 
     /// <summary>Finishes running work, and saves snapshots for the next start.</summary>
     public Task EndAsync() => Task.WhenAll(_chains.Select(chain => chain.EndAsync()));

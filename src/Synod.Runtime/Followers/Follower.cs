@@ -8,7 +8,7 @@ namespace Synod.Runtime;
 /// A verified copy of all ledgers of another service (docs/operate/followers.md). It answers reads, and refuses writes. Its votes are those
 /// of a restored store, so a server can go on from them.
 /// </summary>
-public sealed class Follower : LedgerService
+public sealed partial class Follower : LedgerService
 {
     private const int MostProblems = 10;
 
@@ -17,6 +17,7 @@ public sealed class Follower : LedgerService
     private readonly Func<LedgerInfo, FollowedLedger> _make;
     private readonly FollowedLedger _directory;
     private readonly Mending? _check;
+    private readonly ILogger _log;
     private readonly ConcurrentDictionary<LedgerName, FollowedLedger> _ledgers = new();
 
     /// <summary>A follower that has read nothing yet.</summary>
@@ -28,14 +29,15 @@ public sealed class Follower : LedgerService
     public Follower(FollowerPorts ports, IReadOnlyList<VerifierKey> trusted, ShardOptions options, ILogger log, MendingPorts? check = null)
     {
         ArgumentNullException.ThrowIfNull(ports);
-        var (sources, trust) = (new FollowerSources(ports, log), new FollowerTrust(trusted, () => List.Read(state => state.Signers)));
-        (_ports, _sources) = (ports, sources);
+        var (sources, trust) = (new FollowerSources(ports, log), new FollowerTrust(trusted, () => List));
+        (_ports, _sources, _log) = (ports, sources, log);
         _make = info => new FollowedLedger(info, ports, sources, trust, options, log);
         _directory = _make(new LedgerInfo(LedgerName.Directory, 1, default));
 
         // The check reads through the buffer, or it would take buffered blocks for lost.
         _check = check is null ? null : new Mending(
-            check with { Acceptors = () => [.. check.Acceptors().Select(one => one with { Votes = ports.Votes })] }, () => Shards, log);
+            check with { Acceptors = () => [.. check.Acceptors().Select(one => one with { Votes = ports.Votes })] },
+            () => Shards.Concat(_kept.Values.SelectMany(ledger => ledger.Shards)), log);
         Witness = ports.Witness is var (name, notes)
             ? new FollowerWitness(this, new Cosigner(name, ports.Signer.SecretFor("witness " + name)), notes, ports.Time, log)
             : null;
@@ -60,7 +62,7 @@ public sealed class Follower : LedgerService
         .. Trouble.Of(BackgroundWork.Following, _ports.Notes.Evidence.Select(evidence => evidence.ToString())),
         .. Trouble.Of(BackgroundWork.Following, Problems),
         .. Trouble.Of(BackgroundWork.Witnesses, Witness?.Forks ?? []),
-        .. ProcessTroubles.Of(null, _check, Ledgers.SelectMany(ledger => ledger.Troubles)),
+        .. ProcessTroubles.Of(null, _check, Ledgers.SelectMany(ledger => ledger.Troubles).Concat(_deletionTroubles.Values)),
     ];
 
     /// <summary>The newest block of each shard, and the keys that its chain names; the directory's first.</summary>
@@ -138,7 +140,7 @@ public sealed class Follower : LedgerService
         await _directory.LoadAsync();
         foreach (var info in List.Read(LedgerInfo.ListedIn))
         {
-            await Open(info).LoadAsync();
+            await (info.IsDeleted ? LoadDeletedAsync(info) : Open(info).LoadAsync());
         }
 
         return true;
@@ -147,6 +149,7 @@ public sealed class Follower : LedgerService
     /// <summary>Follows all ledgers, including new ones, and checks the copy's records, until it is stopped.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
+        var deleted = new HashSet<LedgerName>();
         var checks = _check?.RunAsync(stop) ?? Task.CompletedTask;
         var loops = new Dictionary<LedgerName, Task> { [LedgerName.Directory] = _directory.RunAsync(stop) };
         Task? watching = null;
@@ -158,7 +161,12 @@ public sealed class Follower : LedgerService
                 watching ??= 1 + listed.Sum(info => info.Shards) > _ports.MostPolledShards ? _sources.WatchAsync(stop) : null;
                 foreach (var info in listed.Where(info => !loops.ContainsKey(info.Name)))
                 {
-                    loops.Add(info.Name, Open(info).RunAsync(stop));
+                    loops.Add(info.Name, info.IsDeleted ? Task.CompletedTask : Open(info).RunAsync(stop));
+                }
+
+                foreach (var info in listed.Where(info => info.IsDeleted && deleted.Add(info.Name)))
+                {
+                    loops[info.Name] = EndDeletedAsync(info, loops[info.Name], stop);
                 }
 
                 await List.Chain.GrowthAsync(size, Timeout.InfiniteTimeSpan, _ports.Time, stop);
@@ -171,17 +179,26 @@ public sealed class Follower : LedgerService
     }
 
     /// <summary>Finishes running work, and saves snapshots for the next start. Call it before the stores are closed.</summary>
-    public Task EndAsync() => Task.WhenAll(Ledgers.Select(ledger => ledger.EndAsync()));
+    public Task EndAsync() => Task.WhenAll(Ledgers.Concat(_kept.Values).Select(ledger => ledger.EndAsync()));
 
     internal FollowedChain? FindChain(ShardKey shard) =>
         (shard.Ledger == LedgerName.Directory ? _directory : _ledgers.GetValueOrDefault(shard.Ledger))?.Chains
             .ElementAtOrDefault(shard.Number);
 
     /// <inheritdoc/>
-    protected override LedgerShards? FindOpen(LedgerName name) => _ledgers.GetValueOrDefault(name)?.Router;
+    protected override LedgerShards? FindOpen(LedgerName name) =>
+        (_ledgers.GetValueOrDefault(name) ?? _kept.GetValueOrDefault(name))?.Router;
 
     /// <inheritdoc/>
-    protected override Task<LedgerShards> OpenAsync(LedgerInfo info) => Task.FromResult(Open(info).Router);
+    protected override Task<LedgerShards> OpenAsync(LedgerInfo info)
+    {
+        lock (_opening)
+        {
+            return List.Read(state => state.DeletionOf(info.Name).IsDeleted)
+                ? throw new LedgerNotFoundException(info.Name.Value, isDeleted: true)
+                : Task.FromResult(Open(info).Router);
+        }
+    }
 
     /// <inheritdoc/>
     protected override Task<LedShard[]> ListLedAsync() => Task.FromResult(Shards.Select(shard => shard.Status).ToArray());

@@ -7,9 +7,12 @@ namespace Synod.Runtime;
 /// for all, including those of ledgers that are created later.
 /// </summary>
 /// <param name="file">The file of trusted keys.</param>
-/// <param name="directory">Returns the keys that the copy of the list of ledgers has named.</param>
-internal sealed class FollowerTrust(IReadOnlyList<VerifierKey> file, Func<SignerHistory> directory)
+/// <param name="directory">Returns the copy of the list of ledgers.</param>
+internal sealed class FollowerTrust(IReadOnlyList<VerifierKey> file, Func<Shard> directory)
 {
+    /// <summary>The copy of the list of ledgers.</summary>
+    public Shard Directory => directory();
+
     /// <summary>The public keys that are trusted for a shard: those of the file, and the successors that they have signed.</summary>
     /// <param name="shard">The shard.</param>
     /// <param name="signers">The keys that its chain names.</param>
@@ -25,7 +28,7 @@ internal sealed class FollowerTrust(IReadOnlyList<VerifierKey> file, Func<Signer
         }
 
         var keys = file.Where(key => key.Members is null).Select(key => key.PublicKey).ToList();
-        AddSuccessors(ShardKey.Directory, directory(), keys);
+        AddSuccessors(ShardKey.Directory, Directory.Read(state => state.Signers), keys);
         AddSuccessors(shard, signers, keys);
         return keys;
     }

@@ -23,7 +23,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
 
     // Not a ConcurrentBag: its items are rooted in thread-local storage, which would keep everything that they refer to alive.
     private readonly ConcurrentQueue<Task> _loops = [];
-    private readonly ConcurrentQueue<CheckpointKeeper> _keepers = [];
+    private readonly ConcurrentDictionary<ShardKey, CheckpointKeeper> _keepers = new();
     private readonly SemaphoreSlim _opening = new(1);
     private readonly Shard _directory;
     private readonly AcceptorCheck _quorum;
@@ -76,7 +76,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     public override IReadOnlyList<Trouble> Troubles =>
     [
         .. ProcessTroubles.Of(_ports.Store, _mending, Shards.SelectMany(shard => shard.Troubles)),
-        .. Trouble.Of(BackgroundWork.Members, Lies), .. _succession?.Troubles ?? [],
+        .. Trouble.Of(BackgroundWork.Members, Lies), .. _succession?.Troubles ?? [], .. DeletionTroubles,
     ];
 
     /// <inheritdoc/>
@@ -157,9 +157,9 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         _loops.Enqueue(KeepAcceptorsAsync(
             _ports.Store, _ports.Mending?.CopyNotes, _ports.Format, _options, _ports.Entropy, _ports.Time, _logs.CreateLogger<Shard>(),
             _draining.Token));
-        Run(_directory);
+        _ = Run(_directory, _drained.Token);
         await _directory.Recovered.WaitAsync(cancellationToken);
-        foreach (var info in await _directory.LedgersAsync(cancellationToken))
+        foreach (var info in (await _directory.LedgersAsync(cancellationToken)).Where(ledger => !ledger.IsDeleted))
         {
             Open(info);
         }
@@ -170,8 +170,15 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
             recovered.Add(new(shard.Key, await shard.Recovered.WaitAsync(cancellationToken)));
         }
 
+        await TakeMissingStepsAsync(cancellationToken);
+
         // Marks the service as available, unless a drain has begun in the meantime.
         Interlocked.CompareExchange(ref _unavailable, null, _starting);
+        if (_directory.Deletions.Count > 0)
+        {
+            WakeDeletions();
+        }
+
         return recovered;
     }
 
@@ -216,7 +223,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     {
         _unavailable = why;
         _draining.Cancel();
-        await Task.WhenAll(_keepers.Select(keeper => keeper.KeepAsync()));
+        await Task.WhenAll(_keepers.Values.Select(keeper => keeper.KeepAsync()));
         await _opening.WaitAsync();
         try
         {
@@ -264,6 +271,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         {
             // A shard that began to run after the drain would never be told to end.
             ThrowIfUnavailable();
+            ThrowIfDeleted(info.Name);
             ledger = Open(info);
         }
         finally
@@ -312,16 +320,17 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         var shards = Enumerable.Range(0, info.Shards)
             .Select(n => NewShard(new ShardKey(info.Name, n), info.Layout, info.Members, info.FirstSet, info.TimeZone)).ToArray();
         var ledger = new LedgerShards(info, shards, _options, _ports.Time);
+        var (end, loops) = (CancellationTokenSource.CreateLinkedTokenSource(_drained.Token), new List<Task>());
         foreach (var shard in shards)
         {
-            Run(shard);
+            loops.Add(Run(shard, end.Token));
             if (shards.Length > 1)
             {
-                _ = ledger.KeepHoldsAsync(shard, _logs.CreateLogger<Shard>(), _drained.Token);
+                _ = ledger.KeepHoldsAsync(shard, _logs.CreateLogger<Shard>(), end.Token);
             }
         }
 
-        return new OpenLedger(ledger, shards);
+        return new OpenLedger(ledger, shards, loops, end);
     });
 
     private Shard NewShard(
@@ -345,16 +354,19 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         _options,
         _logs.CreateLogger<Shard>());
 
-    private void Run(Shard shard)
+    private Task Run(Shard shard, CancellationToken end)
     {
-        _loops.Enqueue(shard.RunAsync(_crash.Token));
+        var loop = shard.RunAsync(_crash.Token);
+        _loops.Enqueue(loop);
         if (_ports.Checkpoints is { } log)
         {
             var keeper = new CheckpointKeeper(shard, log, _ports.Time);
-            _keepers.Enqueue(keeper);
-            _ = keeper.RunAsync(_drained.Token);
+            _keepers[shard.Key] = keeper;
+            _ = keeper.RunAsync(end);
         }
+
+        return loop;
     }
 
-    private sealed record OpenLedger(LedgerShards Router, IReadOnlyList<Shard> Shards);
+    private sealed record OpenLedger(LedgerShards Router, IReadOnlyList<Shard> Shards, List<Task> Loops, CancellationTokenSource End);
 }

@@ -55,6 +55,9 @@ public partial interface ILedgerService
     /// <summary>The webhooks of its ledgers; null for a service that has none, or does not answer yet.</summary>
     Webhooks? Webhooks => null;
 
+    /// <summary>Deletes its ledgers.</summary>
+    LedgerDeletions Deletions => throw new NotSupportedException("This service deletes nothing.");
+
     /// <summary>What this process tells every caller about itself; null until it has read the list of ledgers.</summary>
     ServiceRole? Role => null;
 
@@ -89,7 +92,7 @@ public partial interface ILedgerService
     ValueTask<LedgerCreation> JoinAsync(Proofs.MemberList list, string member, CancellationToken cancellationToken) =>
         JoinAsync(new Membership(member, list), cancellationToken);
 
-    /// <summary>All ledgers, by name.</summary>
+    /// <summary>All ledgers that are not deleted, by name.</summary>
     ValueTask<IReadOnlyList<LedgerInfo>> ListLedgersAsync(CancellationToken cancellationToken);
 
     /// <summary>A ledger with the heads of its shards; null if there is none of that name.</summary>

@@ -8,7 +8,7 @@ namespace Synod.Runtime;
 /// Answers a gateway's requests from local or remote shards. It finds the ledger, routes the request, and translates failures into the
 /// service's exceptions. The list of ledgers is itself a chain, that of the ledger <c>synod</c>.
 /// </summary>
-public abstract class LedgerService : ILedgerService
+public abstract partial class LedgerService : ILedgerService
 {
     /// <inheritdoc/>
     public abstract UnavailableException? Unavailable { get; }
@@ -112,11 +112,8 @@ public abstract class LedgerService : ILedgerService
 
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<LedgerInfo>> ListLedgersAsync(CancellationToken cancellationToken) =>
-        AnswerAsync(async () =>
-        {
-            await Directory.ConfirmAsync(cancellationToken);
-            return await Directory.LedgersAsync(cancellationToken);
-        });
+        AnswerAsync<IReadOnlyList<LedgerInfo>>(async () =>
+            [.. (await ListAllAsync(cancellationToken)).Where(one => !one.IsDeleted || Keeps(one.Name))]);
 
     /// <inheritdoc/>
     public ValueTask<LedgerView?> FindLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
@@ -144,7 +141,7 @@ public abstract class LedgerService : ILedgerService
     {
         // Opening waits for a ledger that is being created. Its shards would refuse, and fail the request for all ledgers.
         var ledgers = await Directory.LedgersAsync(cancellationToken);
-        var opened = await Task.WhenAll(ledgers.Select(OpenAsync)).WaitAsync(cancellationToken);
+        var opened = await Task.WhenAll(ledgers.Where(one => !one.IsDeleted).Select(OpenAsync)).WaitAsync(cancellationToken);
         var shards = opened.SelectMany(ledger => ledger.Shards).Prepend(Directory);
         return (await Task.WhenAll(shards.Select(shard => shard.AcceptClockAsync(cancellationToken).AsTask()))).Max();
     });
@@ -189,10 +186,14 @@ public abstract class LedgerService : ILedgerService
         ILogger log, CancellationToken stop)
     {
         ArgumentNullException.ThrowIfNull(options);
+        var purges = new Dictionary<LedgerName, LedgerPurge>();
         return store is StoreAcceptors { CommandArguments: not null } changeable
-            ? new AcceptorChange(changeable, ListShardsAsync, options.AcceptorTimeout, entropy, time) { Notes = notes, Format = format }
+            ? new AcceptorChange(changeable, List, options.AcceptorTimeout, entropy, time) { Notes = notes, Format = format }
                 .RunAsync(IsInCharge, log, stop)
             : Task.CompletedTask;
+
+        IAsyncEnumerable<IMovingChain> List(CancellationToken token) => ListShardsAsync(
+            one => purges.GetValueOrDefault(one.Name) ?? (purges[one.Name] = new(one, store, options.AcceptorTimeout, time)), token);
 
         bool IsInCharge() =>
             Unavailable?.Reason is not (UnavailableReason.Starting or UnavailableReason.Draining) && Leads(ShardKey.Directory);
@@ -209,7 +210,8 @@ public abstract class LedgerService : ILedgerService
     /// <summary>Gives a setting the same text in all ledgers but a consortium's, also while fenced; false if one fails.</summary>
     internal async Task<bool> SetInEachLedgerAsync(string name, string value, CancellationToken cancellationToken)
     {
-        var ledgers = (await Directory.LedgersAsync(cancellationToken)).Where(ledger => ledger.Members is null);
+        var ledgers = (await Directory.LedgersAsync(cancellationToken))
+            .Where(ledger => ledger.Members is null && ledger.State < LedgerState.Ending);
         var results = await Task.WhenAll(ledgers.Select(async ledger =>
         {
             var before = (await ReadSettingsAsync(ledger, cancellationToken)).FirstOrDefault(setting => setting.Name == name);
@@ -245,11 +247,18 @@ public abstract class LedgerService : ILedgerService
 
     private async Task<IShard> FirstShardOfAsync(LedgerInfo ledger) => (FindOpen(ledger.Name) ?? await OpenAsync(ledger)).Shards[0];
 
-    private async IAsyncEnumerable<IMovingChain> ListShardsAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    private async IAsyncEnumerable<IMovingChain> ListShardsAsync(
+        Func<LedgerDeletion, LedgerPurge> purgeOf, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         yield return new MovingShard(Directory);
-        foreach (var ledger in await ListLedgersAsync(cancellationToken))
+        foreach (var ledger in await ListAllAsync(cancellationToken))
         {
+            if (ledger.IsDeleted)
+            {
+                yield return purgeOf(ledger.Deletion!);
+                continue;
+            }
+
             foreach (var shard in (await FindAsync(ledger.Name, cancellationToken)).Shards)
             {
                 yield return new MovingShard(shard);
@@ -268,7 +277,7 @@ public abstract class LedgerService : ILedgerService
         try
         {
             var info = (await Directory.FindListedAsync(ledger.Name, CancellationToken.None))!;
-            await OpenAsync(info);
+            await (info.IsDeleted ? Task.CompletedTask : OpenAsync(info));
             return new LedgerCreation(info, results[0]);
         }
         catch (UnavailableException e)
@@ -285,7 +294,8 @@ public abstract class LedgerService : ILedgerService
     private ValueTask<LedgerShards> FindBooksAsync(LedgerName name, CancellationToken cancellationToken) =>
         name == LedgerName.Directory ? throw new LedgerNotFoundException(name.Value) : FindAsync(name, cancellationToken);
 
-    private async ValueTask<LedgerShards> FindAsync(LedgerName name, CancellationToken cancellationToken) =>
+    /// <summary>Finds a ledger, and opens it if need be.</summary>
+    internal async ValueTask<LedgerShards> FindAsync(LedgerName name, CancellationToken cancellationToken) =>
         await TryFindAsync(name, cancellationToken) ?? throw new LedgerNotFoundException(name.Value);
 
     private async ValueTask<LedgerShards?> TryFindAsync(LedgerName name, CancellationToken cancellationToken)
@@ -295,6 +305,7 @@ public abstract class LedgerService : ILedgerService
             return DirectoryShards;
         }
 
+        ThrowIfDeleted(name);
         if (FindOpen(name) is { } ledger)
         {
             return ledger;
@@ -302,6 +313,8 @@ public abstract class LedgerService : ILedgerService
 
         // Another process may have created it, so "no such ledger" counts only after leadership is confirmed.
         await Directory.ConfirmAsync(cancellationToken);
-        return await Directory.FindListedAsync(name, cancellationToken) is { } info ? await OpenAsync(info) : null;
+        return await Directory.FindListedAsync(name, cancellationToken) is not { } info ? null
+            : info.IsDeleted ? throw new LedgerNotFoundException(name.Value, isDeleted: true)
+            : await OpenAsync(info);
     }
 }

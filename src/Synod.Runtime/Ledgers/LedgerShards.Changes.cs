@@ -50,7 +50,14 @@ public sealed partial class LedgerShards
         }
 
         // A shard that cannot write shows its head, but refuses this read. The other shards must not close without it.
-        await Task.WhenAll(shards.Select(shard => shard.SettingsAsync(cancellationToken).AsTask()));
+        var settings = await Task.WhenAll(shards.Select(shard => shard.SettingsAsync(cancellationToken).AsTask()));
+
+        // A sealed shard takes both steps, since it cannot tell a new closing from one that another shard has begun.
+        if (settings.Any(one => ShardStage.In(one).State != LedgerState.Open) && heads.All(head => head.Closing.Before < before))
+        {
+            return new CommandResult.Refused(ShardStage.Sealed(info.Name));
+        }
+
         if (await CloseAllAsync(before, isSettled: false, cancellationToken) is not CommandResult.Done and var failure)
         {
             return failure;
@@ -84,7 +91,8 @@ public sealed partial class LedgerShards
         };
     }
 
-    private async Task ResolveAsync(IShard shard, CancellationToken cancellationToken)
+    /// <summary>Has a shard record all legs that their homes have decided.</summary>
+    internal async Task ResolveAsync(IShard shard, CancellationToken cancellationToken)
     {
         await shard.ConfirmAsync(cancellationToken);
         foreach (var holds in (await shard.HoldsAsync(cancellationToken)).Chunk(HoldResolver.HoldsAtOnce))

@@ -199,14 +199,15 @@ public sealed class Succession(
     // For a silo that holds the first shard of no ledger.
     private async Task<IReadOnlyList<Setting>> ReadElsewhereAsync(CancellationToken cancellationToken)
     {
-        var listed = Held.SelectMany(chain => chain.Read(LedgerInfo.ListedIn)).Where(ledger => ledger.Members is null);
+        var listed = Held.SelectMany(chain => chain.Read(LedgerInfo.ListedIn))
+            .Where(ledger => ledger.Members is null && ledger.State < LedgerState.Ending);
         try
         {
             return listed.MinBy(ledger => ledger.CreatedAt) is { } oldest
                 ? await (await reachAsync(cancellationToken)).ReadSettingsAsync(oldest, cancellationToken)
                 : [];
         }
-        catch (UnavailableException e) when (e.Reason == UnavailableReason.Stopped)
+        catch (UnavailableException e) when (e.Reason is UnavailableReason.Stopped or UnavailableReason.Deleted)
         {
             // A ledger that needs an operator must not hold up the others.
             return [];

@@ -33,7 +33,7 @@ public sealed partial class Webhooks
     /// <summary>The ledgers whose first shard this process leads, with or without a webhook. It asks the directory.</summary>
     public ValueTask<IReadOnlyList<LedgerName>> LedgersSentHereAsync(CancellationToken cancellationToken) =>
         ServiceAnswer.OfAsync<IReadOnlyList<LedgerName>>(async () =>
-            [.. (await _list(cancellationToken)).Select(ledger => ledger.Name).Where(AreSentHere)]);
+            [.. (await _list(cancellationToken)).Where(ledger => !ledger.IsDeleted).Select(ledger => ledger.Name).Where(AreSentHere)]);
 
     /// <summary>True if this process sends the events of a ledger: it leads the first shard.</summary>
     public bool AreSentHere(LedgerName ledger) => _leads(new ShardKey(ledger, 0));
@@ -58,6 +58,10 @@ public sealed partial class Webhooks
         try
         {
             now = await FindAsync(ledger, known.Webhook.Name, cancellationToken);
+        }
+        catch (Exception e) when (e is LedgerNotFoundException or UnavailableException { Reason: UnavailableReason.Deleted })
+        {
+            return null;
         }
         catch (UnavailableException e) when (e.Reason is not (UnavailableReason.Fenced or UnavailableReason.Standby))
         {
@@ -86,6 +90,11 @@ public sealed partial class Webhooks
                     return state.Webhook != webhook
                         ? new WebhookCreation(state, null, $"The webhook '{webhook.Name}' exists with other settings.")
                         : new WebhookCreation(state, isNew ? WrittenSecretOf(ledger, state) : null, null);
+                }
+
+                if (ShardStage.In(await shards.Shards[0].SettingsAsync(cancellationToken)).State != LedgerState.Open)
+                {
+                    throw new RefusedException(ShardStage.Sealed(ledger));
                 }
 
                 if (all.Count >= Webhook.MaxPerLedger)

@@ -60,6 +60,15 @@ internal sealed class SlotMender(
         try
         {
             var states = await ValueSlots.StatesAsync(others, slot, cancellationToken);
+
+            // One stub is enough, since it proves the tombstone. No attempt could pass it.
+            if (!SlotStub.Is(state) && states.Any(SlotStub.Is))
+            {
+                return damaged is not null
+                    ? await RewriteAsync(damaged, SlotStub.State.Vote!, cancellationToken)
+                    : await DeliverAsync(shard, slot, state, SlotStub.State.Vote!, cancellationToken);
+            }
+
             if (state.Vote is { } kept && !IsOutvoted(kept, states))
             {
                 return MendOutcome.Sound;

@@ -29,6 +29,9 @@ public sealed record FollowerPorts(
     /// <summary>The name under which it cosigns, and its notes; null for a follower that is no witness.</summary>
     public (string Name, ICosignedNotes Notes)? Witness { get; init; }
 
+    /// <summary>True to keep and serve its copies of deleted ledgers. A witness always does.</summary>
+    public bool KeepsDeleted { get; init; }
+
     /// <summary>Warnings about the store, for operators.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 

@@ -13,4 +13,8 @@ public interface ICheckpointLog
     /// <param name="cancellationToken">Ends the waiting.</param>
     /// <exception cref="StoreException">It may or may not have been kept.</exception>
     ValueTask KeepAsync(ShardKey shard, ulong height, string note, CancellationToken cancellationToken);
+
+    /// <summary>Removes the checkpoint of a deleted shard. Each start repeats the call.</summary>
+    /// <exception cref="StoreException">It may be left.</exception>
+    ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken) => default;
 }

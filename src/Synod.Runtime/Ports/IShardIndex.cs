@@ -164,6 +164,10 @@ public interface IShardIndex
     /// <param name="cancellationToken">Ends the waiting.</param>
     /// <exception cref="StoreException">It may or may not have been kept.</exception>
     ValueTask SaveSnapshotAsync(ShardKey shard, ulong height, Action<Stream> write, CancellationToken cancellationToken);
+
+    /// <summary>Destroys the rows and snapshots of a deleted shard. Each start repeats the call, and late reads may follow it.</summary>
+    /// <exception cref="StoreException">Some may be left.</exception>
+    ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken) => default;
 }
 
 /// <summary>The records that one chosen block adds to the index.</summary>

@@ -69,6 +69,9 @@ public sealed record ShardOptions
     /// <summary>How long a transaction id may be claimed for its home. After that the register of ids begins a new term.</summary>
     public TimeSpan ClaimTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
+    /// <summary>How long after its seal a ledger cannot be purged.</summary>
+    public TimeSpan DeletionGrace { get; init; } = TimeSpan.FromDays(30);
+
     /// <summary>The reaction when another proposer has taken over.</summary>
     public WhenDeposed WhenDeposed { get; init; } = WhenDeposed.Retire;
 }

@@ -23,6 +23,9 @@ internal abstract class ChainCopy(ShardKey key)
     /// <summary>The first fault, after which nothing more may be copied; null if there is none.</summary>
     public AuditFault? Fault { get; private set; }
 
+    /// <inheritdoc cref="ChosenChain.IsPurged"/>
+    public bool IsPurged { get; private set; }
+
     /// <summary>How far the copy is, without a block in doubt.</summary>
     public ChainProgress Chosen => ChainProgress.Of(State);
 
@@ -36,7 +39,7 @@ internal abstract class ChainCopy(ShardKey key)
     public IReadOnlyList<LedgerCreated> Ledgers => [.. State.Ledgers.Values, .. InDoubt?.Block.Entries.OfType<LedgerCreated>() ?? []];
 
     /// <summary>The state after the last chosen block.</summary>
-    protected ShardState State { get; private set; } = new(key);
+    public ShardState State { get; private set; } = new(key);
 
     /// <summary>A next block that may have been chosen. It was executed, but is not part of the state.</summary>
     protected (ReadOnlyMemory<byte> Bytes, Block Block)? InDoubt { get; private set; }
@@ -66,7 +69,8 @@ internal abstract class ChainCopy(ShardKey key)
             }
         }
 
-        Fault ??= isSameChain ? chain.Fault : new AuditFault(
+        IsPurged |= chain.IsPurged;
+        Fault ??= isSameChain || IsPurged ? chain.Fault : new AuditFault(
             State.Height, null,
             "The store does not have this block: the folder has the backup of another store, or the block was changed or lost.");
     }

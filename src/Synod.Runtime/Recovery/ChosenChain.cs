@@ -26,6 +26,9 @@ internal sealed class ChosenChain(
     /// <summary>Set after the last block was read: why further blocks are missing. Null if none are known to be missing.</summary>
     public AuditFault? Fault { get; private set; }
 
+    /// <summary>True if the <see cref="Fault"/> is a stub. That is no fault if the directory has the ledger's tombstone by now.</summary>
+    public bool IsPurged { get; private set; }
+
     /// <summary>The blocks in order.</summary>
     /// <param name="first">The height of the first.</param>
     /// <param name="known">The hash of the first, if it is known to be chosen.</param>
@@ -36,6 +39,12 @@ internal sealed class ChosenChain(
         var (height, open) = (first - 1, new List<SlotVotes>());
         for (var slot = first; await CollectAsync(_acceptors, slot) is { IsThere: true } votes; slot++)
         {
+            if (IsPurged)
+            {
+                Fault = new AuditFault(slot, null, "The block is purged.");
+                yield break;
+            }
+
             open.Add(votes);
             if (slot == first && votes.Chosen is null && known is { } hash)
             {
@@ -126,6 +135,7 @@ internal sealed class ChosenChain(
             if (found.Vote is { } vote)
             {
                 votes.Add((acceptor.Acceptor, vote));
+                IsPurged |= vote.Ballot == SlotStub.Ballot;
             }
         }
 

@@ -37,9 +37,10 @@ internal sealed class MendRun(
         var directory = await MendAsync(ShardKey.Directory);
         foreach (var ledger in directory.Ledgers.Values)
         {
+            var deletion = directory.DeletionOf(ledger.Name);
             for (var number = 0; number < ledger.Shards; number++)
             {
-                await MendAsync(new ShardKey(ledger.Name, number));
+                await (deletion.IsDeleted ? MendStubsAsync(deletion.Ends[number].Header) : MendAsync(new ShardKey(ledger.Name, number)));
             }
         }
     }
@@ -89,6 +90,19 @@ internal sealed class MendRun(
         }
 
         return state;
+    }
+
+    // A copy may still have the blocks of a deleted ledger. They must not come back.
+    private async Task MendStubsAsync(BlockHeader last)
+    {
+        for (var slot = new Slot(1); slot.Number <= last.Height; slot = slot.Next)
+        {
+            foreach (var record in (await ReadAsync(last.Shard, slot)).Where(record => record.IsDamaged))
+            {
+                await new StoredAcceptor(last.Shard, record.Votes).AskAsync(SlotStub.For(slot), cancellationToken);
+                Report = Report with { Mended = Report.Mended + 1 };
+            }
+        }
     }
 
     /// <summary>The hash of the block that is chosen in a slot; null at the end of the chain.</summary>

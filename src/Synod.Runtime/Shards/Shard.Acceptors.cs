@@ -33,8 +33,9 @@ public sealed partial class Shard
             : default;
     }
 
-    private bool IsMoveDue(ShardState state) =>
-        _acceptors.Store.Plan is { Stage: ChangeStage.Binding } plan && _acceptors.NamedIn(state) <= plan.Set && !IsOfConsortium;
+    // A shard that has ended names no set: it has no further slot to decide.
+    private bool IsMoveDue(ShardState state) => !state.Stage.HasEnded
+        && _acceptors.Store.Plan is { Stage: ChangeStage.Binding } plan && _acceptors.NamedIn(state) <= plan.Set && !IsOfConsortium;
 
     private async ValueTask ChangeAcceptorsAsync(CancellationToken cancellationToken)
     {

@@ -11,7 +11,8 @@ public sealed partial class Shard
         try
         {
             var pending = TakePrepared() ?? await ExecuteAsync(cancellationToken);
-            if (pending.Draft.IsEmpty && (confirmations.Exists(c => c.Time > _chain.State.HeadTimestamp) || MayBeContradicted(pending)))
+            if (!pending.Draft.Stage.HasEnded
+                && pending.Draft.IsEmpty && (confirmations.Exists(c => c.Time > _chain.State.HeadTimestamp) || MayBeContradicted(pending)))
             {
                 pending.Draft.PassTime();
             }

@@ -53,6 +53,11 @@ public sealed partial class Shard
 
         while (!IsPast(asOf))
         {
+            if (Read(state => state.Stage.HasEnded))
+            {
+                throw UnavailableException.Deleted(Key.Ledger);
+            }
+
             var clock = ReadClock();
             var ahead = asOf.Time is { } time ? time.ToDateTimeOffset() - clock.Time.ToDateTimeOffset() : TimeSpan.MaxValue;
             if (ahead > ClockTolerance)

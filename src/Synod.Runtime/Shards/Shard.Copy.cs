@@ -29,6 +29,13 @@ public sealed partial class Shard
     /// <summary>Stops a copy for good, because of a fault that needs an operator.</summary>
     internal void StopCopy(Exception why) => Stop(why);
 
+    /// <summary>Ends the reads of a copy that is to be purged.</summary>
+    internal void CloseCopy()
+    {
+        End(UnavailableException.Deleted(Key.Ledger));
+        _blocks.Forget();
+    }
+
     /// <summary>The leaf hash of an entry that the copy has.</summary>
     internal async ValueTask<Hash256> LeafOfCopyAsync(ulong position) =>
         MerkleHash.Leaf((await _blocks.OfEntryAsync(position, CancellationToken.None)).BytesOf(position).Span);

@@ -51,6 +51,11 @@ public sealed partial class Shard
                 End(Draining);
                 return;
             }
+            catch (UnavailableException e) when (e.Reason == UnavailableReason.Deleted)
+            {
+                End(e);
+                return;
+            }
             catch (DeposedException e) when (_hasLed && _options.WhenDeposed != WhenDeposed.WalkAgain)
             {
                 Retire(e);
@@ -272,6 +277,11 @@ public sealed partial class Shard
 
     private void End(UnavailableException why, UnavailableException? inDoubt = null)
     {
+        if (why.Reason == UnavailableReason.Deleted)
+        {
+            _chain.Index.PrepareDrop();
+        }
+
         _readOnly = null;
         _unavailable = why;
         Volatile.Write(ref _turnStart, NoTurn);

@@ -13,6 +13,9 @@ public sealed partial class Shard
         }
     }
 
+    /// <inheritdoc cref="ShardState.Deletions"/>
+    public IReadOnlyDictionary<LedgerName, LedgerDeletion> Deletions => Read(state => state.Deletions);
+
     /// <summary>The damage that reads of the shard have found.</summary>
     public IReadOnlyList<ShardDamage> Damage => _chain.Index.Damage.All;
 

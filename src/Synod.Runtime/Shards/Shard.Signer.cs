@@ -9,17 +9,18 @@ namespace Synod.Runtime;
 public sealed partial class Shard
 {
     /// <summary>True if the store has got a key that the chain does not name yet.</summary>
-    private bool IsSignerDue => !_chain.State.Signers.HasNamed(_ports.Signer.Keys.Current.PublicKey);
+    private bool IsSignerDue => !_chain.State.Stage.HasEnded && !_chain.State.Signers.HasNamed(_ports.Signer.Keys.Current.PublicKey);
 
     /// <summary>True if the store was set back, and the chain has not begun the new timeline yet.</summary>
-    private bool IsTimelineDue => _chain.State.Signers.IsNewTimeline(_identity.Origin);
+    private bool IsTimelineDue => !_chain.State.Stage.HasEnded && _chain.State.Signers.IsNewTimeline(_identity.Origin);
 
     /// <summary>Checks that this process can sign the next block.</summary>
     /// <exception cref="CorruptRecordException">It does not have the key that the chain names.</exception>
     private void RequireSigner()
     {
         var newest = _chain.State.Signers.Newest;
-        if (newest is not null && _ports.Signer.Keys.Find(newest.Key) is not { Signer: not null } && !IsSignerDue)
+        if (!_chain.State.Stage.HasEnded
+            && newest is not null && _ports.Signer.Keys.Find(newest.Key) is not { Signer: not null } && !IsSignerDue)
         {
             throw new CorruptRecordException(
                 $"{Key} is signed with the key {VerifierKeyOf(newest).KeyId:x8}, and the signing key here is an older one. "

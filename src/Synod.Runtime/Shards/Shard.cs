@@ -239,7 +239,7 @@ public sealed partial class Shard : IShard, ILeadership
 
         AccountId? account = (command as OpenAccount)?.Id ?? (command as ChangeAccount)?.Id ?? (command as StateBalance)?.Id;
         var isElsewhere = account is { } id && _identity.Layout.ShardOf(id) != Key.Number;
-        if (command is CreateLedger != (Key.Ledger == LedgerName.Directory) || isElsewhere)
+        if ((command is CreateLedger or ChangeLedgerState) != (Key.Ledger == LedgerName.Directory) || isElsewhere)
         {
             throw new ArgumentException($"{command.GetType().Name} is not for shard {Key}.", nameof(command));
         }
@@ -251,8 +251,9 @@ public sealed partial class Shard : IShard, ILeadership
         submission.GiveUp(new CommandResult.Failed(new UnavailableException(UnavailableReason.NoQuorum, late)), Unknown(late));
     }
 
-    private static UnavailableException Draining =>
-        new(UnavailableReason.Draining, "The server is shutting down.");
+    private UnavailableException Draining =>
+        Read(state => state.Stage.HasEnded) ? UnavailableException.Deleted(Key.Ledger)
+        : new(UnavailableReason.Draining, "The server is shutting down.");
 
     private static CommandResult.Failed Unknown(string why) => new(new OutcomeUnknownException(
         why + " The command may still take effect: repeat it with the same id to learn."));

@@ -69,6 +69,9 @@ public sealed class ShardFollower
     /// <summary>The ledgers that the shard lists, if it is the directory's.</summary>
     public IReadOnlyList<LedgerInfo> Ledgers => Chain.Read(LedgerInfo.ListedIn);
 
+    /// <inheritdoc cref="ShardState.Deletions"/>
+    public IReadOnlyDictionary<LedgerName, LedgerDeletion> Deletions => Chain.Read(state => state.Deletions);
+
     /// <summary>True while it cannot read the votes or write its index, or is far behind. One that has ended for good is not.</summary>
     public bool IsBehind =>
         !_hasEnded && !_isResting && (_caughtUp is not { } at || _time.GetElapsedTime(at.Value) > 1.5 * LongestPause);
@@ -151,6 +154,11 @@ public sealed class ShardFollower
                 }
 
                 (_trouble, _caughtUp) = (null, new(_time.GetTimestamp()));
+            }
+            catch (UnavailableException e) when (e.Reason == UnavailableReason.Deleted)
+            {
+                (_hasEnded, _trouble) = (true, null);
+                return;
             }
             catch (Exception e) when (IsPassing(e))
             {

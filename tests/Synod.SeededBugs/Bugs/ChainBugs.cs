@@ -71,7 +71,7 @@ internal static class ChainBugs
                 new(
                     Chain,
                     """
-                    if (await acceptors.Holders.FindVoteAsync(
+                    if (await acceptors.FindBlockAsync(
                         new Slot(state.Height), v => BlockCodec.TryReadHash(v.Value, out var hash) && hash == state.HeadHash,
                         cancellationToken) is null)
                     """,

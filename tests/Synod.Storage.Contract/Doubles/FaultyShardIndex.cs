@@ -92,6 +92,8 @@ internal sealed class FaultyShardIndex : IShardIndex
     public ValueTask<Stream?> SnapshotAsync(ShardKey shard, CancellationToken cancellationToken) =>
         WholeUpTo == ulong.MaxValue ? _rows.SnapshotAsync(shard, cancellationToken) : default;
 
+    public ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken) => _rows.DropAsync(shard, cancellationToken);
+
     public async ValueTask SaveSnapshotAsync(
         ShardKey shard, ulong height, Action<Stream> write, CancellationToken cancellationToken)
     {

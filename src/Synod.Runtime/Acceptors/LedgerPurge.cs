@@ -1,0 +1,115 @@
+using System.Collections.Concurrent;
+using Synod.Consensus;
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <summary>Replaces a deleted ledger's votes by stubs (docs/internals/deletion.md, "Stubs"). Its calls must not overlap.</summary>
+/// <remarks>Several processes may purge at once. The progress is in memory only: after a restart, the stubs are read again.</remarks>
+/// <param name="deletion">The deletion. Its tombstone must be chosen.</param>
+/// <param name="store">The store's acceptors.</param>
+/// <param name="timeout">How long one acceptor may take for one request.</param>
+/// <param name="time">The clock for the time-out.</param>
+internal sealed class LedgerPurge(LedgerDeletion deletion, IStoreAcceptors store, TimeSpan timeout, TimeProvider time) : IMovingChain
+{
+    // Both by the acceptor's number, which is never used again.
+    private readonly ConcurrentDictionary<int, StubWriter> _writers = new();
+    private readonly ConcurrentDictionary<int, bool> _confirmed = new();
+
+    public ShardKey Key => new(deletion.Name, 0);
+
+    /// <summary>Purges all acceptors, the incoming and the retired ones too.</summary>
+    /// <exception cref="StoreException">Some have not confirmed. The others are purged.</exception>
+    /// <exception cref="NoQuorumException">The plan cannot be read.</exception>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        AcceptorPlan plan;
+        do
+        {
+            plan = store.Plan;
+            var failures = await TryEachAsync(plan.All.Concat(plan.Retired), place => PurgeAsync(place, cancellationToken));
+            if (failures.Count > 0)
+            {
+                throw new StoreException(string.Join(' ', failures.Values));
+            }
+
+            // A change that this process did not know of may have copied blocks. A later one finds the tombstone.
+            await store.RefreshAsync(cancellationToken);
+        }
+        while (store.Plan.Revision != plan.Revision);
+    }
+
+    /// <summary>Gives the next set its stubs, which leaves no slot to settle.</summary>
+    public async ValueTask<(ulong Slot, Hash256? Hash)> MoveAsync(AcceptorPlan plan, CancellationToken cancellationToken)
+    {
+        // Also the acceptors that stay: in a restored store they have none.
+        var failures = await TryEachAsync(plan.Next, place => WriterOf(place).WriteAsync(shard => Open(place, shard), cancellationToken));
+
+        // As for blocks: a majority of the next set, and each new acceptor until the change is binding.
+        return plan.Next.Count - failures.Count < Quorum.Majority(plan.Next.Count)
+            || (plan.Stage != ChangeStage.Binding && plan.Incoming.Any(place => failures.ContainsKey(place.Number)))
+            ? throw new StoreException($"The deleted ledger '{deletion.Name}' lacks stubs. {string.Join(' ', failures.Values)}")
+            : default;
+    }
+
+    /// <summary>The numbers of the acceptors in use that do not show the last stub. It writes nothing.</summary>
+    public async Task<int[]> FindMissingAsync(CancellationToken cancellationToken)
+    {
+        var (last, places) = (deletion.Ends[^1].Header, store.Plan.All);
+        var undone = await Task.WhenAll(places.Select(async place =>
+        {
+            var one = new AcceptorSet([store.Open(place.Number, last.Shard)], timeout, time) { Numbers = [place.Number] };
+            return await one.FindVotesAsync(new Slot(last.Height), 1, (vote, _) => vote.Ballot == SlotStub.Ballot) is [];
+        })).WaitAsync(cancellationToken);
+        return [.. places.Where((_, i) => undone[i]).Select(place => place.Number)];
+    }
+
+    /// <returns>A sentence for each acceptor that has failed, by its number.</returns>
+    private static async Task<Dictionary<int, string>> TryEachAsync(IEnumerable<AcceptorPlace> places, Func<AcceptorPlace, Task> work)
+    {
+        var results = await Task.WhenAll(places.Select(async place =>
+        {
+            try
+            {
+                await work(place);
+                return (place.Number, Failure: default(string));
+            }
+            catch (StoreException e)
+            {
+                return (place.Number, Failure: $"Acceptor {place.Number}: {e.Message}");
+            }
+        }));
+        return results.Where(one => one.Failure is not null).ToDictionary(one => one.Number, one => one.Failure!);
+    }
+
+    private async Task PurgeAsync(AcceptorPlace place, CancellationToken cancellationToken)
+    {
+        if (_confirmed.ContainsKey(place.Number))
+        {
+            return;
+        }
+
+        if (store.Plan.Find(place.Number) is not null || store is not StoreAcceptors changeable)
+        {
+            await DestroyAsync(shard => Open(place, shard));
+        }
+        else if (await changeable.TryReachAsync(place, votes => DestroyAsync(StoredAcceptor.Over(votes)!), cancellationToken)
+            is (_, { } failure))
+        {
+            throw new StoreException($"It is retired. {failure} {changeable.AdviceOn(place)}");
+        }
+
+        _confirmed[place.Number] = true;
+
+        async Task DestroyAsync(Func<ShardKey, IAcceptor> open)
+        {
+            await WriterOf(place).WriteAsync(open, cancellationToken);
+            await open(Key).DestroyReplacedAsync(cancellationToken);
+        }
+    }
+
+    private StubWriter WriterOf(AcceptorPlace place) => _writers.GetOrAdd(place.Number, _ => new StubWriter(deletion, timeout, time));
+
+    private IAcceptor Open(AcceptorPlace place, ShardKey shard) =>
+        store.Open(place.Number, shard) ?? throw new StoreException("It is lost. Replace it with 'synod acceptors replace'.");
+}

@@ -1,0 +1,130 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+
+namespace Synod.Runtime;
+
+/// <content>Deleted ledgers. Only a tombstone in the verified directory ends a copy, never the answer of a source.</content>
+public sealed partial class Follower
+{
+    private static readonly TimeSpan PurgePause = TimeSpan.FromSeconds(5);
+
+    // The copies that still answer reads, and are not followed any more.
+    private readonly ConcurrentDictionary<LedgerName, FollowedLedger> _kept = new();
+    private readonly ConcurrentDictionary<LedgerName, Trouble> _deletionTroubles = new();
+
+    // Orders the opening of a ledger against its removal.
+    private readonly Lock _opening = new();
+
+    /// <summary>The deleted ledgers whose copies it still has.</summary>
+    public IReadOnlyList<LedgerName> KeptDeleted => [.. _kept.Keys.OrderBy(name => name.Value, StringComparer.Ordinal)];
+
+    /// <summary>For a promotion: purges all copies of deleted ledgers, except those that are evidence. The follower must not run.</summary>
+    /// <exception cref="StoreException">Some may be left.</exception>
+    public async Task PurgeKeptAsync()
+    {
+        foreach (var info in List.Read(LedgerInfo.ListedIn).Where(info => info.IsDeleted))
+        {
+            await SettleAsync(info, keeps: false, CancellationToken.None);
+        }
+    }
+
+    private protected override bool Keeps(LedgerName deleted) => _kept.ContainsKey(deleted);
+
+    private async ValueTask LoadDeletedAsync(LedgerInfo info)
+    {
+        var copy = new DeletedCopy(info.Deletion!, _ports);
+        if (!await copy.IsGoneAsync() && !await copy.IsBrokenAsync())
+        {
+            await (_kept[info.Name] = _make(info)).LoadAsync();
+        }
+    }
+
+    /// <summary>Ends the copying of a deleted ledger, and then keeps or purges its copy. It never throws.</summary>
+    private async Task EndDeletedAsync(LedgerInfo info, Task copying, CancellationToken stop)
+    {
+        FollowedLedger? ledger;
+        lock (_opening)
+        {
+            if (_ledgers.TryGetValue(info.Name, out ledger))
+            {
+                _kept[info.Name] = ledger;
+                _ledgers.TryRemove(info.Name, out _);
+            }
+        }
+
+        ledger?.Halt();
+        await copying;
+        for (var pause = TimeSpan.Zero; !stop.IsCancellationRequested; pause = PurgePause)
+        {
+            try
+            {
+                await Task.Delay(pause, _ports.Time, stop);
+                Warn(info.Name, await SettleAsync(info, _ports.KeepsDeleted || Witness is not null, stop), "incomplete");
+                return;
+            }
+            catch (OperationCanceledException) when (stop.IsCancellationRequested)
+            {
+                // The next start goes on.
+            }
+            catch (Exception e)
+            {
+                var failure = $"The deletion of the ledger '{info.Name}' does not go on in this copy, and is tried again. {e.Message}";
+                Warn(info.Name, failure, "failed");
+            }
+        }
+    }
+
+    /// <returns>A warning if the copy is kept, and lacks entries.</returns>
+    private async Task<string?> SettleAsync(LedgerInfo info, bool keeps, CancellationToken stop)
+    {
+        var (copy, ledger) = (new DeletedCopy(info.Deletion!, _ports), _kept.GetValueOrDefault(info.Name));
+        await (ledger?.EndAsync() ?? Task.CompletedTask);
+        if (await copy.IsGoneAsync())
+        {
+            Close(info.Name);
+        }
+        else if (await copy.FindContradictionAsync() is { } evidence)
+        {
+            _log.LogError("{Evidence}", evidence);
+            await (Evidence.Any(known => known.Source == evidence.Source) ? default : _ports.Notes.KeepEvidenceAsync(evidence));
+        }
+        else if (keeps && ledger is not null)
+        {
+            // The service serves a shard's last entry only for a moment, and that entry says no more than the tombstone.
+            var lacking = ledger.Shards.Zip(info.Deletion!.Ends, (shard, end) => (end.Header.TreeSize, Own: shard.Read(s => s.TreeSize)));
+            return lacking.Any(one => one.Own + 1 < one.TreeSize)
+                ? $"The copy of the deleted ledger '{info.Name}' is kept, and lacks its last entries."
+                : null;
+        }
+        else
+        {
+            Close(info.Name);
+            await copy.PurgeAsync(stop);
+            _log.LogInformation("The copy of the deleted ledger {Ledger} is purged.", info.Name);
+        }
+
+        return null;
+    }
+
+    private void Close(LedgerName name)
+    {
+        NoteTombstone(name);
+        foreach (var shard in _kept.TryRemove(name, out var ledger) ? ledger.Shards : [])
+        {
+            shard.CloseCopy();
+        }
+    }
+
+    private void Warn(LedgerName ledger, string? warning, string cause)
+    {
+        if (warning is null)
+        {
+            _deletionTroubles.TryRemove(ledger, out _);
+        }
+        else if (_deletionTroubles.GetValueOrDefault(ledger)?.Text != warning)
+        {
+            _log.LogWarning("{Trouble}", warning);
+            _deletionTroubles[ledger] = new Trouble(BackgroundWork.Deletion, warning) { Cause = cause };
+        }
+    }
+}

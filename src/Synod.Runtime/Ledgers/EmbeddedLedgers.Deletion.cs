@@ -1,0 +1,62 @@
+using Microsoft.Extensions.Logging;
+
+namespace Synod.Runtime;
+
+/// <content>The deletion of ledgers.</content>
+public sealed partial class EmbeddedLedgers
+{
+    private int _keepsDeletions;
+
+    /// <inheritdoc/>
+    protected override DeletionPorts DeletionPorts =>
+        new(_ports.Store, _ports.Index, _options, _ports.Time, _logs.CreateLogger<LedgerDeletions>()) { Checkpoints = _ports.Checkpoints };
+
+    // Only this process writes the directory, so the loop need not run before the first deletion.
+    internal override void WakeDeletions()
+    {
+        if (Interlocked.Exchange(ref _keepsDeletions, 1) == 0)
+        {
+            // The loop outlives the request that starts it, and must not act in its author's name.
+            using var flow = ExecutionContext.SuppressFlow();
+            _loops.Enqueue(KeepAsync());
+        }
+
+        base.WakeDeletions();
+
+        async Task KeepAsync()
+        {
+            await Task.Yield();
+            await KeepDeletionsAsync(() => _directory.Deletions, _draining.Token);
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override async Task CloseAsync(LedgerName ledger)
+    {
+        await _opening.WaitAsync();
+        _ledgers.TryRemove(ledger, out var open);
+        _opening.Release();
+        if (open is null)
+        {
+            return;
+        }
+
+        using var end = open.End;
+        end.Cancel();
+        foreach (var shard in open.Shards)
+        {
+            _keepers.TryRemove(shard.Key, out _);
+            shard.Drain();
+        }
+
+        await Task.WhenAll(open.Loops);
+    }
+
+    // After a restore, a shard may lack a seal or an undo that was acknowledged. It gets the step before the first command, or else from
+    // the loop.
+    private async Task TakeMissingStepsAsync(CancellationToken cancellationToken) => await Task.WhenAll(
+        from shard in Shards
+        let deletion = _directory.Deletions.GetValueOrDefault(shard.Key.Ledger)
+        where deletion is { IsDeleted: false } && shard.Read(state => state.Stage.Step) < deletion.Step
+        select shard.SubmitAsync([new ChangeShardState(deletion.State, deletion.Step)], cancellationToken).AsTask());
+}

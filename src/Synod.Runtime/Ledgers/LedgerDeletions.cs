@@ -1,0 +1,221 @@
+using Microsoft.Extensions.Logging;
+
+namespace Synod.Runtime;
+
+/// <summary>Takes the steps of a ledger's deletion: first in the directory, then in its shards (docs/internals/deletion.md).</summary>
+/// <remarks>
+/// Every call may be repeated, in any process. A refusal is a <see cref="RefusedException"/>. After an
+/// <see cref="OutcomeUnknownException"/>, the directory's leader completes the step if it was chosen. An answer has the newest state,
+/// which a concurrent call may have changed again.
+/// </remarks>
+public sealed class LedgerDeletions
+{
+    private readonly LedgerService _service;
+    private readonly IShard _directory;
+    private readonly DeletionPorts? _ports;
+
+    internal LedgerDeletions(LedgerService service, IShard directory, DeletionPorts? ports) =>
+        (_service, _directory, _ports) = (service, directory, ports);
+
+    /// <summary>All ledgers by name, deleted ones included.</summary>
+    public ValueTask<IReadOnlyList<LedgerInfo>> ListAsync(CancellationToken cancellationToken) => _service.ListAllAsync(cancellationToken);
+
+    /// <summary>A ledger's deletion, at step 0 if it was never sealed.</summary>
+    public ValueTask<DeletionStatus> FindAsync(LedgerName ledger, CancellationToken cancellationToken) => ServiceAnswer.OfAsync(async () =>
+    {
+        var all = await ListAsync(cancellationToken);
+        return await StatusOfAsync(DeletionIn(all, ledger), await FollowersAsync(all, ledger, cancellationToken), cancellationToken);
+    });
+
+    /// <summary>Seals a ledger, and begins its grace period. It returns when all shards refuse new commands.</summary>
+    public ValueTask<DeletionStatus> DeleteAsync(LedgerName ledger, CancellationToken cancellationToken) =>
+        RequestAsync(ledger, LedgerState.Sealed, cancellationToken);
+
+    /// <summary>Opens a sealed ledger again.</summary>
+    /// <exception cref="LedgerNotFoundException">There is none, or its purge has begun.</exception>
+    public ValueTask<DeletionStatus> UndeleteAsync(LedgerName ledger, CancellationToken cancellationToken) =>
+        RequestAsync(ledger, LedgerState.Open, cancellationToken);
+
+    /// <summary>Ends a sealed ledger for good. It returns after the tombstone; the blocks are destroyed in the background.</summary>
+    public ValueTask<DeletionStatus> PurgeAsync(LedgerName ledger, CancellationToken cancellationToken) =>
+        RequestAsync(ledger, LedgerState.Ending, cancellationToken);
+
+    /// <summary>Gives all shards a chosen step. After their last one, it writes the tombstone.</summary>
+    internal async Task CompleteAsync(LedgerName name, ShardStage step, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var ledger = await SpreadAsync(name, step, cancellationToken);
+            if (step.HasEnded)
+            {
+                var ends = await Task.WhenAll(ledger.Shards.Select(one => one.AskAsync(new ReadShardEnd(), cancellationToken).AsTask()));
+                var tombstone = new ChangeLedgerState(name, LedgerState.Deleted, step.Step + 1)
+                {
+                    Ends = new([.. ends.Select(end => new ShardEnd(end.Origin, BlockHeader.Decode(end.Header)))]),
+                };
+                await TryWriteAsync(tombstone, cancellationToken);
+            }
+        }
+        catch (Exception e) when (IsTombstone(e))
+        {
+            // Another caller has come further.
+        }
+    }
+
+    /// <summary>Writes a step in the directory; false if another step came first.</summary>
+    internal async Task<bool> TryWriteAsync(ChangeLedgerState step, CancellationToken cancellationToken)
+    {
+        var result = (await _directory.SubmitAsync([step], cancellationToken))[0];
+        if (result is CommandResult.Done { IsRepeat: false })
+        {
+            _ports!.Log.LogInformation("The ledger {Ledger} is {State}.", step.Name, step.State);
+        }
+
+        return result is not CommandResult.Refused { Why.Code: RefusalCode.Undecided } && IsDone(result);
+    }
+
+    private static bool IsDone(CommandResult result) => result switch
+    {
+        CommandResult.Refused refused => throw new RefusedException(refused.Why),
+        CommandResult.Failed failed => throw failed.Why,
+        _ => true,
+    };
+
+    private static bool IsTombstone(Exception e) =>
+        e is LedgerNotFoundException { IsDeleted: true } or UnavailableException { Reason: UnavailableReason.Deleted };
+
+    private static RefusedException Conflict(string why) => new(new Refusal(RefusalCode.LedgerConflict, why));
+
+    private static LedgerDeletion DeletionIn(IReadOnlyList<LedgerInfo> all, LedgerName name) =>
+        all.FirstOrDefault(ledger => ledger.Name == name) switch
+        {
+            _ when name == LedgerName.Directory => throw Conflict($"The ledger '{name}' lists the ledgers, and cannot be deleted."),
+            null => throw new LedgerNotFoundException(name.Value),
+            { Members: not null } => throw Conflict($"The ledger '{name}' belongs to a consortium, and cannot be deleted."),
+            var ledger => ledger.Deletion ?? new(name, LedgerState.Open, 0),
+        };
+
+    private ValueTask<DeletionStatus> RequestAsync(LedgerName name, LedgerState wish, CancellationToken cancellationToken) =>
+        _ports is null ? throw Shard.OnlyFollows : ServiceAnswer.OfAsync(async () =>
+        {
+            var all = await ListAsync(cancellationToken);
+            var followers = await FollowersAsync(all, name, cancellationToken);
+            try
+            {
+                ShardStage? chosen;
+                while ((chosen = await TryChooseAsync(all, name, wish, cancellationToken)) is null)
+                {
+                    all = await ListAsync(cancellationToken);
+                }
+
+                return await ServiceAnswer.AfterWriteAsync($"The change of '{name}' has begun: repeat it to wait for its end.", async () =>
+                {
+                    if (chosen is { Step: > 0, State: <= LedgerState.Ending } step)
+                    {
+                        await CompleteAsync(name, step, cancellationToken);
+                    }
+
+                    return await StatusOfAsync(DeletionIn(await ListAsync(cancellationToken), name), followers, cancellationToken);
+                });
+            }
+            finally
+            {
+                _service.WakeDeletions();
+            }
+        });
+
+    /// <summary>Returns the directory's step that meets a wish, and writes it if need be; null if another step came first.</summary>
+    private async Task<ShardStage?> TryChooseAsync(
+        IReadOnlyList<LedgerInfo> all, LedgerName name, LedgerState wish, CancellationToken cancellationToken)
+    {
+        var (_, state, step) = DeletionIn(all, name);
+        var next = new ChangeLedgerState(name, wish, step + 1);
+        switch (wish, state)
+        {
+            case (LedgerState.Open, >= LedgerState.Ending):
+                throw new LedgerNotFoundException(name.Value, isDeleted: true);
+            case (LedgerState.Ending, LedgerState.Open):
+                throw Conflict($"The ledger '{name}' is open. Delete it first, and purge it after the grace period.");
+            case (LedgerState.Open, LedgerState.Sealed):
+                break;
+            case (LedgerState.Sealed, LedgerState.Open):
+                if (all.All(ledger => ledger.Deletion is null))
+                {
+                    await _service.RequireFormatAsync(StoreFormats.WithDeletion, cancellationToken);
+                }
+
+                next = next with { By = Authorship.Current, Grace = _ports!.Options.DeletionGrace };
+                break;
+            case (LedgerState.Ending, LedgerState.Sealed):
+                await SettleAsync(name, new ShardStage(state, step), cancellationToken);
+                break;
+            default:
+                return new ShardStage(state, step);
+        }
+
+        return await TryWriteAsync(next, cancellationToken) ? new ShardStage(wish, next.Step) : null;
+    }
+
+    // Before the point of no return: every shard answers, and the last blocks follow the legs that are decided by now.
+    private async Task SettleAsync(LedgerName name, ShardStage seal, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var ledger = await SpreadAsync(name, seal, cancellationToken);
+            await Task.WhenAll(ledger.Shards.Select(shard => ledger.ResolveAsync(shard, cancellationToken)));
+        }
+        catch (Exception e) when (IsTombstone(e))
+        {
+            // Another caller has come further, which the next write shows.
+        }
+    }
+
+    private async Task<LedgerShards> SpreadAsync(LedgerName name, ShardStage step, CancellationToken cancellationToken)
+    {
+        var ledger = await _service.FindAsync(name, cancellationToken);
+        await Task.WhenAll(ledger.Shards.Select(async shard =>
+        {
+            // A shard that has ended fails all commands.
+            var result = (await shard.SubmitAsync([new ChangeShardState(step.State, step.Step)], cancellationToken))[0];
+            return result is CommandResult.Failed { Why: UnavailableException { Reason: UnavailableReason.Deleted } } || IsDone(result);
+        }));
+        return ledger;
+    }
+
+    // A follower is noted in every ledger. So the oldest one that is left stands in for a deleted one.
+    private async Task<string[]> FollowersAsync(IReadOnlyList<LedgerInfo> all, LedgerName name, CancellationToken cancellationToken)
+    {
+        var noting = all.Where(one => one is { Members: null, IsDeleted: false }).MinBy(one => (one.Name != name, one.CreatedAt));
+        try
+        {
+            var known = KnownFollower.In(noting is null ? [] : await _service.ReadSettingsAsync(noting, cancellationToken));
+            return [.. known.Select(one => one.Follower.Address).Distinct().Order(StringComparer.Ordinal)];
+        }
+        catch (Exception e) when (e is UnavailableException or LedgerNotFoundException)
+        {
+            // The state of a deletion is needed most when a shard does not answer.
+            return [.. _service.Followers.Select(follower => follower.Address)];
+        }
+    }
+
+    private async Task<DeletionStatus> StatusOfAsync(LedgerDeletion deletion, string[] followers, CancellationToken cancellationToken)
+    {
+        if (!deletion.IsDeleted || _ports is not var (store, _, options, time, _))
+        {
+            return new(deletion, [], [], followers);
+        }
+
+        _service.NoteTombstone(deletion.Name);
+        return deletion.State == LedgerState.Purged ? new(deletion, [], [], followers) : new(
+            deletion, await new LedgerPurge(deletion, store, options.AcceptorTimeout, time).FindMissingAsync(cancellationToken),
+            (store as StoreAcceptors)?.Unreached ?? [], followers);
+    }
+}
+
+/// <summary>A ledger's deletion, and the places that may still have its blocks.</summary>
+/// <param name="Deletion">The deletion.</param>
+/// <param name="MissingAcceptors">During the purge: the numbers of the acceptors that are not done, or do not answer.</param>
+/// <param name="RetiredAcceptors">During the purge: a sentence about each retired acceptor that is out of reach.</param>
+/// <param name="Followers">The addresses of the known followers. Each purges its own copy, or keeps it.</param>
+public sealed record DeletionStatus(
+    LedgerDeletion Deletion, IReadOnlyList<int> MissingAcceptors, IReadOnlyList<string> RetiredAcceptors, IReadOnlyList<string> Followers);

@@ -1,0 +1,106 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Consensus;
+using Synod.Ledger;
+using Synod.Proofs;
+using Synod.Storage.Memory;
+using static Synod.Runtime.Tests.Machine;
+
+namespace Synod.Runtime.Tests;
+
+/// <summary>A follower that was stopped, and then finds the tombstone of a ledger that it has copied.</summary>
+public class DeletedCopyTests
+{
+    private readonly FaultySlotStore _votes = new();
+    private readonly MemoryShardIndex _index = new();
+    private readonly FollowerNotes _notes = new();
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_auditor_serves_its_copy_until_it_is_promoted(bool isWhole)
+    {
+        await using var machine = NewMachine();
+        var server = await machine.StartWithBankAsync();
+        await server.SubmitOneAsync(Pay("seen", "world", "a", 1));
+        await (isWhole ? server.Deletions.DeleteAsync(Bank, default) : default);
+        await FollowAsync(machine, server);
+        await server.SubmitOneAsync(Pay("unseen", "world", "a", 1));
+        await DeletionTests.PurgeAsync(server);
+
+        await FollowAsync(machine, server, keeps: true);
+        var auditor = await FollowAsync(machine, server, keeps: true);
+
+        Assert.Equal("1", await auditor.BalanceAsync("a", ReadConsistency.Local));
+        Assert.Equal(isWhole ? 0 : 1, auditor.Warnings.Count);
+        Assert.Equal([Bank], auditor.KeptDeleted);
+        await auditor.PurgeKeptAsync();
+        await AssertPurgedAsync(auditor);
+    }
+
+    [Fact]
+    public async Task A_purge_that_fails_is_reported_and_completed_after_a_restart()
+    {
+        await using var machine = NewMachine();
+        var server = await machine.StartWithBankAsync();
+        await FollowAsync(machine, server);
+        await DeletionTests.PurgeAsync(server);
+        _votes.BeforeWrite = (shard, slot, _) => (shard, slot.Number) == (BankShard, 2) ? throw new StoreException("") : Task.CompletedTask;
+
+        Assert.Equal(BackgroundWork.Deletion, Assert.Single((await FollowAsync(machine, server)).Troubles).Work);
+
+        _votes.BeforeWrite = (_, _, _) => Task.CompletedTask;
+        await AssertPurgedAsync(await FollowAsync(machine, server, keeps: true));
+    }
+
+    // The tombstone ends at block 4. The copy ends one block before it, with it, or after it.
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task A_tombstone_of_another_history_is_evidence_and_purges_nothing(int payments)
+    {
+        await using var machine = NewMachine();
+        await using var twin = new Machine { Signer = machine.Signer };
+        var (server, fork) = (await machine.StartWithBankAsync(), await twin.StartWithBankAsync());
+        for (var i = 0; i < payments; i++)
+        {
+            await fork.SubmitOneAsync(Pay($"t{i}", "world", "a", 1));
+        }
+
+        await FollowAsync(machine, fork);
+        await DeletionTests.PurgeAsync(server);
+        var follower = await FollowAsync(machine, server);
+        await follower.PurgeKeptAsync();
+
+        Assert.Contains($"contradicts block {2 + payments} ", Assert.Single(_notes.Evidence).Fault, StringComparison.Ordinal);
+        Assert.Equal($"{payments}", await follower.BalanceAsync("a", ReadConsistency.Local));
+        Assert.False(SlotStub.Is(_votes.Peek(BankShard, 1)));
+    }
+
+    private static Machine NewMachine() => new() { Options = new ShardOptions { DeletionGrace = TimeSpan.Zero } };
+
+    private async Task AssertPurgedAsync(Follower follower)
+    {
+        Assert.All(await _votes.ReadRangeAsync(BankShard, new Slot(1), 10, default), one => Assert.Equal(SlotStub.State, one.State));
+        Assert.Equal(0UL, await _index.HeightAsync(BankShard, default));
+        Assert.True((await Assert.ThrowsAsync<LedgerNotFoundException>(() => follower.BalanceAsync("a"))).IsDeleted);
+    }
+
+    private async Task<Follower> FollowAsync(Machine machine, EmbeddedLedgers server, bool keeps = false)
+    {
+        using var own = new TestSigner();
+        using var stop = new CancellationTokenSource();
+        var ports = new FollowerPorts(
+            [new LyingSourceTests.Source(server, server, block => block)], _votes, _index, _notes, own, new SeededEntropy(1),
+            Simulated.Time);
+        var follower = new Follower(
+            ports with { KeepsDeleted = keeps }, [VerifierKey.For("test.example/synod/0", machine.Signer.PublicKey)], new ShardOptions(),
+            NullLogger.Instance);
+        await follower.LoadAsync();
+        var running = follower.RunAsync(stop.Token);
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(0.2));
+        stop.Cancel();
+        await running;
+        return follower;
+    }
+}
