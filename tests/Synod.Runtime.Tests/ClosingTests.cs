@@ -31,6 +31,21 @@ public class ClosingTests
     }
 
     [Fact]
+    public async Task A_proof_that_fails_after_its_entry_has_an_unknown_outcome()
+    {
+        await using var bank = await StartAsync();
+        var prove = new ProveClosedBalance(On(0, 0), Timestamp.From(bank.Time.GetUtcNow()), MayState: true);
+        await bank.Ledger.CloseBooksAsync(prove.Before, default);
+        bank.Shards[0].BeforeQuestion = question =>
+            question is FindEntryReceipt ? throw new UnavailableException(UnavailableReason.NoQuorum, "Gone.") : Task.CompletedTask;
+
+        await Assert.ThrowsAsync<OutcomeUnknownException>(async () => await bank.Ledger.AskAsync(prove, default));
+
+        // The repeat finds the entry, and writes nothing.
+        await Assert.ThrowsAsync<UnavailableException>(async () => await bank.Ledger.AskAsync(prove, default));
+    }
+
+    [Fact]
     public async Task A_closing_that_was_cut_off_is_ended_by_the_next()
     {
         await using var bank = await StartAsync();

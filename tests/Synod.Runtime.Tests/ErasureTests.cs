@@ -147,6 +147,18 @@ public class ErasureTests
     }
 
     [Fact]
+    public async Task An_erasure_that_fails_after_its_record_has_an_unknown_outcome()
+    {
+        await using var machine = new Machine();
+        var (server, store) = (await StartAsync(machine), machine.Stores[0]);
+        store.BeforeWrite = (shard, slot, _) => store.Peek(shard, slot.Number) is null ? Task.CompletedTask : throw new StoreException("");
+
+        var unknown = await Assert.ThrowsAsync<OutcomeUnknownException>(() => EraseAsync(server, Ada));
+
+        Assert.StartsWith("The erasure has begun", unknown.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Two_erasures_in_one_block_do_not_undo_each_other()
     {
         await using var machine = new Machine(3);

@@ -31,9 +31,16 @@ public sealed record ProveClosedBalance(AccountId Id, Timestamp Before, bool May
         }
 
         var known = await shard.AskAsync(new FindClosedBalance(Id, Before, OfPresentKey: MayState), cancellationToken);
-        return (known ?? (MayState ? await StateAsync(shard, totals, cancellationToken) : null)) is { } position
-            ? new ClosedBalanceProof(await FindEntryReceipt.OfChosenAsync(shard, position, cancellationToken), IsNew: known is null)
-            : null;
+        if (known is not null || !MayState)
+        {
+            return known is { } found ? await ProveAsync(found) : null;
+        }
+
+        var position = await StateAsync(shard, totals, cancellationToken);
+        return await ServiceAnswer.AfterWriteAsync("The balance is stated: repeat the request for its proof.", () => ProveAsync(position));
+
+        async ValueTask<ClosedBalanceProof> ProveAsync(ulong entry) =>
+            new(await FindEntryReceipt.OfChosenAsync(shard, entry, cancellationToken), IsNew: known is null);
     }
 
     private async Task<ulong> StateAsync(IShard shard, Totals totals, CancellationToken cancellationToken)

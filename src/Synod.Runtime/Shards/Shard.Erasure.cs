@@ -31,26 +31,34 @@ public sealed partial class Shard
         await _erasing.WaitAsync(CancellationToken.None);
         try
         {
-            var missing = new SortedSet<int>();
-            var retired = new SortedSet<string>(StringComparer.Ordinal);
-            var erased = new HashSet<ulong>();
-            while (entries.Count > 0)
-            {
-                var left = await RecordAndEraseAsync(owner, entries);
-                missing.UnionWith(left.Missing);
-                retired.UnionWith(left.Retired);
-                erased.UnionWith(entries);
-
-                // A concurrent change of the transaction's metadata has copied the pairs of the previous version, so it is erased too.
-                entries = owner.Transaction is null ? [] : [.. (await EntriesOfAsync(owner, CancellationToken.None))!.Except(erased)];
-            }
-
-            return new MetadataErasure(erased.Count, [.. missing]) { RetiredAcceptors = retired.Count == 0 ? null : [.. retired] };
+            // Only a failure of this first write can mean that nothing happened.
+            await WriteDownAsync(new MetadataErased(owner, entries.Chunk(MetadataErased.MaxEntries).First()).ToText());
+            return await ServiceAnswer.AfterWriteAsync(
+                "The erasure has begun: repeat it to complete it.", () => EraseAllAsync(owner, entries));
         }
         finally
         {
             _erasing.Release();
         }
+    }
+
+    private async ValueTask<MetadataErasure> EraseAllAsync(MetadataOwner owner, IReadOnlyList<ulong> entries)
+    {
+        var missing = new SortedSet<int>();
+        var retired = new SortedSet<string>(StringComparer.Ordinal);
+        var erased = new HashSet<ulong>();
+        while (entries.Count > 0)
+        {
+            var left = await RecordAndEraseAsync(owner, entries);
+            missing.UnionWith(left.Missing);
+            retired.UnionWith(left.Retired);
+            erased.UnionWith(entries);
+
+            // A concurrent change of the transaction's metadata has copied the pairs of the previous version, so it is erased too.
+            entries = owner.Transaction is null ? [] : [.. (await EntriesOfAsync(owner, CancellationToken.None))!.Except(erased)];
+        }
+
+        return new MetadataErasure(erased.Count, [.. missing]) { RetiredAcceptors = retired.Count == 0 ? null : [.. retired] };
     }
 
     private async ValueTask<Unerased> RecordAndEraseAsync(MetadataOwner owner, IReadOnlyList<ulong> entries)
