@@ -28,6 +28,7 @@ public static class BugCatalog
         .. RuleBugs.All,
         .. CopyBugs.All,
         .. SetbackBugs.All,
+        .. DeletionBugs.All,
         .. WitnessBugs.All,
     ];
 

@@ -74,6 +74,9 @@ public static class Checkers
     /// <summary>A service that reaches its promoted follower ends for good, and no other service does.</summary>
     public const string Fences = "fences";
 
+    /// <summary>Only a ledger with a chosen tombstone is purged. Nothing of it is left then, and nothing more is chosen in it.</summary>
+    public const string DeletionIsFinal = "deletion is final";
+
     /// <summary>A follower has every entry of a tree on its disk when it cosigns that tree.</summary>
     public const string CosignedIsStored = "cosigned is stored";
 
@@ -102,7 +105,7 @@ public static class Checkers
     public static IReadOnlyList<string> All { get; } =
     [
         OneValueASlot, VotesNeverGoBack, AnswersAreDurable, OneValueABallot, SlotsFollowEachOther, ChosenPrefix, PastIsFinal,
-        IndexFollowsTheChain, ChainAudits, ListsEnd, OneChangeAList, ChangesKeepBlocks, BallotsAgree, KeysHold,
+        IndexFollowsTheChain, ChainAudits, ListsEnd, OneChangeAList, ChangesKeepBlocks, BallotsAgree, KeysHold, DeletionIsFinal,
         BooksBalance, AcknowledgedOnce, ReceiptsVerify, Linearizable, PastAddsUp, RulesHold, HoldsEndInTime, MemoryEqualsDisk,
         Progress, FailsOver, DoesNotFlap, DemotesFew, OneHistory, CosignedIsStored, Fences, NoCrash, Deterministic,
     ];

@@ -10,6 +10,7 @@ public enum SimulationKind
     Keys,
     Followers,
     Setbacks,
+    Deletion,
     Witnesses,
     Consortium,
     Failover,

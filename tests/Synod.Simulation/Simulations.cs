@@ -28,6 +28,9 @@ public static class Simulations
             SimulationKind.Setbacks, "--setbacks", SetbacksSimulation.Run,
             "Restores and promotions, with a follower and a reader of events."),
         new(
+            SimulationKind.Deletion, "--deletion", DeletionSimulation.Run,
+            "A ledger that is sealed and purged, beside another one, a follower and an old leader."),
+        new(
             SimulationKind.Witnesses, "--witnesses", ForksSimulation.Run,
             "Forked servers with one key, and witnesses of which one lies."),
         new(

@@ -86,6 +86,14 @@ public sealed class SimShardIndex(
             return true;
         }, cancellationToken);
 
+    /// <inheritdoc/>
+    public async ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken) =>
+        await AskAsync(async () =>
+        {
+            await rows.DropAsync(shard, CancellationToken.None);
+            return true;
+        }, cancellationToken);
+
     private async ValueTask<T> AskAsync<T>(Func<ValueTask<T>> ask, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();

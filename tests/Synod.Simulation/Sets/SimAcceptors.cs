@@ -31,6 +31,9 @@ internal sealed class SimAcceptors(
 
     public IReadOnlyList<IMovingChain> Chains { get; init; } = [];
 
+    /// <summary>Finds the votes of a retired acceptor; null if they are gone.</summary>
+    public Func<int, ISlotStore?> FindRetired { get; init; } = _ => null;
+
     public override IReadOnlyList<IMovingChain> Texts => Chains;
 
     protected override TimeProvider Time => process.Time;
@@ -57,6 +60,14 @@ internal sealed class SimAcceptors(
     protected override string ReadPlace(string typed) => typed;
 
     protected override Task CreateAsync(AcceptorPlan requested, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    protected override async Task<bool> ReachRetiredAsync(
+        AcceptorPlace retired, Func<ISlotStore, Task>? erase, CancellationToken cancellationToken)
+    {
+        var votes = FindRetired(retired.Number);
+        await (votes is null || erase is null ? Task.CompletedTask : erase(votes));
+        return votes is not null;
+    }
 
     private async ValueTask<T> CallAsync<T>(Func<T> call)
     {
