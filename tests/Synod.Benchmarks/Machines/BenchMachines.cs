@@ -63,6 +63,14 @@ internal sealed class BenchMachines : IAsyncDisposable
         }
     }
 
+    /// <summary>The position of the process that has reported leading a ledger's first shard; 0 if none has.</summary>
+    public static int LeaderOf(string ledger, IReadOnlyList<ChildProgram> programs) => programs.Index().FirstOrDefault(
+        program => program.Item.Lines.Any(line => line.Contains($"Leads {ledger}/0 ", StringComparison.Ordinal))).Index;
+
+    /// <summary>The usage of all machines together.</summary>
+    public ResourceUsage Usage() => Programs.Select(program => program.Usage()).Aggregate(
+        (sum, one) => new ResourceUsage(sum.Cpu + one.Cpu, sum.Memory + one.Memory, sum.PeakMemory + one.PeakMemory));
+
     public IPEndPoint GatewayOf(int machine) => new(_plan.Addresses[machine], GatewayPort);
 
     /// <summary>Waits until the machines are whole.</summary>

@@ -38,15 +38,12 @@ internal static class MachinesCommand
             {
                 var plan = new MachinesPlan(parent, BenchMachines.Synod, MachinesPlan.Loopback(3));
                 await using var machines = await BenchMachines.StartAsync(plan, stop);
-                await MeasureAsync(machines.Programs, () => UsageOf(machines.Programs), duration, output, stop);
+                await MeasureAsync(machines.Programs, machines.Usage, duration, output, stop);
             }
         });
         command.Subcommands.Add(new FaultsCommand(directory).Build());
         return command;
     }
-
-    private static ResourceUsage UsageOf(IReadOnlyList<ChildProgram> programs) => programs.Select(program => program.Usage()).Aggregate(
-        (sum, one) => new ResourceUsage(sum.Cpu + one.Cpu, sum.Memory + one.Memory, sum.PeakMemory + one.PeakMemory));
 
     // With accounts that are drawn at random, three of four transfers on four shards are between two.
     private static IEnumerable<(string Name, BodyKind Body, LoadPlan Plan, bool IsPassedOn)> Loads(TimeSpan duration)
@@ -85,9 +82,7 @@ internal static class MachinesCommand
                 await first.PrepareAsync(stop);
             }
 
-            var leader = programs.Index().FirstOrDefault(
-                program => program.Item.Lines.Any(line => line.Contains($"Leads {ledger}/0 ", StringComparison.Ordinal))).Index;
-            var asked = programs[(leader + (isPassedOn ? 1 : 0)) % programs.Count].Address;
+            var asked = programs[(BenchMachines.LeaderOf(ledger, programs) + (isPassedOn ? 1 : 0)) % programs.Count].Address;
             await using var target = HttpTarget.At(plan.Mix(), body, asked, ledger, usage);
             await output.WriteLineAsync(ClusterSpeed.Of(name, await new LoadRun(target, plan).MeasureAsync(stop)).ToString());
         }

@@ -20,8 +20,8 @@ internal sealed class VersusBench : IAsyncDisposable
         var builds = new List<Build>();
         foreach (var program in plan.Programs)
         {
-            builds.Add(await (VersusPlan.IsSilo(program)
-                ? bench.StartSiloAsync(program, plan, cancellationToken)
+            builds.Add(await (plan.IsOnMachines ? bench.StartMachinesAsync(program, plan, cancellationToken)
+                : VersusPlan.IsSilo(program) ? bench.StartSiloAsync(program, plan, cancellationToken)
                 : bench.StartServerAsync(program, plan, cancellationToken)));
             if (plan.HasFollowers)
             {
@@ -32,7 +32,7 @@ internal sealed class VersusBench : IAsyncDisposable
         var sessions = new List<(LoadSession Session, Build Build)>();
         foreach (var (load, build) in plan.Loads.SelectMany(load => builds.Select(build => (load, build))))
         {
-            sessions.Add((await bench.ConnectAsync(load, build, cancellationToken), build));
+            sessions.Add((await bench.ConnectAsync(load, build, $"bench{sessions.Count}", cancellationToken), build));
         }
 
         var all = await Rounds.RunAsync(
@@ -82,7 +82,9 @@ internal sealed class VersusBench : IAsyncDisposable
     {
         var data = Keep(BenchDirectory.Create(plan.Directory)).Root;
         var key = plan.HasKeys ? await CreateKeyAsync(data, cancellationToken) : null;
-        var server = await ChildProgram.StartServerAsync(program, ["--data", data, "--urls", "http://127.0.0.1:0"], cancellationToken);
+        string[] options = ["--data", data, "--urls", "http://127.0.0.1:0"];
+        var server = await ChildProgram.StartServerAsync(
+            program, VersusPlan.IsCli(program) ? ["serve", .. options] : options, cancellationToken);
         _cleanUp.Push(server.DisposeAsync);
         return new Build(program, server.Address with { ApiKey = key }, server.Usage);
     }
@@ -103,11 +105,23 @@ internal sealed class VersusBench : IAsyncDisposable
         return new Build(program, cluster.Silos[0].Program.Address, cluster.Usage);
     }
 
-    private async Task<LoadSession> ConnectAsync(VersusLoad load, Build build, CancellationToken cancellationToken)
+    private async Task<Build> StartMachinesAsync(string program, VersusPlan plan, CancellationToken cancellationToken)
     {
-        var target = HttpTarget.At(load.Plan.Mix(), load.Body, build.Address, usage: build.Usage);
+        var machines = await BenchMachines.StartAsync(new(plan.Directory, program, MachinesPlan.Loopback(3)), cancellationToken);
+        _cleanUp.Push(machines.DisposeAsync);
+        return new Build(program, machines.Programs[0].Address, machines.Usage, Machines: machines.Programs);
+    }
+
+    private async Task<LoadSession> ConnectAsync(VersusLoad load, Build build, string ledger, CancellationToken cancellationToken)
+    {
+        await using (var first = HttpTarget.At(load.Plan.Mix(), load.Body, build.Address, ledger))
+        {
+            await first.PrepareAsync(cancellationToken);
+        }
+
+        var leader = build.Machines?[BenchMachines.LeaderOf(ledger, build.Machines)].Address ?? build.Address;
+        var target = HttpTarget.At(load.Plan.Mix(), load.Body, leader, ledger, build.Usage);
         _cleanUp.Push(target.DisposeAsync);
-        await target.PrepareAsync(cancellationToken);
         return Keep(new LoadSession(target, load.Plan));
     }
 
@@ -122,5 +136,7 @@ internal sealed class VersusBench : IAsyncDisposable
         return thing;
     }
 
-    private sealed record Build(string Name, ServerAddress Address, Func<ResourceUsage> Usage, BenchFollower? Follower = null);
+    private sealed record Build(
+        string Name, ServerAddress Address, Func<ResourceUsage> Usage, BenchFollower? Follower = null,
+        IReadOnlyList<ChildProgram>? Machines = null);
 }

@@ -9,13 +9,15 @@ internal static class VersusCommand
     {
         var programs = new Argument<string[]>("programs")
         {
-            Description = "The Synod.Server.dll or Synod.Silo.dll of each build. The others are compared with the first.",
+            Description = "The synod.dll, Synod.Server.dll or Synod.Silo.dll of each build. The others are compared with the first.",
             Arity = ArgumentArity.OneOrMore,
         };
         var only = LoadOptions.Of("--loads", "Only the loads whose names have one of these texts, with semicolons between them.", "");
         var rounds = LoadOptions.Of("--rounds", "How often each build is measured with each load.", 10);
         var seconds = LoadOptions.Of("--duration", "Seconds of one measurement.", 1.0);
         var warmUp = LoadOptions.Of("--warm-up", "Rounds before those that are measured.", 3);
+        var real = LoadOptions.Of("--real", "Payments have a fee, a reference and metadata.", false);
+        var machines = LoadOptions.Of("--machines", "Each build runs as three machines, and each load goes to its leader.", false);
         var keys = LoadOptions.Of("--keys", "Servers ask for an access key.", false);
         var tracing = LoadOptions.Of("--tracing", "Traces are sent to a collector in this process, which drops them.", false);
         var follower = LoadOptions.Of("--follower", "Each server is measured twice: alone, and with a follower.", false);
@@ -25,17 +27,19 @@ internal static class VersusCommand
         var json = LoadOptions.Of<string?>("--json", "A file for the result.", null);
         var command = new Command("versus", "Loads on several builds, which stay up and get short rounds in turn.")
         {
-            programs, only, rounds, seconds, warmUp, keys, tracing, follower, copies, directory, json,
+            programs, only, rounds, seconds, warmUp, real, machines, keys, tracing, follower, copies, directory, json,
         };
         command.SetAction(async (parsed, stop) =>
         {
             var texts = parsed.GetRequiredValue(only).Split(';');
+            var loads = VersusLoad.All.Where(load => texts.Any(text => load.Name.Contains(text, StringComparison.Ordinal)));
             var plan = new VersusPlan(
                 parsed.GetRequiredValue(programs),
-                [.. VersusLoad.All.Where(load => texts.Any(text => load.Name.Contains(text, StringComparison.Ordinal)))],
+                [.. loads.Select(load => load with { Plan = load.Plan with { IsReal = parsed.GetValue(real) } })],
                 Rounds.Checked(parsed.GetValue(rounds)), parsed.GetValue(warmUp), TimeSpan.FromSeconds(parsed.GetValue(seconds)),
                 parsed.GetValue(keys), parsed.GetValue(directory))
             {
+                IsOnMachines = parsed.GetValue(machines),
                 HasFollowers = parsed.GetValue(follower),
                 FollowerDirectory = parsed.GetValue(copies),
             };

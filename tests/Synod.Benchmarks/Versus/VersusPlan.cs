@@ -18,6 +18,12 @@ internal sealed record VersusPlan(
     /// <summary>The parent of the followers' directories; null for that of the servers'.</summary>
     public string? FollowerDirectory { get; init; }
 
+    /// <summary>True if each build runs as three machines.</summary>
+    public bool IsOnMachines { get; init; }
+
+    /// <summary>True if a program is the CLI, which serves with <c>serve</c>.</summary>
+    public static bool IsCli(string program) => Path.GetFileName(program) == "synod.dll";
+
     /// <summary>True if a program is a silo.</summary>
     public static bool IsSilo(string program) => Path.GetFileName(program) == "Synod.Silo.dll";
 
@@ -29,6 +35,8 @@ internal sealed record VersusPlan(
         : Duration <= TimeSpan.Zero ? "--duration is over 0 seconds."
         : HasKeys && Programs.Any(IsSilo) ? "--keys is for servers."
         : HasFollowers && (HasKeys || Programs.Any(IsSilo)) ? "--follower is for servers without --keys."
+        : HasFollowers && Programs.Any(IsCli) ? "--follower is for Synod.Server.dll."
+        : IsOnMachines && (HasKeys || !Programs.All(IsCli)) ? "--machines is for synod.dll without --keys."
         : null;
 }
 
