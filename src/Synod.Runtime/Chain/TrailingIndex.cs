@@ -276,6 +276,12 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     {
         // Yields first, since the caller holds the lock.
         await Task.Yield();
+        if (TaskScheduler.Current != TaskScheduler.Default)
+        {
+            // A grain runs one task at a time. The block's answers are queued by now, and must not wait for its signature.
+            await Task.Yield();
+        }
+
         await before;
         try
         {
