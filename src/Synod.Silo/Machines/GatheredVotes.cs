@@ -20,6 +20,8 @@ internal sealed class GatheredVotes(MachineLink link, string store, int acceptor
 
     private Gathering<(byte[] Place, byte[] Record), VoteOutcome> Requests => field ??= new(SendAsync, TimeProvider.System, MostVotes);
 
+    private VoteConnection Connection => field ??= new(() => PostAsync([], HttpVersion.Version11).AsTask(), TimeProvider.System);
+
     /// <summary>
     /// True if a record may share a request. The values that machines decide go alone: a machine of another version knows that request,
     /// and learns from them that it does not fit.
@@ -36,9 +38,13 @@ internal sealed class GatheredVotes(MachineLink link, string store, int acceptor
             var (status, words) => throw link.Failure(status, words),
         };
 
-    private async Task<VoteOutcome[]> SendAsync((byte[] Place, byte[] Record)[] votes)
+    private Task<VoteOutcome[]> SendAsync((byte[] Place, byte[] Record)[] votes) =>
+        Connection.SendAsync(version => PostAsync(votes, version)).AsTask();
+
+    private async ValueTask<VoteOutcome[]> PostAsync((byte[] Place, byte[] Record)[] votes, Version version)
     {
         var request = link.Request(HttpMethod.Post, $"{store}/votes", acceptor);
+        request.Version = version;
         request.Content = new ByteArrayContent(MachineWire.Join([.. votes.SelectMany(vote => new[] { vote.Place, vote.Record })]));
         using var limit = new CancellationTokenSource(Timeout);
         try

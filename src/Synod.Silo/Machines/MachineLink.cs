@@ -10,7 +10,7 @@ using Synod.Ledger;
 
 namespace Synod.Storage.Machines;
 
-/// <summary>The connection to the port of one machine: HTTP/2 over TLS, on which both ends prove that they have the signing key.</summary>
+/// <summary>The connection to the port of one machine: HTTP over TLS, on which both ends prove that they have the signing key.</summary>
 /// <param name="address">The machine, as <c>HOST:PORT</c>.</param>
 /// <param name="certificates">The proofs.</param>
 /// <param name="longestSilence">A connection that is silent for so long is closed.</param>

@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
 namespace Synod.Storage.Machines;
 
@@ -35,13 +36,18 @@ internal static class MachinePort
         };
         try
         {
-            return await BareServer.StartAsync(host => host.ConfigureKestrel(kestrel => Configure(kestrel, own, tls)), routes.AnswerAsync);
+            return await BareServer.StartAsync(
+                host => host.UseSockets(Configure).ConfigureKestrel(kestrel => Configure(kestrel, own, tls)), routes.AnswerAsync);
         }
         catch (Exception e) when (e is IOException or SocketException)
         {
             throw new MachineRefusedException($"The port for votes, {own}, cannot be listened on: {e.Message}", e);
         }
     }
+
+    // Saves each vote two thread switches and a system call. Requests still run on the thread pool, not on the thread that polls.
+    private static void Configure(SocketTransportOptions sockets) =>
+        (sockets.UnsafePreferInlineScheduling, sockets.WaitForDataBeforeAllocatingBuffer) = (true, false);
 
     private static void Configure(KestrelServerOptions kestrel, IPEndPoint own, TlsHandshakeCallbackOptions tls)
     {
@@ -52,7 +58,7 @@ internal static class MachinePort
         http2.MaxStreamsPerConnection = MaxStreams;
         kestrel.Listen(MachineList.ListeningAddress(own.Address), own.Port, listen =>
         {
-            listen.Protocols = HttpProtocols.Http2;
+            listen.Protocols = HttpProtocols.Http1AndHttp2;
             listen.UseHttps(tls);
         });
     }

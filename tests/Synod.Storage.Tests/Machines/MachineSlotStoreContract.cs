@@ -38,6 +38,16 @@ public sealed class MachineSlotStoreContract : SlotStoreContract
     }
 
     [Fact]
+    public async Task The_port_answers_an_empty_list_of_votes_over_http_1()
+    {
+        var link = NewLink();
+        var request = link.Request(HttpMethod.Post, $"{_node.Description.Store}/votes", 1);
+        (request.Version, request.Content) = (HttpVersion.Version11, new ByteArrayContent([]));
+
+        Assert.Empty(await link.SendAsync(request, answer => answer.Body, default));
+    }
+
+    [Fact]
     public async Task A_request_for_another_store_or_acceptor_is_refused()
     {
         var (link, store) = (NewLink(), _node.Description.Store!);
