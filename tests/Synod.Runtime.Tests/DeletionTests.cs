@@ -110,7 +110,9 @@ public class DeletionTests
 
         await machine.CrashAsync();
         machine.Stores[0].BeforeWrite = (_, _, _) => Task.CompletedTask;
-        Assert.IsType<CommandResult.Refused>(await (await machine.StartAsync()).SubmitOneAsync(Pay("late", "world", "a", 1)));
+        server = machine.NewServer();
+        Assert.Equal(3UL, (await server.StartAsync(default))[^1].Value.Height);
+        Assert.IsType<CommandResult.Refused>(await server.SubmitOneAsync(Pay("late", "world", "a", 1)));
     }
 
     [Fact]

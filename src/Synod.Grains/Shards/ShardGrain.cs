@@ -67,6 +67,7 @@ internal sealed partial class ShardGrain(
                 Cache = ports.Cache,
                 Format = ports.Format,
                 FirstSet = info.FirstSet,
+                Deletion = info.Deletion,
                 Witnesses = ports.Witnesses,
             },
             options,

@@ -51,12 +51,4 @@ public sealed partial class EmbeddedLedgers
 
         await Task.WhenAll(open.Loops);
     }
-
-    // After a restore, a shard may lack a seal or an undo that was acknowledged. It gets the step before the first command, or else from
-    // the loop.
-    private async Task TakeMissingStepsAsync(CancellationToken cancellationToken) => await Task.WhenAll(
-        from shard in Shards
-        let deletion = _directory.Deletions.GetValueOrDefault(shard.Key.Ledger)
-        where deletion is { IsDeleted: false } && shard.Read(state => state.Stage.Step) < deletion.Step
-        select shard.SubmitAsync([new ChangeShardState(deletion.State, deletion.Step)], cancellationToken).AsTask());
 }

@@ -170,8 +170,6 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
             recovered.Add(new(shard.Key, await shard.Recovered.WaitAsync(cancellationToken)));
         }
 
-        await TakeMissingStepsAsync(cancellationToken);
-
         // Marks the service as available, unless a drain has begun in the meantime.
         Interlocked.CompareExchange(ref _unavailable, null, _starting);
         if (_directory.Deletions.Count > 0)
@@ -318,7 +316,8 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     private OpenLedger Open(LedgerInfo info) => _ledgers.GetOrAdd(info.Name, name =>
     {
         var shards = Enumerable.Range(0, info.Shards)
-            .Select(n => NewShard(new ShardKey(info.Name, n), info.Layout, info.Members, info.FirstSet, info.TimeZone)).ToArray();
+            .Select(n => NewShard(new ShardKey(info.Name, n), info.Layout, info.Members, info.FirstSet, info.TimeZone, info.Deletion))
+            .ToArray();
         var ledger = new LedgerShards(info, shards, _options, _ports.Time);
         var (end, loops) = (CancellationTokenSource.CreateLinkedTokenSource(_drained.Token), new List<Task>());
         foreach (var shard in shards)
@@ -335,7 +334,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
 
     private Shard NewShard(
         ShardKey key, ShardLayout layout, Hash256? members = null, AcceptorSetId firstSet = default,
-        string timeZone = LedgerCalendar.Utc) => new(
+        string timeZone = LedgerCalendar.Utc, LedgerDeletion? deletion = null) => new(
         key,
         new ShardIdentity(layout.Shards, new ShardOrigin(_ports.OriginPrefix, key).ToString())
         {
@@ -347,6 +346,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         {
             Cache = _cache,
             FirstSet = firstSet,
+            Deletion = deletion,
             Format = _ports.Format,
             Witnesses = _ports.Witnesses,
             Memberships = _ports.Memberships,

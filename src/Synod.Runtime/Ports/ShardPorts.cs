@@ -48,6 +48,9 @@ public sealed record ShardPorts(
     /// <summary>The <see cref="LedgerInfo.FirstSet"/> of its ledger.</summary>
     public AcceptorSetId FirstSet { get; init; }
 
+    /// <summary>Its ledger's deletion in the directory; null for none. The shard takes that step before its first command.</summary>
+    public LedgerDeletion? Deletion { get; init; }
+
     /// <summary>The store's declared format; null for a store that declares none.</summary>
     public IStoreFormat? Format { get; init; }
 

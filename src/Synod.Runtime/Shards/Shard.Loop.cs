@@ -108,6 +108,15 @@ public sealed partial class Shard
         {
             await ChangeSignerAsync(cancellationToken);
         }
+
+        // After a restore, the chain may lack a seal or an undo that was acknowledged.
+        if (_ports.Deletion is { IsDeleted: false } deletion && _chain.State.Stage.Step < deletion.Step)
+        {
+            var draft = _chain.State.Draft(Now(), _proposer.Self.Value);
+            _ = draft.TryExecute(new ChangeShardState(deletion.State, deletion.Step), History.Empty, default, out _);
+            _inDoubt = new PendingBlock(draft, []);
+            await ProposeInDoubtAsync(cancellationToken);
+        }
     }
 
     private void ForgetErasedMetadata()
