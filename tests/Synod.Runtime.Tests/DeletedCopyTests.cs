@@ -56,8 +56,8 @@ public class DeletedCopyTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    [InlineData(3)]
-    public async Task A_tombstone_of_another_history_is_evidence_and_purges_nothing(int payments)
+    [InlineData(5)]
+    public async Task A_tombstone_of_another_history_is_evidence_and_only_a_promotion_purges(int payments)
     {
         await using var machine = NewMachine();
         await using var twin = new Machine { Signer = machine.Signer };
@@ -70,11 +70,12 @@ public class DeletedCopyTests
         await FollowAsync(machine, fork);
         await DeletionTests.PurgeAsync(server);
         var follower = await FollowAsync(machine, server);
-        await follower.PurgeKeptAsync();
 
-        Assert.Contains($"contradicts block {2 + payments} ", Assert.Single(_notes.Evidence).Fault, StringComparison.Ordinal);
+        Assert.Contains($"contradicts block {Math.Min(2 + payments, 5)} ", Assert.Single(_notes.Evidence).Fault, StringComparison.Ordinal);
         Assert.Equal($"{payments}", await follower.BalanceAsync("a", ReadConsistency.Local));
         Assert.False(SlotStub.Is(_votes.Peek(BankShard, 1)));
+        await follower.PurgeKeptAsync();
+        await AssertPurgedAsync(follower);
     }
 
     private static Machine NewMachine() => new() { Options = new ShardOptions { DeletionGrace = TimeSpan.Zero } };

@@ -8,14 +8,14 @@ internal sealed class DeletedCopy(LedgerDeletion deletion, FollowerPorts ports)
     private IEnumerable<BlockHeader> Ends => deletion.Ends.Select(end => end.Header);
 
     // A stub after the end of shard 0 marks a complete purge, so that later starts need not repeat it.
-    private BlockHeader First => deletion.Ends[0].Header;
+    private (ShardKey Shard, ulong Height) Mark => (new(deletion.Name, 0), deletion.Ends[0].Header.Height + 1);
 
     /// <summary>True if nothing was copied, or the purge is complete.</summary>
-    public async Task<bool> IsGoneAsync() => SlotStub.Is(await ReadAsync(First.Shard, First.Height + 1))
+    public async Task<bool> IsGoneAsync() => SlotStub.Is(await ReadAsync(Mark.Shard, Mark.Height))
         || (await Task.WhenAll(Ends.Select(end => ReadAsync(end.Shard, 1)))).All(state => state is null);
 
     /// <summary>True if a purge has begun. The rest of the copy is useless then.</summary>
-    public async Task<bool> IsBrokenAsync() => SlotStub.Is(await ReadAsync(First.Shard, 1));
+    public async Task<bool> IsBrokenAsync() => SlotStub.Is(await ReadAsync(Mark.Shard, 1));
 
     /// <summary>Evidence that the copy has another history than the tombstone; null if none shows.</summary>
     public async Task<Discrepancy?> FindContradictionAsync()
@@ -44,6 +44,12 @@ internal sealed class DeletedCopy(LedgerDeletion deletion, FollowerPorts ports)
     public async Task PurgeAsync(CancellationToken stop)
     {
         await new StubWriter(deletion, Timeout.InfiniteTimeSpan, ports.Time).WriteAsync(StoredAcceptor.Over(ports.Votes)!, stop);
+        var beyond = await FindBeyondAsync();
+        foreach (var (shard, height) in beyond.Where(slot => slot != Mark))
+        {
+            await StubAsync(shard, height, stop);
+        }
+
         await ports.Votes.DestroyReplacedAsync(stop);
         foreach (var end in Ends)
         {
@@ -51,8 +57,27 @@ internal sealed class DeletedCopy(LedgerDeletion deletion, FollowerPorts ports)
             await ports.Notes.KeepCheckpointsAsync(end.Shard, []);
         }
 
-        await new StoredAcceptor(First.Shard, ports.Votes).AskAsync(SlotStub.For(new Slot(First.Height + 1)), stop);
+        await StubAsync(Mark.Shard, Mark.Height, stop);
+        await (beyond.Contains(Mark) ? ports.Votes.DestroyReplacedAsync(stop) : default);
     }
+
+    // Only a copy of another history has blocks after the ends.
+    private async Task<List<(ShardKey Shard, ulong Height)>> FindBeyondAsync()
+    {
+        var found = new List<(ShardKey, ulong)>();
+        foreach (var end in Ends)
+        {
+            for (var height = end.Height + 1; await ReadAsync(end.Shard, height) is not null; height++)
+            {
+                found.Add((end.Shard, height));
+            }
+        }
+
+        return found;
+    }
+
+    private async Task StubAsync(ShardKey shard, ulong height, CancellationToken stop) =>
+        await new StoredAcceptor(shard, ports.Votes).AskAsync(SlotStub.For(new Slot(height)), stop);
 
     // A read flushes buffered votes, the tombstone's among them. A damaged record exists, and proves nothing.
     private async Task<SlotState?> ReadAsync(ShardKey shard, ulong height)

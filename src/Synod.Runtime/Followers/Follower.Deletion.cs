@@ -18,13 +18,18 @@ public sealed partial class Follower
     /// <summary>The deleted ledgers whose copies it still has.</summary>
     public IReadOnlyList<LedgerName> KeptDeleted => [.. _kept.Keys.OrderBy(name => name.Value, StringComparer.Ordinal)];
 
-    /// <summary>For a promotion: purges all copies of deleted ledgers, except those that are evidence. The follower must not run.</summary>
+    /// <summary>For a promotion: purges all copies of deleted ledgers, even those that are evidence. The follower must not run.</summary>
     /// <exception cref="StoreException">Some may be left.</exception>
     public async Task PurgeKeptAsync()
     {
         foreach (var info in List.Read(LedgerInfo.ListedIn).Where(info => info.IsDeleted))
         {
-            await SettleAsync(info, keeps: false, CancellationToken.None);
+            await (_kept.GetValueOrDefault(info.Name)?.EndAsync() ?? Task.CompletedTask);
+            Close(info.Name);
+            if (new DeletedCopy(info.Deletion!, _ports) is var copy && !await copy.IsGoneAsync())
+            {
+                await copy.PurgeAsync(CancellationToken.None);
+            }
         }
     }
 
@@ -59,7 +64,7 @@ public sealed partial class Follower
             try
             {
                 await Task.Delay(pause, _ports.Time, stop);
-                Warn(info.Name, await SettleAsync(info, _ports.KeepsDeleted || Witness is not null, stop), "incomplete");
+                Warn(info.Name, await SettleAsync(info, stop), "incomplete");
                 return;
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -75,7 +80,7 @@ public sealed partial class Follower
     }
 
     /// <returns>A warning if the copy is kept, and lacks entries.</returns>
-    private async Task<string?> SettleAsync(LedgerInfo info, bool keeps, CancellationToken stop)
+    private async Task<string?> SettleAsync(LedgerInfo info, CancellationToken stop)
     {
         var (copy, ledger) = (new DeletedCopy(info.Deletion!, _ports), _kept.GetValueOrDefault(info.Name));
         await (ledger?.EndAsync() ?? Task.CompletedTask);
@@ -83,12 +88,12 @@ public sealed partial class Follower
         {
             Close(info.Name);
         }
-        else if (await copy.FindContradictionAsync() is { } evidence)
+        else if (ledger is not null && await copy.FindContradictionAsync() is { } evidence)
         {
             _log.LogError("{Evidence}", evidence);
             await (Evidence.Any(known => known.Source == evidence.Source) ? default : _ports.Notes.KeepEvidenceAsync(evidence));
         }
-        else if (keeps && ledger is not null)
+        else if (ledger is not null && (_ports.KeepsDeleted || Witness is not null))
         {
             // The service serves a shard's last entry only for a moment, and that entry says no more than the tombstone.
             var lacking = ledger.Shards.Zip(info.Deletion!.Ends, (shard, end) => (end.Header.TreeSize, Own: shard.Read(s => s.TreeSize)));
