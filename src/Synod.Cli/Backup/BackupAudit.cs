@@ -14,6 +14,9 @@ internal sealed class BackupAudit
     private readonly Action<string> _note;
     private readonly ProgressBar _progress;
 
+    // Those of the whole backup, before any cut.
+    private readonly IReadOnlyList<BlockHeader> _signerChanges;
+
     public BackupAudit(
         RestoreSource source, bool mayCut, IReadOnlyList<VerifierKey> trusted, ScratchFiles scratch, Action<string> note,
         ProgressBar progress)
@@ -25,6 +28,7 @@ internal sealed class BackupAudit
         }
 
         (Run, Session) = Audit();
+        _signerChanges = Run.SignerChanges;
         if (source.IsPartial)
         {
             note("Warning: the backup is partial. Each ledger ends at its last consistent point.");
@@ -87,7 +91,6 @@ internal sealed class BackupAudit
 
         Folder.ApplyErasures();
         var ledgers = Folder.Shards.Where(shard => shard != ShardKey.Directory).GroupBy(shard => shard.Ledger).ToArray();
-        var changes = isReplacement ? Folder.Shards.SelectMany(EntriesOf<SignerChanged>).Select(one => one.Header).ToArray() : [];
         foreach (var ledger in ledgers)
         {
             if (ledger.Any(shard => whole.Heights[shard] > 0 && !whole.Signers.ContainsKey(shard)))
@@ -108,11 +111,12 @@ internal sealed class BackupAudit
         Run.AddFollowersOf(whole);
 
         // Otherwise a retired key would sign a second successor.
-        if (changes.Where(block => block.Height > Run.Heights[block.Shard]).MaxBy(block => block.Timestamp) is { } dropped)
+        if (isReplacement && LastChangeAfter(Run) is { } dropped)
         {
+            var advice = LastChangeAfter(whole) is null ? "Give a later time" : "The backup is incomplete there. Use a complete one";
             throw new CliException(
                 ExitCode.Refused,
-                $"--replace cannot undo the change of signing key or timeline at {dropped.Timestamp}. Give a later time, or make a copy.");
+                $"--replace cannot undo the change of signing key or timeline at {dropped.Timestamp}. {advice}, or make a copy.");
         }
 
         Array.ForEach(ledgers, NoteOpenClosing);
@@ -153,22 +157,21 @@ internal sealed class BackupAudit
         Run.AddFollowersOf(uncut);
     }
 
+    private BlockHeader? LastChangeAfter(RestoreRun cut) =>
+        _signerChanges.Where(block => block.Height > cut.Heights[block.Shard]).MaxBy(block => block.Timestamp);
+
     private Timestamp SkippedClosingOf(LedgerName ledger) => Session.Ledgers.Where(verdict => verdict.Ledger == ledger)
         .SelectMany(verdict => verdict.Report!.Missing).Where(one => one.IsSkippedClosing).Max(one => one.ClosedBefore) ?? default;
 
     private void NoteOpenClosing(IGrouping<LedgerName, ShardKey> ledger)
     {
-        var steps = ledger.Select(shard => EntriesOf<BooksClosed>(shard).Select(one => one.Entry).ToArray()).ToArray();
+        var steps = ledger.Select(shard => Folder.EntriesOf(shard).OfType<BooksClosed>().ToArray()).ToArray();
         if (steps.SelectMany(all => all).MaxBy(step => step.Before) is { Before: var date }
             && !steps.All(all => all.Any(step => step.IsSettled && step.Before == date)))
         {
             _note($"Warning: a closing is half done. Complete it with: synod ledger close {ledger.Key} --before {date}");
         }
     }
-
-    private IEnumerable<(BlockHeader Header, T Entry)> EntriesOf<T>(ShardKey shard) => Folder.Read(shard)
-        .Select(found => BlockCodec.Decode(found.Bytes))
-        .SelectMany(block => block.Entries.OfType<T>(), (block, entry) => (block.Header, entry));
 }
 
 /// <summary>The last block of a shard that was restored to a point in time.</summary>

@@ -78,6 +78,9 @@ internal sealed class BackupFolder(string path) : IBackupTarget
             ? ReadFiles(shard).Select(found => found with { Bytes = erasures.ApplyTo(found.Bytes) })
         : ReadFiles(shard);
 
+    /// <summary>The entries of a shard.</summary>
+    public IEnumerable<Entry> EntriesOf(ShardKey shard) => Read(shard).SelectMany(found => BlockCodec.Decode(found.Bytes).Entries);
+
     private IEnumerable<FoundBlock> ReadFiles(ShardKey shard)
     {
         var height = 0UL;

@@ -15,6 +15,7 @@ internal sealed class RestoreRun(BackupFolder folder)
 
     private readonly Dictionary<ShardKey, SignerHistory> _signers = [];
     private readonly Dictionary<ShardKey, ulong> _heights = [];
+    private readonly List<BlockHeader> _signerChanges = [];
     private readonly List<ShardKey> _listed = [];
     private readonly HashSet<(string Address, LedgerName Ledger)> _followers = [];
 
@@ -26,6 +27,9 @@ internal sealed class RestoreRun(BackupFolder folder)
 
     /// <summary>The keys that each chain names, except those of consortium ledgers.</summary>
     public IReadOnlyDictionary<ShardKey, SignerHistory> Signers => _signers;
+
+    /// <summary>The blocks that change a signing key or begin a timeline.</summary>
+    public IReadOnlyList<BlockHeader> SignerChanges => _signerChanges;
 
     /// <summary>The addresses of followers, each with the ledgers that have noted it.</summary>
     public ILookup<string, LedgerName> Followers => _followers.ToLookup(one => one.Address, one => one.Ledger);
@@ -151,7 +155,7 @@ internal sealed class RestoreRun(BackupFolder folder)
     // A shard may have no block: it was about to be created, and the next server creates it.
     private void Audit(ShardKey shard, AuditSession session)
     {
-        var height = 0UL;
+        var (height, signers) = (0UL, 1);
         foreach (var (block, isInDoubt) in folder.Read(shard))
         {
             if (height++ == 0)
@@ -167,7 +171,14 @@ internal sealed class RestoreRun(BackupFolder folder)
             session.Progress.Advance(sizeof(int) + block.Length);
             InDoubt += isInDoubt ? 1 : 0;
             Format = Math.Max(Format, StoreFormats.OfBlock(block));
-            NewestBlock = BlockCodec.FindHeader(block.Span)!.Timestamp is var time && time > NewestBlock ? time : NewestBlock;
+            var (header, chain) = (BlockCodec.FindHeader(block.Span)!, session.AuditOf(shard)!);
+            NewestBlock = header.Timestamp > NewestBlock ? header.Timestamp : NewestBlock;
+            if (chain.Signers.Count > signers)
+            {
+                signers = chain.Signers.Count;
+                _signerChanges.Add(header);
+            }
+
             if (shard == ShardKey.Directory)
             {
                 _listed.AddRange(BlockCodec.Decode(block).Entries.OfType<LedgerCreated>()

@@ -1,3 +1,4 @@
+using System.CommandLine;
 using System.Globalization;
 using Synod.Client;
 
@@ -74,11 +75,15 @@ internal static class LedgerCommands
 
     private static Command BuildShow(CommonOptions options)
     {
-        var name = Parsed.Argument("NAME", "The ledger name.", LedgerName.Parse);
+        var name = Parsed.Argument<LedgerName?>(
+            "NAME", $"The ledger name. Default: ${CommonOptions.LedgerVariable}.", text => LedgerName.Parse(text));
+        name.Arity = ArgumentArity.ZeroOrOne;
         return options.Online(new Command("show", "Show a ledger and the newest block of each shard.") { name })
             .Does(options, async session =>
             {
-                Show(session, await session.Client.ReadLedgerAsync(session.Get(name), session.Cancel));
+                var ledger = session.Get(name) ?? session.OptionalLedger
+                    ?? throw CliException.Usage($"Name a ledger, or set {CommonOptions.LedgerVariable}.");
+                Show(session, await session.Client.ReadLedgerAsync(ledger, session.Cancel));
             });
     }
 

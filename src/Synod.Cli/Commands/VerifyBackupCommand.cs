@@ -38,7 +38,8 @@ internal static class VerifyBackupCommand
 
             var report = new VerifiedBackup(audit.Session.Verdicts.Count, audit.Entries, source.Completed?.ToString());
             session.Output.Result(report, CliJson.Default.VerifiedBackup, console => console.WriteFields(
-                ("shards", Texts.Number(report.Shards)), ("entries", Texts.Number(report.Entries)), ("completed", report.Completed)));
+                ("shards", Texts.Number(report.Shards)), ("entries", Texts.Number(report.Entries)), ("completed", report.Completed),
+                ("result", source.IsPartial ? "sound, but partial: a restore cuts it" : "sound: the backup can be restored")));
         });
     }
 }

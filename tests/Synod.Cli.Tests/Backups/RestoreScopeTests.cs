@@ -83,6 +83,27 @@ public sealed class RestoreScopeTests : BackedUpBank
         await AssertEndsWithAsync(Files["b"], 3);
     }
 
+    [Fact]
+    public async Task A_change_of_timeline_counts_even_if_the_cut_to_consistency_drops_it()
+    {
+        var (time, early, late) = (Now, Files["early"], Files["late"]);
+        await PayAsync(1);
+        await DoAsync($"backup --data {Data} -o {early}");
+        await PayAsync(3);
+        await DoAsync(BackUp);
+        await DoAsync(Replace + " --after-loss");
+        await AssertEndsWithAsync(Copy, 7);
+        await DoAsync($"backup --data {Copy} -o {late}");
+
+        // Only the payer's shard gets the later blocks, so its payments lack their other legs.
+        var ahead = Directory.GetFiles(late, "*.blocks").Single(file => File.ReadAllBytes(file).AsSpan().IndexOf(Secret) >= 0);
+        File.Copy(ahead, Path.Combine(early, Path.GetFileName(ahead)), overwrite: true);
+
+        await DoAsync(
+            $"restore {early} --cut --until {time} --data {Files["a"]} --replace --after-loss --key {Data}/signing.key", ExitCode.Refused,
+            "cannot undo");
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData(" --segments")]
@@ -154,7 +175,7 @@ public sealed class RestoreScopeTests : BackedUpBank
         Expect(await other.RunAsync($"signing-key history -o {Files["theirs"]}"));
         await DoAsync($"signing-key history -o {Files["ours"]}");
         await DoAsync($"backup verify {Folder} --key {Files["theirs"]}", ExitCode.VerificationFailed);
-        await DoAsync($"backup verify {Folder} --key {Files["ours"]}");
+        Assert.Contains("can be restored", (await DoAsync($"backup verify {Folder} --key {Files["ours"]}")).Out, StringComparison.Ordinal);
     }
 
     [Theory]
