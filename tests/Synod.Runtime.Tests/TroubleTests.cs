@@ -107,6 +107,8 @@ public sealed class TroubleTests
         public ValueTask KeepAsync(ShardKey shard, ulong height, string note, CancellationToken cancellationToken) =>
             Fails ? throw new StoreException("Away.") : default;
 
+        public ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken) => default;
+
         public ValueTask<string?> ReadAsync(CancellationToken cancellationToken) => Fails ? throw new StoreException("Away.") : default;
 
         public ValueTask<bool> ReplaceAsync(string? read, string text, CancellationToken cancellationToken) => new(false);

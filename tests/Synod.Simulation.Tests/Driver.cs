@@ -93,6 +93,8 @@ internal sealed class DrivenShardIndex(Driver driver, IShardIndex index) : IShar
     public ValueTask<Stream?> SnapshotAsync(ShardKey shard, CancellationToken cancellationToken) =>
         driver.Ask(() => index.SnapshotAsync(shard, cancellationToken));
 
+    public ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken) => index.DropAsync(shard, cancellationToken);
+
     public async ValueTask SaveSnapshotAsync(
         ShardKey shard, ulong height, Action<Stream> write, CancellationToken cancellationToken) =>
         await driver.Ask(async () =>

@@ -114,6 +114,12 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         await index.EraseTermsAsync(shard, terms, cancellationToken);
     }
 
+    public async ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken)
+    {
+        await DrainAsync();
+        await index.DropAsync(shard, cancellationToken);
+    }
+
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<StatementLine>> StatementAsync(
         ShardKey shard, AccountRef account, ulong before, int limit, CancellationToken cancellationToken)

@@ -16,5 +16,5 @@ public interface ICheckpointLog
 
     /// <summary>Removes the checkpoint of a deleted shard. Each start repeats the call.</summary>
     /// <exception cref="StoreException">It may be left.</exception>
-    ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken) => default;
+    ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken);
 }

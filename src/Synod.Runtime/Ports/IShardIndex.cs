@@ -167,7 +167,7 @@ public interface IShardIndex
 
     /// <summary>Destroys the rows and snapshots of a deleted shard. Each start repeats the call, and late reads may follow it.</summary>
     /// <exception cref="StoreException">Some may be left.</exception>
-    ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken) => default;
+    ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken);
 }
 
 /// <summary>The records that one chosen block adds to the index.</summary>

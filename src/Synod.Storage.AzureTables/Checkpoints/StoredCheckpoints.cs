@@ -16,6 +16,7 @@ public sealed class StoredCheckpoints : ICheckpointLog
 
     private const string Newest = "newest";
     private const int Page = 1_000;
+    private const int DeletedAtOnce = 64;
 
     private readonly StoreTable _newest;
     private readonly StoreTable _older;
@@ -98,6 +99,20 @@ public sealed class StoredCheckpoints : ICheckpointLog
             // If another process wrote first, its checkpoint is as recent.
             var row = new TableEntity(Partition(shard), Newest) { ["Height"] = checked((long)height), ["Checkpoint"] = note };
             await _newest.WriteAsync(row, found?.ETag.ToString(), cancellationToken);
+        }
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken)
+    {
+        var filter = TableClient.CreateQueryFilter($"PartitionKey eq {Partition(shard)}");
+        foreach (var table in new[] { _older, _newest })
+        {
+            while (await table.ExistsAsync(cancellationToken)
+                && await table.FirstPageAsync(filter, DeletedAtOnce, cancellationToken) is { Count: > 0 } rows)
+            {
+                await Task.WhenAll(rows.Select(row => table.DeleteAsync(row, cancellationToken).AsTask()));
+            }
         }
     }
 

@@ -9,6 +9,9 @@ internal sealed class OpenShards(SqliteFile file, SegmentDirectory directory, bo
     private readonly ConcurrentDictionary<ShardKey, ShardSegments> _opened = new();
     private readonly SemaphoreSlim _opening = new(1, 1);
 
+    // Guarded by _opening.
+    private readonly HashSet<ShardKey> _deleted = [];
+
     public IReadOnlyCollection<ShardSegments> Opened => [.. _opened.Values];
 
     /// <summary>The files of a shard; null if it is not open.</summary>
@@ -28,11 +31,27 @@ internal sealed class OpenShards(SqliteFile file, SegmentDirectory directory, bo
         await _opening.WaitAsync(cancellationToken);
         try
         {
-            return _opened.TryGetValue(shard, out opened) ? opened : _opened[shard] = await OpenAsync(shard, cancellationToken);
+            return _opened.TryGetValue(shard, out opened) ? opened
+                : _deleted.Contains(shard) ? throw UnavailableException.Deleted(shard.Ledger)
+                : _opened[shard] = await OpenAsync(shard, cancellationToken);
         }
         finally
         {
             _opening.Release();
+        }
+    }
+
+    /// <summary>Closes a deleted shard, and keeps late reads from opening it again.</summary>
+    public async ValueTask CloseForGoodAsync(ShardKey shard, CancellationToken cancellationToken)
+    {
+        await _opening.WaitAsync(cancellationToken);
+        _deleted.Add(shard);
+        _opened.TryRemove(shard, out var opened);
+        _opening.Release();
+        if (opened is not null)
+        {
+            using var saving = await opened.BeginSaveAsync(CancellationToken.None);
+            await opened.DisposeAsync();
         }
     }
 

@@ -31,7 +31,7 @@ public sealed partial class SqliteShardIndex : IShardIndex, IAsyncDisposable
     private static readonly int SummingThreads = Math.Max(2, Environment.ProcessorCount / 2);
 
     internal static SqliteFileOptions Options { get; } =
-        new(SyncsEveryCommit: false, WriterCacheKib: 4 << 10, ReaderCacheKib: 4 << 10, AdviceOnDamage: DeleteIt);
+        new(SyncsEveryCommit: false, WriterCacheKib: 4 << 10, ReaderCacheKib: 4 << 10, AdviceOnDamage: DeleteIt, OverwritesDeleted: true);
 
     private readonly SqliteFile _file;
     private readonly OpenShards _shards;
@@ -303,6 +303,13 @@ public sealed partial class SqliteShardIndex : IShardIndex, IAsyncDisposable
     {
         var segments = await SegmentsAsync(shard, cancellationToken);
         return await Task.Run(() => segments.Tile(tile), cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken)
+    {
+        await _shards.CloseForGoodAsync(shard, cancellationToken);
+        await IndexPurge.RunAsync(_file, Segments, shard, cancellationToken);
     }
 
     /// <summary>Waits for running operations, saves the appended blocks, and closes all files.</summary>

@@ -94,6 +94,16 @@ internal sealed class SegmentDirectory(string path, SipKey key, SegmentOptions o
         return _inherited.Remove(prefix);
     });
 
+    /// <summary>Durably deletes all files of a shard.</summary>
+    /// <exception cref="StoreException">Some may remain.</exception>
+    public void DeleteAll(long shard) => RunIo(null, () =>
+    {
+        DurableFile.CreateDirectory(path);
+        Array.ForEach(Directory.GetFiles(path, SegmentName.Prefix(shard) + "*"), File.Delete);
+        DurableFile.SyncDirectory(path);
+        return true;
+    });
+
     /// <summary>Deletes a file. One that cannot be deleted is left for the next opening.</summary>
     public void Delete(SegmentName name)
     {

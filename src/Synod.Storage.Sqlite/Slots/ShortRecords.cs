@@ -8,20 +8,21 @@ namespace Synod.Storage.Sqlite;
 internal static class ShortRecords
 {
     /// <summary>Creates the index. Its one column is always 1, so it is ordered by row id.</summary>
-    public const string Schema = $"CREATE INDEX IF NOT EXISTS short_slot ON slot ({IsShort}) WHERE {IsShort};";
+    public const string Schema = $"CREATE INDEX IF NOT EXISTS outside_slot ON slot ({IsShort}) WHERE {IsShort};";
 
-    // No record with a value outside is longer. SQLite knows a record's length without reading it.
-    private const string IsShort = "length(record) <= 128";
+    // A record with a value outside has 103 bytes. Bare promises and the stubs of purged ledgers are below this range. SQLite knows a
+    // record's length without reading it.
+    private const string IsShort = "length(record) BETWEEN 96 AND 128";
 
     // An open reader keeps the log from being emptied.
     private const int RowsAtOnce = 10_000;
 
-    private const string FindIndex = "SELECT count(*) FROM sqlite_schema WHERE name = 'short_slot'";
+    private const string FindIndex = "SELECT count(*) FROM sqlite_schema WHERE name = 'outside_slot'";
     private const string FindLast = "SELECT ifnull(max(rowid), 0) FROM slot";
     private const string Scan = $"SELECT rowid, record FROM slot WHERE rowid > ?1 AND rowid <= ?1 + ?2 AND {IsShort}";
 
     private const string Seek = $"""
-        SELECT rowid, record FROM slot INDEXED BY short_slot
+        SELECT rowid, record FROM slot INDEXED BY outside_slot
         WHERE ({IsShort}) = 1 AND {IsShort} AND rowid > ?1 ORDER BY rowid LIMIT ?2
         """;
 

@@ -73,6 +73,9 @@ public sealed class StoredCheckpointsTests : IAsyncLifetime
         var refused = await Assert.ThrowsAsync<AzureTablesStoreException>(() => Checkpoints.DeleteOlderAsync(default).AsTask());
         Assert.Contains($"shard {Other} is only in the old index", refused.Message, StringComparison.Ordinal);
 
+        await Checkpoints.DropAsync(Sample.Shard, default);
+        Assert.Equal((0ul, 3ul), (await Checkpoints.HeightAsync(Sample.Shard, default), await Checkpoints.HeightAsync(Other, default)));
+
         await Checkpoints.KeepAsync(Other, 3, "three", default);
         Assert.True(await Checkpoints.DeleteOlderAsync(default));
     }

@@ -53,6 +53,25 @@ public sealed class DestroyedValueTests : IAsyncLifetime
         await RequireAllAsync(store, length, newLength);
     }
 
+    [Theory]
+    [InlineData(300)]
+    [InlineData(20_000)]
+    public async Task Stubs_leave_no_value_and_are_not_in_the_index(int length)
+    {
+        await using var store = Open();
+        await WriteAllAsync(store, length);
+        foreach (var (i, found) in (await store.ReadRangeAsync(Sample.Shard, new Slot(1), Slots, default)).Index())
+        {
+            await store.WriteAsync(Sample.Shard, new Slot((ulong)i + 1), SlotStub.State, found.Version, default);
+        }
+
+        await store.DestroyReplacedAsync(default);
+
+        Assert.Empty(FilesWithSecret());
+        var indexed = Scratch.Scalar<string>(Path, "SELECT sql FROM sqlite_schema WHERE name = 'outside_slot'").Split("WHERE")[1];
+        Assert.Equal(0, Scratch.Scalar<long>(Path, "SELECT count(*) FROM slot WHERE" + indexed));
+    }
+
     [Fact]
     public async Task What_earlier_processes_left_is_destroyed_too()
     {
@@ -80,11 +99,11 @@ public sealed class DestroyedValueTests : IAsyncLifetime
     [InlineData(true)]
     public async Task A_file_of_an_earlier_version_keeps_its_live_values_across_pages_of_rows(bool getsIndex)
     {
-        Scratch.Sql(Path, "DROP INDEX short_slot");
+        Scratch.Sql(Path, "DROP INDEX outside_slot");
         Scratch.Sql(
             Path,
             "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 9980) INSERT INTO slot SELECT 'other', 0, i, 1, $record FROM n",
-            ("$record", SlotRecord.Encode(SlotState.Empty)));
+            ("$record", SlotRecord.Encode(Sample.Voted(1, 25))));
         await using var store = Open();
         await WriteAllAsync(store, 20_000);
         if (getsIndex)
@@ -105,7 +124,7 @@ public sealed class DestroyedValueTests : IAsyncLifetime
     {
         var votes = _scratch["data/acceptor-1.db"];
         await OpenAndCloseAsync();
-        Scratch.Sql(votes, "DROP INDEX short_slot");
+        Scratch.Sql(votes, "DROP INDEX outside_slot");
         using (SiloLock.Take(_scratch["data"]))
         {
             await OpenAndCloseAsync();
@@ -121,7 +140,7 @@ public sealed class DestroyedValueTests : IAsyncLifetime
     [Fact]
     public async Task An_acceptor_without_room_for_the_index_votes()
     {
-        Scratch.Sql(Path, "DROP INDEX short_slot; VACUUM");
+        Scratch.Sql(Path, "DROP INDEX outside_slot; VACUUM");
         await using var store = SqliteSlotStore.Open(Path, Identity, SqliteSlotStore.Options with { MaxPageCount = 1 });
 
         store.IndexShortRecords();
@@ -173,7 +192,7 @@ public sealed class DestroyedValueTests : IAsyncLifetime
     }
 
     private static bool HasIndex(string path) =>
-        Scratch.Scalar<long>(path, "SELECT count(*) FROM sqlite_schema WHERE name = 'short_slot'") == 1;
+        Scratch.Scalar<long>(path, "SELECT count(*) FROM sqlite_schema WHERE name = 'outside_slot'") == 1;
 
     private SqliteSlotStore Open() => SqliteSlotStore.Open(Path, Identity, SqliteSlotStore.Options, Values);
 

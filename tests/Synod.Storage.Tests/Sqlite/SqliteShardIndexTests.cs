@@ -198,6 +198,44 @@ public sealed class SqliteShardIndexTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_dropped_shard_leaves_no_bytes_and_its_neighbour_stays()
+    {
+        var other = new ShardKey(LedgerName.Parse("bank-0"), 0);
+
+        // As an earlier version wrote it.
+        await using (var index = SqliteShardIndex.Open(Path, StoreId, SqliteShardIndex.Options with { OverwritesDeleted = false }, new()))
+        {
+            await FillAsync(index, Shard, "leaver");
+            await FillAsync(index, other, "stayer");
+        }
+
+        for (var start = 0; start < 2; start++)
+        {
+            await using var index = SqliteShardIndex.Open(Path, StoreId);
+            Assert.Equal(start == 0 ? 1ul : 0, await index.HeightAsync(Shard, default));
+
+            await index.DropAsync(Shard, default);
+
+            await Assert.ThrowsAsync<UnavailableException>(async () => await index.SnapshotAsync(Shard, default));
+            Assert.Null(await index.BlockAsync(Shard, 1, default));
+            Assert.Equal((false, true), (Holds([.. "leaver"u8]), Holds([.. "stayer"u8])));
+            Assert.Equal(1ul, await index.HeightAsync(other, default));
+            Assert.Single(await index.FindAbortsAsync(other, [Sample.Transaction("stayer-7")], default));
+        }
+
+        bool Holds(byte[] text) => Directory.GetFiles(System.IO.Path.GetDirectoryName(Path)!, "*", SearchOption.AllDirectories)
+            .Any(file => LiveFile.Read(file).AsSpan().IndexOf(text) >= 0);
+
+        static async Task FillAsync(SqliteShardIndex index, ShardKey shard, string name)
+        {
+            var aborts = Enumerable.Range(0, 2_000)
+                .Select(i => new TransactionFact(Sample.Transaction($"{name}-{i}"), TransactionFactKind.Aborted, (ulong)i));
+            await index.AppendAsync(shard, Sample.Empty(1) with { Transactions = [.. aborts] }, default);
+            await index.SaveSnapshotAsync(shard, 1, file => file.Write(System.Text.Encoding.ASCII.GetBytes(name)), default);
+        }
+    }
+
+    [Fact]
     public async Task Aborts_of_an_earlier_process_and_of_this_one_pass_the_filter()
     {
         TransactionId[] ids = [Sample.Transaction("earlier"), Sample.Transaction("later"), Sample.Transaction("never")];
