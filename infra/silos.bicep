@@ -172,6 +172,7 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
             { name: 'SYNOD_WITNESSES', value: '' }
             { name: 'SYNOD_WARN_DISK_FREE', value: '10' }
             { name: 'SYNOD_WARN_BACKUP_AGE', value: warnBackupAge }
+            { name: 'SYNOD_DELETION_GRACE', value: '30d' }
             { name: 'SYNOD_LOG', value: 'text' }
           ]
           probes: [

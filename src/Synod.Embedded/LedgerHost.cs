@@ -98,7 +98,8 @@ internal sealed class LedgerHost : ILedgerHost, IAsyncDisposable, IDisposable
         }
 
         var monitor = store.StartMonitor(_options.WarnAt, _logs);
-        return new OpenLedgers(store.CreateLedgers(_time, _logs, witnesses: _witnesses), store.Processes!, () =>
+        var ledgers = store.CreateLedgers(_time, _logs, witnesses: _witnesses, deletionGrace: _options.DeletionGrace);
+        return new OpenLedgers(ledgers, store.Processes!, () =>
         {
             monitor.Dispose();
             return store.DisposeAsync();

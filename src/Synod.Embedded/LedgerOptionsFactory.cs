@@ -50,6 +50,7 @@ internal sealed class LedgerOptionsFactory(
                 StoreOptions.Fault(options.Acceptors, null) is { } count ? $"Acceptors is wrong. {count}" : null,
                 StoreOptions.Fault(null, options.Origin) is { } origin ? $"Origin is wrong. {origin}" : null,
                 options.WarnAt.Fault() is { } threshold ? "WarnAt:" + threshold : null,
+                GracePeriod.IsValid(options.DeletionGrace) ? null : $"DeletionGrace is {GracePeriod.Range}.",
                 retry.MaxAttempts < 1 ? $"Client:Retry:MaxAttempts is at least 1, not {retry.MaxAttempts}." : null,
                 Negative(nameof(retry.TotalTime), retry.TotalTime),
                 Negative(nameof(retry.FirstDelay), retry.FirstDelay),

@@ -27,6 +27,9 @@ public sealed record SynodLedgerOptions
     /// <summary>When to warn about low disk space and an old backup.</summary>
     public WarningThresholds WarnAt { get; init; } = new();
 
+    /// <summary>How long a deleted ledger stays sealed before it can be purged: 30 days by default.</summary>
+    public TimeSpan DeletionGrace { get; init; } = GracePeriod.Default;
+
     /// <summary>How the injected <see cref="ISynodClient"/> behaves.</summary>
     public SynodClientOptions Client { get; init; } = new();
 

@@ -48,6 +48,9 @@ public sealed record ClusterPorts(
     /// <summary>A silo that answers no heartbeat for so long is demoted.</summary>
     public TimeSpan FailoverAfter { get; init; } = FailoverLimit.Default;
 
+    /// <summary>How long a deleted ledger stays sealed before it can be purged: 30 days by default.</summary>
+    public TimeSpan DeletionGrace { get; init; } = GracePeriod.Default;
+
     /// <summary>The cache of blocks that all shards share.</summary>
     internal BlockCache Cache { get; } = new();
 

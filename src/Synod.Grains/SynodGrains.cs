@@ -45,6 +45,8 @@ public static class SynodGrains
             services => new SiloConnections(services.GetRequiredService<SiloHeartbeats>(), services.GetRequiredService<ShardLocations>()));
         silo.Services.AddSingleton<SiloSuccession>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloSuccession>());
+        silo.Services.AddSingleton<SiloDeletions>();
+        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloDeletions>());
         silo.Services.AddSingleton<SiloReport>();
         silo.Services.AddSingleton<ClusterReport>();
         silo.Services.AddSingleton<ClusterLag>();

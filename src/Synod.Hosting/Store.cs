@@ -63,7 +63,8 @@ public abstract class Store : IAsyncDisposable
 
     /// <summary>Creates the ledgers of a process that leads all shards, and stands by when it is deposed. They are not started.</summary>
     public EmbeddedLedgers CreateLedgers(
-        TimeProvider time, ILoggerFactory logs, IMemberships? memberships = null, IWitnesses? witnesses = null) => new(
+        TimeProvider time, ILoggerFactory logs, IMemberships? memberships = null, IWitnesses? witnesses = null,
+        TimeSpan? deletionGrace = null) => new(
         new EmbeddedPorts(Acceptors, Index, Signer, new CryptographicEntropy(), time, Origin)
         {
             Checkpoints = Checkpoints,
@@ -74,7 +75,7 @@ public abstract class Store : IAsyncDisposable
             PassingWarnings = () => AllWarnings,
             Witnesses = witnesses,
         },
-        new ShardOptions { WhenDeposed = WhenDeposed.StandBy },
+        new ShardOptions { WhenDeposed = WhenDeposed.StandBy, DeletionGrace = deletionGrace ?? GracePeriod.Default },
         logs);
 
     /// <summary>Waits for running operations, then closes the store.</summary>

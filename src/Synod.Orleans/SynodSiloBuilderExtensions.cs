@@ -74,6 +74,9 @@ public static class SynodSiloBuilderExtensions
             options => FailoverLimit.IsValid(options.FailoverAfter.TotalSeconds),
             $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.FailoverAfter)} is {FailoverLimit.Range}.")
         .Validate(
+            options => GracePeriod.IsValid(options.DeletionGrace),
+            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.DeletionGrace)} is {GracePeriod.Range}.")
+        .Validate(
             options => options.WarnAt.Fault() is null,
             $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.WarnAt)} takes a percentage from 0 to 100, and an age above 0.");
 
@@ -89,6 +92,7 @@ public static class SynodSiloBuilderExtensions
         Mending = store.Mending,
         ListenToVotes = listener => (store as SiloStore)?.ListenToVotes(listener),
         Access = access,
+        DeletionGrace = services.GetRequiredService<IOptions<SynodSiloOptions>>().Value.DeletionGrace,
         FailoverAfter = services.GetRequiredService<IOptions<SynodSiloOptions>>().Value.FailoverAfter,
         Warnings = () => store.AllWarnings,
         Witnesses = HttpWitnesses.Open(

@@ -34,6 +34,9 @@ public sealed class SynodSiloOptions
     /// <summary>When to warn about low disk space and an old backup.</summary>
     public WarningThresholds WarnAt { get; set; } = new();
 
+    /// <summary>How long a deleted ledger stays sealed before it can be purged: 30 days by default.</summary>
+    public TimeSpan DeletionGrace { get; set; } = GracePeriod.Default;
+
     /// <summary>Keeps the votes in another kind of store. Packages call this, such as <c>UseAzureTables</c>; the last call wins.</summary>
     /// <param name="open">Opens the store, once, when the silo starts.</param>
     public void UseStore(SiloStoreOpener open) => _open = open ?? throw new ArgumentNullException(nameof(open));

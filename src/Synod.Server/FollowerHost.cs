@@ -32,6 +32,7 @@ internal sealed class FollowerHost : IAsyncDisposable
             () => DiskUsage.Measure(Store.Index, [Store.Root]), BackupNote, options.WarnAt, TimeProvider.System, log);
         var ports = directory.PortsFor(_sources, TimeProvider.System) with
         {
+            KeepsDeleted = options.KeepsDeleted,
             PassingWarnings = () => _monitor.Warnings,
             Witness = options.Cosign is { } name ? (name, directory) : null,
         };

@@ -52,9 +52,12 @@ public static class ServerCommand
     private static readonly Option<string?> Cosign = Make.Text(
         "--cosign", "With --follow: cosign the read replica's checkpoints as a witness with this name, such as audit.example.");
 
+    private static readonly Option<bool> KeepDeleted = Make.Flag(
+        "--keep-deleted", "With --follow: keep and serve the copies of ledgers that the source purges. --cosign implies this.");
+
     /// <summary>The options, in the order of the help text.</summary>
     public static IReadOnlyList<Option> Options { get; } =
-        [Data, Urls, Acceptors, Origin, Stores, Key, ServiceId, MemberPort, Follow, Trust, Cosign, .. Service.All];
+        [Data, Urls, Acceptors, Origin, Stores, Key, ServiceId, MemberPort, Follow, Trust, Cosign, KeepDeleted, .. Service.All];
 
     /// <summary>Reads the options from a parsed command line.</summary>
     /// <param name="parsed">The command line.</param>
@@ -73,6 +76,7 @@ public static class ServerCommand
             Follows = [.. parsed.GetValue(Follow)!.Select((url, i) => ReadFollowed(url, i, environment))],
             Trust = parsed.GetValue(Trust),
             Cosign = parsed.GetValue(Cosign),
+            KeepsDeleted = parsed.GetValue(KeepDeleted),
         };
         return ReadService(parsed, own);
     }

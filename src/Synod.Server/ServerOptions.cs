@@ -30,6 +30,9 @@ public sealed record ServerOptions(string? Data, string Urls, int? Acceptors = n
     /// <summary>The name under which a follower cosigns checkpoints; null to be no witness.</summary>
     public string? Cosign { get; init; }
 
+    /// <summary>True if a follower keeps and serves its copies of ledgers that the source has purged.</summary>
+    public bool KeepsDeleted { get; init; }
+
     /// <inheritdoc/>
     public override bool IsFollower => Follows.Count > 0;
 }

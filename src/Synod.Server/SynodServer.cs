@@ -168,6 +168,7 @@ public sealed class SynodServer : IAsyncDisposable
             {
                 { Trust: not null } => throw new ServerStartException("--trust is for --follow."),
                 { Cosign: not null } => throw new ServerStartException("--cosign is for --follow."),
+                { KeepsDeleted: true } => throw new ServerStartException("--keep-deleted is for --follow."),
                 { Stores: [], ServiceId: not null } => throw new ServerStartException("--service-id is for a store on tables (--store)."),
                 { Stores: [] } => DirectoryStore.Open(options.Data, options.Acceptors, options.Origin, options.Key),
                 { Key: null } => throw new ServerStartException("--store needs --key FILE, the signing key; it is made for a new store."),
@@ -261,7 +262,7 @@ public sealed class SynodServer : IAsyncDisposable
 
         _memberships ??= _network is null ? null : new MemberFiles(_store.Place, _network);
         var (store, logs) = (_store, _app.Services.GetRequiredService<ILoggerFactory>());
-        var ledgers = store.CreateLedgers(TimeProvider.System, logs, _memberships, _host.Witnesses);
+        var ledgers = store.CreateLedgers(TimeProvider.System, logs, _memberships, _host.Witnesses, options.DeletionGrace);
         var monitor = store.StartMonitor(options.WarnAt, logs);
         return new OpenLedgers(ledgers, store.Processes!, () =>
         {

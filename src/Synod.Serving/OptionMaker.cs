@@ -54,10 +54,13 @@ internal sealed class OptionMaker(Func<string, string?>? variables)
         text => int.TryParse(text.TrimEnd('%'), out var percent) && percent is >= 0 and <= 100 ? percent : null);
 
     public Option<TimeSpan?> Duration(string name, string description) =>
-        Checked<TimeSpan>(name, description, "a duration such as 30s, 90m, 12h or 2d", ParseDuration);
+        Duration(name, description, "a duration such as 30s, 90m, 12h or 2d", duration => duration > TimeSpan.Zero);
+
+    public Option<TimeSpan?> Duration(string name, string description, string wanted, Func<TimeSpan, bool> isValid) =>
+        Checked<TimeSpan>(name, description, wanted, text => ParseDuration(text) is { } duration && isValid(duration) ? duration : null);
 
     private static TimeSpan? ParseDuration(string text) =>
-        text is [.. var digits, var unit] && int.TryParse(digits, out var count) && count is > 0 and < 10_000_000
+        text is [.. var digits, var unit] && int.TryParse(digits, out var count) && count is >= 0 and < 10_000_000
             ? unit switch
             {
                 's' => TimeSpan.FromSeconds(count),

@@ -62,13 +62,18 @@ internal sealed class ServiceArguments(OptionMaker make)
     private readonly Option<TimeSpan?> _warnBackupAge = make.Duration(
         "--warn-backup-age", "Warn when there is no backup, or the last one is older than this, such as 90m or 2d. Default: never.");
 
+    private readonly Option<TimeSpan?> _deletionGrace = make.Duration(
+        "--deletion-grace", "How long a deleted ledger stays sealed before it can be purged. Must be the same on all silos. Default: 30d.",
+        $"a duration {GracePeriod.Range}, such as 0s, 12h or 30d", GracePeriod.IsValid);
+
     private readonly Option<LogFormat> _log = make.Format("--log", "The log format: text or JSON.");
 
     /// <summary>The options, in the order of the help text.</summary>
     public IReadOnlyList<Option> All =>
     [
         _publicUrl, _certificate, _certificateKey, _privateWebhooks, _firstKey, _issuer, _audience, _permissionsClaim, _noConsole,
-        _consoleClientId, _consoleScope, _rateLimit, _transactionRate, _maxReaders, _witnesses, _warnDiskFree, _warnBackupAge, _log,
+        _consoleClientId, _consoleScope, _rateLimit, _transactionRate, _maxReaders, _witnesses, _warnDiskFree, _warnBackupAge,
+        _deletionGrace, _log,
     ];
 
     /// <summary>Adds their values to other options.</summary>
@@ -95,6 +100,7 @@ internal sealed class ServiceArguments(OptionMaker make)
                 DiskFreePercent = parsed.GetValue(_warnDiskFree) ?? others.WarnAt.DiskFreePercent,
                 BackupAge = parsed.GetValue(_warnBackupAge),
             },
+            DeletionGrace = parsed.GetValue(_deletionGrace) ?? others.DeletionGrace,
             Log = parsed.GetValue(_log),
         };
 }

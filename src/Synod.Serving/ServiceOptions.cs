@@ -56,6 +56,9 @@ public abstract record ServiceOptions
     /// <summary>When to warn about low disk space and an old backup.</summary>
     public WarningThresholds WarnAt { get; init; } = new();
 
+    /// <summary>How long a deleted ledger stays sealed before it can be purged: 30 days by default.</summary>
+    public TimeSpan DeletionGrace { get; init; } = GracePeriod.Default;
+
     /// <summary>True if the process only follows another service.</summary>
     public virtual bool IsFollower => false;
 

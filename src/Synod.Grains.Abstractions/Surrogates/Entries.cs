@@ -85,3 +85,9 @@ internal sealed class ClosedBalanceStatedConverter : EntryConverter<ClosedBalanc
 
 [RegisterConverter]
 internal sealed class ChartSetConverter : EntryConverter<ChartSet>;
+
+[RegisterConverter]
+internal sealed class LedgerStateChangedConverter : EntryConverter<LedgerStateChanged>;
+
+[RegisterConverter]
+internal sealed class ShardStateChangedConverter : EntryConverter<ShardStateChanged>;

@@ -8,9 +8,8 @@ internal record struct UnavailableSurrogate(UnavailableReason Reason, string Mes
 [GenerateSerializer, Immutable, Alias("synod.OutcomeUnknown")]
 internal record struct OutcomeUnknownSurrogate(string Message);
 
-/// <param name="Name">The ledger that there is not.</param>
 [GenerateSerializer, Immutable, Alias("synod.LedgerNotFound")]
-internal record struct LedgerNotFoundSurrogate(string Name);
+internal record struct LedgerNotFoundSurrogate(string Name, bool IsDeleted);
 
 [GenerateSerializer, Immutable, Alias("synod.NotYet")]
 internal record struct NotYetSurrogate(string Message, bool IsDate);
@@ -38,9 +37,9 @@ internal sealed class OutcomeUnknownConverter : IConverter<OutcomeUnknownExcepti
 [RegisterConverter]
 internal sealed class LedgerNotFoundConverter : IConverter<LedgerNotFoundException, LedgerNotFoundSurrogate>
 {
-    public LedgerNotFoundException ConvertFromSurrogate(in LedgerNotFoundSurrogate surrogate) => new(surrogate.Name);
+    public LedgerNotFoundException ConvertFromSurrogate(in LedgerNotFoundSurrogate surrogate) => new(surrogate.Name, surrogate.IsDeleted);
 
-    public LedgerNotFoundSurrogate ConvertToSurrogate(in LedgerNotFoundException value) => new(value.Name);
+    public LedgerNotFoundSurrogate ConvertToSurrogate(in LedgerNotFoundException value) => new(value.Name, value.IsDeleted);
 }
 
 [RegisterConverter]

@@ -7,7 +7,7 @@ internal record struct SeenSurrogate(int Shard, ulong Height, Hash256 Hash);
 
 [GenerateSerializer, Immutable, Alias("synod.LedgerInfo")]
 internal record struct LedgerInfoSurrogate(
-    LedgerName Name, int Shards, Timestamp CreatedAt, string? TimeZone, int? Together, UInt128 Store, int FirstSet);
+    LedgerName Name, int Shards, Timestamp CreatedAt, string? TimeZone, int? Together, UInt128 Store, int FirstSet, byte[]? Deletion);
 
 [GenerateSerializer, Immutable, Alias("synod.LedgerView")]
 internal record struct LedgerViewSurrogate(LedgerInfo Info, ShardHead[] Heads, Setback[]? Setbacks);
@@ -15,7 +15,7 @@ internal record struct LedgerViewSurrogate(LedgerInfo Info, ShardHead[] Heads, S
 [GenerateSerializer, Immutable, Alias("synod.ShardHead")]
 internal record struct ShardHeadSurrogate(
     Seen Seen, ulong Entries, Hash256 Root, Hash256 StateDigest, Timestamp Timestamp, int Accounts, Timestamp ClosedBefore,
-    Timestamp SettledBefore, ulong ClosedAt, Timestamp Now, TimeSpan AheadOfClock, uint Timeline);
+    Timestamp SettledBefore, ulong ClosedAt, Timestamp Now, TimeSpan AheadOfClock, uint Timeline, LedgerState State);
 
 [GenerateSerializer, Immutable, Alias("synod.AsOf")]
 internal record struct AsOfSurrogate(ulong? Height, Timestamp? Time);
@@ -91,10 +91,12 @@ internal sealed class LedgerInfoConverter : IConverter<LedgerInfo, LedgerInfoSur
             TimeZone = surrogate.TimeZone ?? LedgerCalendar.Utc,
             Together = surrogate.Together,
             FirstSet = new AcceptorSetId(surrogate.Store, surrogate.FirstSet),
+            Deletion = surrogate.Deletion is { } bytes ? LedgerDeletion.Decode(bytes) : null,
         };
 
-    public LedgerInfoSurrogate ConvertToSurrogate(in LedgerInfo value) =>
-        new(value.Name, value.Shards, value.CreatedAt, value.TimeZone, value.Together, value.FirstSet.Store, value.FirstSet.Number);
+    public LedgerInfoSurrogate ConvertToSurrogate(in LedgerInfo value) => new(
+        value.Name, value.Shards, value.CreatedAt, value.TimeZone, value.Together, value.FirstSet.Store, value.FirstSet.Number,
+        value.Deletion?.Encode());
 }
 
 [RegisterConverter]
@@ -116,12 +118,13 @@ internal sealed class ShardHeadConverter : IConverter<ShardHead, ShardHeadSurrog
         Timeline = new(surrogate.Timeline),
         Now = surrogate.Now,
         AheadOfClock = surrogate.AheadOfClock,
+        State = surrogate.State,
     };
 
     public ShardHeadSurrogate ConvertToSurrogate(in ShardHead value) =>
         new(
             value.Seen, value.Entries, value.Root, value.StateDigest, value.Timestamp, value.Accounts, value.Closing.Before,
-            value.Closing.SettledBefore, value.Closing.Index, value.Now, value.AheadOfClock, value.Timeline.Value);
+            value.Closing.SettledBefore, value.Closing.Index, value.Now, value.AheadOfClock, value.Timeline.Value, value.State);
 }
 
 [RegisterConverter]

@@ -7,7 +7,7 @@ namespace Synod.Grains;
 internal sealed class ClusterLedgers(
     IGrainFactory grains, ShardOptions options, ClusterPorts ports, ShardLocations places, SiloReadiness readiness, SiloShards shards,
     SiloReport report, ClusterReport cluster, ClusterWrites writes, ClusterLag lag, SiloSuccession fencing, LedgerSilos silos,
-    ILogger<GrainShard> log)
+    ILogger<GrainShard> log, ILogger<LedgerDeletions> deletionLog)
     : LedgerService
 {
     private readonly ConcurrentDictionary<LedgerName, LedgerShards> _open = new();
@@ -57,6 +57,12 @@ internal sealed class ClusterLedgers(
     protected override LedgerShards DirectoryShards =>
         new(new LedgerInfo(LedgerName.Directory, 1, default), [_directory], options, ports.Time);
 
+    protected override DeletionPorts DeletionPorts =>
+        new(ports.Acceptors, ports.Index, options with { DeletionGrace = ports.DeletionGrace }, ClusterPorts.SiloTime, deletionLog)
+        {
+            Checkpoints = ports.Checkpoints,
+        };
+
     protected override LedgerShards? FindOpen(LedgerName name) => _open.GetValueOrDefault(name);
 
     protected override Task<LedgerShards> OpenAsync(LedgerInfo info) => Task.FromResult(_open.GetOrAdd(info.Name, _ =>
@@ -66,6 +72,12 @@ internal sealed class ClusterLedgers(
     }));
 
     protected override Task<LedShard[]> ListLedAsync() => writes.ListLedAsync();
+
+    protected override Task CloseAsync(LedgerName name)
+    {
+        _open.TryRemove(name, out _);
+        return shards.CloseAsync(name);
+    }
 
     protected override bool Leads(ShardKey shard) => places.Here.Equals(places.LeaderOf(shard.ToString()));
 

@@ -112,10 +112,10 @@ internal sealed class SiloGrain(SiloReport report, SiloShards shards, SiloHeartb
 /// <summary>The report of this silo for load balancers and operators.</summary>
 internal sealed class SiloReport(
     SiloShards shards, SiloReadiness readiness, SiloMending mending, SiloHeartbeats heartbeats, ShardLocations places, ClusterPorts ports,
-    SiloSuccession fencing, ShardOptions options)
+    SiloSuccession fencing, SiloDeletions deletions, ShardOptions options)
     : IDisposable
 {
-    private readonly TroubleGauge _gauge = new(() => TroublesOf(ports, mending, shards, fencing));
+    private readonly TroubleGauge _gauge = new(() => TroublesOf(ports, mending, shards, fencing, deletions));
     private readonly AcceptorCheck _quorum = new(
         ports.Acceptors, options.AcceptorTimeout, ports.Time, number => mending.Mending?.Lost.GetValueOrDefault(number));
 
@@ -129,7 +129,7 @@ internal sealed class SiloReport(
     ];
 
     /// <summary>The silo's work in the background that fails now.</summary>
-    public IReadOnlyList<Trouble> Troubles => TroublesOf(ports, mending, shards, fencing);
+    public IReadOnlyList<Trouble> Troubles => TroublesOf(ports, mending, shards, fencing, deletions);
 
     /// <summary>Why the silo does not answer requests; null if it does.</summary>
     public async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
@@ -160,12 +160,14 @@ internal sealed class SiloReport(
 
     public void Dispose() => _gauge.Dispose();
 
-    private static IReadOnlyList<Trouble> TroublesOf(ClusterPorts ports, SiloMending mending, SiloShards shards, SiloSuccession fencing) =>
+    private static IReadOnlyList<Trouble> TroublesOf(
+        ClusterPorts ports, SiloMending mending, SiloShards shards, SiloSuccession fencing, SiloDeletions deletions) =>
     [
         .. ProcessTroubles.Of(
             ports.Acceptors, mending.Mending,
             [.. shards.LedHere.SelectMany(shard => shard.Troubles), .. shards.FollowedHere.SelectMany(follower => follower.Troubles)]),
         .. fencing.Succession?.Troubles ?? [],
+        .. deletions.Troubles,
     ];
 
     private async ValueTask<string?> FindSilentAcceptorAsync(CancellationToken cancellationToken) =>

@@ -9,7 +9,7 @@ internal sealed partial class ShardGrain
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
         var isFence = commands is not (TransactionBatch or StepBatch) and [ChangeSetting { Name: Succession.SettingName }];
-        if (!isFence && await fencing.FindRefusalAsync(cancellationToken) is { } refusal)
+        if ((_shard is null ? RefuseAsDeleted() : isFence ? null : await fencing.FindRefusalAsync(cancellationToken)) is { } refusal)
         {
             return new(commands.Select(CommandResult (_) => new CommandResult.Failed(refusal)).ToArray());
         }
@@ -26,7 +26,7 @@ internal sealed partial class ShardGrain
     public Task<IdClaim> ClaimAsync(IdsAndHomes ids, CancellationToken cancellationToken) =>
         AnswerAsync(_ => _register!.ClaimAsync(ids, cancellationToken), cancellationToken);
 
-    public Task ReleaseAsync(IdRelease release) => _register!.ReleaseAsync(release).AsTask();
+    public Task ReleaseAsync(IdRelease release) => (_register ?? throw RefuseAsDeleted()).ReleaseAsync(release).AsTask();
 
     public Task<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) =>
         question.ReadsHistory ? AnswerInTimeAsync(question, cancellationToken) : AnswerAsync(question, cancellationToken);

@@ -52,6 +52,12 @@ internal sealed partial class ShardGrain(
         var key = ParseKey(this.GetPrimaryKeyString());
         var info = key == ShardKey.Directory ? new LedgerInfo(key.Ledger, 1, default)
             : silo.Find(key.Ledger) ?? await AskLedgerAsync(key.Ledger, cancellationToken);
+        if (info.IsDeleted || silo.IsDeleted(key.Ledger))
+        {
+            // Its calls are refused. Orleans would log a failed activation as an error.
+            return;
+        }
+
         var (shards, together) = info.Layout;
         _taken = key;
         var follower = await silo.TakeAsync(key, GrainContext);
@@ -134,6 +140,12 @@ internal sealed partial class ShardGrain(
         }
     }
 
+    private UnavailableException RefuseAsDeleted()
+    {
+        DeactivateOnIdle();
+        return UnavailableException.Deleted(ParseKey(this.GetPrimaryKeyString()).Ledger);
+    }
+
     private AcceptorView Acceptors(ShardKey key)
     {
         var teller = new FollowerTeller(GrainFactory, places, key);
@@ -177,7 +189,7 @@ internal sealed partial class ShardGrain(
     /// <summary>Asks the shard once it has caught up.</summary>
     private async Task<T> AnswerAsync<T>(Func<Shard, ValueTask<T>> ask, CancellationToken cancellationToken)
     {
-        var shard = _shard!;
+        var shard = _shard ?? throw RefuseAsDeleted();
         var confirmed = ConfirmedHeight.Receive();
         try
         {

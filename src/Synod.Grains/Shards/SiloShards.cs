@@ -12,6 +12,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReportPeriod = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ClosingPause = TimeSpan.FromMilliseconds(20);
 
     private readonly IGrainFactory _grains;
     private readonly ClusterPorts _ports;
@@ -31,6 +32,9 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     // Guarded by _lock. A shard is in one of them at most.
     private readonly Dictionary<ShardKey, Led> _led = [];
     private readonly Dictionary<ShardKey, FollowedShard> _followed = [];
+
+    // The deleted ledgers that were closed. Guarded by _lock.
+    private readonly HashSet<LedgerName> _closed = [];
 
     // The newest call that activates each shard. Used only by the periodic check.
     private readonly Dictionary<ShardKey, Task> _waking = [];
@@ -75,10 +79,47 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     public TimeSpan AheadOfClock => LedHere.Select(shard => shard.AheadOfClock).DefaultIfEmpty().MaxBy(ahead => ahead.Duration());
 
     /// <summary>How many shards all ledgers have, as far as this silo has read the directory.</summary>
-    public int Known => _ledgers.Values.Sum(ledger => ledger.Shards);
+    public int Known => _ledgers.Values.Where(ledger => !ledger.IsDeleted).Sum(ledger => ledger.Shards);
+
+    /// <summary>The deletions in this silo's copy of the directory; null while it has none.</summary>
+    public IReadOnlyDictionary<LedgerName, LedgerDeletion>? Deletions => FindFollowed(ShardKey.Directory)?.Follower.Deletions
+        ?? Held<Led?>(() => [_led.GetValueOrDefault(ShardKey.Directory)])[0]?.Shard?.Deletions;
 
     /// <summary>A ledger; null if this silo has not read of it yet.</summary>
     public LedgerInfo? Find(LedgerName ledger) => _ledgers.GetValueOrDefault(ledger);
+
+    /// <summary>True if this silo has read a ledger's tombstone. Its shards must not be opened, since an empty one begins anew.</summary>
+    public bool IsDeleted(LedgerName ledger)
+    {
+        lock (_lock)
+        {
+            return _closed.Contains(ledger) || Find(ledger)?.IsDeleted == true;
+        }
+    }
+
+    /// <summary>Ends the leaders and followers of a deleted ledger, for good.</summary>
+    public async Task CloseAsync(LedgerName ledger)
+    {
+        FollowedShard[] followed;
+        lock (_lock)
+        {
+            _closed.Add(ledger);
+            followed = [.. _followed.Values.Where(one => one.Follower.Key.Ledger == ledger)];
+            Array.ForEach(followed, one => _followed.Remove(one.Follower.Key));
+        }
+
+        await Task.WhenAll(followed.Select(one => one.EndAsync()));
+        while (!_stopping.IsCancellationRequested && Held(() => _led.Where(one => one.Key.Ledger == ledger)) is { Length: > 0 } left)
+        {
+            // An activation that is not complete is ended in a later round.
+            foreach (var (_, led) in left.Where(one => one.Value.Shard is not null))
+            {
+                led.End("The ledger was deleted.");
+            }
+
+            await Task.Delay(ClosingPause, ClusterPorts.SiloTime);
+        }
+    }
 
     /// <summary>Passes a leader's block to the shard's follower, if it is followed here.</summary>
     /// <returns>True if the follower gets the blocks from this silo's acceptor anyway.</returns>
@@ -91,7 +132,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         FollowedShard? followed;
         lock (_lock)
         {
-            _led[key] = new Led(leader);
+            _led[key] = _closed.Contains(key.Ledger) ? throw UnavailableException.Deleted(key.Ledger) : new Led(leader);
             _followed.Remove(key, out followed);
         }
 
@@ -285,13 +326,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
             Follow(key);
         }
 
-        foreach (var led in moved)
-        {
-            // Orleans ends a grain only after its running calls. Until then the shard would compete with its new leader.
-            led.Shard?.Drain();
-            led.Leader.Deactivate(new DeactivationReason(DeactivationReasonCode.ApplicationRequested, "Another silo leads the shard."));
-        }
-
+        Array.ForEach(moved, led => led.End("Another silo leads the shard."));
         await Task.WhenAll(left.Select(followed => followed.EndAsync()));
     }
 
@@ -312,22 +347,25 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         try
         {
             var ledgers = follower?.Ledgers ?? (leader is null ? [] : await leader.LedgersAsync(CancellationToken.None));
-            if (ledgers.Count > _ledgers.Count)
+            if (ChangesIn(ledgers) > ChangesIn(_ledgers.Values))
             {
                 _ledgers = ledgers.ToDictionary(ledger => ledger.Name);
             }
         }
         catch (UnavailableException)
         {
-            // The list only grows, and is read again.
+            // The list is read again.
         }
+
+        // A new follower of the directory has an older list at first.
+        static int ChangesIn(IEnumerable<LedgerInfo> ledgers) => ledgers.Sum(ledger => 1 + (ledger.Deletion?.Step ?? 0));
     }
 
     private void Follow(ShardKey key)
     {
         lock (_lock)
         {
-            if (!_stopping.IsCancellationRequested && !_led.ContainsKey(key) && !_followed.ContainsKey(key))
+            if (!_stopping.IsCancellationRequested && !_led.ContainsKey(key) && !_followed.ContainsKey(key) && !IsDeleted(key.Ledger))
             {
                 var readers = new AcceptorView(
                     _ports.Acceptors, (number, _) => _ports.Acceptors.VotesOf(number) is { } votes ? new VoteReader(key, votes) : null);
@@ -380,5 +418,12 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         public Task Loop { get; init; } = Task.CompletedTask;
 
         public CheckpointKeeper? Checkpoints { get; init; }
+
+        public void End(string why)
+        {
+            // Orleans ends a grain only after its running calls. Until then the shard would compete with a new leader.
+            Shard?.Drain();
+            Leader.Deactivate(new DeactivationReason(DeactivationReasonCode.ApplicationRequested, why));
+        }
     }
 }

@@ -80,6 +80,9 @@ public sealed record ShardHead(
     /// <summary>The dates before which the shard's books are closed.</summary>
     public Closing Closing { get; init; }
 
+    /// <summary>The shard's state in the deletion of its ledger.</summary>
+    public LedgerState State { get; init; }
+
     /// <summary>The block's timeline.</summary>
     public Timeline Timeline { get; init; }
 

@@ -70,7 +70,7 @@ public sealed record ShardOptions
     public TimeSpan ClaimTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>How long after its seal a ledger cannot be purged.</summary>
-    public TimeSpan DeletionGrace { get; init; } = TimeSpan.FromDays(30);
+    public TimeSpan DeletionGrace { get; init; } = GracePeriod.Default;
 
     /// <summary>The reaction when another proposer has taken over.</summary>
     public WhenDeposed WhenDeposed { get; init; } = WhenDeposed.Retire;

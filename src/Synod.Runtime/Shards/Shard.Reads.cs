@@ -28,6 +28,7 @@ public sealed partial class Shard
             _reads.SeenIn(s), s.TreeSize, s.TreeRoot, s.Digest, s.HeadTimestamp, s.AccountCount)
         {
             Closing = s.Closing,
+            State = s.Stage.State,
             Timeline = s.Signers.TimelineOf(s.TreeSize),
             Now = clock.Time,
             AheadOfClock = clock.Ahead,

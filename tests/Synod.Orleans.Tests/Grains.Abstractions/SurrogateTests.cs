@@ -129,6 +129,9 @@ public class SurrogateTests
         new StateClosedBalance(Account.Id, Noon, new Amount(1), new Amount(2)),
         new ClosedBalanceStated(Noon, Account.Id, Account.Asset, Account.NormalSide, Noon, new Amount(1), new Amount(2)),
         Chart.Create(2, [new("a:*") { Asset = Account.Asset, With = ["b"] }])!, new SetChart(Chart.None), new ChartSet(Noon, Chart.None),
+        new ChangeLedgerState(LedgerName.Parse("a"), LedgerState.Sealed, 3) { By = new AuthorId(5), Grace = TimeSpan.FromDays(2) },
+        new LedgerStateChanged(Noon, LedgerName.Parse("a"), LedgerState.Open, 2), new ChangeShardState(LedgerState.Ending, 2),
+        new ShardStateChanged(Noon, LedgerState.Sealed, 1),
         new Bound(Account.Id, new Amount(1), new Amount(2)), new PendingTerms { PostAt = Noon },
         new Refusal(RefusalCode.BatchApart, "No.") { Item = 3 },
     ];

@@ -40,6 +40,8 @@ public class ServiceArgumentsTests
     [InlineData("--warn-disk-free", "5GB")]
     [InlineData("--warn-backup-age", "90")]
     [InlineData("--warn-backup-age", "0h")]
+    [InlineData("--deletion-grace", "-1s")]
+    [InlineData("--deletion-grace", "3651d")]
     [InlineData("--warn-backup-age", "999999999d")]
     public void An_invalid_threshold_is_named(string name, string value) =>
         Assert.Matches($"^{name} is .*, not '{value}'", Assert.Single(Parse($"{name} {value}", null).Parsed.Errors).Message);

@@ -1,0 +1,16 @@
+namespace Synod.Runtime;
+
+/// <summary>How long a deleted ledger stays sealed before it can be purged.</summary>
+public static class GracePeriod
+{
+    /// <summary>The valid periods, for messages.</summary>
+    public const string Range = "from 0 to 3650 days";
+
+    /// <summary>The period of a service that names none.</summary>
+    public static TimeSpan Default { get; } = TimeSpan.FromDays(30);
+
+    private static TimeSpan Longest => TimeSpan.FromDays(3650);
+
+    /// <summary>True if a period is in the <see cref="Range"/>.</summary>
+    public static bool IsValid(TimeSpan period) => period >= TimeSpan.Zero && period <= Longest;
+}
