@@ -195,3 +195,10 @@ test('an entry with an unknown addition is refused, also one that has no bytes',
     assert.throws(() => decodeEntry(withTotalAnd(bit)), /an addition that is not known here/);
   }
 });
+
+test('the steps of a deletion are read', async () => {
+  const steps = JSON.parse(await golden('deletion.json'));
+  const [seal, end, tombstone] = ['seal', 'shardEnds', 'tombstone'].map(name => decodeEntry(Buffer.from(steps[name], 'hex')));
+  assert.deepEqual([seal.name, seal.purgeAfter, end.step], ['bank', 60_000_000n, 2]);
+  assert.deepEqual(tombstone.ends.map(one => one.prefix), ['p', 'p']);
+});

@@ -21,6 +21,21 @@ public interface ISynodClient
     /// <inheritdoc cref="SynodClient.ReadLedgerAsync"/>
     Task<LedgerDetails> ReadLedgerAsync(LedgerName name, CancellationToken cancellationToken = default);
 
+    /// <inheritdoc cref="SynodClient.DeleteLedgerAsync"/>
+    Task<DeletionDetails> DeleteLedgerAsync(LedgerName name, CancellationToken cancellationToken = default) => throw DeletesNoLedgers();
+
+    /// <inheritdoc cref="SynodClient.UndeleteLedgerAsync"/>
+    Task<DeletionDetails> UndeleteLedgerAsync(LedgerName name, CancellationToken cancellationToken = default) => throw DeletesNoLedgers();
+
+    /// <inheritdoc cref="SynodClient.PurgeLedgerAsync"/>
+    Task<DeletionDetails> PurgeLedgerAsync(LedgerName name, CancellationToken cancellationToken = default) => throw DeletesNoLedgers();
+
+    /// <inheritdoc cref="SynodClient.ReadDeletionAsync"/>
+    Task<DeletionDetails> ReadDeletionAsync(LedgerName name, CancellationToken cancellationToken = default) => throw DeletesNoLedgers();
+
+    /// <inheritdoc cref="SynodClient.ListAllLedgersAsync"/>
+    Task<IReadOnlyList<LedgerSummary>> ListAllLedgersAsync(CancellationToken cancellationToken = default) => throw DeletesNoLedgers();
+
     /// <inheritdoc cref="SynodClient.AcceptClockAsync"/>
     Task<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken = default);
 
@@ -348,6 +363,8 @@ public interface ISynodClient
         throw HasNoPeriods();
 
     private static NotSupportedException TakesNoBatches() => new("This client takes no such batches.");
+
+    private static NotSupportedException DeletesNoLedgers() => new("This client deletes no ledgers.");
 
     private static NotSupportedException HasNoCharts() => new("This client knows no charts of accounts.");
 

@@ -54,7 +54,7 @@ public sealed partial class SynodClient : ISynodClient
             cancellationToken);
     }
 
-    /// <summary>All ledgers, by name.</summary>
+    /// <summary>The ledgers by name, without the deleted ones.</summary>
     public async Task<IReadOnlyList<LedgerSummary>> ListLedgersAsync(CancellationToken cancellationToken = default) =>
         (await _sender.AskAsync(ApiRequest.Get(ApiPath.Ledgers), WireJson.Default.LedgerList, cancellationToken)).Ledgers;
 

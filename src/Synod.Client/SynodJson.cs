@@ -18,6 +18,7 @@ namespace Synod.Client;
 [JsonSerializable(typeof(LedgerSummary))]
 [JsonSerializable(typeof(IReadOnlyList<LedgerSummary>))]
 [JsonSerializable(typeof(LedgerDetails))]
+[JsonSerializable(typeof(DeletionDetails))]
 [JsonSerializable(typeof(ChartDetails))]
 [JsonSerializable(typeof(ConsortiumDetails))]
 [JsonSerializable(typeof(AccountDetails))]

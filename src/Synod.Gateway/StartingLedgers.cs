@@ -40,6 +40,9 @@ public sealed partial class StartingLedgers : ILedgerService
     public Webhooks? Webhooks => _opened?.Webhooks;
 
     /// <inheritdoc/>
+    public LedgerDeletions Deletions => Ledgers.Deletions;
+
+    /// <inheritdoc/>
     public ServiceRole? Role => (_opened ?? _watched)?.Role;
 
     /// <inheritdoc/>

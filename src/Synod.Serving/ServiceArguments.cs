@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Synod.Hosting;
+using Synod.Runtime;
 using Synod.Telemetry;
 
 namespace Synod.Serving;

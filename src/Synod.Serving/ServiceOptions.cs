@@ -1,4 +1,5 @@
 using Synod.Hosting;
+using Synod.Runtime;
 using Synod.Telemetry;
 
 namespace Synod.Serving;

@@ -17,6 +17,10 @@ public sealed record LedgerSummary(LedgerName Name, int Shards, Timestamp Create
     /// <seealso cref="ShardLayout"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Together { get; init; }
+
+    /// <summary>How far its deletion is; null while it is open.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LedgerState? State { get; init; }
 }
 
 /// <summary>A ledger with the newest block of each shard.</summary>
@@ -35,6 +39,10 @@ public sealed record LedgerDetails(
     /// <seealso cref="ShardLayout"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Together { get; init; }
+
+    /// <summary>How far its deletion is; null while it is open.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LedgerState? State { get; init; }
 
     /// <summary>The books are closed for the time before this: nothing recorded now takes effect earlier. Null if they are open.</summary>
     public Timestamp? ClosedBefore { get; init; }

@@ -8,7 +8,7 @@ namespace Synod.Gateway;
 /// <summary>Ledgers: create, list, read, and the keys that sign them (docs/reference/api/ledgers.md).</summary>
 internal static class LedgerEndpoints
 {
-    private const string Tag = "Ledgers";
+    public const string Tag = "Ledgers";
 
     public static void Map(IEndpointRouteBuilder routes)
     {
@@ -29,6 +29,7 @@ internal static class LedgerEndpoints
             Id = "ListLedgers",
             Tag = Tag,
             Summary = "Lists the ledgers by name",
+            Query = [QueryDoc.Deleted],
             ChecksCaller = true,
             OtherType = Answers.CsvType,
         });
@@ -152,13 +153,14 @@ internal static class LedgerEndpoints
             : Answers.Written(call.Http, creation.Result, Details.Of(creation.Ledger!), $"/v1/ledgers/{name}");
     }
 
-    // Ledgers are never deleted, so creating an existing one is a repeat or a conflict, and writes nothing.
+    // A name is never used twice, so creating an existing ledger is a repeat or a conflict, and writes nothing.
     private static async Task<bool> IsThereForCallerAsync(GatewayCall call, LedgerName name) =>
         call.Caller.MayForSome(Right.Read, name) && (await call.ListLedgersAsync()).Any(ledger => ledger.Name == name);
 
     private static async Task<IResult> ListAsync(GatewayCall call)
     {
-        var ledgers = (await call.ListLedgersAsync()).Where(ledger => call.Caller.MayForSome(Right.Read, ledger.Name)).ToArray();
+        var all = await (call.Query.IncludesDeleted() ? call.ListAllLedgersAsync() : call.ListLedgersAsync());
+        var ledgers = all.Where(ledger => call.Caller.MayForSome(Right.Read, ledger.Name)).ToArray();
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(call.Http, CsvTables.Ledgers, ledgers)
             : Answers.Json(new LedgerList([.. ledgers.Select(Details.Of)]));

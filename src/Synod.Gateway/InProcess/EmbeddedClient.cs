@@ -33,6 +33,21 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
     public Task<LedgerDetails> ReadLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
         AskAsync(call => call.ReadLedgerAsync(name), cancellationToken);
 
+    public Task<DeletionDetails> DeleteLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
+        AskAsync(async call => Details.Of(await call.DeleteLedgerAsync(name), keys: null), cancellationToken);
+
+    public Task<DeletionDetails> UndeleteLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
+        AskAsync(async call => Details.Of(await call.UndeleteLedgerAsync(name), keys: null), cancellationToken);
+
+    public Task<DeletionDetails> PurgeLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
+        AskAsync(async call => Details.Of(await call.PurgeLedgerAsync(name), keys: null), cancellationToken);
+
+    public Task<DeletionDetails> ReadDeletionAsync(LedgerName name, CancellationToken cancellationToken) =>
+        AskAsync(async call => Details.Of(await call.ReadDeletionAsync(name), keys: null), cancellationToken);
+
+    public Task<IReadOnlyList<LedgerSummary>> ListAllLedgersAsync(CancellationToken cancellationToken) =>
+        AskAsync<IReadOnlyList<LedgerSummary>>(async call => [.. (await call.ListAllLedgersAsync()).Select(Details.Of)], cancellationToken);
+
     public Task<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) =>
         AskAsync(call => call.SendAsync(new AcceptClockCommand()), cancellationToken);
 

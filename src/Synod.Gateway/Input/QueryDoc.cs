@@ -145,6 +145,8 @@ internal sealed record QueryDoc(
     public static QueryDoc Wait { get; } = new(
         "wait", "How many seconds to wait for the first event. A stream has no end, and waits by itself.", "15", Max: 60, Min: 0);
 
+    public static QueryDoc Deleted { get; } = new("deleted", "true: also the ledgers that were purged.", "false", ["true", "false"]);
+
     public static QueryDoc Witnessed { get; } = new(
         "witnessed", "true: every part has the cosignatures of a quorum of witnesses. It waits for them, 15 seconds at most.", "false",
         ["true", "false"]);

@@ -61,6 +61,8 @@ internal sealed class QueryInput
 
     public bool IsWitnessed() => Flag(QueryDoc.Witnessed.Name) ?? false;
 
+    public bool IncludesDeleted() => Flag(QueryDoc.Deleted.Name) ?? false;
+
     /// <summary>The entry with which a proven statement begins; 0 for the account's opening.</summary>
     public ulong From() => Read<ulong>("from", PathInput.TryParseWhole, "This is the index of an entry") ?? 0;
 

@@ -89,11 +89,12 @@ internal sealed record OperationDoc
 
         // In a consortium, any write to a ledger may be another member's, or of a kind that its members do not decide.
         var isWrite = Problems.Contains(ProblemType.OutcomeUnknown) && Problems.Contains(ProblemType.LedgerNotFound);
-        ProblemType[] ofWrites = isWrite ? [ProblemType.NotYours, ProblemType.LedgerConflict] : [];
+        ProblemType[] ofWrites = isWrite ? [ProblemType.NotYours, ProblemType.LedgerConflict, ProblemType.LedgerSealed] : [];
+        ProblemType[] ofLedgers = Problems.Contains(ProblemType.LedgerNotFound) ? [ProblemType.LedgerDeleted] : [];
         var hasCursor = Problems.Contains(ProblemType.LedgerNotFound) && Query.Any(query => query.Name is "cursor" or "after");
         ProblemType[] ofCursors = hasCursor ? [ProblemType.HistoryLost] : [];
         ProblemType[] ofWitnesses = Query.Contains(QueryDoc.Witnessed) ? [ProblemType.NotWitnessed] : [];
-        return [.. common, .. ofBodies, .. ofCursors, .. Problems, .. ofWrites, .. ofWitnesses];
+        return [.. common, .. ofBodies, .. ofCursors, .. Problems, .. ofWrites, .. ofLedgers, .. ofWitnesses];
     }
 }
 

@@ -25,6 +25,7 @@ internal static class Outcomes
     {
         ProblemException known => known.Problem,
         RefusedException refused => ProblemOf(refused.Why),
+        LedgerNotFoundException { IsDeleted: true } => new Problem(ProblemType.LedgerDeleted, exception.Message),
         LedgerNotFoundException => new Problem(ProblemType.LedgerNotFound, exception.Message),
         UnavailableException unavailable => new Problem(TypeOf(unavailable.Reason), exception.Message),
         OutcomeUnknownException => new Problem(ProblemType.OutcomeUnknown, exception.Message),
@@ -118,6 +119,7 @@ internal static class Outcomes
         UnavailableReason.Clock => ProblemType.Clock,
         UnavailableReason.Follower => ProblemType.Follower,
         UnavailableReason.NotWitnessed => ProblemType.NotWitnessed,
+        UnavailableReason.Deleted => ProblemType.LedgerDeleted,
         _ => throw new InvalidOperationException($"There is no problem for the reason {reason}."),
     };
 
@@ -159,6 +161,8 @@ internal static class Outcomes
         RefusalCode.BatchApart => ProblemType.BatchApart,
         RefusalCode.TooLarge => ProblemType.TooLarge,
         RefusalCode.BooksOpen => ProblemType.BooksOpen,
+        RefusalCode.LedgerSealed => ProblemType.LedgerSealed,
+        RefusalCode.GracePeriod => ProblemType.GracePeriod,
 
         // The other refusals occur only between a shard and its ledger, and never reach a client.
         _ => throw new InvalidOperationException($"There is no problem for the refusal {code}."),

@@ -77,6 +77,9 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
     public static ProblemType WebhookConflict { get; } = new(
         409, "webhook-conflict", "The webhook exists with other settings, or there are too many.");
     public static ProblemType UpgradeIncomplete { get; } = new(409, "upgrade-incomplete", "Some processes may run an older version.");
+    public static ProblemType LedgerSealed { get; } = new(409, "ledger-sealed", "The ledger is sealed for deletion.");
+    public static ProblemType GracePeriod { get; } = new(409, "grace-period", "The ledger cannot be purged yet.");
+    public static ProblemType LedgerDeleted { get; } = new(410, "ledger-deleted", "The ledger was deleted.");
     public static ProblemType HistoryLost { get; } = new(410, "history-lost", "This part of the history was lost in a setback.");
     public static ProblemType TooLarge { get; } = new(413, "too-large", "The request is too large.");
     public static ProblemType UnsupportedMediaType { get; } = new(
@@ -141,6 +144,7 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
         KeyNotFound, KeyConflict, UpgradeIncomplete, LedgerNotFound, AccountNotFound, TransactionNotFound,
         ShardNotFound, BlockNotFound, WebhookNotFound, EventNotFound, NotFound,
         MethodNotAllowed, RequestTimeout, LedgerConflict, AccountConflict, TransactionConflict, WebhookConflict, HistoryLost, TooLarge,
+        LedgerSealed, GracePeriod, LedgerDeleted,
         UnsupportedMediaType, UnknownAccount, AssetMismatch, InsufficientFunds, Overflow, NotPending, AlreadyPosted, AlreadyVoided,
         AlreadyExpired, AmountExceedsPending, NotPosted, AlreadyReversed, AmountExceedsOriginal, EffectiveInFuture, PeriodClosed,
         AccountChanged, AccountFrozen, AccountClosed, AccountNotEmpty, NothingToMove, FormulasApart, ShardFull, MetadataChanged,

@@ -33,6 +33,21 @@ internal abstract partial class LedgerCall
     public async Task<LedgerDetails> ReadLedgerAsync(LedgerName ledger) =>
         Details.Of(await FindLedgerAsync(ledger) ?? throw new ProblemException(Missing.Ledger(ledger)));
 
+    public Task<DeletionStatus> DeleteLedgerAsync(LedgerName ledger) =>
+        ChangeStateAsync("delete-ledger", ledger, (ledgers, token) => ledgers.Deletions.DeleteAsync(ledger, token));
+
+    public Task<DeletionStatus> UndeleteLedgerAsync(LedgerName ledger) =>
+        ChangeStateAsync("undelete-ledger", ledger, (ledgers, token) => ledgers.Deletions.UndeleteAsync(ledger, token));
+
+    public Task<DeletionStatus> PurgeLedgerAsync(LedgerName ledger) =>
+        ChangeStateAsync("purge-ledger", ledger, (ledgers, token) => ledgers.Deletions.PurgeAsync(ledger, token));
+
+    public Task<DeletionStatus> ReadDeletionAsync(LedgerName ledger) =>
+        ReadAsync("find-deletion", ledger, (ledgers, token) => ledgers.Deletions.FindAsync(ledger, token));
+
+    public Task<IReadOnlyList<LedgerInfo>> ListAllLedgersAsync() =>
+        ReadAsync("list-ledgers", null, (ledgers, token) => ledgers.Deletions.ListAsync(token));
+
     public async Task<LedgerDetails> CloseBooksAsync(LedgerName ledger, Timestamp before)
     {
         Outcomes.Done(await WriteAsync("close-books", ledger, (ledgers, token) => ledgers.CloseBooksAsync(ledger, before, token)));
@@ -111,6 +126,12 @@ internal abstract partial class LedgerCall
             throw new OutcomeUnknownException("It was done, and cannot be read now: repeat it with the same id to see it.", e);
         }
     }
+
+    // Other writes to the directory count as malformed.
+    private Task<T> ChangeStateAsync<T>(string kind, LedgerName ledger, Func<ILedgerService, CancellationToken, ValueTask<T>> run) =>
+        ledger == LedgerName.Directory
+            ? throw new ProblemException(new(ProblemType.LedgerConflict, $"'{ledger}' lists the ledgers, and cannot be deleted."))
+            : WriteAsync(kind, ledger, run);
 
     private Task<T> ReadAsync<T>(string kind, LedgerName? ledger, Func<ILedgerService, CancellationToken, ValueTask<T>> run) =>
         SendAsync(new PlainRead<T>(kind, ledger, run));

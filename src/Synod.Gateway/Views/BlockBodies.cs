@@ -76,6 +76,8 @@ internal sealed record BlockBody(
 [JsonDerivedType(typeof(AcceptorsChangedBody), "acceptors-changed")]
 [JsonDerivedType(typeof(ChartSetBody), "chart-set")]
 [JsonDerivedType(typeof(ClosedBalanceStatedBody), "closed-balance-stated")]
+[JsonDerivedType(typeof(LedgerStateChangedBody), "ledger-state-changed")]
+[JsonDerivedType(typeof(ShardStateChangedBody), "shard-state-changed")]
 [Description("An entry: one leaf of the shard's Merkle tree. Its timestamp is its block's.")]
 internal abstract record EntryBody
 {
@@ -141,6 +143,10 @@ internal abstract record EntryBody
             PendingVoided e => new PendingVoidedBody(e.Id.Value),
             PendingExpired e => new PendingExpiredBody(e.Id.Value),
             LedgerCreated e => new LedgerCreatedBody(e.Name.Value, e.Shards, e.Additions?.TimeZone, e.Layout.Together),
+            LedgerStateChanged e => new LedgerStateChangedBody(
+                e.Name.Value, e.State, e.Step, e.By == AuthorId.None ? null : e.By.ToString(),
+                e.State == LedgerState.Sealed ? e.PurgeAfter : null, [.. e.Ends.Select(Details.Of)]),
+            ShardStateChanged e => new ShardStateChangedBody(e.State, e.Step),
             TransactionPrepared e => new TransactionPreparedBody(
                 e.Id.Value, e.Home, e.Attempt, e.IsPending, e.Transfers, AgreementBody.Of(e.Assets)),
             HoldCommitted e => new HoldCommittedBody(e.Id.Value, e.Position, LinkBody.From(e.Decision), e.Transfers),
@@ -266,6 +272,18 @@ internal sealed record LedgerCreatedBody(
     int Shards,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description("Left out for UTC.")] string? TimeZone,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description(Patterns.Together)] int? Together) : EntryBody;
+
+[Description("A step in the deletion of a ledger, or its undoing; stands only in the ledger synod.")]
+internal sealed record LedgerStateChangedBody(
+    string Name,
+    LedgerState State,
+    [property: Description("Counts the steps of this ledger, from 1.")] int Step,
+    [property: Description("With sealed: the author id of the caller, if there is one.")] string? By,
+    [property: Description("With sealed: the end of the grace period.")] Timestamp? PurgeAfter,
+    [property: Description("With deleted: the last block of each shard.")] IReadOnlyList<Client.FinalCheckpoint> Checkpoints) : EntryBody;
+
+[Description("The shard took a step in the deletion of its ledger.")]
+internal sealed record ShardStateChangedBody(LedgerState State, int Step) : EntryBody;
 
 [Description("An account was changed.")]
 internal sealed record AccountChangedBody(

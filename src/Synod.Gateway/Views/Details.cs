@@ -8,7 +8,7 @@ namespace Synod.Gateway;
 internal static partial class Details
 {
     public static LedgerSummary Of(LedgerInfo info) =>
-        new(info.Name, info.Shards, info.CreatedAt) { TimeZone = info.TimeZone, Together = info.Together };
+        new(info.Name, info.Shards, info.CreatedAt) { TimeZone = info.TimeZone, Together = info.Together, State = UnlessOpen(info.State) };
 
     public static LedgerDetails Of(LedgerView view) => new(
         view.Info.Name, view.Info.Shards, view.Info.CreatedAt,
@@ -23,9 +23,23 @@ internal static partial class Details
     {
         TimeZone = view.Info.TimeZone,
         Together = view.Info.Together,
+        State = UnlessOpen(view.Heads.Max(head => head.State)),
         ClosedBefore = view.ClosedBefore,
         Timelines = view.Setbacks?.Select(one => new TimelineDetails(one.Timeline.Id!, one.Began, [.. one.KeptEntries])).ToArray(),
     };
+
+    public static DeletionDetails Of(DeletionStatus status, AccessKeys? keys)
+    {
+        var begun = status.Deletion.State == LedgerState.Open ? null : status.Deletion;
+        var (by, name) = Of(begun?.By ?? AuthorId.None, keys);
+        return new(
+            status.Deletion.Name, status.Deletion.State, by, name, begun?.At, begun?.PurgeAfter, [.. status.Deletion.Ends.Select(Of)],
+            status.MissingAcceptors, status.RetiredAcceptors, status.Followers);
+    }
+
+    public static FinalCheckpoint Of(ShardEnd end) => new(
+        end.Header.Shard.Number, end.Origin, end.Header.Height, end.Header.Hash(), end.Header.Previous, end.Header.TreeSize,
+        end.Header.TreeRoot);
 
     public static ConsortiumDetails Of(ConsortiumView view) => new(
         view.List.ToString(), view.Self is { } self ? view.List.Members[self].Name : null, view.Spare, [.. view.Members.Select(Of)])
@@ -50,6 +64,8 @@ internal static partial class Details
     {
         ClockAheadSeconds = view.ClockAhead is { } ahead ? (long)Math.Round(ahead.TotalSeconds) : null,
     };
+
+    private static LedgerState? UnlessOpen(LedgerState state) => state == LedgerState.Open ? null : state;
 
     private static SeenBlock Of(Seen seen) => new(seen.Shard, seen.Height, seen.Hash);
 

@@ -10,7 +10,7 @@ internal sealed class ApiTables
     [
         "malformed-request", "unauthorized", "forbidden", "other-site", "ledger-not-found", "request-timeout", "too-large",
         "unsupported-media-type", "overloaded", "headers-too-large", "internal-error", "no-quorum", "fenced", "starting", "draining",
-        "stopped", "clock", "follower", "outcome-unknown",
+        "stopped", "clock", "follower", "outcome-unknown", "ledger-sealed", "ledger-deleted",
     ];
 
     private readonly JsonNode _document = JsonNode.Parse(File.ReadAllText(Path.Combine(Checkout.Root, "docs", "openapi.json")))!;

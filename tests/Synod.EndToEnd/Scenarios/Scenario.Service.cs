@@ -157,6 +157,11 @@ public partial class Scenario
     public Task No_route_fails_whatever_it_is_sent() => RunAsync(async bank =>
     {
         await bank.PayAsync("my:ada", 1).Is(201);
+        await AskEveryRouteAsync(bank);
+    });
+
+    private async Task AskEveryRouteAsync(Bank bank)
+    {
         var names = new Dictionary<string, string> { ["ledger"] = bank.Name, ["id"] = "my:ada", ["event"] = "0.1", ["tile"] = "0/000.p/1" };
         var routes = ApiDocument.Root.Fields("paths")
             .Where(route => setting is not Application || route.Name.StartsWith("/v1/ledgers", StringComparison.Ordinal));
@@ -172,5 +177,5 @@ public partial class Scenario
                 Assert.True(answer.Status < 300 || (answer.Status < 500 && answer.Problem is not null), $"{answer}");
             }
         }
-    });
+    }
 }

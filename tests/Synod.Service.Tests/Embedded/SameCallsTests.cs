@@ -45,6 +45,19 @@ public sealed class SameCallsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_deletion_is_the_same_for_both()
+    {
+        await AssertSameAsync(client => client.DeleteLedgerAsync(Shop));
+        var deletion = await _app.Ledger.ReadDeletionAsync(Shop);
+        Assert.Equal(TimeSpan.FromDays(30), deletion.PurgeAfter!.Value.ToDateTimeOffset() - deletion.At!.Value.ToDateTimeOffset());
+        await AssertSameAsync(client => client.ListAllLedgersAsync());
+        await AssertFailsSameAsync(409, "ledger-sealed", client => client.SubmitAsync(Shop, Pay("t-1", 5)));
+        await AssertFailsSameAsync(409, "grace-period", client => client.PurgeLedgerAsync(Shop));
+        await AssertSameAsync(client => client.UndeleteLedgerAsync(Shop));
+        await AssertFailsSameAsync(404, "ledger-not-found", client => client.ReadDeletionAsync(LedgerName.Parse("none")));
+    }
+
+    [Fact]
     public async Task Batches_charts_and_closed_balances_are_the_same_for_both()
     {
         var capped = Pay("t-1", 5) with { Bounds = [new(Ada, AtMost: new Amount(5))], Pending = new() { PostAt = new Timestamp(1) } };

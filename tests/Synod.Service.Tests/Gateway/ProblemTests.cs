@@ -43,6 +43,8 @@ public class ProblemTests(QuietHost quiet) : IClassFixture<QuietHost>
     [InlineData(RefusalCode.OutOfBounds, 422, "out-of-bounds")]
     [InlineData(RefusalCode.AgainstChart, 422, "against-chart")]
     [InlineData(RefusalCode.ChartChanged, 409, "chart-changed")]
+    [InlineData(RefusalCode.LedgerSealed, 409, "ledger-sealed")]
+    [InlineData(RefusalCode.GracePeriod, 409, "grace-period")]
     [InlineData(RefusalCode.BatchApart, 422, "batch-apart")]
     [InlineData(RefusalCode.TooLarge, 413, "too-large")]
     [InlineData(RefusalCode.BooksOpen, 422, "books-open")]

@@ -30,7 +30,7 @@ public sealed class Consortium : Setting
 
     internal override string? RefusalOf(Feature feature) => feature switch
     {
-        Feature.Closing or Feature.Rules or Feature.Witnesses => "409 ledger-conflict",
+        Feature.Closing or Feature.Deletion or Feature.Rules or Feature.Witnesses => "409 ledger-conflict",
         Feature.Webhooks => "409 webhook-conflict",
         Feature.Shards or Feature.TimeZones => "400 malformed-request",
         _ => null,

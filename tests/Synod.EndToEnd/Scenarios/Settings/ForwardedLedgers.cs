@@ -10,6 +10,8 @@ internal class ForwardedLedgers(ILedgerService next) : ILedgerService
 
     public virtual Webhooks? Webhooks => next.Webhooks;
 
+    public LedgerDeletions Deletions => next.Deletions;
+
     public ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) => next.StatusAsync(cancellationToken);
 
     public virtual ValueTask<LedgerCreation> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken) =>

@@ -60,8 +60,13 @@ public class Application : Setting
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls(AnyPort).ConfigureSynodKestrel();
-        builder.Services.AddSynodLedger(
-            new SynodLedgerOptions { Data = Scratch.Data, Witnesses = Policy, Gateway = new() { AllowsPrivateWebhooks = true } });
+        builder.Services.AddSynodLedger(new SynodLedgerOptions
+        {
+            Data = Scratch.Data,
+            DeletionGrace = TimeSpan.Zero,
+            Gateway = new() { AllowsPrivateWebhooks = true },
+            Witnesses = Policy,
+        });
         Configure(builder.Services);
         var app = builder.Build();
         app.MapSynodGateway();

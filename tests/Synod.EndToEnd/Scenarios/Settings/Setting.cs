@@ -22,6 +22,7 @@ internal enum Feature
     /// <summary>Atomic batches, previews, totals, bounds, dates to post at, and the chart.</summary>
     Rules = 128,
     Witnesses = 256,
+    Deletion = 512,
 }
 
 /// <summary>A way to run the product, inside this process. Scenarios reach it over HTTP.</summary>
@@ -114,7 +115,7 @@ public abstract class Setting : IAsyncLifetime
     /// <summary>Starts a server, and returns its address.</summary>
     private protected async Task<string> ServeAsync(ServerOptions options)
     {
-        options = options with { AllowsPrivateWebhooks = true, Witnesses = options.IsFollower ? null : Policy };
+        options = options with { AllowsPrivateWebhooks = true, DeletionGrace = default, Witnesses = options.IsFollower ? null : Policy };
         var server = await SynodServer.StartAsync(options, TextWriter.Null, default);
         AtTheEnd(async () =>
         {

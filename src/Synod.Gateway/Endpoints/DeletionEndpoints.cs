@@ -1,0 +1,52 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Synod.Client;
+
+namespace Synod.Gateway;
+
+/// <summary>The deletion of ledgers (docs/operate/tenants.md).</summary>
+internal static class DeletionEndpoints
+{
+    private const string Route = "/v1/ledgers/{ledger}/deletion";
+
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        routes.MapPut(Route, DeleteAsync).Produces<DeletionDetails>().Document(Doc(
+            "DeleteLedger", "Seals a ledger, and begins its grace period", ProblemType.UpgradeIncomplete, ProblemType.OutcomeUnknown));
+        routes.MapDelete(Route, UndeleteAsync).Produces<DeletionDetails>().Document(Doc(
+            "UndeleteLedger", "Opens a sealed ledger again", ProblemType.OutcomeUnknown));
+        routes.MapPost("/v1/ledgers/{ledger}/purge", PurgeAsync).Produces<DeletionDetails>(202).Document(Doc(
+            "PurgeLedger", "Permanently destroys a sealed ledger", ProblemType.GracePeriod, ProblemType.OutcomeUnknown));
+        routes.MapGet(Route, FindAsync).Produces<DeletionDetails>().Document(Doc(
+            "GetDeletion", "Shows how far the deletion of a ledger is", ProblemType.LedgerConflict));
+    }
+
+    private static OperationDoc Doc(string id, string summary, params ProblemType[] problems) => new()
+    {
+        Id = id,
+        Tag = LedgerEndpoints.Tag,
+        Summary = summary,
+        Description = "Needs the right to administer all ledgers. A repeat is harmless.",
+        Right = Right.Administer,
+        Problems = [ProblemType.LedgerNotFound, .. problems],
+    };
+
+    private static Task<IResult> DeleteAsync(string ledger, GatewayCall call) => AnswerAsync(ledger, call, call.DeleteLedgerAsync);
+
+    private static Task<IResult> UndeleteAsync(string ledger, GatewayCall call) => AnswerAsync(ledger, call, call.UndeleteLedgerAsync);
+
+    private static Task<IResult> PurgeAsync(string ledger, GatewayCall call) => AnswerAsync(ledger, call, call.PurgeLedgerAsync, 202);
+
+    private static Task<IResult> FindAsync(string ledger, GatewayCall call) => AnswerAsync(ledger, call, call.ReadDeletionAsync);
+
+    private static async Task<IResult> AnswerAsync(
+        string ledger, GatewayCall call, Func<LedgerName, Task<DeletionStatus>> run, int status = 200)
+    {
+        // A tenant's own administrator must not destroy its books, or undo their deletion.
+        call.Caller.Require(Right.Administer, ledger: null);
+        var keys = call.Http.RequestServices.GetRequiredService<AccessControl>().Keys;
+        return Answers.Json(Details.Of(await run(call.Path.Ledger(ledger)), keys), status);
+    }
+}
