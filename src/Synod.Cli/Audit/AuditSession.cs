@@ -106,6 +106,11 @@ internal sealed class AuditSession(IReadOnlyList<VerifierKey> trusted, ScratchFi
             Note($"{shard} was set back to {signer.Position} entries, and goes on in {signer.Timeline}.");
         }
 
+        foreach (var deleted in audit.Auditor.Deletions.Values.Where(one => one.IsDeleted).OrderBy(one => one.Position))
+        {
+            Note($"The ledger {deleted.Name} is {Texts.Of(deleted.State)}. Only its tombstone was checked.");
+        }
+
         _verdicts.Add(new AuditVerdict(shard, report, audit.Fault, audit.IsPinned));
         if (!_ended.TryGetValue(shard.Ledger, out var chains))
         {

@@ -7,9 +7,11 @@ using Synod.Storage.Sqlite;
 namespace Synod.Cli;
 
 /// <summary>A data directory's store, open for reading. For a machine's directory it is the store of all machines.</summary>
-internal sealed class DataDirectory(AuditedStore store, IAccessStore keys, IAsyncDisposable reader) : IAsyncDisposable
+internal sealed class DataDirectory(AuditedStore store, IAccessStore keys, int format, IAsyncDisposable reader) : IAsyncDisposable
 {
     public AuditedStore Store => store;
+
+    public int Format => format;
 
     /// <summary>The keys of callers.</summary>
     public IAccessStore Keys => keys;
@@ -24,9 +26,10 @@ internal sealed class DataDirectory(AuditedStore store, IAccessStore keys, IAsyn
         if (MachinesReader.Open(path, KeyVaultKeys.Connect) is not { } machines)
         {
             var single = SqliteStoreReader.Open(path);
-            return new DataDirectory(AuditedStores.Of(single), single.Keys, single);
+            return new DataDirectory(AuditedStores.Of(single), single.Keys, single.Format, single);
         }
 
+        var declared = MachineDirectory.Describe(path)!.Format;
         var acceptors = await machines.OpenAcceptorsAsync(cancellationToken);
         var all = new AuditedStore(
             Path.GetFullPath(path), [.. acceptors.Select(one => new AuditedAcceptor(one.Location, one.Votes, one.Lost))], null, null)
@@ -35,11 +38,11 @@ internal sealed class DataDirectory(AuditedStore store, IAccessStore keys, IAsyn
         };
         try
         {
-            return new DataDirectory(all with { Witness = new IndexWitness(machines.OpenIndex()) }, machines.Keys, machines);
+            return new DataDirectory(all with { Witness = new IndexWitness(machines.OpenIndex()) }, machines.Keys, declared, machines);
         }
         catch (StoreException e)
         {
-            return new DataDirectory(all with { WitnessLost = e.Message }, machines.Keys, machines);
+            return new DataDirectory(all with { WitnessLost = e.Message }, machines.Keys, declared, machines);
         }
     }
 

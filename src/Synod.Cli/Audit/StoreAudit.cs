@@ -6,6 +6,10 @@ namespace Synod.Cli;
 /// <summary>Audits a store, on which servers may be running. It reads the acceptors' votes, and checks them against the witness.</summary>
 internal sealed class StoreAudit(AuditedStore store, AuditSession session, CancellationToken cancellationToken)
 {
+    // The newest step of each deletion, and the height up to which the list of ledgers was read.
+    private readonly Dictionary<LedgerName, LedgerDeletion> _deletions = [];
+    private ulong _listed = 1;
+
     /// <summary>Audits the ledger that lists the ledgers, and those that it lists or the one that is named.</summary>
     public async Task RunAsync(LedgerName? only)
     {
@@ -25,7 +29,7 @@ internal sealed class StoreAudit(AuditedStore store, AuditSession session, Cance
             throw CliException.Usage($"'{store.Location}' has no ledger '{name}'.");
         }
 
-        var audited = ledgers.Where(l => only is null || l.Name == only).ToArray();
+        var audited = ledgers.Where(l => (only is null || l.Name == only) && !IsDeleted(l.Name)).ToArray();
         await store.ExpectAsync(audited, session.Progress, cancellationToken);
         foreach (var ledger in audited)
         {
@@ -85,10 +89,11 @@ internal sealed class StoreAudit(AuditedStore store, AuditSession session, Cance
 
                 if (shard == ShardKey.Directory)
                 {
-                    created.AddRange(BlockCodec.Decode(block).Entries.OfType<LedgerCreated>());
+                    created.AddRange(NoteDeletions(block).Entries.OfType<LedgerCreated>());
                 }
             }
 
+            await CheckDeletionAsync(shard, chain);
             if (chain.Fault is { } missing)
             {
                 session.Fail(shard, missing);
@@ -102,6 +107,46 @@ internal sealed class StoreAudit(AuditedStore store, AuditSession session, Cance
 
         session.End(shard);
         return created;
+    }
+
+    private async Task CheckDeletionAsync(ShardKey shard, ChosenChain chain)
+    {
+        if (!chain.IsPurged && !IsAhead())
+        {
+            return;
+        }
+
+        var list = new ChosenChain(store, ShardKey.Directory, _ => { }, _ => { }, cancellationToken);
+        await foreach (var (block, _) in list.ReadAsync(_listed))
+        {
+            NoteDeletions(block);
+        }
+
+        if (IsDeleted(shard.Ledger))
+        {
+            throw new CliException(ExitCode.Unavailable, $"The ledger '{shard.Ledger}' was purged during the audit. Repeat the audit.");
+        }
+
+        if (IsAhead())
+        {
+            session.Find($"{shard} has a step of a deletion that the list of ledgers lacks.");
+        }
+
+        bool IsAhead() => session.AuditOf(shard)?.Stage.IsCoveredBy(_deletions.GetValueOrDefault(shard.Ledger)) == false;
+    }
+
+    private bool IsDeleted(LedgerName ledger) => _deletions.GetValueOrDefault(ledger)?.IsDeleted == true;
+
+    private Block NoteDeletions(ReadOnlyMemory<byte> bytes)
+    {
+        var block = BlockCodec.Decode(bytes);
+        foreach (var step in block.Entries.OfType<LedgerStateChanged>())
+        {
+            _deletions[step.Name] = new LedgerDeletion(step.Name, step.State, step.Step);
+        }
+
+        _listed = block.Header.Height;
+        return block;
     }
 
     private async Task<bool> AddCheckpointAsync(ShardKey shard, ulong height) =>

@@ -72,6 +72,7 @@ internal sealed class BackupAudit
                 .Select(verdict => $"{verdict.Shard}, block {verdict.Fault!.Height}: {verdict.Fault.Reason}"),
             .. Session.Ledgers.Where(verdict => verdict.Report is null || NeedsCut(verdict))
                 .Select(verdict => $"{verdict.Ledger}: {verdict.Fault?.Reason ?? Missing}"),
+            .. Run.AheadOfList.Keys.Select(shard => $"{shard}: the list of ledgers lacks a step of its deletion. --cut ends it before."),
             .. Session.Findings,
         ];
         if (faults.Length > 0)
@@ -81,7 +82,7 @@ internal sealed class BackupAudit
     }
 
     /// <summary>Cuts a valid backup to a time, and returns where its ledgers' shards end.</summary>
-    public List<ShardEnd> GoBackTo(Timestamp time, bool isReplacement)
+    public List<RestoredEnd> GoBackTo(Timestamp time, bool isReplacement)
     {
         var (whole, limit) = (Run, _source.Completed ?? Run.NewestBlock);
         if (time > limit)
@@ -122,7 +123,7 @@ internal sealed class BackupAudit
         Array.ForEach(ledgers, NoteOpenClosing);
         return [.. ledgers.SelectMany(ledger => ledger).SelectMany(shard => Folder.Read(shard).TakeLast(1))
             .Select(last => BlockCodec.FindHeader(last.Bytes.Span)!)
-            .Select(last => new ShardEnd(last.Shard.ToString(), last.Height, last.Timestamp.ToString()))];
+            .Select(last => new RestoredEnd(last.Shard.ToString(), last.Height, last.Timestamp.ToString()))];
     }
 
     // A ledger that went on without a closing is restored as it is: a cut would lose all that it has done since.
@@ -137,12 +138,19 @@ internal sealed class BackupAudit
 
     private void CutToConsistency()
     {
-        if (!Session.IsValid || !Session.Ledgers.Any(NeedsCut))
+        var ledgers = !Session.IsValid ? [] : Session.Ledgers.Where(NeedsCut).Select(verdict => verdict.Ledger)
+            .Union(Run.AheadOfList.Keys.Select(shard => shard.Ledger)).ToArray();
+        if (ledgers.Length == 0)
         {
             return;
         }
 
-        foreach (var ledger in Session.Ledgers.Where(NeedsCut).Select(verdict => verdict.Ledger))
+        foreach (var (shard, height) in Run.AheadOfList)
+        {
+            Folder.End(shard, height);
+        }
+
+        foreach (var ledger in ledgers)
         {
             var shards = Folder.Shards.Where(shard => shard.Ledger == ledger).ToArray();
             foreach (var (shard, height) in ConsistentCut.Find(Folder.Read, shards, SkippedClosingOf(ledger)))
@@ -175,4 +183,4 @@ internal sealed class BackupAudit
 }
 
 /// <summary>The last block of a shard that was restored to a point in time.</summary>
-internal sealed record ShardEnd(string Shard, ulong Height, string Time);
+internal sealed record RestoredEnd(string Shard, ulong Height, string Time);

@@ -12,6 +12,7 @@ internal sealed class BackupFolder(string path) : IBackupTarget
 
     private readonly Dictionary<ShardKey, ulong> _ends = [];
     private readonly Dictionary<ShardKey, RecordedErasures> _erasures = [];
+    private readonly HashSet<LedgerName> _omitted = [];
     private (IReadOnlyList<LedgerName> Ledgers, List<byte[]> List)? _selected;
 
     private string Unfinished => Path.Combine(path, "unfinished");
@@ -24,6 +25,7 @@ internal sealed class BackupFolder(string path) : IBackupTarget
         ? []
         : [.. Directory.EnumerateFiles(path, "*" + Blocks).Select(file => ShardOf(Path.GetFileNameWithoutExtension(file)))
             .OfType<ShardKey>().Where(shard => shard == ShardKey.Directory || _selected?.Ledgers.Contains(shard.Ledger) != false)
+            .Where(shard => !_omitted.Contains(shard.Ledger))
             .OrderBy(shard => shard.Ledger.Value, StringComparer.Ordinal).ThenBy(shard => shard.Number)];
 
     /// <summary>The path of a shard's blocks.</summary>
@@ -48,6 +50,9 @@ internal sealed class BackupFolder(string path) : IBackupTarget
         End(ShardKey.Directory, (ulong)list.Count);
     }
 
+    /// <summary>Makes all later reads ignore a ledger's files.</summary>
+    public void Omit(LedgerName ledger) => _omitted.Add(ledger);
+
     /// <summary>Makes all later reads apply the erasures in the audited chains, even if a cut then drops their records.</summary>
     public void ApplyErasures()
     {
@@ -69,6 +74,35 @@ internal sealed class BackupFolder(string path) : IBackupTarget
     {
         DurableFile.CreateDirectory(path);
         return new ShardBackup(this, shard, progress);
+    }
+
+    public void Drop(ShardKey shard)
+    {
+        if (Array.FindAll([StateOf(shard), InDoubtOf(shard), BlocksOf(shard)], File.Exists) is { Length: > 0 } files)
+        {
+            Array.ForEach(files, File.Delete);
+            DurableFile.SyncDirectory(path);
+        }
+    }
+
+    /// <summary>The state after a shard's last block.</summary>
+    /// <exception cref="CliException">A block is faulty.</exception>
+    public ShardState Replay(ShardKey shard)
+    {
+        var state = new ShardState(shard);
+        try
+        {
+            foreach (var (block, _) in Read(shard))
+            {
+                state.Commit(state.Replay(BlockCodec.Decode(block)));
+            }
+
+            return state;
+        }
+        catch (Exception e) when (e is FormatException or BlockRefusedException)
+        {
+            throw new CliException(ExitCode.VerificationFailed, $"{shard}, block {state.Height + 1}: {e.Message}", e);
+        }
     }
 
     /// <summary>The blocks of a shard, including a last one that is in doubt.</summary>

@@ -10,20 +10,19 @@ namespace Synod.Cli;
 internal sealed class BackupRun(AuditedStore store, IBackupTarget target, CancellationToken cancellationToken)
 {
     private readonly List<string> _faults = [];
-    private int _shards;
-    private long _entries;
+    private readonly Dictionary<LedgerName, CopiedLedger> _ledgers = [];
     private long _copied;
-    private int _inDoubt;
     private ReadOnlyMemory<byte> _signer;
 
     /// <summary>Faults of the store or the target, each of which leaves the backup incomplete.</summary>
-    public IReadOnlyList<string> Faults => _faults;
+    public IReadOnlyList<string> Faults => [.. _faults, .. _ledgers.Values.SelectMany(ledger => ledger.Faults)];
 
     /// <summary>Counts the blocks that are copied.</summary>
     public ProgressBar Progress { get; init; } = new();
 
     /// <summary>The backup's current totals.</summary>
-    public BackupReport Report => new(_shards, _entries, _copied, _inDoubt);
+    public BackupReport Report => new(
+        _ledgers.Values.Sum(one => one.Shards), _ledgers.Values.Sum(one => one.Entries), _copied, _ledgers.Values.Sum(one => one.InDoubt));
 
     /// <summary>True if the store's list of ledgers continues the backup's.</summary>
     public bool IsOfThisStore { get; private set; }
@@ -38,37 +37,68 @@ internal sealed class BackupRun(AuditedStore store, IBackupTarget target, Cancel
     {
         CheckAcceptors();
 
-        // The list of ledgers is itself a chain, and is copied first. A ledger that is created meanwhile is left for the next backup.
-        var ledgers = await CopyAsync(LedgerName.Directory, 1);
-        if (_entries == 0)
+        // The list of ledgers is itself a chain, and is copied first. A ledger that is created meanwhile can wait for the next backup.
+        var list = await CopyAsync(LedgerName.Directory, 1);
+        if (Report.Entries == 0)
         {
             _faults.Add($"'{store.Location}' has no list of ledgers: no server has run on it yet.");
         }
 
-        IsOfThisStore = ledgers is not null && _entries > 0;
-        await store.ExpectAsync(ledgers ?? [], Progress, cancellationToken);
-        foreach (var ledger in ledgers ?? [])
+        IsOfThisStore = list is not null && Report.Entries > 0;
+        await store.ExpectAsync(list?.Ledgers.Where(one => !list.DeletionOf(one.Name).IsDeleted) ?? [], Progress, cancellationToken);
+        while (list is not null && !await CopyListedAsync(list))
         {
-            try
-            {
-                if (!await TrySkipAsync(ledger))
-                {
-                    await CopyAsync(ledger.Name, ledger.Shards);
-                }
-            }
-            catch (CliException e) when (e.Code == ExitCode.VerificationFailed)
-            {
-                // Damage in one ledger's backup does not keep the others from theirs.
-                _faults.Add(e.Message);
-            }
+            list = await CopyAsync(LedgerName.Directory, 1);
         }
     }
+
+    /// <summary>Drops the deleted ledgers, and copies those that this run has not copied yet.</summary>
+    /// <returns>False if the list must be read on: a shard has a newer step of a deletion, or a fault that a purge may explain.</returns>
+    private async Task<bool> CopyListedAsync(ShardCopy list)
+    {
+        var isCurrent = true;
+        foreach (var ledger in list.Ledgers)
+        {
+            var deletion = list.DeletionOf(ledger.Name);
+            if (deletion.IsDeleted)
+            {
+                _ledgers.Remove(ledger.Name);
+                ShardsOf(ledger).ToList().ForEach(target.Drop);
+            }
+            else if (!_ledgers.ContainsKey(ledger.Name))
+            {
+                await CopyOrSkipAsync(ledger);
+                isCurrent &= _ledgers[ledger.Name] is { Faults: [] } copied && copied.Stage.IsCoveredBy(deletion);
+            }
+        }
+
+        return isCurrent;
+    }
+
+    private async Task CopyOrSkipAsync(LedgerCreated ledger)
+    {
+        try
+        {
+            if (!await TrySkipAsync(ledger))
+            {
+                await CopyAsync(ledger.Name, ledger.Shards);
+            }
+        }
+        catch (CliException e) when (e.Code == ExitCode.VerificationFailed)
+        {
+            // Damage in one ledger's backup does not keep the others from theirs.
+            _ledgers[ledger.Name] = new CopiedLedger(0, 0, [e.Message]);
+        }
+    }
+
+    private static IEnumerable<ShardKey> ShardsOf(LedgerCreated ledger) =>
+        Enumerable.Range(0, ledger.Shards).Select(number => new ShardKey(ledger.Name, number));
 
     /// <summary>Adds a ledger to the totals without opening its copies, if each of its chains ends where its copy does.</summary>
     private async Task<bool> TrySkipAsync(LedgerCreated ledger)
     {
         var (entries, blocks) = (0L, 0.0);
-        foreach (var shard in Enumerable.Range(0, ledger.Shards).Select(number => new ShardKey(ledger.Name, number)))
+        foreach (var shard in ShardsOf(ledger))
         {
             var isFaulty = false;
             var chain = new ChosenChain(store, shard, _ => isFaulty = true, _ => { }, cancellationToken);
@@ -84,7 +114,7 @@ internal sealed class BackupRun(AuditedStore store, IBackupTarget target, Cancel
         }
 
         Progress.Expect(-blocks);
-        (_shards, _entries) = (_shards + ledger.Shards, _entries + entries);
+        _ledgers[ledger.Name] = new CopiedLedger(ledger.Shards, entries, []);
         return true;
     }
 
@@ -101,10 +131,11 @@ internal sealed class BackupRun(AuditedStore store, IBackupTarget target, Cancel
     }
 
     /// <summary>Copies the shards of a ledger.</summary>
-    /// <returns>The ledgers that they list; null after a fault.</returns>
-    private async Task<IReadOnlyList<LedgerCreated>?> CopyAsync(LedgerName ledger, int count)
+    /// <returns>The closed copy of its first shard; null after a fault.</returns>
+    private async Task<ShardCopy?> CopyAsync(LedgerName ledger, int count)
     {
         var shards = new List<ShardCopy>();
+        var found = _ledgers.GetValueOrDefault(ledger)?.Faults.ToList() ?? [];
         try
         {
             for (var number = 0; number < count; number++)
@@ -122,23 +153,20 @@ internal sealed class BackupRun(AuditedStore store, IBackupTarget target, Cancel
             }
 
             var isComplete = await ConsistentCut.ExtendAsync(shards, ChainOf);
-            return Finish(ledger, shards, isComplete) ? shards[0].Ledgers : null;
+            return Finish(ledger, shards, isComplete, found) ? shards[0] : null;
         }
         finally
         {
             shards.ForEach(shard => (shard as IDisposable)?.Dispose());
         }
+
+        ChosenChain ChainOf(ShardKey shard) => new(store, shard, found.Add, _ => { }, cancellationToken);
     }
 
-    private ChosenChain ChainOf(ShardKey shard) => new(store, shard, _faults.Add, _ => { }, cancellationToken);
-
     /// <summary>Adds a ledger to the totals, and saves its states if it has no fault.</summary>
-    private bool Finish(LedgerName ledger, List<ShardCopy> shards, bool isComplete)
+    private bool Finish(LedgerName ledger, List<ShardCopy> shards, bool isComplete, List<string> faultyVotes)
     {
-        _shards += shards.Count;
-        _entries += shards.Sum(shard => (long)shard.TreeSize);
         _copied += shards.Sum(shard => shard.Copied);
-        _inDoubt += shards.Count(shard => shard.HasBlockInDoubt);
         var faults = shards.Where(shard => shard.Fault is not null)
             .Select(shard => $"{shard.Key}, block {shard.Fault!.Height}: {shard.Fault.Reason}").ToList();
         if (faults.Count == 0 && !isComplete)
@@ -146,7 +174,9 @@ internal sealed class BackupRun(AuditedStore store, IBackupTarget target, Cancel
             faults.Add($"{ledger}: blocks are missing that others name.");
         }
 
-        _faults.AddRange(faults);
+        _ledgers[ledger] = new CopiedLedger(
+            shards.Count, shards.Sum(shard => (long)shard.TreeSize), [.. faultyVotes, .. faults],
+            shards.Count(shard => shard.HasBlockInDoubt), shards.Select(shard => shard.Stage).MaxBy(stage => stage.Step));
         if (faults.Count == 0)
         {
             shards.ForEach(shard => shard.Finish());
@@ -154,6 +184,8 @@ internal sealed class BackupRun(AuditedStore store, IBackupTarget target, Cancel
 
         return faults.Count == 0;
     }
+
+    private sealed record CopiedLedger(int Shards, long Entries, IReadOnlyList<string> Faults, int InDoubt = 0, ShardStage Stage = default);
 }
 
 /// <summary>The totals of a backup or a restore, including the number of last blocks that are in doubt.</summary>
@@ -163,5 +195,5 @@ internal sealed record BackupReport(int Shards, long Entries, long Copied, int I
     public IReadOnlyList<string>? NotErased { get; init; }
 
     /// <summary>Where the shards end, after a restore to a point in time.</summary>
-    public IReadOnlyList<ShardEnd>? Ends { get; init; }
+    public IReadOnlyList<RestoredEnd>? Ends { get; init; }
 }

@@ -1,41 +1,32 @@
 namespace Synod.Cli;
 
-/// <summary>Reads a backup's list of ledgers, and makes a list that reveals only some of them.</summary>
+/// <summary>Makes a list of ledgers that reveals only some of a backup's.</summary>
 internal static class LedgerList
 {
-    /// <summary>The state after the list's last block.</summary>
-    public static ShardState Replay(BackupFolder folder)
+    /// <summary>The blocks of a new list. As in every chain of a copy, the first start adds the copy's own origin and key.</summary>
+    public static List<byte[]> Of(IReadOnlyList<LedgerName> names, BackupFolder folder)
     {
-        var state = new ShardState(ShardKey.Directory);
-        try
+        var original = folder.Replay(ShardKey.Directory);
+        if (names.Select(name => WhyNotCopied(name, original)).OfType<string>().FirstOrDefault() is { } why)
         {
-            foreach (var (block, _) in folder.Read(ShardKey.Directory))
+            throw new CliException(ExitCode.Refused, why);
+        }
+
+        var (state, blocks) = (new ShardState(ShardKey.Directory), new List<byte[]>());
+        foreach (var entry in folder.EntriesOf(ShardKey.Directory))
+        {
+            if (CommandOf(entry, names) is not { } command)
             {
-                state.Commit(state.Replay(BlockCodec.Decode(block)));
+                continue;
             }
 
-            return state;
-        }
-        catch (Exception e) when (e is FormatException or BlockRefusedException)
-        {
-            throw new CliException(ExitCode.VerificationFailed, $"{ShardKey.Directory}, block {state.Height + 1}: {e.Message}", e);
-        }
-    }
-
-    /// <summary>The blocks of a new list. As in every chain of a copy, the first start adds the copy's own origin and key.</summary>
-    public static List<byte[]> Of(IEnumerable<LedgerName> names, ShardState original)
-    {
-        var (state, blocks) = (new ShardState(ShardKey.Directory), new List<byte[]>());
-        foreach (var ledger in names.Distinct().Select(name => Find(name, original)).OrderBy(ledger => ledger.Timestamp))
-        {
-            var draft = state.Draft(ledger.Timestamp, original.HeadProposer);
+            var draft = state.Draft(entry.Timestamp, original.HeadProposer);
             if (state.Height == 0)
             {
                 draft.OpenShard(1, original.Signers[0].Origin, original.Signers[0].Key);
             }
 
-            var create = new CreateLedger(ledger.Name, ledger.Shards) { TimeZone = ledger.TimeZone, Together = ledger.Additions?.Together };
-            if (!draft.TryExecute(create, History.Empty, default, out _))
+            if (!draft.TryExecute(command, History.Empty, default, out _))
             {
                 throw new InvalidOperationException("A new block has no room for one entry.");
             }
@@ -47,10 +38,22 @@ internal static class LedgerList
         return blocks;
     }
 
-    private static LedgerCreated Find(LedgerName name, ShardState list) => list.Ledgers.GetValueOrDefault(name) switch
+    private static Ledger.Command? CommandOf(Entry entry, IReadOnlyList<LedgerName> names) => entry switch
     {
-        null => throw new CliException(ExitCode.Refused, $"The backup has no ledger '{name}'."),
-        { Additions.Members: not null } => throw new CliException(ExitCode.Refused, $"--ledger cannot copy '{name}', a consortium ledger."),
-        var ledger => ledger,
+        LedgerCreated ledger when names.Contains(ledger.Name) =>
+            new CreateLedger(ledger.Name, ledger.Shards) { TimeZone = ledger.TimeZone, Together = ledger.Additions?.Together },
+        LedgerStateChanged step when names.Contains(step.Name) => new ChangeLedgerState(step.Name, step.State, step.Step)
+        {
+            By = step.By,
+            Grace = step.State == LedgerState.Sealed ? step.PurgeAfter.ToDateTimeOffset() - step.Timestamp.ToDateTimeOffset() : default,
+        },
+        _ => null,
+    };
+
+    private static string? WhyNotCopied(LedgerName name, ShardState list) => list.Ledgers.GetValueOrDefault(name) switch
+    {
+        null => $"The backup has no ledger '{name}'.",
+        { Additions.Members: not null } => $"--ledger cannot copy '{name}', a consortium ledger.",
+        _ => list.DeletionOf(name).State > LedgerState.Sealed ? $"The ledger '{name}' was deleted before this backup." : null,
     };
 }

@@ -16,6 +16,7 @@ internal sealed class RestoreRun(BackupFolder folder)
     private readonly Dictionary<ShardKey, SignerHistory> _signers = [];
     private readonly Dictionary<ShardKey, ulong> _heights = [];
     private readonly List<BlockHeader> _signerChanges = [];
+    private readonly Dictionary<ShardKey, ulong> _aheadOfList = [];
     private readonly List<ShardKey> _listed = [];
     private readonly HashSet<(string Address, LedgerName Ledger)> _followers = [];
 
@@ -54,6 +55,9 @@ internal sealed class RestoreRun(BackupFolder folder)
     /// <summary>The height of each shard.</summary>
     public IReadOnlyDictionary<ShardKey, ulong> Heights => _heights;
 
+    /// <summary>The shards with a step of a deletion that the list of ledgers lacks, each with its last height before that.</summary>
+    public IReadOnlyDictionary<ShardKey, ulong> AheadOfList => _aheadOfList;
+
     /// <summary>Adds the followers that the backup named before it was cut.</summary>
     public void AddFollowersOf(RestoreRun whole) => _followers.UnionWith(whole._followers);
 
@@ -80,11 +84,22 @@ internal sealed class RestoreRun(BackupFolder folder)
         }
 
         session.Progress.Expect(shards.Sum(shard => new FileInfo(folder.BlocksOf(shard)).Length));
-        foreach (var ledger in shards.GroupBy(shard => shard.Ledger))
+        Audit(ShardKey.Directory, session, deletion: null);
+        var deletions = session.AuditOf(ShardKey.Directory)?.Deletions;
+        session.EndLedgers();
+
+        // An interrupted backup may have left the files of a deleted ledger.
+        foreach (var deleted in deletions?.Values.Where(deletion => deletion.IsDeleted) ?? [])
+        {
+            folder.Omit(deleted.Name);
+            _listed.RemoveAll(shard => shard.Ledger == deleted.Name);
+        }
+
+        foreach (var ledger in folder.Shards.Where(shard => shard != ShardKey.Directory).GroupBy(shard => shard.Ledger))
         {
             foreach (var shard in ledger)
             {
-                Audit(shard, session);
+                Audit(shard, session, deletions?.GetValueOrDefault(ledger.Key));
             }
 
             session.EndLedgers([.. session.MissingOf(ledger.Key).Where(missing => missing.IsSkippedClosing)]);
@@ -153,7 +168,7 @@ internal sealed class RestoreRun(BackupFolder folder)
     }
 
     // A shard may have no block: it was about to be created, and the next server creates it.
-    private void Audit(ShardKey shard, AuditSession session)
+    private void Audit(ShardKey shard, AuditSession session, LedgerDeletion? deletion)
     {
         var (height, signers) = (0UL, 1);
         foreach (var (block, isInDoubt) in folder.Read(shard))
@@ -173,6 +188,11 @@ internal sealed class RestoreRun(BackupFolder folder)
             Format = Math.Max(Format, StoreFormats.OfBlock(block));
             var (header, chain) = (BlockCodec.FindHeader(block.Span)!, session.AuditOf(shard)!);
             NewestBlock = header.Timestamp > NewestBlock ? header.Timestamp : NewestBlock;
+            if (!chain.Stage.IsCoveredBy(deletion))
+            {
+                _aheadOfList.TryAdd(shard, height - 1);
+            }
+
             if (chain.Signers.Count > signers)
             {
                 signers = chain.Signers.Count;

@@ -24,7 +24,7 @@ internal sealed class RestoreSource : IDisposable
 
             if (ledgers.Count > 0 && Folder.Shards.Contains(ShardKey.Directory))
             {
-                Folder.Select(ledgers, LedgerList.Of(ledgers, LedgerList.Replay(Folder)));
+                Folder.Select(ledgers, LedgerList.Of(ledgers, Folder));
             }
         }
         catch
@@ -56,7 +56,8 @@ internal sealed class RestoreSource : IDisposable
     private void Download(IPlace place, IReadOnlyList<LedgerName> ledgers)
     {
         Download(ShardKey.Directory);
-        foreach (var ledger in LedgerList.Replay(Folder).Ledgers.Values.Where(one => ledgers.Count == 0 || ledgers.Contains(one.Name)))
+        var listed = Folder.Replay(ShardKey.Directory).Ledgers.Values;
+        foreach (var ledger in listed.Where(one => ledgers.Count == 0 || ledgers.Contains(one.Name)))
         {
             for (var number = 0; number < ledger.Shards; number++)
             {

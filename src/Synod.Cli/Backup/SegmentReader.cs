@@ -64,7 +64,8 @@ internal sealed class SegmentReader
             }
             else if (IsReplaced(segment))
             {
-                segments = _newest.Chains.FirstOrDefault(one => one.Key == shard)?.Segments ?? [];
+                segments = _newest.Chains.FirstOrDefault(one => one.Key == shard)?.Segments ?? throw new CliException(
+                    ExitCode.Unavailable, $"The ledger '{shard.Ledger}' was purged from the backup meanwhile. Repeat the command.");
             }
             else
             {

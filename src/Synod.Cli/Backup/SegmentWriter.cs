@@ -89,6 +89,14 @@ internal sealed class SegmentWriter : IBackupTarget
 
     public ShardCopy Open(ShardKey shard, ProgressBar progress) => new SegmentedShard(this, shard, progress);
 
+    public void Drop(ShardKey shard)
+    {
+        if (_chains.Remove(shard))
+        {
+            NoteErasure();
+        }
+    }
+
     /// <summary>Binds the place to an origin. A restored copy has the same first blocks, and must not continue this backup.</summary>
     public void RequireOrigin(string origin) => _manifest = (_manifest.Origin ?? origin) == origin
         ? _manifest with { Origin = origin }

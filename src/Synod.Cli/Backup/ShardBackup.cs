@@ -75,6 +75,11 @@ internal sealed class ShardBackup : ShardCopy, IDisposable
 
     protected override void Append(ReadOnlyMemory<byte> block)
     {
+        foreach (var step in Key == ShardKey.Directory ? BlockCodec.Decode(block).Entries.OfType<LedgerStateChanged>() : [])
+        {
+            RequireOriginal(new ShardKey(step.Name, 0));
+        }
+
         _headPosition = _file.Offset;
         _file.Append(block);
         _progress.Advance();
@@ -82,6 +87,18 @@ internal sealed class ShardBackup : ShardCopy, IDisposable
 
     // The saved state may be the cause. Without it, the next backup executes all blocks again.
     protected override void OnRefused() => File.Delete(_folder.StateOf(Key));
+
+    // A restored copy continues the original's chains. Its deletions must not reach the original's backup.
+    private void RequireOriginal(ShardKey shard)
+    {
+        if (File.Exists(_folder.BlocksOf(shard)) && $"{ChainOrigin.Of(State.Signers, []).Prefix}/{Key}" != State.Signers[0].Origin)
+        {
+            throw new CliException(
+                ExitCode.Refused,
+                $"This store is a restored copy, and has deleted '{shard.Ledger}'. '{_folder.Root}' may be the backup of its original: "
+                + "use a new folder.");
+        }
+    }
 
     private void WriteInDoubt()
     {

@@ -29,7 +29,7 @@ internal sealed class BackupCommand
 
     private readonly Option<bool> _segments = new("--segments")
     {
-        Description = "Store a new folder as immutable segments, as in a bucket. This is the default with --every.",
+        Description = "Store a new folder as immutable segments, as in a bucket. This is the default with --every, and from format 5 on.",
     };
 
     private readonly Option<bool> _withAccess = new("--with-access")
@@ -106,7 +106,7 @@ internal sealed class BackupCommand
         var notErased = swept?.NotErased is { Count: > 0 } names ? names : null;
         if (notErased is not null)
         {
-            session.Output.Note("The backup is complete, but erased metadata may remain in: " + string.Join(", ", notErased));
+            session.Output.Note("The backup is complete, but erased or purged data may remain in: " + string.Join(", ", notErased));
         }
 
         (report with { NotErased = notErased }).Print(session);
@@ -136,10 +136,11 @@ internal sealed class BackupCommand
         await using var directory = session.Get(_data) is { } path ? await DataDirectory.OpenAsync(path, session.Cancel) : null;
         var inTables = directory is null ? await _tables.OpenAsync(session) : null;
         var store = inTables is null ? directory!.Store : AuditedStores.Of(inTables);
+        var format = directory?.Format ?? await inTables!.Format.ReadAsync(session.Cancel);
         var began = Timestamp.From(session.Host.Clock.GetUtcNow());
         Func<BackupRun, string?>? key = session.Get(_withKey) is { } passphrase ? run => KeyToSave(session, place, passphrase, run) : null;
         var keys = new SavedKeys(inTables?.Access ?? directory!.Keys, session.Get(_withAccess), session.Host.Clock);
-        var (run, swept) = await session.Output.WithProgressAsync("backup", 0, async progress => UsesSegments(session, place)
+        var (run, swept) = await session.Output.WithProgressAsync("backup", 0, async progress => UsesSegments(session, place, format)
             ? await new SegmentWriter(place, session.Host.Clock) { SigningKey = key, Keys = keys, Progress = progress }
                 .BackUpAsync(store, began, session.Cancel)
             : (await ToFilesAsync(session, store, new BackupFolder(place.Location), key, progress), default(SweepResult)));
@@ -184,7 +185,7 @@ internal sealed class BackupCommand
     }
 
     // An existing folder keeps its layout, so that an earlier version can go on with it.
-    private bool UsesSegments(CommandSession session, IPlace place)
+    private bool UsesSegments(CommandSession session, IPlace place, int format)
     {
         var hasFiles = place is FolderPlace && new BackupFolder(place.Location).Shards.Count > 0;
         if (SegmentWriter.IsSegmented(place))
@@ -195,6 +196,6 @@ internal sealed class BackupCommand
         var asking = Array.Find([_segments, _withAccess], option => session.Get(option));
         return hasFiles && asking is not null
             ? throw CliException.Usage($"'{place.Location}' has a backup without segments. Use a new folder for {asking.Name}.")
-            : !hasFiles && (asking is not null || session.Has(_every));
+            : !hasFiles && (asking is not null || session.Has(_every) || format >= StoreFormats.WithDeletion);
     }
 }

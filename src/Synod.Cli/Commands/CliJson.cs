@@ -23,6 +23,7 @@ namespace Synod.Cli;
 [JsonSerializable(typeof(MirrorReport))]
 [JsonSerializable(typeof(AuditSummary))]
 [JsonSerializable(typeof(OldIndexReport))]
+[JsonSerializable(typeof(System.Text.Json.Nodes.JsonObject))]
 [JsonSerializable(typeof(BackupReport))]
 [JsonSerializable(typeof(VerifiedBackup))]
 [JsonSerializable(typeof(AcceptorsReport))]

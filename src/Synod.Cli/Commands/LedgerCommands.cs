@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using Synod.Client;
 
 namespace Synod.Cli;
@@ -7,13 +9,16 @@ namespace Synod.Cli;
 /// <summary><c>synod ledger</c>: create, list, heads, show, close.</summary>
 internal static class LedgerCommands
 {
-    public static Command Build(CommonOptions options) => new("ledger", "Create and show ledgers.")
+    public static Command Build(CommonOptions options) => new("ledger", "Create, show and delete ledgers.")
     {
         BuildCreate(options),
         BuildList(options),
         BuildHeads(options),
         BuildShow(options),
         BuildClose(options),
+        DeletionCommands.BuildDelete(options),
+        DeletionCommands.BuildUndelete(options),
+        DeletionCommands.BuildPurge(options),
     };
 
     private static Command BuildCreate(CommonOptions options)
@@ -46,17 +51,26 @@ internal static class LedgerCommands
         });
     }
 
-    private static Command BuildList(CommonOptions options) =>
-        options.Online(new Command("list", "List all ledgers.")).Does(options, async session =>
+    private static Command BuildList(CommonOptions options)
+    {
+        var deleted = new Option<bool>("--deleted") { Description = "Also list the ledgers that were purged." };
+        return options.Online(new Command("list", "List all ledgers.") { deleted }).Does(options, async session =>
         {
-            var ledgers = await session.Client.ListLedgersAsync(session.Cancel);
+            var ledgers = session.Get(deleted)
+                ? await session.Client.ListAllLedgersAsync(session.Cancel)
+                : await session.Client.ListLedgersAsync(session.Cancel);
+            string[] columns = ledgers.Any(l => l.State is not null)
+                ? ["ledger", ">shards", "created", "state"]
+                : ["ledger", ">shards", "created"];
             session.Output.Result(ledgers, SynodJson.Default.IReadOnlyListLedgerSummary, console => console.WriteTable(
-                ["ledger", ">shards", "created"],
+                columns,
                 ledgers.Select(l => new[]
                 {
                     l.Name.Value, Texts.Number(l.Shards), LedgerTimes.CalendarOf(l.TimeZone).Show(l.CreatedAt),
-                })));
+                    Texts.Of(l.State ?? LedgerState.Open),
+                }[..columns.Length])));
         });
+    }
 
     private static Command BuildHeads(CommonOptions options)
     {
@@ -83,7 +97,20 @@ internal static class LedgerCommands
             {
                 var ledger = session.Get(name) ?? session.OptionalLedger
                     ?? throw CliException.Usage($"Name a ledger, or set {CommonOptions.LedgerVariable}.");
-                Show(session, await session.Client.ReadLedgerAsync(ledger, session.Cancel));
+                try
+                {
+                    var details = await session.Client.ReadLedgerAsync(ledger, session.Cancel);
+                    Show(session, details, details.State is null ? null : await DeletionCommands.TryReadAsync(session, ledger));
+                }
+                catch (SynodProblemException e) when (e.Problem.Code == "ledger-deleted")
+                {
+                    if (await DeletionCommands.TryReadAsync(session, ledger) is not { } deletion)
+                    {
+                        throw;
+                    }
+
+                    DeletionCommands.Show(session, deletion);
+                }
             });
     }
 
@@ -102,8 +129,19 @@ internal static class LedgerCommands
 
     private static string? ShowTogether(int? together) => together is null ? null : "accounts whose ids have the same first part";
 
-    private static void Show(CommandSession session, LedgerDetails ledger) =>
-        session.Output.Result(ledger, SynodJson.Default.LedgerDetails, console =>
+    private static JsonObject JsonOf(LedgerDetails ledger, DeletionDetails? deletion)
+    {
+        var json = JsonSerializer.SerializeToNode(ledger, SynodJson.Default.LedgerDetails)!.AsObject();
+        foreach (var (name, value) in JsonSerializer.SerializeToNode(deletion!, SynodJson.Default.DeletionDetails)?.AsObject() ?? [])
+        {
+            json[name] = value?.DeepClone();
+        }
+
+        return json;
+    }
+
+    private static void Show(CommandSession session, LedgerDetails ledger, DeletionDetails? deletion = null) =>
+        session.Output.Result(JsonOf(ledger, deletion), CliJson.Default.JsonObject, console =>
         {
             var calendar = LedgerTimes.CalendarOf(ledger.TimeZone);
             console.WriteFields([
@@ -113,6 +151,8 @@ internal static class LedgerCommands
                 ("created", calendar.Show(ledger.CreatedAt)),
                 ("time zone", ledger.TimeZone),
                 ("closed before", calendar.Show(ledger.ClosedBefore)),
+                ("state", (deletion?.State ?? ledger.State) is { } state ? Texts.Of(state) : null),
+                .. deletion is null ? [] : DeletionCommands.FieldsOf(deletion),
                 ("ahead of the clock", ledger.Heads.MaxBy(head => Math.Abs(head.SecondsAhead)) is { SecondsAhead: not 0 and var seconds }
                     ? TimeSpan.FromSeconds(seconds).ToString("c")
                     : null),

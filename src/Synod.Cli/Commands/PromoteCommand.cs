@@ -71,18 +71,29 @@ internal static class PromoteCommand
         }
 
         await using var directory = await FollowerDirectory.OpenOrCreateAsync(path, session.Host.Clock);
-        var heads = await ReadHeadsAsync(directory, session.Host.Clock);
-        if (heads[0].Height == 0)
+        var (heads, origin, begun) = await WithFollowerAsync(directory, session.Host.Clock, async follower =>
         {
-            throw CliException.Usage($"The follower in '{path}' has not copied anything yet.");
-        }
+            var copied = follower.Heads;
+            if (copied[0].Height == 0)
+            {
+                throw CliException.Usage($"The follower in '{path}' has not copied anything yet.");
+            }
 
-        await CheckSourcesAsync(session, setback, directory);
+            await CheckSourcesAsync(session, setback, directory);
+            if (follower.KeptDeleted.Count > 0)
+            {
+                setback.RefuseUnlessForced(
+                    session, $"The promotion destroys the copies of deleted ledgers: {string.Join(", ", follower.KeptDeleted)}.",
+                    "Export them first.");
+            }
 
-        // The key of a consortium ledger is its member list, which is no key of the store.
-        var chains = heads.Select(head => head.Signers).Where(signers => signers is { Newest: not null, Members: null }).ToArray();
-        var (origin, begun) = (ChainOrigin.Of(heads[0].Signers, chains), setback.Decide(session));
-        TakeKeys(session, chains, original, Path.Combine(path, SigningKeyFile.Name));
+            // The key of a consortium ledger is its member list, which is no key of the store.
+            var chains = copied.Select(head => head.Signers).Where(signers => signers is { Newest: not null, Members: null }).ToArray();
+            var timeline = setback.Decide(session);
+            TakeKeys(session, chains, original, Path.Combine(path, SigningKeyFile.Name));
+            await follower.PurgeKeptAsync();
+            return (copied, ChainOrigin.Of(copied[0].Signers, chains), timeline);
+        });
         directory.Promote(origin.Prefix, begun ?? origin.Timeline);
         Print(session, heads);
         SetbackOptions.Announce(session, begun);
@@ -107,13 +118,13 @@ internal static class PromoteCommand
         }
     }
 
-    private static async Task<IReadOnlyList<CopiedHead>> ReadHeadsAsync(FollowerDirectory directory, TimeProvider clock)
+    private static async Task<T> WithFollowerAsync<T>(FollowerDirectory directory, TimeProvider clock, Func<Follower, Task<T>> use)
     {
         var follower = new Follower(directory.PortsFor([], clock), [], new ShardOptions(), NullLogger.Instance);
         try
         {
             await follower.LoadAsync();
-            return follower.Heads;
+            return await use(follower);
         }
         catch (UnavailableException e)
         {

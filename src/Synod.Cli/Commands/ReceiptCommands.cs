@@ -257,6 +257,8 @@ internal static class ReceiptText
         AccountOpened opened => $"account {opened.Id} was opened: {opened.Asset}, {Texts.Side(opened.NormalSide)}, "
             + $"overdraft {opened.Overdraft}",
         LedgerCreated created => $"ledger {created.Name} was created with {created.Layout}",
+        LedgerStateChanged changed => $"ledger {changed.Name} is {Texts.Of(changed.State)} from here on",
+        ShardStateChanged changed => $"the shard is {Texts.Of(changed.State)} from here on",
         SignerChanged changed => $"the checkpoints of {changed.Origin} are signed with another key from here on",
         AcceptorsChanged changed => $"the acceptors {string.Join(", ", changed.Acceptors)} decide the blocks after this one",
         AuthorsNamed named => $"the authors of the {named.Entries} entries before it",

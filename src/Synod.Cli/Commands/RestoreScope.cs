@@ -47,7 +47,7 @@ internal sealed class RestoreScope
     }
 
     /// <summary>Audits and cuts the backup. The ends are null without <c>--until</c>.</summary>
-    public async Task<(BackupAudit Audit, List<ShardEnd>? Ends)> AuditAsync(
+    public async Task<(BackupAudit Audit, List<RestoredEnd>? Ends)> AuditAsync(
         CommandSession session, RestoreSource source, ScratchFiles scratch, bool isReplacement, SetbackOptions setback)
     {
         if (isReplacement && source.IsPartial && !setback.IsAfterLoss(session))

@@ -25,7 +25,8 @@ internal sealed class SetbackOptions
 
     private readonly Option<bool> _force = new("--force")
     {
-        Description = "Continue even if a read replica has newer blocks than the backup, or a source of the replica is still serving.",
+        Description = "Continue even if a read replica has newer blocks than the backup, keeps deleted ledgers, "
+            + "or has a source that is still serving.",
     };
 
     private Option<bool>[] All => [_afterLoss, _nothingLost, _force];

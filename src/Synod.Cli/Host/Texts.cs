@@ -21,6 +21,9 @@ internal static class Texts
     /// <summary>A transaction's status, in a word.</summary>
     public static string Of(TransactionStatus status) => status.ToString().ToLowerInvariant();
 
+    /// <summary>The word for a ledger's state.</summary>
+    public static string Of(LedgerState state) => state.ToString().ToLowerInvariant();
+
     /// <summary>An account's status, as the API spells it.</summary>
     public static string Status(AccountStatus status) => status switch
     {

@@ -18,6 +18,7 @@ public sealed class SqliteStoreReader : IAsyncDisposable
     {
         Root = root;
         StoreId = manifest.StoreId;
+        Format = manifest.Format;
         Origin = manifest.PresentOrigin();
         _acceptors = acceptors;
         Acceptors = acceptors.Base;
@@ -31,6 +32,9 @@ public sealed class SqliteStoreReader : IAsyncDisposable
 
     /// <summary>The store's id: 32 hex digits.</summary>
     public string StoreId { get; }
+
+    /// <summary>The store's format when it was opened.</summary>
+    public int Format { get; }
 
     /// <summary>The prefix of the shards' origins.</summary>
     public string Origin { get; }

@@ -1,5 +1,6 @@
 using Synod.Client;
 using Synod.Ledger;
+using Synod.Server;
 
 namespace Synod.Cli.Tests;
 
@@ -20,7 +21,7 @@ public abstract class BackedUpBank : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        Server = await RunningServer.StartAsync(Data);
+        Server = await RunningServer.StartAsync(WithoutGrace(Data) with { Origin = "synod/test" });
         await DoAsync("ledger create bank --shards 4");
         for (var i = 0; i < 4; i++)
         {
@@ -36,6 +37,8 @@ public abstract class BackedUpBank : IAsyncLifetime
         Files.Dispose();
     }
 
+    private protected static ServerOptions WithoutGrace(string data) => new(data, "http://127.0.0.1:0") { DeletionGrace = TimeSpan.Zero };
+
     private protected static CliRun Expect(CliRun run, ExitCode code = ExitCode.Ok, string words = "")
     {
         Assert.True(run.Code == code && run.Error.Contains(words, StringComparison.Ordinal), run.ToString());
@@ -43,7 +46,8 @@ public abstract class BackedUpBank : IAsyncLifetime
     }
 
     private protected static bool Holds(string folder, byte[] text) =>
-        Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Any(file => LiveFile.Read(file).AsSpan().IndexOf(text) >= 0);
+        Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Where(file => Path.GetExtension(file) != ".lock")
+            .Any(file => LiveFile.Read(file).AsSpan().IndexOf(text) >= 0);
 
     private protected async Task<CliRun> DoAsync(string line, ExitCode code = ExitCode.Ok, string words = "") =>
         Expect(await Server.RunAsync(line), code, words);

@@ -1,0 +1,100 @@
+using System.CommandLine;
+using Spectre.Console;
+using Synod.Client;
+
+namespace Synod.Cli;
+
+/// <summary><c>synod ledger</c>: delete, undelete, purge. None of them takes its ledger from the environment.</summary>
+internal static class DeletionCommands
+{
+    public static Command BuildDelete(CommonOptions options) => Build(
+        options, new("delete", "Seal a ledger: it takes no new writes, and can be purged after the service's grace period."),
+        (session, ledger) => session.Client.DeleteLedgerAsync(ledger, session.Cancel));
+
+    public static Command BuildUndelete(CommonOptions options) => Build(
+        options, new("undelete", "Open a sealed ledger again."),
+        (session, ledger) => session.Client.UndeleteLedgerAsync(ledger, session.Cancel));
+
+    public static Command BuildPurge(CommonOptions options)
+    {
+        var yes = new Option<bool>("--yes") { Description = "Do not ask for the ledger's name. Required in a script." };
+        return Build(options, new("purge", "Permanently destroy a sealed ledger after its grace period.") { yes }, (session, ledger) =>
+        {
+            if (!session.Get(yes))
+            {
+                Confirm(session.Host, ledger);
+            }
+
+            return session.Client.PurgeLedgerAsync(ledger, session.Cancel);
+        });
+    }
+
+    /// <summary>A ledger's deletion; null if the caller may not see it.</summary>
+    public static async Task<DeletionDetails?> TryReadAsync(CommandSession session, LedgerName ledger)
+    {
+        try
+        {
+            return await session.Client.ReadDeletionAsync(ledger, session.Cancel);
+        }
+        catch (SynodProblemException e) when (e.Status == 403)
+        {
+            return null;
+        }
+    }
+
+    public static void Show(CommandSession session, DeletionDetails deletion) =>
+        session.Output.Result(deletion, SynodJson.Default.DeletionDetails, console => Print(console, deletion));
+
+    public static IEnumerable<(string, string?)> FieldsOf(DeletionDetails deletion) =>
+    [
+        ("deleted by", deletion.ByName ?? deletion.By),
+        ("deleted at", deletion.At?.ToString()),
+        ("purge after", deletion.PurgeAfter?.ToString()),
+        ("missing acceptors", deletion.MissingAcceptors.Count > 0 ? string.Join(", ", deletion.MissingAcceptors) : null),
+        .. deletion.RetiredAcceptors.Select(sentence => ("retired acceptor", (string?)sentence)),
+        .. deletion.Followers.Select(address => ("follower", (string?)address)),
+    ];
+
+    private static Command Build(CommonOptions options, Command command, Func<CommandSession, LedgerName, Task<DeletionDetails>> run)
+    {
+        var name = Parsed.Argument("NAME", "The ledger name.", LedgerName.Parse);
+        command.Add(name);
+        return options.Online(command).Does(options, async session =>
+        {
+            var deletion = await run(session, session.Get(name));
+            Show(session, deletion);
+            if (deletion.State == LedgerState.Sealed)
+            {
+                session.Output.Note($"Its data stays until you run: synod ledger purge {deletion.Name}");
+            }
+            else if (deletion.State == LedgerState.Deleted)
+            {
+                session.Output.Note($"Its data is being destroyed. That is done when 'synod ledger show {deletion.Name}' says purged.");
+            }
+        });
+    }
+
+    private static void Confirm(CliHost host, LedgerName ledger)
+    {
+        var answers = host.In ?? throw CliException.Usage("A purge cannot be undone. In a script, confirm it with --yes.");
+        host.Error.Write($"This destroys all accounts and transactions of '{ledger}' for good. Type the ledger's name to go on: ");
+        if (answers.ReadLine()?.Trim() != ledger.Value)
+        {
+            throw new CliException(ExitCode.Refused, "That is not the ledger's name. Nothing was purged.");
+        }
+    }
+
+    private static void Print(IAnsiConsole console, DeletionDetails deletion)
+    {
+        console.WriteFields([("ledger", deletion.Name.Value), ("state", Texts.Of(deletion.State)), .. FieldsOf(deletion)]);
+        if (deletion.Checkpoints.Count > 0)
+        {
+            console.WriteTable(
+                [">shard", ">height", ">entries", "hash"],
+                deletion.Checkpoints.Select(last => new[]
+                {
+                    Texts.Number(last.Shard), Texts.Number(last.Height), Texts.Number(last.Entries), last.Hash.ToString(),
+                }));
+        }
+    }
+}
