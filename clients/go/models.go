@@ -559,6 +559,9 @@ type LedgerSummary struct {
 	// 1 if accounts whose ids have the same first part are on one shard; otherwise null. Left out if null.
 	Together int `json:"together,omitzero"`
 
+	// How far its deletion is; null while it is open. Left out if null. Values: open, sealed, ending, deleted, purged.
+	State string `json:"state,omitzero"`
+
 	// True if this call made the change. False in a read, and for a repeat, which may be the client's own after a lost answer.
 	IsNew bool `json:"isNew"`
 }
@@ -632,6 +635,9 @@ type LedgerDetails struct {
 
 	// 1 if accounts whose ids have the same first part are on one shard; otherwise null. Left out if null.
 	Together int `json:"together,omitzero"`
+
+	// How far its deletion is; null while it is open. Left out if null. Values: open, sealed, ending, deleted, purged.
+	State string `json:"state,omitzero"`
 
 	// The timelines that it has begun after setbacks, the oldest first; left out if it has none. Left out if null.
 	Timelines []Timeline `json:"timelines,omitzero"`

@@ -31,6 +31,9 @@ export type ProblemCode =
   | 'webhook-conflict'
   | 'history-lost'
   | 'too-large'
+  | 'ledger-sealed'
+  | 'grace-period'
+  | 'ledger-deleted'
   | 'unsupported-media-type'
   | 'asset-mismatch'
   | 'insufficient-funds'
@@ -510,6 +513,8 @@ export interface LedgerSummary {
   timeZone: string;
   /** 1 if accounts whose ids have the same first part are on one shard; otherwise null. Left out if null. */
   together?: number | null;
+  /** How far its deletion is; null while it is open. Left out if null. */
+  state?: 'open' | 'sealed' | 'ending' | 'deleted' | 'purged' | null;
 }
 
 /** The ledgers, by name. */
@@ -565,6 +570,8 @@ export interface LedgerDetails {
   heads: Head[];
   /** 1 if accounts whose ids have the same first part are on one shard; otherwise null. Left out if null. */
   together?: number | null;
+  /** How far its deletion is; null while it is open. Left out if null. */
+  state?: 'open' | 'sealed' | 'ending' | 'deleted' | 'purged' | null;
   /** The timelines that it has begun after setbacks, the oldest first; left out if it has none. Left out if null. */
   timelines?: Timeline[] | null;
 }

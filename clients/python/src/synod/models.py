@@ -603,6 +603,8 @@ class LedgerSummary:
     """The time zone of its days and months."""
     together: int | None = None
     """1 if accounts whose ids have the same first part are on one shard; otherwise null. Left out if null."""
+    state: Literal["open", "sealed", "ending", "deleted", "purged"] | None = None
+    """How far its deletion is; null while it is open. Left out if null."""
     is_new: bool = False
     """True if this call made the change. False in a read, and for a repeat, which may be the client's own after a lost answer."""
 
@@ -668,6 +670,8 @@ class LedgerDetails:
     """The shards in order."""
     together: int | None = None
     """1 if accounts whose ids have the same first part are on one shard; otherwise null. Left out if null."""
+    state: Literal["open", "sealed", "ending", "deleted", "purged"] | None = None
+    """How far its deletion is; null while it is open. Left out if null."""
     timelines: list[Timeline] | None = None
     """The timelines that it has begun after setbacks, the oldest first; left out if it has none. Left out if null."""
 

@@ -28,13 +28,16 @@ __all__ = [
     "EventNotFound",
     "Forbidden",
     "FormulasApart",
+    "GracePeriod",
     "HeadersTooLarge",
     "HistoryLost",
     "InsufficientFunds",
     "KeyConflict",
     "KeyNotFound",
     "LedgerConflict",
+    "LedgerDeleted",
     "LedgerNotFound",
+    "LedgerSealed",
     "LimitReached",
     "MalformedRequest",
     "MetadataChanged",
@@ -151,6 +154,18 @@ class HistoryLost(Refused):
 
 class TooLarge(Refused):
     """The problem `too-large`."""
+
+
+class LedgerSealed(Refused):
+    """The problem `ledger-sealed`."""
+
+
+class GracePeriod(Refused):
+    """The problem `grace-period`."""
+
+
+class LedgerDeleted(Refused):
+    """The problem `ledger-deleted`."""
 
 
 class UnsupportedMediaType(Refused):
@@ -297,6 +312,9 @@ BY_CODE: dict[str, type[Refused]] = {
     "webhook-conflict": WebhookConflict,
     "history-lost": HistoryLost,
     "too-large": TooLarge,
+    "ledger-sealed": LedgerSealed,
+    "grace-period": GracePeriod,
+    "ledger-deleted": LedgerDeleted,
     "unsupported-media-type": UnsupportedMediaType,
     "asset-mismatch": AssetMismatch,
     "insufficient-funds": InsufficientFunds,
