@@ -40,7 +40,11 @@ public static class GatewayApplication
         ((IEndpointConventionBuilder)all).Finally(AnswerHead);
         var api = all.MapGroup("").WithMetadata(GatewayParts.From(app.Services));
         LedgerEndpoints.Map(api);
-        DeletionEndpoints.Map(api);
+        if (!isGuest || app.Services.GetRequiredService<GatewayOptions>().MapsDeletion)
+        {
+            DeletionEndpoints.Map(api);
+        }
+
         AccountEndpoints.Map(api);
         TransactionEndpoints.Map(api);
         JournalEndpoints.Map(api);

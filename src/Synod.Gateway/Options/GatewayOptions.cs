@@ -31,6 +31,9 @@ public sealed record GatewayOptions
     /// </summary>
     public bool IsGuest { get; init; }
 
+    /// <summary>True to map the routes that delete ledgers in a guest too. The application must keep them from its tenants.</summary>
+    public bool MapsDeletion { get; init; }
+
     /// <summary>True in a follower: reads are local, and a read that asks for <c>strong</c> consistency is refused.</summary>
     public bool IsFollower { get; init; }
 

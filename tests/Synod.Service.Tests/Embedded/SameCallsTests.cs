@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
 using Synod.Client;
 using Synod.Ledger;
 using Synod.Proofs;
@@ -18,7 +19,8 @@ public sealed class SameCallsTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _app = await TestApplication.StartAsync(_data);
+        _app = await TestApplication.StartAsync(
+            services => services.AddSynodLedger(new SynodLedgerOptions { Data = _data, Gateway = new() { MapsDeletion = true } }));
         Assert.True((await _app.Ledger.CreateLedgerAsync(new CreateLedger(Shop, 2) { TimeZone = "Pacific/Kiritimati" })).IsNew);
         Assert.True((await _app.Ledger.OpenAccountAsync(
             Shop, new OpenAccount(Bank, Euro, NormalSide.Debit, Overdraft.Unlimited, Metadata.None))).IsNew);
@@ -55,6 +57,18 @@ public sealed class SameCallsTests : IAsyncLifetime
         await AssertFailsSameAsync(409, "grace-period", client => client.PurgeLedgerAsync(Shop));
         await AssertSameAsync(client => client.UndeleteLedgerAsync(Shop));
         await AssertFailsSameAsync(404, "ledger-not-found", client => client.ReadDeletionAsync(LedgerName.Parse("none")));
+    }
+
+    [Fact]
+    public async Task An_application_maps_no_route_that_deletes_unless_it_asks()
+    {
+        await using var plain = await TestApplication.StartAsync(Path.Combine(_data, "plain"));
+        await plain.Ledger.CreateLedgerAsync(Shop);
+
+        var refused = await Assert.ThrowsAsync<SynodProblemException>(() => plain.OverHttp.DeleteLedgerAsync(Shop));
+
+        Assert.Equal("not-found", refused.Problem.Code);
+        Assert.Equal(LedgerState.Sealed, (await plain.Ledger.DeleteLedgerAsync(Shop)).State);
     }
 
     [Fact]

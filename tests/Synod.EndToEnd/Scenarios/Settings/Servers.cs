@@ -64,7 +64,7 @@ public class Application : Setting
         {
             Data = Scratch.Data,
             DeletionGrace = TimeSpan.Zero,
-            Gateway = new() { AllowsPrivateWebhooks = true },
+            Gateway = new() { AllowsPrivateWebhooks = true, MapsDeletion = true },
             Witnesses = Policy,
         });
         Configure(builder.Services);
