@@ -32,7 +32,7 @@ internal sealed class FollowerHost : IAsyncDisposable
             () => DiskUsage.Measure(Store.Index, [Store.Root]), BackupNote, options.WarnAt, TimeProvider.System, log);
         var ports = directory.PortsFor(_sources, TimeProvider.System) with
         {
-            KeepsDeleted = options.KeepsDeleted,
+            KeepsDeleted = options.KeepsDeleted || directory.KeepsDeleted,
             PassingWarnings = () => _monitor.Warnings,
             Witness = options.Cosign is { } name ? (name, directory) : null,
         };
@@ -62,6 +62,7 @@ internal sealed class FollowerHost : IAsyncDisposable
         try
         {
             await directory.KeepSourcesAsync(host._sources.Select(source => source.Name));
+            await (options.KeepsDeleted || options.Cosign is not null ? directory.KeepDeletedAsync() : default);
             await host.Follower.LoadAsync();
             return host;
         }

@@ -53,7 +53,7 @@ public static class ServerCommand
         "--cosign", "With --follow: cosign the read replica's checkpoints as a witness with this name, such as audit.example.");
 
     private static readonly Option<bool> KeepDeleted = Make.Flag(
-        "--keep-deleted", "With --follow: keep and serve the copies of ledgers that the source purges. --cosign implies this.");
+        "--keep-deleted", "With --follow: keep and serve the copies of ledgers that the source purges, also after later starts.");
 
     /// <summary>The options, in the order of the help text.</summary>
     public static IReadOnlyList<Option> Options { get; } =

@@ -79,13 +79,7 @@ internal static class PromoteCommand
                 throw CliException.Usage($"The follower in '{path}' has not copied anything yet.");
             }
 
-            await CheckSourcesAsync(session, setback, directory);
-            if (follower.KeptDeleted.Count > 0)
-            {
-                setback.RefuseUnlessForced(
-                    session, $"The promotion destroys the copies of deleted ledgers: {string.Join(", ", follower.KeptDeleted)}.",
-                    "Export them first.");
-            }
+            await CheckDangersAsync(session, setback, directory, follower.KeptDeleted);
 
             // The key of a consortium ledger is its member list, which is no key of the store.
             var chains = copied.Select(head => head.Signers).Where(signers => signers is { Newest: not null, Members: null }).ToArray();
@@ -99,22 +93,35 @@ internal static class PromoteCommand
         SetbackOptions.Announce(session, begun);
     }
 
-    private static async Task CheckSourcesAsync(CommandSession session, SetbackOptions setback, FollowerDirectory directory)
+    // One refusal names all dangers, since --force accepts them all.
+    private static async Task CheckDangersAsync(
+        CommandSession session, SetbackOptions setback, FollowerDirectory directory, IReadOnlyList<LedgerName> kept)
     {
         foreach (var evidence in directory.Evidence)
         {
             session.Output.Note($"Warning: the follower has evidence against {evidence.Source}. {evidence.Fault}");
         }
 
+        var dangers = new List<(string Text, string Advice)>();
         foreach (var source in directory.ReadSources())
         {
             // An application, and an older version, answer only the first question.
             if (await NewerFollowers.Probe.GetAsync(source + "/health/ready", session.Cancel) is not null
                 && (await NewerFollowers.Probe.AskAsync(source, session.Cancel)).Role is not { IsFollower: true })
             {
-                setback.RefuseUnlessForced(
-                    session, $"The source {source} still serves, and what it acknowledges from now on is lost.", "Stop it first.");
+                dangers.Add(($"The source {source} still serves, and what it acknowledges from now on is lost.", "Stop the source first."));
             }
+        }
+
+        if (kept.Count > 0)
+        {
+            dangers.Add(($"The promotion destroys the copies of deleted ledgers: {string.Join(", ", kept)}.", "Export the copies first."));
+        }
+
+        if (dangers.Count > 0)
+        {
+            setback.RefuseUnlessForced(
+                session, string.Join(' ', dangers.Select(one => one.Text)), string.Join(' ', dangers.Select(one => one.Advice).Distinct()));
         }
     }
 

@@ -49,9 +49,14 @@ public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDi
     /// <inheritdoc/>
     public IReadOnlyList<Discrepancy> Evidence => _evidence;
 
+    /// <summary>True after <see cref="KeepDeletedAsync"/>.</summary>
+    public bool KeepsDeleted => File.Exists(KeepDeletedFile);
+
     private string Folder => Path.Combine(Store.Root, FolderName);
 
     private string SourcesFile => Path.Combine(Folder, "sources");
+
+    private string KeepDeletedFile => Path.Combine(Folder, "keep-deleted");
 
     private string EvidenceFolder => Path.Combine(Store.Root, "evidence");
 
@@ -96,6 +101,11 @@ public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDi
     /// <exception cref="StoreException">The directory cannot be written.</exception>
     public ValueTask KeepSourcesAsync(IEnumerable<string> addresses) =>
         NoteFile.WriteAsync(SourcesFile, string.Concat(addresses.Select(address => address + "\n")), makesFolder: true);
+
+    /// <summary>Makes later starts keep deleted ledgers too, so that one forgotten option does not destroy the last copies.</summary>
+    /// <exception cref="StoreException">The directory cannot be written.</exception>
+    public ValueTask KeepDeletedAsync() =>
+        NoteFile.WriteAsync(KeepDeletedFile, "This replica keeps its copies of deleted ledgers.\n", makesFolder: true);
 
     /// <summary>The sources of the follower's last start.</summary>
     /// <exception cref="IOException">They cannot be read.</exception>

@@ -163,12 +163,17 @@ public sealed class DeletionTests : BackedUpBank
             await Following.CaughtUpAsync(auditor.Url, Server.Url);
             await PurgeAsync(Server);
             await Following.CaughtUpAsync(auditor.Url, Server.Url);
-            Expect(await auditor.RunAsync("transaction show p3"));
         }
 
-        await Server.StopAsync();
+        await using (var withoutOption = await RunningServer.StartAsync(options))
+        {
+            await DoAsync("ledger create later");
+            await Following.CaughtUpAsync(withoutOption.Url, Server.Url);
+            Expect(await withoutOption.RunAsync($"export -o {Files["export"]}"));
+        }
+
         var promote = $"promote --data {Copy} --lost --after-loss";
-        Expect(await CliRun.Of(promote), ExitCode.Refused, "deleted ledgers: bank");
+        Assert.Matches("still serves.*deleted ledgers: bank", Expect(await CliRun.Of(promote), ExitCode.Refused).Error);
         Assert.True(HasBank(Copy));
         Expect(await CliRun.Of(promote + " --force"));
         Assert.False(HasBank(Copy));
