@@ -84,14 +84,16 @@ internal static class TransactionListCommand
             : transactions.All(t => t.Assets is not null) ? [.. transactions.SelectMany(t => t.Assets!)]
             : await new AccountAssets(session).TryOfAsync([.. transfers.Select(t => t.transfer)]);
         var calendar = await session.ShownCalendarAsync();
+        string[] due = transactions.Any(t => t.PostAt is not null) ? ["posts at"] : [];
         session.Output.Result(transactions, SynodJson.Default.IReadOnlyListTransactionDetails, console => console.WriteTable(
-            ["time", "transaction", "status", "debit", "credit", ">amount", "reference"],
-            transfers.Select((t, i) => new[]
-            {
+            ["time", "transaction", "status", "debit", "credit", ">amount", "reference", .. due],
+            transfers.Select(string[] (t, i) =>
+            [
                 calendar.ShowInList((isByDate ? t.transaction.EffectiveAt : null) ?? t.transaction.Timestamp), t.transaction.Id.Value,
                 Texts.Of(t.transaction.Status), t.transfer.Debit.Value, t.transfer.Credit.Value,
                 moved is null ? t.transfer.Amount.ToString() : Texts.Money(t.transfer.Amount, moved[i]), t.transaction.Reference,
-            })));
+                .. due.Select(_ => t.transaction.PostAt is { } date ? calendar.ShowInList(date) : ""),
+            ])));
     }
 
     private static TransactionId IdOf(string text) =>

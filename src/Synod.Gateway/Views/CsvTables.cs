@@ -55,7 +55,8 @@ internal static class CsvTables
         ("reference", (cells, row) => cells.Text(row.View.Creation.Reference.Value)),
         ("metadata", (cells, row) => cells.Text(TextOf(row.View.Metadata))),
         ("effectiveAt", (cells, row) => cells.Text(EffectiveDates.Find(row.View)?.ToString())),
-        ("effectiveDay", (cells, row) => cells.Day(EffectiveDates.Find(row.View), calendar)));
+        ("effectiveDay", (cells, row) => cells.Day(EffectiveDates.Find(row.View), calendar)),
+        ("postAt", (cells, row) => cells.Text(row.View.Creation.Additions?.PostAt?.ToString())));
 
     /// <summary>The rows of <see cref="Transactions"/>.</summary>
     public static IEnumerable<(TransactionView View, int Transfer)> RowsOf(IEnumerable<TransactionView> transactions) =>

@@ -30,9 +30,9 @@ public class CsvTests
             await LinesAsync(host, Bank + "/balances?group=1"));
         Assert.Equal(
             [
-                "timestamp,id,status,debit,credit,asset,amount,reference,metadata,effectiveAt,effectiveDay",
+                "timestamp,id,status,debit,credit,asset,amount,reference,metadata,effectiveAt,effectiveDay,postAt",
                 "2026-01-31T12:00:00.000005Z,t-1,posted,cash,customers:42,USD/2,1.05,ORD-1,\"{\"\"order\"\":\"\"1\"\"}\","
-                    + "2026-01-31T12:00:00.000005Z,2026-01-31",
+                    + "2026-01-31T12:00:00.000005Z,2026-01-31,",
             ],
             await LinesAsync(host, Bank + "/transactions"));
         Assert.Equal(
