@@ -31,6 +31,12 @@ internal sealed class AmountGuess(StatementColumns columns)
 
     private ColumnStudy[] Fees => [.. Numbers.Where(c => c.Says.Is(ColumnRole.Fee) && !c.Says.Is(ColumnRole.Net))];
 
+    // The fees, or only their total if the file has it beside its parts.
+    private ColumnStudy[] Charged => field ??= Fees is [_, _, ..] all
+        && all.OrderByDescending(fee => fee.Says.IsTotal).FirstOrDefault(fee => IsTotalFee(fee, [.. all.Except([fee])])) is { } total
+        ? [total]
+        : Fees;
+
     /// <summary>The columns for money that came in and money that left, if their names say so; else null.</summary>
     public AmountSource? Sides() => SidesAmong(c => c.Says.Is(ColumnRole.Charged)) ?? SidesAmong(_ => true);
 
@@ -85,7 +91,7 @@ internal sealed class AmountGuess(StatementColumns columns)
         var spent = Of(ColumnRole.Out).FirstOrDefault(c => c != received);
         return received is not null && spent is not null && received.Filled + spent.Filled > 0
             && (received.HasDecimals || spent.HasDecimals || received.NonZero + spent.NonZero <= columns.Table.Lines)
-            ? new AmountSource(received, spent) { IsNamed = true, Fees = Fees }
+            ? new AmountSource(received, spent) { IsNamed = true, Fees = Charged }
             : null;
     }
 
@@ -123,7 +129,7 @@ internal sealed class AmountGuess(StatementColumns columns)
             .FirstOrDefault(p => p.One.NonZero + p.Other.NonZero == columns.Table.Lines
                 && Sample.All(row => p.One.NumberIn(row) == 0 || p.Other.NumberIn(row) == 0));
         return pair.One is not null
-            ? [new AmountSource(pair.One, pair.Other) { Fees = Fees }]
+            ? [new AmountSource(pair.One, pair.Other) { Fees = Charged }]
             : [.. columns.Table.Different(Prefer(all, columns.Table.IsFull)).OrderByDescending(c => c.HasDecimals).Select(SourceOf)];
     }
 
@@ -137,11 +143,11 @@ internal sealed class AmountGuess(StatementColumns columns)
         var others = Numbers.Where(c => c != amount && c != NetOf(amount)).ToArray();
         var isProved = NetOf(amount) is { } net && (Explains(amount, net, Fees) || Explains(amount, net, [])
             || others.Any(c => !c.Says.Is(ColumnRole.Tax) && Explains(amount, net, [c]))
-            || (Fees.Length > 0 && Explains(amount, net, Fees.Union(others.Where(c => c.Says.Is(ColumnRole.Tax))))));
+            || (Fees.Length > 0 && Explains(amount, net, Charged.Union(others.Where(c => c.Says.Is(ColumnRole.Tax))))));
         var isTaxed = Fees.Length == 0 && others.Any(c => c.Says.Is(ColumnRole.Tax) && Explains(amount, NetOf(amount) ?? amount, [c]));
         return isProved && !isTaxed
             ? new AmountSource(amount, Net: NetOf(amount)) { IsComplete = true }
-            : new AmountSource(amount) { Fees = [.. Fees.Where(c => c != amount)] };
+            : new AmountSource(amount) { Fees = [.. Charged.Where(c => c != amount)] };
     }
 
     // True if in every line the amount is the sum of the other columns of money, or of the last ones, with all fees among them.
@@ -153,6 +159,15 @@ internal sealed class AmountGuess(StatementColumns columns)
         return NetOf(amount) is null && fees.All(fee => fee.Negative > 0)
             && Enumerable.Range(0, Math.Max(0, parts.Length - 1)).Select(first => parts[first..]).Any(
                 summed => !fees.Except(summed).Any() && Sample.All(row => summed.Sum(c => c.NumberIn(row)) == amount.NumberIn(row)));
+    }
+
+    // A total that is named so may include charges without a column. Any other must be the sum of several parts in every line.
+    private bool IsTotalFee(ColumnStudy total, ColumnStudy[] parts)
+    {
+        var rests = Sample.Select(row => Math.Abs(total.NumberIn(row)) - Math.Abs(parts.Sum(part => part.NumberIn(row))));
+        return total.Says.IsTotal && !parts.Any(part => part.Says.IsTotal)
+            ? rests.All(rest => rest >= 0)
+            : parts.Count(part => part.NonZero > 0) > 1 && Sample.DistinctBy(total.NumberIn).Count() > 1 && rests.All(rest => rest == 0);
     }
 
     // True if in every line the difference between two columns is the sum of others.

@@ -13,6 +13,7 @@ internal sealed class DateStudy(IReadOnlyList<DateText> formats)
         "d MMM yyyy", "d-MMM-yyyy", "d/MMM/yyyy", "d MMMM yyyy", "MMM d, yyyy", "MMMM d, yyyy", "MMM d yyyy", "d-MMM-yy", "d MMM yy",
         "d/M/yy", "M/d/yy", "d-M-yy", "M-d-yy", "d.M.yy", "ddMMyyyy", "yyMMdd", "yyyy-M-d", "yyyy.M.d.", "yyyy. M. d.", "yyyy年M月d日",
         "d. M. yyyy", "ddMMMyyyy", "ddMMMyy", "d MMM, yyyy", "yyyy-MMM-d", "MMM-d-yyyy", "ddd, d MMM yyyy", "ddd MMM d yyyy",
+        "yyyy:M:d", "d:M:yyyy", "M:d:yyyy", "yyyy_M_d", "yyyy MM dd",
     ];
 
     private static readonly string[] Times =
@@ -36,8 +37,8 @@ internal sealed class DateStudy(IReadOnlyList<DateText> formats)
     /// <summary><c>dmy</c> or <c>mdy</c> if a day past the 12th shows which stands first; else null.</summary>
     public string? Order => FormatOf(null)?.Format switch
     {
-        ['d', '/' or '-', 'M', not 'M', ..] => "dmy",
-        ['M', '/' or '-', ..] => "mdy",
+        ['d', '/' or '-' or ':', 'M', not 'M', ..] => "dmy",
+        ['M', '/' or '-' or ':', ..] => "mdy",
         _ => null,
     };
 
@@ -92,7 +93,7 @@ internal sealed class DateStudy(IReadOnlyList<DateText> formats)
     public DateText? FormatOf(string? order)
     {
         var day = _formats.FirstOrDefault(f => f.Format.StartsWith('d'));
-        var month = _formats.FirstOrDefault(f => f.Format is ['M', '/' or '-', ..]);
+        var month = _formats.FirstOrDefault(f => f.Format is ['M', '/' or '-' or ':', ..]);
         return day is null || month is null ? _formats[0]
             : order == "dmy" ? day
             : order == "mdy" ? month

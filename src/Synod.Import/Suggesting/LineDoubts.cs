@@ -110,6 +110,9 @@ internal sealed class LineDoubts(StatementColumns columns, string account)
             ? columns.All.Take(1).FirstOrDefault(HasSeveral)
             : columns.Sections ?? columns.All.FirstOrDefault(c => c.Says.IsWholly(ColumnRole.OwnAccount) && HasSeveral(c));
         var of = sure ?? columns.Named(ColumnRole.Account).FirstOrDefault(c => c.Says.IsWholly(ColumnRole.Account) && HasSeveral(c));
+        var isNamed = of is not null;
+        of ??= columns.All.Any(c => c.Says.IsWholly(ColumnRole.OwnAccount)) ? null : columns.All.FirstOrDefault(
+            c => (c.Says.MayBeOwnAccount || (c.Says.Words is ["product"] && columns.Balance is not null)) && HasSeveral(c));
         if (of is null)
         {
             yield break;
@@ -117,7 +120,7 @@ internal sealed class LineDoubts(StatementColumns columns, string account)
 
         // Budget programs name the counterparty under payee and category. Headings are no proof, since they may be months.
         var isSure = (sure is not null && sure != columns.Sections)
-            || (columns.Named(ColumnRole.Category).Any() && columns.Named(ColumnRole.Text).Any() && sure is null);
+            || (columns.Named(ColumnRole.Category).Any() && columns.Named(ColumnRole.Text).Any() && sure is null && isNamed);
         var part = $":{{{of.Name}}}";
         MapChange each = document => document with
         {

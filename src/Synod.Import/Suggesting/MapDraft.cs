@@ -103,6 +103,10 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
         suggestion = ambiguous is null ? suggestion : suggestion.With(
             "transaction.amount",
             $"'{ambiguous}' can be read in two ways, and no line decides: it is refused until \"decimal\" is \",\" or \".\" here.");
+        var fees = columns.Named(ColumnRole.Fee).Count(c => c.IsMoney && !c.Says.Is(ColumnRole.Net) && c.Name != transaction.Amount.Column);
+        suggestion = fees > 1 && transaction.Fee is { Column: { } total, More: null }
+            ? suggestion.With("transaction.fee", $"'{total}' is taken as the total of the other fees. Any on top belong in \"more\".")
+            : suggestion;
         return !transaction.Id.EndsWith($"{{{LineId.Digest}}}", StringComparison.Ordinal) ? suggestion : suggestion.With(
             "transaction.id",
             "Lines have no id: equal ones are numbered, so that two coffees are two, and a line that comes again is one.");

@@ -17,7 +17,7 @@ internal sealed class StatementColumns
         (Table, IsOfStatementFormat) = (table, isOfStatementFormat);
         Date = Named(ColumnRole.Date).Where(c => c.IsDate).OrderBy(IsValueDate).FirstOrDefault()
             ?? All.FirstOrDefault(c => c.IsDate)
-            ?? throw Lacks("date", "");
+            ?? throw Lacks("date", UnknownDate());
         Balance = Named(ColumnRole.Balance).FirstOrDefault(c => c.IsNumber && c.Says.IsBalanceAfter);
         Statuses = [.. All.Where(IsStatus)];
     }
@@ -102,6 +102,11 @@ internal sealed class StatementColumns
     }
 
     private static bool IsValueDate(ColumnStudy column) => column.Says.IsWholly(ColumnRole.ValueDate);
+
+    private string UnknownDate() => Named(ColumnRole.Date).FirstOrDefault() is { } column
+        && Table.Sample.FirstOrDefault(row => column.In(row).Length > 0) is { } line
+        ? $". '{column.Name}' has no single known format ('{column.In(line)}' in line {line.Number:N0}): give it under 'dates' in a mapping"
+        : "";
 
     // "State" may belong to an address, and its values are then not words for a status.
     private bool IsStatus(ColumnStudy column)

@@ -13,7 +13,7 @@ internal sealed record TableGuess(TableReading Reading, IReadOnlyList<string> He
     private const int MaxColumns = 1_000;
     private const int MaxName = 200;
 
-    private static readonly SearchValues<char> OfDates = SearchValues.Create("-/. 年[");
+    private static readonly SearchValues<char> OfDates = SearchValues.Create("-/.:_ 年[");
 
     /// <summary>Finds the table; null if there is none.</summary>
     /// <param name="readings">The ways to read the file.</param>

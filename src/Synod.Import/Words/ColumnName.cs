@@ -196,6 +196,19 @@ internal sealed class ColumnName
         after commission, before commission, nach gebühr*, vor gebühr*, nach abzug, inkl, exkl, abzgl, ohne, après frais, hors frais
         """);
 
+    private static readonly Phrases PostingDays = new("""
+        post date, posted, posting, booking date, booked, clearing date, cleared date, date processed, processed date, completed date
+        buchungstag, buchungsdatum, buchung, bokföringsdag, bokföringsdatum, reskontradatum, bogføringsdato, bokført, kirjauspäivä
+        boekdatum, zaúčtování, księgowania, data contabile, fecha contable, comptabilisation, könyvelés, 记账日, 入账日, 入帳日
+        """);
+
+    private static readonly Phrases Cheques = new("cheque, check, chq, chèque, scheck*, slip, serial, invoice, end to end");
+
+    private static readonly Phrases Holdings = new("""
+        source account, bank account, sub account, subaccount, account nickname, account type, account iban, account label, card account
+        iban bban, kontobezeichnung, unterkonto, numéro de compte, número de cuenta
+        """);
+
     private readonly string _words;
     private readonly Dictionary<ColumnRole, int?> _ranks;
 
@@ -222,6 +235,19 @@ internal sealed class ColumnName
     /// <summary>True if the name may mean the balance after a line, and not that before it, or one of points.</summary>
     public bool IsBalanceAfter => Is(ColumnRole.Balance) && !Is(ColumnRole.Measure) && !Is(ColumnRole.Id)
         && !Words.Any(word => word is "before" or "start" or "starting") && SummaryWords.Of([_words]) != Summary.Opening;
+
+    /// <summary>True if a date under this name is the day on which the bank changed the balance.</summary>
+    public bool IsPostingDay => PostingDays.LongestIn(_words) > 0;
+
+    /// <summary>True if the name promises the reference of a payment, or the number of a cheque or an invoice.</summary>
+    public bool IsReference => (Is(ColumnRole.Reference) || Cheques.LongestIn(_words) > 0) && !Is(ColumnRole.Amount);
+
+    /// <summary>True if the name is one of those by which exports tell several of their owner's accounts apart.</summary>
+    public bool MayBeOwnAccount => Holdings.Has(_words)
+        || (Words is [_, _, .., "name" or "number" or "no" or "id"] && Holdings.Has(_words[.._words.LastIndexOf(' ')]));
+
+    /// <summary>True if the name speaks of a total.</summary>
+    public bool IsTotal => SummaryWords.IsTotal([_words]) && !Is(ColumnRole.Balance);
 
     /// <summary>True if the name may indicate this role.</summary>
     public bool Is(ColumnRole role) => _ranks[role] is not null;
