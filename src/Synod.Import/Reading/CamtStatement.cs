@@ -17,7 +17,7 @@ internal static class CamtStatement
     public static IEnumerable<StatementLine> Read(Stream file)
     {
         using var reader = XmlReader.Create(file, new XmlReaderSettings { DtdProcessing = DtdProcessing.Prohibit, XmlResolver = null });
-        var account = "";
+        var (account, firstDay) = ("", "");
         var (opening, closing) = (default(StatementLine), default(StatementLine));
         while (Guard(() => !reader.EOF && (reader.NodeType != XmlNodeType.None || reader.Read())))
         {
@@ -29,11 +29,12 @@ internal static class CamtStatement
                     yield return opening with { Summary = Summary.Opening };
                 }
 
-                yield return (closing ?? (opening ?? new StatementLine()) with { Amount = "" }) with { Summary = Summary.Closing };
-                (opening, closing) = (null, null);
+                closing ??= (opening ?? new StatementLine()) with { Amount = "" };
+                yield return closing with { Summary = Summary.Closing, Period = (opening?.Date ?? firstDay, "") };
+                (opening, closing, firstDay) = (null, null, "");
             }
 
-            if (reader.NodeType != XmlNodeType.Element || reader.LocalName is not ("Acct" or "Bal" or "Ntry"))
+            if (reader.NodeType != XmlNodeType.Element || reader.LocalName is not ("Acct" or "Bal" or "Ntry" or "FrToDt"))
             {
                 Guard(reader.Read);
                 continue;
@@ -43,6 +44,10 @@ internal static class CamtStatement
             if (element.Name.LocalName == "Acct")
             {
                 account = Value(element, "Id", "IBAN") is { Length: > 0 } iban ? iban : Value(element, "Id", "Othr", "Id");
+            }
+            else if (element.Name.LocalName == "FrToDt")
+            {
+                firstDay = Value(element, "FrDtTm").Split('T')[0];
             }
             else if (element.Name.LocalName == "Ntry")
             {
@@ -120,14 +125,23 @@ internal static class CamtStatement
             Name = Value(party, "Nm") is { Length: > 0 } name ? name : Value(party, "Pty", "Nm"),
             CounterAccount = Value(Child(single, "RltdPties"), other + "Acct", "Id", "IBAN"),
             Text = texts.Length > 0 ? string.Join(' ', texts) : Value(entry, "AddtlNtryInf"),
-            References = [.. entry.Descendants().Where(IsReference).Select(e => e.Value.Trim()).Where(text => text != "NOTPROVIDED")],
+            References = [.. entry.Descendants().Where(IsReference).Select(e => e.Value.Trim())],
+            Details = [texts.Length > 1 ? string.Join('\n', texts) : "", .. entry.Descendants().Where(IsDetail).Select(e => e.Value)],
             Status = status,
             LeftOut = status is "INFO" or "FUTR" ? $"status is '{status}'" : "",
         };
     }
 
     private static bool IsReference(XElement element) => (element.Parent!.Name.LocalName, element.Name.LocalName)
-        is (_, "EndToEndId") or ("CdtrRefInf", "Ref" or "CdtrRef") or ("RfrdDocInf", "Nb");
+        is (_, "EndToEndId" or "ChqNb") or ("CdtrRefInf", "Ref" or "CdtrRef") or ("RfrdDocInf", "Nb" or "RfrdDocNb");
+
+    // The references of the banks, of a batch, a mandate, a card payment or a tax, and the free texts.
+    private static bool IsDetail(XElement element) => (element.Parent!.Name.LocalName, element.Name.LocalName) switch
+    {
+        (_, "NtryRef" or "AcctSvcrRef") => !StatementLine.IsCounter(element.Value.Trim()),
+        ("Refs", not "Prtry") or ("Prtry", "Ref") or (_, "MsgId" or "PmtInfId" or "RmtId" or "RefNb" or "TxRef" or "SaleRefNb") => true,
+        (_, var name) => name is "AddtlNtryInf" or "AddtlTxInf" or "AddtlRmtInf",
+    };
 
     // A time of day is left out: the bank books days.
     private static string DateOf(XElement? date)

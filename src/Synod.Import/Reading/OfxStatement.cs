@@ -18,7 +18,7 @@ internal static class OfxStatement
     /// <summary>The transactions and balances of all statements in the file.</summary>
     public static IEnumerable<StatementLine> Read(TextReader file)
     {
-        var (account, currency, lastDay) = ("", "", "");
+        var (account, currency, firstDay, lastDay) = ("", "", "", "");
         var (opening, closing) = (default(StatementLine), new StatementLine());
         foreach (var (name, values) in Parts(file))
         {
@@ -43,15 +43,19 @@ internal static class OfxStatement
                         yield return opening with { Summary = Summary.Opening, Account = account, Currency = currency };
                     }
 
-                    closing = closing with { IsOutsideSums = lastDay.Length > 0 && string.CompareOrdinal(closing.Date, lastDay) > 0 };
+                    var isLater = lastDay.Length > 0 && string.CompareOrdinal(closing.Date, lastDay) > 0;
+                    closing = closing with { IsOutsideSums = isLater, Period = (firstDay, lastDay) };
                     yield return closing with { Summary = Summary.Closing, Account = account, Currency = currency };
-                    (opening, closing, lastDay) = (null, new StatementLine(), "");
+                    (opening, closing, firstDay, lastDay) = (null, new StatementLine(), "", "");
                     break;
                 case "CURDEF":
                     currency = Of(name);
                     break;
                 case "ACCTID":
                     account = Of(name);
+                    break;
+                case "DTSTART":
+                    firstDay = DateOf(Of(name));
                     break;
                 case "DTEND":
                     lastDay = DateOf(Of(name));
@@ -103,6 +107,10 @@ internal static class OfxStatement
             Name = Of("NAME"),
             CounterAccount = Of("ACCTID"),
             Text = Of("MEMO"),
+            References = [Of("CHECKNUM"), Of("REFNUM")],
+
+            // NAME holds 32 characters, and some banks continue it in MEMO.
+            Details = [$"{Of("NAME")}\n{Of("MEMO")}", Of("EXTDNAME"), Of("MEMO2"), Of("SRVRTID")],
             Problem = Of(CutOff),
             Corrects = Of("CORRECTFITID"),
             Deletes = Of("CORRECTACTION").Equals("DELETE", StringComparison.OrdinalIgnoreCase),

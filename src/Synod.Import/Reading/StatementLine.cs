@@ -52,6 +52,12 @@ internal sealed record StatementLine
     /// <inheritdoc cref="TableRow.References"/>
     public string[] References { get; init; } = [];
 
+    /// <inheritdoc cref="TableRow.Details"/>
+    public string[] Details { get; init; } = [];
+
+    /// <summary>For a closing balance, the first and the last day of its statement; empty where the file does not say it.</summary>
+    public (string First, string Last) Period { get; init; } = ("", "");
+
     /// <summary>The format's own word for booked or pending, if it has one.</summary>
     public string Status { get; init; } = "";
 
@@ -78,6 +84,10 @@ internal sealed record StatementLine
         .Select((line, i) => line.ToRow(i + 1))
         .Prepend(new TableRow(0, string.Join('\t', Columns), Columns, ""));
 
+    /// <summary>True for a bank's id so short that it may only count the lines, and equal an invoice's number by chance.</summary>
+    public static bool IsCounter(string id) =>
+        id.AsSpan().TrimStart('0') is { Length: < 6 } rest && !rest.ContainsAnyExceptInRange('0', '9');
+
     /// <summary>The line as a row with <see cref="Columns"/>.</summary>
     public TableRow ToRow(long number)
     {
@@ -90,7 +100,8 @@ internal sealed record StatementLine
         {
             LeftOut = LeftOut,
             IsWithdrawn = IsWithdrawn,
-            References = References,
+            References = Array.FindAll(References, text => text is not ("" or "0" or "NONREF" or "NOTPROVIDED")),
+            Details = Details,
         };
     }
 

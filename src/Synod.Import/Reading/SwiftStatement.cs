@@ -14,21 +14,20 @@ internal static partial class SwiftStatement
     /// <exception cref="FormatException">A statement line lacks its date, its direction or its amount.</exception>
     public static IEnumerable<StatementLine> Read(TextReader file)
     {
-        var (account, currency) = ("", "");
-        StatementLine? line = null;
+        var (account, currency, firstDay) = ("", "", "");
+        var (line, texts) = (default(StatementLine), new List<string>());
         foreach (var (tag, value) in Fields(file))
         {
             if (tag == "86" && line is not null)
             {
-                yield return WithText(line, value);
-                line = null;
+                texts.Add(value);
                 continue;
             }
 
             if (line is not null)
             {
-                yield return line;
-                line = null;
+                yield return WithTexts(line, texts);
+                (line, texts) = (null, []);
             }
 
             switch (tag)
@@ -42,7 +41,8 @@ internal static partial class SwiftStatement
                 case "60" or "60F" or "60M" or "62" or "62F" or "62M":
                     var balance = BalanceOf(value, tag[1] == '0' ? Summary.Opening : Summary.Closing);
                     currency = balance is { Summary: Summary.Opening, Currency.Length: > 0 } ? balance.Currency : currency;
-                    yield return balance with { Account = account, Currency = currency };
+                    yield return balance with { Account = account, Currency = currency, Period = (firstDay, "") };
+                    firstDay = balance.Summary == Summary.Opening ? balance.Date : "";
                     break;
                 case "61":
                     line = LineOf(value) with { Account = account, Currency = currency };
@@ -52,7 +52,7 @@ internal static partial class SwiftStatement
 
         if (line is not null)
         {
-            yield return line;
+            yield return WithTexts(line, texts);
         }
     }
 
@@ -90,6 +90,8 @@ internal static partial class SwiftStatement
             IsDebit = match.Groups["mark"].Value is "D" or "RC" or "ED",
             LeftOut = match.Groups["mark"].Value[0] == 'E' ? "the bank only expects it" : "",
             Id = reference == "NONREF" ? "" : reference,
+            References = [match.Groups["own"].Value.Trim()],
+            Details = [value[match.Length..]],
         };
     }
 
@@ -113,23 +115,36 @@ internal static partial class SwiftStatement
     }
 
     // Many banks divide the text into parts: ?20 to ?29 and ?60 to ?63 are the purpose, ?31 an account, ?32 and ?33 a name.
-    private static StatementLine WithText(StatementLine line, string value)
+    // Ids depend on the columns, so only the first field makes them, and how it is joined must not change.
+    private static StatementLine WithTexts(StatementLine line, List<string> fields)
     {
-        var text = value.Replace("\n", "", StringComparison.Ordinal);
-        if (!Parts().IsMatch(text))
+        var (first, all) = (fields.FirstOrDefault(""), string.Join('\n', fields));
+        var parts = PartsOf(first);
+        if (parts.Length == 0)
         {
-            return line with { Text = value.Replace('\n', ' ') };
+            all = OtherMark().IsMatch(all) ? OtherMark().Replace(all.Replace("\n", "", StringComparison.Ordinal), "\n") : all;
+            return line with { Text = first.Replace('\n', ' '), Details = [.. line.Details, all] };
         }
 
-        string Of(Func<int, bool> isWanted) =>
-            string.Concat(Parts().Matches(text).Where(m => isWanted(int.Parse(m.Groups[1].Value, null))).Select(m => m.Groups[2].Value));
+        var purpose = (fields.Count == 1 ? parts : PartsOf(all)).Where(part => IsPurpose(part.Number)).Select(part => part.Text);
         return line with
         {
-            Text = Of(n => n is (>= 20 and <= 29) or (>= 60 and <= 63)),
+            Text = Of(IsPurpose),
             CounterAccount = Of(n => n == 31),
             Name = Of(n => n is 32 or 33),
+            Details = [.. line.Details, string.Join('\n', purpose), Of(n => n == 0)],
         };
+
+        string Of(Func<int, bool> isWanted) => string.Concat(parts.Where(part => isWanted(part.Number)).Select(part => part.Text));
+
+        static bool IsPurpose(int number) => number is (>= 20 and <= 29) or (>= 60 and <= 63);
     }
+
+    private static (int Number, string Text)[] PartsOf(string field) =>
+    [
+        .. Parts().Matches(field.Replace("\n", "", StringComparison.Ordinal))
+            .Select(part => (int.Parse(part.Groups[1].Value, null), part.Groups[2].Value)),
+    ];
 
     private static IEnumerable<(string Tag, string Value)> Fields(TextReader file)
     {
@@ -145,10 +160,11 @@ internal static partial class SwiftStatement
                     yield return (tag, value.ToString());
                 }
 
-                // A text that is broken within a time such as 16:25:37 names no account.
+                // A text that is broken within a time such as 16:25:37 names no account, and one broken before a dash ends no message.
                 var isTime = tag == "86" && text is [':', '2', '5', ':', _, _] or [':', '2', '5', ':', _, _, ' ' or '?', ..];
-                tag = isTime ? "" : field.Groups[1].Value;
-                value.Clear().Append(field.Groups[2].Value);
+                var continuesText = isTime || (tag == "86" && text is ['-', not '}', ..]);
+                tag = continuesText ? tag : field.Groups[1].Value;
+                value.Clear().Append(continuesText ? text : field.Groups[2].Value);
             }
             else if (tag.Length > 0)
             {
@@ -190,4 +206,8 @@ internal static partial class SwiftStatement
 
     [GeneratedRegex(@"\?(\d\d)((?:(?!\?\d\d).)*)")]
     private static partial Regex Parts();
+
+    // Some banks number the parts after another mark: ~20, ^20, <20 or >20.
+    [GeneratedRegex(@"[~^<>]\d\d")]
+    private static partial Regex OtherMark();
 }

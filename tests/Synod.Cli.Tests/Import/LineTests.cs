@@ -91,6 +91,10 @@ public class LineTests
     [InlineData("a -70.00|b -7.00 <CORRECTFITID>a<CORRECTACTION>REPLACE", "bank -700 in 1")]
     [InlineData("c -8.00 <CORRECTFITID>b<CORRECTACTION>REPLACE|b -7.00 <CORRECTFITID>a<CORRECTACTION>REPLACE|a -70.00", "bank -800 in 1")]
     [InlineData("a -70.00|b -70.00 <CORRECTFITID>a<CORRECTACTION>DELETE|c -1.00", "bank -100 in 1")]
+    [InlineData("a -7.00 <CORRECTFITID>a<CORRECTACTION>REPLACE", "bank -700 in 1")]
+    [InlineData("a -70.00|a -7.00 <CORRECTFITID>a<CORRECTACTION>REPLACE", "bank -700 in 1")]
+    [InlineData("a -70.00 <CORRECTFITID>a<CORRECTACTION>REPLACE|b -7.00 <CORRECTFITID>a<CORRECTACTION>REPLACE", "bank -700 in 1")]
+    [InlineData("a -70.00|a -70.00 <CORRECTFITID>a<CORRECTACTION>DELETE|c -1.00", "bank -100 in 1")]
     [InlineData("b -7.00 <CORRECTFITID>a<CORRECTACTION>REPLACE|c -1.00", "bank -100 in 1, refused 1")]
     public async Task OFX_has_currencies_and_corrections_of_its_own(string lines, string outcome) =>
         Assert.Equal(outcome, await Downloads.OutcomeAsync(Ofx.Of(lines), ""));
