@@ -19,7 +19,7 @@ const RULES = {
   reference: 'Reference and amount', batch: 'One line for several postings', parts: 'Several lines for one posting',
   equal: 'Reference, but another item has this amount', late: 'Reference, but days apart', fee: 'Reference, with a fee',
   amount: 'Only the amount', day: 'The sum of a day', hand: 'By hand', booked: 'Booked from the line', cleared: 'Needs no line',
-  marked: 'Saved', imported: 'Imported',
+  marked: 'Saved', imported: 'Imported', transfer: 'Transfer from another statement',
 };
 
 const HINTS = {

@@ -66,9 +66,6 @@ async function reconcile(user) {
   await user.press('Match');
   await user.tick('Account charge');
   await user.press('Book');
-  await user.tick(/^rent$/);
-  await user.tick('/reversal');
-  await user.press('Clear');
   has(await user.press('Save'), 'Not yet at the bank −200.00 EUR Not yet in the books 0.00 EUR Unexplained 0.00 EUR',
     'costs:fees bank 4.90 EUR', 'expenses bank 9.90 EUR');
   has(await user.confirm(/^Save \d+ changes/), 'Done');

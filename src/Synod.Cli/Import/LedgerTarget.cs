@@ -101,8 +101,9 @@ internal sealed class LedgerTarget(
     private async Task<bool[]> LookUpAsync(IReadOnlyList<MappedRow> rows, SubmitTransaction[] sent, ItemResult[] results)
     {
         var isUndone = new bool[sent.Length];
+        var repeats = sent.Where((line, i) => results[i].Status == 200 && guard.MayBeUndone(rows[i], line.Id));
         var undos = await new LedgerLines(client, ledger.Name, cancellationToken)
-            .FindAsync(sent.Where((_, i) => results[i].Status == 200).Select(line => ImportedLine.UndoOf(line.Id)));
+            .FindAsync(repeats.Select(line => ImportedLine.UndoOf(line.Id)));
         var asked = Enumerable.Range(0, sent.Length)
             .Where(i => IsConflict(results[i]) || (undos.Count > 0 && undos.ContainsKey(ImportedLine.UndoOf(sent[i].Id))));
         await Parallel.ForEachAsync(asked.ToArray(), BookedLines.Reads, async (i, _) =>

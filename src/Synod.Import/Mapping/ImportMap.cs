@@ -51,6 +51,11 @@ internal sealed record ImportMap(
     /// <summary>True if the import adds the file's id to the metadata; false if the mapping sets that key itself.</summary>
     public bool MarksFile => !Metadata.ContainsKey(ImportedLine.FileKey);
 
+    /// <summary>The column with the day on which the bank posted a line, if <see cref="EffectiveAt"/> is another day; else null.</summary>
+    public string? FindPostingDay() =>
+        Dates.Keys.Where(name => new ColumnName(name).IsPostingDay || (name == "date" && File.Format is not ("csv" or "xlsx"))).ToArray()
+            is [var first, ..] all && !all.Contains(EffectiveAt) ? first : null;
+
     /// <summary>Every column that the mapping refers to.</summary>
     public IEnumerable<string> Columns => Dates.Keys
         .Concat(Transfers.Columns)

@@ -30,6 +30,17 @@ internal static class ImportedLine
     /// <summary>The id of the reversal that undoes an import.</summary>
     public static TransactionId UndoOf(TransactionId id) => IdText.Derive(id, "/undo");
 
+    /// <summary>
+    /// How well a line's id fits an account's statement, since suggested ids begin with their account: 2 for each leading part that they
+    /// share, and 1 more for the whole name.
+    /// </summary>
+    public static int FitOf(TransactionId id, AccountId account)
+    {
+        var name = account.Value + ":";
+        var shared = name.AsSpan().CommonPrefixLength(id.Value);
+        return (2 * name.AsSpan(0, shared).Count(':')) + (shared == name.Length ? 1 : 0);
+    }
+
     /// <summary>The id of the file that brought a transaction; null if the metadata does not say it.</summary>
     public static string? FileOf(Metadata? metadata) => metadata?.ValueOf(FileKey);
 

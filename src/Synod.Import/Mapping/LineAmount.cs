@@ -20,6 +20,8 @@ internal sealed class SignedAmount(string column, bool isPositiveOut, NumberText
 {
     public override IEnumerable<string> Columns => [column];
 
+    public bool IsPositiveOut => isPositiveOut;
+
     public override bool TryRead(LineValues line, Asset asset, out BigInteger change, out string problem)
     {
         var isRead = numbers.TryRead(line, column, asset, out change, out problem);

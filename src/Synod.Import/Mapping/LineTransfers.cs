@@ -90,6 +90,19 @@ internal sealed class StatementTransfers(
 
     public IEnumerable<string> AmountColumns => amount.Columns;
 
+    /// <summary>The account whose statement it is.</summary>
+    public Template Account => account;
+
+    /// <summary>True if outgoing amounts are positive, as on credit card statements.</summary>
+    public bool IsPositiveOut => amount is SignedAmount { IsPositiveOut: true };
+
+    /// <summary>The fees and extras.</summary>
+    public IReadOnlyList<LineFee> Fees => fees;
+
+    /// <summary>The contra accounts that rules with a condition name literally.</summary>
+    public IEnumerable<string> Categories =>
+        rules.Where(rule => rule.When.Count > 0).SelectMany(rule => new[] { rule.From?.Literal, rule.To?.Literal }).OfType<string>();
+
     public LineMove? Of(LineValues line, Asset asset, out string problem)
     {
         if (!TryOwnSide(line, asset, out var own, out var change, out problem))

@@ -32,6 +32,15 @@ internal sealed class MappedFile : IAsyncDisposable
         set => _mapper.Calendar = value;
     }
 
+    /// <inheritdoc cref="StatementFile.Id"/>
+    public string Id { get; private init; } = "";
+
+    /// <summary>The names of all columns, if the mapping has version 2.</summary>
+    public IReadOnlyList<string> Header { get; private init; } = [];
+
+    /// <summary>The rows above the first line.</summary>
+    public IReadOnlyList<MappedRow> Titles { get; private init; } = [];
+
     private IEnumerable<StatementLine> Closings { get; init; } = [];
 
     /// <summary>Finds the table.</summary>
@@ -50,9 +59,9 @@ internal sealed class MappedFile : IAsyncDisposable
     public static MappedFile Of(ImportMap map, IReadOnlyList<string> header, IReadOnlyList<TableRow> rows) => new(
         map, MapperOf(map, header), rows.ToAsyncEnumerable, map.File.IsNewestFirst ? all => all.Reverse() : null);
 
-    /// <summary>Each account's latest closing balance in a camt, MT940 or OFX file. Other formats have none.</summary>
-    public IReadOnlyList<ClosingBalance> ClosingBalances() =>
-        [.. Closings.Select(_mapper.ClosingOf).OfType<ClosingBalance>().OrderBy(b => b.Date).GroupBy(b => b.Account, (_, of) => of.Last())];
+    /// <summary>The closing balances of a camt, MT940 or OFX file, by date. Other formats have none.</summary>
+    public IEnumerable<ClosingBalance> ClosingBalances() =>
+        Closings.Select(_mapper.ClosingOf).OfType<ClosingBalance>().OrderBy(b => b.Date);
 
     /// <summary>Begins a second reading, in the order of the file.</summary>
     public MappedFile Again() => new(_map, _mapper, _lines, null) { _reversals = _reversals };
@@ -171,23 +180,27 @@ internal sealed class MappedFile : IAsyncDisposable
         (IReadOnlyList<string> Missing, TableRow Row)? nearest = null;
         foreach (var reading in await ReadingsAsync(map, file))
         {
-            var above = 0;
+            var above = new List<TableRow>();
             await foreach (var row in reading.Read().Take(MaxRowsAbove))
             {
-                above++;
+                above.Add(row);
                 var header = map.File.Columns ?? row.Fields[..Math.Min(row.Fields.Length, TableColumns.MaxColumns)];
                 var positions = TableColumns.Find(header, map.Columns, out var missing);
                 if (missing.Count == 0 && row.Fields.Length >= header.Count)
                 {
-                    var skipped = map.File.Columns is null ? above : above - 1;
+                    var skipped = map.File.Columns is null ? above.Count : above.Count - 1;
                     var mapper = MapperOf(map, header, positions, file.Id);
                     IAsyncEnumerable<TableRow> Lines() => reading.Read().Skip(skipped).Where(IsData(row, map));
                     MappedFile By(ImportMap other) => new(other, MapperOf(other, header), Lines, order);
                     var gaps = isChecked ? await FileProof.WarningsAsync(map, file, reading, header, skipped, By) : [];
-                    var warnings = string.Join('\n', gaps.Prepend(file.WarningOf(map.File.Encoding)).OfType<string>());
+                    var misread = isChecked ? await MapWarnings.OfAsync(map, header, Lines()) : [];
+                    var warnings = string.Join('\n', misread.Concat(gaps).Prepend(file.WarningOf(map.File.Encoding)).OfType<string>());
                     return new MappedFile(map, mapper, Lines, order)
                     {
                         Warning = warnings.Length > 0 ? warnings : null,
+                        Id = file.Id,
+                        Header = header,
+                        Titles = [.. above.Take(skipped).Select(title => mapper.LeaveOut(title, ""))],
                         Closings = file.Lines(map.File).Where(line => line.Summary == Summary.Closing),
                     };
                 }

@@ -35,6 +35,9 @@ internal sealed record MappedRow(TableRow Line, SubmitTransaction? Transaction, 
     /// <summary>The values of the mapping's <c>texts</c> that are not empty.</summary>
     public string[] Texts { get; init; } = [];
 
+    /// <summary>The other account of its first transfer.</summary>
+    public AccountId Contra => Transaction!.Transfers[0] is var first && first.Debit == Account ? first.Credit : first.Debit;
+
     /// <summary>A copy whose transaction has another id.</summary>
     public MappedRow Under(TransactionId id) => this with { Transaction = Transaction! with { Id = id } };
 }
@@ -60,4 +63,11 @@ internal sealed record ReadLine(TableRow Row, LineValues Values, LineMove? Move,
 internal sealed record StatedBalance(Summary Kind, BigInteger Balance);
 
 /// <summary>An account's balance at the end of a day, as a statement gives it: in minor units, signed like a line's change.</summary>
-internal sealed record ClosingBalance(AccountId Account, Asset Asset, DateOnly Date, BigInteger Balance);
+internal sealed record ClosingBalance(AccountId Account, Asset Asset, DateOnly Date, BigInteger Balance)
+{
+    /// <summary>The first day of the statement; null if the file does not say it.</summary>
+    public DateOnly? From { get; init; }
+
+    /// <summary>The last day whose lines the statement has, which in OFX may differ from the balance's.</summary>
+    public DateOnly Until { get; init; } = Date;
+}

@@ -105,7 +105,9 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
             return Refuse(line, "the reference has over 256 bytes or a control character");
         }
 
-        if (!Metadata.TryCreate(MetadataOf(values), out var metadata, out problem)
+        var pairs = MetadataOf(values);
+        if (!(Metadata.TryCreate(pairs, out var metadata, out problem)
+                || (!map.IsExact && Metadata.TryCreate(LineTexts.Shorten(pairs), out metadata, out problem)))
             || !TryBalance(values, read.Asset, out var balance, out problem))
         {
             return Refuse(line, problem);
@@ -143,9 +145,11 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
         var (values, asset) = (ValuesOf(balance.ToRow(0)), map.Assets[0]);
         return map.Transfers is StatementTransfers transfers && TryAsset(values, isContinued: false, ref asset, out _)
             && transfers.TryOwnSide(values, asset, out var account, out var amount, out _)
-            && DateOnly.TryParse(balance.Date, CultureInfo.InvariantCulture, out var date)
-            ? new ClosingBalance(account, asset, date, amount)
+            && DayOf(balance.Date) is { } date
+            ? new(account, asset, date, amount) { From = DayOf(balance.Period.First), Until = DayOf(balance.Period.Last) ?? date }
             : null;
+
+        static DateOnly? DayOf(string text) => DateOnly.TryParse(text, CultureInfo.InvariantCulture, out var day) ? day : null;
     }
 
     private static MappedRow Refuse(TableRow line, string problem) => new(line, null, problem);

@@ -2,17 +2,19 @@ using System.Numerics;
 
 namespace Synod.Import;
 
-/// <summary>The postings of one account around the days of a file. Their signs are those that the mapping gives its lines.</summary>
+/// <summary>The postings of one account up to some days after a file. They are signed like the lines of the mapping.</summary>
 internal sealed class AccountPostings(ILedgerLines source, ImportLedger ledger, ImportMap map, AccountId account, Asset asset)
 {
     public const int DaysAfter = 30;
+    public const int DaysBefore = 90;
 
-    private const int DaysBefore = 90;
     private const int Batch = 1_000;
 
     private readonly Dictionary<TransactionId, Posting> _standing = [];
     private readonly Dictionary<TransactionId, Posting> _undone = [];
     private readonly Dictionary<TransactionId, DateOnly> _undos = [];
+    private readonly Lazy<string?> _postingDay = new(map.FindPostingDay);
+    private int _older;
 
     public AccountId Account => account;
 
@@ -26,6 +28,12 @@ internal sealed class AccountPostings(ILedgerLines source, ImportLedger ledger, 
     /// <summary>The postings, without undone imports and their reversals.</summary>
     public IReadOnlyCollection<Posting> All => _standing.Values;
 
+    /// <summary>The day from which all postings were read. Of the older ones, only a limited number is.</summary>
+    public DateOnly RecentFrom { get; private set; }
+
+    /// <summary>A warning if that limit was reached; else null.</summary>
+    public string? Warning { get; private set; }
+
     public Posting? Find(TransactionId id) => _standing.GetValueOrDefault(id);
 
     /// <summary>The id that a line or a fee has in the ledger, or gets there.</summary>
@@ -35,13 +43,19 @@ internal sealed class AccountPostings(ILedgerLines source, ImportLedger ledger, 
     public IEnumerable<Posting> UndoneAfter(DateOnly day) =>
         _undone.Values.Where(p => p.Day <= day && _undos.GetValueOrDefault(ImportedLine.UndoOf(p.Id), DateOnly.MaxValue) > day);
 
-    /// <summary>True if a posting around some days is marked, or was not imported. The file's own ids need no look-up.</summary>
-    public async Task<bool> HasOthersAsync(DateOnly first, DateOnly last, Func<TransactionId, bool> isOfFile)
+    /// <summary>
+    /// True if a posting is marked, or was not imported from this account's statements. The file's own ids need no look-up, nor do older
+    /// postings whose amount no line has.
+    /// </summary>
+    public async Task<bool> HasOthersAsync(
+        DateOnly first, DateOnly last, int mostOlder, Func<TransactionId, bool> isOfFile, Func<BigInteger, bool> hasAmount)
     {
-        await foreach (var ids in Around(first, last, null).Select(line => line.Id).Where(id => !isOfFile(id)).Chunk(Batch))
+        var candidates = UpTo(first, last, null, mostOlder)
+            .Where(line => !isOfFile(line.Id) && (hasAmount(line.Debit * Sign) || ledger.Calendar.DayOf(line.EffectiveAt) >= RecentFrom));
+        await foreach (var ids in candidates.Select(line => line.Id).Chunk(Batch))
         {
             var found = await source.FindAsync(ids);
-            if (found.Values.Any(t => !t.IsUndo && (!t.Metadata.Has(ImportedLine.FileKey) || t.Metadata.Has(MarkKey))))
+            if (found.Values.Any(t => !t.IsUndo && (!t.Metadata.Has(ImportedLine.FileKey) || t.Metadata.Has(MarkKey) || IsTransfer(t))))
             {
                 return true;
             }
@@ -50,11 +64,11 @@ internal sealed class AccountPostings(ILedgerLines source, ImportLedger ledger, 
         return false;
     }
 
-    /// <summary>Reads the postings around some days, and those further away that belong to the lines.</summary>
-    /// <exception cref="TooManyItemsException">There are more than <paramref name="most"/>.</exception>
-    public async Task ReadAsync(IReadOnlyList<BankLine> lines, DateOnly first, DateOnly last, DateOnly? since, int most)
+    /// <summary>Reads the postings around some days, the older ones, and those further away that belong to the lines.</summary>
+    /// <exception cref="TooManyItemsException">There are more than <paramref name="most"/> around these days.</exception>
+    public async Task ReadAsync(IReadOnlyList<BankLine> lines, DateOnly first, DateOnly last, DateOnly? since, int most, int mostOlder)
     {
-        await foreach (var batch in Around(first, last, since).Chunk(Batch))
+        await foreach (var batch in UpTo(first, last, since, mostOlder).Chunk(Batch))
         {
             var found = await source.FindAsync(batch.Select(line => line.Id));
             foreach (var line in batch)
@@ -63,7 +77,7 @@ internal sealed class AccountPostings(ILedgerLines source, ImportLedger ledger, 
                 Add(found.GetValueOrDefault(line.Id) ?? new(line.Id, [], "", Metadata.None, null), line.EffectiveAt, line.Debit);
             }
 
-            TooManyItemsException.ThrowIfOver(_standing.Count, most, $"{account} has, around the file's days,", "postings");
+            TooManyItemsException.ThrowIfOver(_standing.Count - _older, most, $"{account} has, around the file's days,", "postings");
         }
 
         // A line of a closed period may have been booked on any later date.
@@ -98,11 +112,34 @@ internal sealed class AccountPostings(ILedgerLines source, ImportLedger ledger, 
         (_undone[posting.Id], _undos[ImportedLine.UndoOf(posting.Id)]) = (posting, day);
     }
 
-    private IAsyncEnumerable<BookedLine> Around(DateOnly first, DateOnly last, DateOnly? since)
+    private async IAsyncEnumerable<BookedLine> UpTo(DateOnly first, DateOnly last, DateOnly? since, int mostOlder)
     {
-        var from = first.AddDays(-DaysBefore);
+        (RecentFrom, _older) = (since < first.AddDays(-DaysBefore) ? since.Value : first.AddDays(-DaysBefore), 0);
+        var from = ledger.Calendar.BeginOf(RecentFrom);
         Timestamp? before = last.Year <= LedgerDays.LastYear ? ledger.Calendar.BeginOf(last.AddDays(DaysAfter + 1)) : null;
-        return source.ReadAsync(account, ledger.Calendar.BeginOf(since < from ? since.Value : from), before);
+        await foreach (var line in source.ReadAsync(account, default, before))
+        {
+            if (line.EffectiveAt < from && ++_older > mostOlder)
+            {
+                Warning = $"{account} has a long history: its postings up to {ledger.Calendar.DayOf(line.EffectiveAt):O} were not compared";
+                yield break;
+            }
+
+            yield return line;
+        }
+    }
+
+    private IEnumerable<AccountId> OtherSideOf(BookedTransaction known) => known.Transfers
+        .Where(t => t.Debit == account || t.Credit == account).Select(t => t.Debit == account ? t.Credit : t.Debit).Distinct();
+
+    // Only its id tells whose statement an import came from. If that names neither account, a category of this mapping decides.
+    private bool IsTransfer(BookedTransaction import)
+    {
+        var (own, prefix) = (ImportedLine.FitOf(import.Id, account), map.Id.Template.Beginning);
+        var isByPrefix = own == 0 && prefix.Length > 0;
+        return !(isByPrefix && import.Id.Value.StartsWith(prefix, StringComparison.Ordinal))
+            && OtherSideOf(import).Any(other => ImportedLine.FitOf(import.Id, other) > own
+                || (isByPrefix && ((StatementTransfers)map.Transfers).Categories.Contains(other.Value)));
     }
 
     private void Add(BookedTransaction known)
@@ -122,16 +159,20 @@ internal sealed class AccountPostings(ILedgerLines source, ImportLedger ledger, 
         }
         else if (!debit.IsZero || metadata.Has(ImportedLine.FileKey))
         {
-            var own = known.Transfers.Where(t => t.Debit == account || t.Credit == account);
+            var isImport = metadata.Has(ImportedLine.FileKey);
+            var posted = isImport && _postingDay.Value is { } column ? metadata.ValueOf(column)?.Split('T')[0] : null;
             (known.IsUndone ? _undone : _standing).TryAdd(known.Id, new Posting(known.Id, day, debit * Sign)
             {
                 EffectiveAt = date,
                 Reference = known.Reference.Length > 0 ? known.Reference : known.OriginalReference ?? "",
                 Texts = [.. Marks.TextsOf(metadata)],
-                OtherSide = [.. own.Select(t => t.Debit == account ? t.Credit : t.Debit).Distinct()],
+                OtherSide = [.. OtherSideOf(known)],
                 Mark = metadata.ValueOf(MarkKey) is { } mark && Marks.Read(mark, asset) is not null ? mark : null,
                 Revision = known.Revision,
-                ImportedDay = metadata.Has(ImportedLine.FileKey) ? LedgerDays.FromIso(metadata.ValueOf(ImportedLine.DayKey)) ?? day : null,
+                Reverses = known.Reverses,
+                IsTransfer = isImport && IsTransfer(known),
+                ImportedPostingDay = LedgerDays.FromIso(posted),
+                ImportedDay = isImport ? LedgerDays.FromIso(metadata.ValueOf(ImportedLine.DayKey)) ?? day : null,
             });
         }
     }

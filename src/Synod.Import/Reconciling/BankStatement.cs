@@ -3,13 +3,16 @@ using System.Numerics;
 namespace Synod.Import;
 
 /// <summary>The lines that a file has of one account, and the bank's balance.</summary>
-internal sealed class BankStatement(AccountId account, Asset asset)
+internal sealed class BankStatement(AccountId account, Asset asset, DateOnly? chosenDate)
 {
     private const int Batch = 256;
 
-    // The balance after all lines; null if the file states none.
+    // The dated balances, in order.
+    private readonly List<ClosingBalance> _closings = [];
+
+    // A table's balance after all lines, and the day of its opening balance; null if it states none.
     private BigInteger? _end;
-    private DateOnly? _closing;
+    private DateOnly? _begin;
 
     public AccountId Account => account;
 
@@ -20,13 +23,27 @@ internal sealed class BankStatement(AccountId account, Asset asset)
     /// <summary>The transactions of the lines that are to be booked, by their numbers.</summary>
     public Dictionary<long, SubmitTransaction> Transactions { get; } = [];
 
-    public DateOnly First => Lines.Min(line => (DateOnly?)line.Day) ?? _closing!.Value;
+    /// <summary>The day of the balance that is reconciled.</summary>
+    /// <exception cref="FormatException">Neither the file nor the user gives a day that ledgers have.</exception>
+    public DateOnly ClosingDate => (chosenDate ?? _closings.LastOrDefault()?.Date ?? Lines.Max(line => (DateOnly?)line.PostedOn)) switch
+    {
+        { Year: >= 1970 and <= LedgerDays.LastYear } day => day,
+        { } day => throw new FormatException($"it ends on {day:O}: name the day of its balance with --closing-date"),
+        null => throw new FormatException("it has no line and no dated balance: name the day of its balance with --closing-date"),
+    };
 
-    public DateOnly Last => Lines.Max(line => (DateOnly?)line.Day) ?? _closing!.Value;
+    public DateOnly First => Lines.Min(line => (DateOnly?)line.PostedOn) ?? ClosingDate;
 
-    public DateOnly ClosingDate => (_closing ?? Last) is { Year: >= 1970 and <= LedgerDays.LastYear } day
-        ? day
-        : throw new FormatException($"it ends on {_closing ?? Last:O}: name the day of its balance with --closing-date");
+    public DateOnly Last => Lines.Max(line => (DateOnly?)line.PostedOn) ?? ClosingDate;
+
+    /// <summary>The day of the opening balance, or else that of the first line.</summary>
+    public DateOnly Begin => _closings.Select(b => b.From ?? b.Date).Append(_begin ?? First).Append(First).Where(d => d.Year >= 1970).Min();
+
+    /// <summary>A warning if lines may be missing before the last balance; else null.</summary>
+    public string? Warning => _closings is [.., var last] && IsDetached(last)
+        ? $"the file's lines end on {last.Until:O}, and its balance is of {last.Date:O}: for an earlier day, give --closing-date and "
+            + "--closing-balance"
+        : null;
 
     /// <summary>True if a mapping makes dated lines of an account.</summary>
     public static bool IsMadeBy(ImportMap map) => map is { IsExact: false, Journal: null, EffectiveAt: not null };
@@ -40,16 +57,43 @@ internal sealed class BankStatement(AccountId account, Asset asset)
         var (statements, count) = (new Dictionary<AccountId, BankStatement>(), 0);
         var chosen = choices.AccountOf(ReconcileOption.Account);
         var booked = choices.ListOf(ReconcileOption.Book).Select(Choices.NumberOf).ToHashSet();
-        await new Importer(map, new DryRun(Take), tally, new LineIds(scratch), Batch).RunAsync(file, () => { });
+        var (reader, tables) = (new LineReader(map, file), new Dictionary<AccountId, TableBalances>());
+        var summaries = file.Titles.Where(IsSummary).ToList();
+        var importer = new Importer(map, new DryRun(Take), tally, new LineIds(scratch), Batch)
+        {
+            LeftOut = row => summaries.AddRange(IsSummary(row) ? [row] : []),
+        };
+        await importer.RunAsync(file, () => { });
         foreach (var closing in file.ClosingBalances())
         {
-            var statement = Of(closing.Account, closing.Asset);
-            (statement._closing, statement._end) = (closing.Date, closing.Balance + statement.SumAfter(closing.Date));
+            Of(closing.Account, closing.Asset)._closings.Add(closing);
+        }
+
+        var isAlone = statements.Count == 0 || (statements.Count == 1 && statements.ContainsKey(chosen ?? statements.Keys.First()));
+        if (tally.Refused == 0 && IdleAccountOf(map, chosen) is var (idle, counts))
+        {
+            Of(idle, counts);
+        }
+
+        foreach (var (id, each) in statements.Where(pair => pair.Value._closings.Count == 0 && (isAlone || pair.Key == chosen)))
+        {
+            var rows = summaries.FindAll(row => isAlone || reader.AccountIn(row) == id.Value);
+            (each._begin, each._end, var closing) = tables[id].Conclude(rows, each.Lines);
+            each._closings.AddRange(closing is null ? [] : [closing]);
         }
 
         return [.. statements.Values];
 
-        BankStatement Of(AccountId id, Asset counted) => statements.GetValueOrDefault(id) ?? (statements[id] = new(id, counted));
+        BankStatement Of(AccountId id, Asset counted)
+        {
+            if (!statements.TryGetValue(id, out var statement))
+            {
+                statements[id] = statement = new(id, counted, choices.DayOf(ReconcileOption.ClosingDate));
+                tables[id] = new(map, reader, id, counted);
+            }
+
+            return statement;
+        }
 
         void Take(MappedRow row)
         {
@@ -57,8 +101,8 @@ internal sealed class BankStatement(AccountId account, Asset asset)
             if (row.Account == (chosen ?? row.Account))
             {
                 TooManyItemsException.ThrowIfOver(++count, most, "The file has", "lines");
-                statement.Lines.Add(BankLine.Of(row, file.Calendar));
-                statement._end = row.Balance ?? statement._end + row.Change;
+                statement.Lines.Add(reader.LineOf(row));
+                tables[row.Account].Take(row);
                 if (booked.Contains(row.Line.Number))
                 {
                     statement.Transactions[row.Line.Number] = row.Transaction!;
@@ -67,8 +111,42 @@ internal sealed class BankStatement(AccountId account, Asset asset)
         }
     }
 
-    /// <summary>The bank's balance at the end of a day; null if the file does not say it.</summary>
-    public BigInteger? BalanceOn(DateOnly day) => day.DayNumber < First.DayNumber - 1 && day != _closing ? null : _end - SumAfter(day);
+    /// <summary>The bank's balance at the end of a day; null if the file lacks a balance, or the lines from it to that day.</summary>
+    public BigInteger? BalanceOn(DateOnly day)
+    {
+        var before = _closings.FindLast(balance => balance.Date <= day);
+        var next = _closings.Find(balance => balance.Date > day);
+        var after = _closings.FindLast(balance => balance.Date == next?.Date);
+        if (before is not null && (before.Date == day || day <= before.Until || (after is null && Lines.Exists(l => l.PostedOn >= day))))
+        {
+            return By(before);
+        }
 
-    private BigInteger SumAfter(DateOnly day) => Item.Sum(Lines.Where(line => line.Day > day));
+        // Two balances that disagree have a statement missing between them.
+        return day.DayNumber < Begin.DayNumber - 1 ? null
+            : after is null ? (before is null ? _end - SumAfter(day) : null)
+            : before is not null && By(before) == By(after) ? By(after)
+            : IsDetached(after) || (before is not null && !(next!.From <= day)) ? null
+            : By(after);
+
+        BigInteger By(ClosingBalance balance) => balance.Balance + SumAfter(balance.Date) - SumAfter(day);
+    }
+
+    private static bool IsSummary(MappedRow row) => SummaryWords.Of(row.Line.Fields) is Summary.Opening or Summary.Closing;
+
+    // The account that the mapping or the user names. It has a statement even in a month without lines.
+    private static (AccountId, Asset)? IdleAccountOf(ImportMap map, AccountId? chosen)
+    {
+        var template = ((StatementTransfers)map.Transfers).Account;
+        var name = template.Literal ?? chosen?.Value ?? "";
+        return name.StartsWith(template.Beginning, StringComparison.Ordinal) && AccountId.TryParse(name, out var id)
+            && map.Accounts.Of(id) is not null
+            ? (id, map.Assets.FirstOrDefault(each => name.Split(':').Any(part => Currencies.IsWrittenAs(each, part)), map.Assets[0]))
+            : null;
+    }
+
+    // An OFX file has the balance of the day of its download, whatever days its lines cover.
+    private bool IsDetached(ClosingBalance balance) => balance.Until < balance.Date && !Lines.Exists(line => line.PostedOn == balance.Date);
+
+    private BigInteger SumAfter(DateOnly day) => Item.Sum(Lines.Where(line => line.PostedOn > day));
 }

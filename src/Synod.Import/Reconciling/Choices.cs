@@ -34,7 +34,7 @@ internal static class ReconcileOption
         new("days", "N", $"How many days a line and its posting may be apart. Default: {Matcher.DefaultDays}");
 
     public static readonly AnswerOption Since =
-        new("since", "DAY", "Count open postings from this day. Default: that of the earliest line in the file or in a mark");
+        new("since", "DAY", "Count open postings from this day. Default: the start of the account's first statement");
 
     public static readonly IReadOnlyList<AnswerOption> All =
         [Accept, Match, FeeAccount, Unmatch, Clear, Book, ClosingBalance, ClosingDate, Account, Days, Since];

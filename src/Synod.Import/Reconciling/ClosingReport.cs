@@ -3,59 +3,95 @@ using System.Numerics;
 namespace Synod.Import;
 
 /// <summary>A filled worksheet as of its closing date. Later items are left out, and the rest of their match counts as open.</summary>
-internal sealed class ClosingReport(Worksheet sheet, BankStatement statement, AccountPostings books, DateOnly date, Choices choices)
+internal sealed class ClosingReport
 {
-    private readonly DateOnly _since = choices.DayOf(ReconcileOption.Since)
-        ?? sheet.Matches.SelectMany(match => match.Lines).Select(line => line.Day).Append(statement.First).Min();
+    private readonly Worksheet _sheet;
+    private readonly BankStatement _statement;
+    private readonly AccountPostings _books;
+    private readonly DateOnly _date;
+    private readonly int _days;
+    private readonly OpenItems _open;
+    private readonly BigInteger _balance;
+    private readonly BigInteger _notInBooks;
+    private readonly BigInteger _notAtBank;
+    private readonly BigInteger? _bank;
 
-    public IEnumerable<ReconciledLine> OpenLines => sheet.OpenLines.Where(line => line.Day <= date).Select(ReconciledLine.Of);
+    /// <summary>Compares the bank's balance with the ledger's, which does not have the worksheet's bookings yet.</summary>
+    public ClosingReport(
+        Worksheet sheet, BankStatement statement, AccountPostings books, Choices choices, BigInteger ledger, BigInteger? bank)
+    {
+        (_sheet, _statement, _books, _date, _days, _bank) = (sheet, statement, books, statement.ClosingDate, choices.Days, bank);
+        var unsettled = sheet.Matches.Where(match => match.State == MatchState.Proposed || !match.Items.All(IsDue)).ToArray();
+        _balance = ledger + SumOf(sheet.Bookings.Select(booking => booking.Change));
+        _notInBooks = SumOf(sheet.OpenLines.Concat(unsettled.SelectMany(match => match.Lines)));
+        var underWay = SumOf(unsettled.SelectMany(match => match.Postings).Concat(books.UndoneAfter(_date)));
+        var unmatched = sheet.OpenPostings.Where<Posting>(IsDue).ToArray();
+        _open = choices.DayOf(ReconcileOption.Since) is { } since
+            ? OpenItems.From(since, unmatched)
+            : OpenItems.Find(statement, sheet.Matches, unmatched, _balance + _notInBooks - underWay - bank);
+        _notAtBank = -underWay - Item.Sum(_open.Postings);
+    }
 
-    public IEnumerable<ReconciledMatch> Matches() => sheet.Matches
-        .Where(match => match.Rule == MatchRule.Cleared || match.Lines.Any(line => line.Number > 0))
-        .Where(match => match.State == MatchState.New || match.Items.Any(item => item.Day <= date))
+    public IEnumerable<ReconciledLine> OpenLines => _sheet.OpenLines.Where<BankLine>(IsDue).Select(ReconciledLine.Of);
+
+    /// <summary>A warning if postings count as open only because of the balance; else null.</summary>
+    public string? Warning => _open.Inferred.MinBy(posting => posting.Day) is { } oldest
+        ? $"older postings, from {oldest.Id} of {oldest.Day:O} on, count as open because the bank's balance lacks exactly their sum"
+        : null;
+
+    public IEnumerable<ReconciledMatch> Matches() => _sheet.Matches
+        .Where(match => match.Lines.Any(line => line.Number > 0)
+            || (match.Rule == MatchRule.Cleared && (match.State == MatchState.New || match.Postings[0].Day >= _books.RecentFrom)))
+        .Where(match => match.State == MatchState.New || match.Items.Any(IsDue))
         .OrderBy(match => match.Lines.FirstOrDefault()?.Number ?? 0).ToArray().Select(ReconciledMatch.Of);
 
     public IEnumerable<ReconciledPosting> OpenPostings()
     {
-        var imported = sheet.Matches.Where(match => match.Rule is MatchRule.Imported or MatchRule.Booked).Select(match => match.Lines[0]);
-        var twins = Matcher.Match(imported.Where(line => line.Number > 0), sheet.OpenPostings, books.All, choices.Days)
+        var (counted, cancelled) = (_open.Postings.ToHashSet(), Posting.CancelledAmong(_open.Postings));
+        var postings = _sheet.OpenPostings.Where(posting => !cancelled.Contains(posting)).ToArray();
+        var imported = _sheet.Matches.Where(match => match.Rule is MatchRule.Imported or MatchRule.Booked).Select(match => match.Lines[0]);
+        var twins = Matcher.Match(imported.Where(line => line.Number > 0), postings, _books.All, _days)
             .SelectMany(match => match.Postings, (match, posting) => (posting, match.Lines[0])).ToDictionary();
-        return sheet.OpenPostings.Where(p => (p.Day >= _since && p.Day <= date) || twins.ContainsKey(p)).Reverse().OrderBy(p => p.Day)
+        return postings.Where(p => counted.Contains(p) || twins.ContainsKey(p)).Reverse().OrderBy(p => p.Day)
             .Select(posting => ReconciledPosting.Of(posting, twins.GetValueOrDefault(posting)));
     }
 
-    /// <summary>Explains the bank's balance by the ledger's, which does not have the worksheet's bookings yet.</summary>
-    public ReconciledStatement Explain(BigInteger ledger, BigInteger? bank)
+    /// <summary>Explains the bank's balance by the ledger's.</summary>
+    public ReconciledStatement Explain()
     {
-        var unsettled = sheet.Matches.Where(m => m.State == MatchState.Proposed || m.Items.Any(item => item.Day > date)).ToArray();
-        var balance = ledger + SumOf(sheet.Bookings.Select(booking => booking.Change));
-        var notInBooks = SumOf(sheet.OpenLines.Concat(unsettled.SelectMany(match => match.Lines)));
-        var notAtBank = -SumOf(
-            sheet.OpenPostings.Where(p => p.Day >= _since).Concat(unsettled.SelectMany(m => m.Postings)).Concat(books.UndoneAfter(date)));
         var known = new ReconciledStatement(
-            books.Account.Value, books.Asset.Value, date, _since, Reconciliation.Minor(balance), Reconciliation.Minor(notAtBank),
-            Reconciliation.Minor(notInBooks), []);
-        return bank - balance - notAtBank - notInBooks is not { } rest ? known : known with
+            _books.Account.Value, _books.Asset.Value, _date, _open.Since, Reconciliation.Minor(_balance), Reconciliation.Minor(_notAtBank),
+            Reconciliation.Minor(_notInBooks), []);
+        return _bank - _balance - _notAtBank - _notInBooks is not { } rest ? known : known with
         {
-            Bank = Reconciliation.Minor(bank!.Value),
+            Bank = Reconciliation.Minor(_bank!.Value),
             Unexplained = Reconciliation.Minor(rest),
             Causes = rest.IsZero ? [] : [.. CausesOf(rest)],
         };
     }
 
-    private BigInteger SumOf(IEnumerable<Item> items) => Item.Sum(items.Where(item => item.Day <= date));
+    private bool IsDue(Item item) => item.PostedOn <= _date;
+
+    private BigInteger SumOf(IEnumerable<Item> items) => Item.Sum(items.Where(IsDue));
 
     private IEnumerable<string> CausesOf(BigInteger rest)
     {
-        if (sheet.OpenPostings.FirstOrDefault(p => p.Day <= date && p.Amount == (p.Day < _since ? -rest : rest)) is { } equal)
+        if (rest == 2 * _bank)
         {
-            yield return equal.Day < _since
-                ? $"The older posting {equal.Id} has this amount. If it is not yet at the bank, count it with --since {equal.Day:O}."
-                : $"The open posting {equal.Id} has this amount. If it needs no line, as an opening balance, use --clear {equal.Id}.";
+            yield return $"The balance fits with the other sign, as a debt does: use --closing-balance {_books.Asset.ToMajor(-rest / 2)}.";
         }
 
-        yield return $"A file of the days before {statement.First:O} may not be reconciled yet.";
+        if (Array.Find(_open.Postings, posting => posting.Amount == rest) is { } open)
+        {
+            yield return $"The open posting {open.Id} has this amount. If it needs no line, as an opening balance, use --clear {open.Id}.";
+        }
+        else if (_sheet.OpenPostings.Except(_open.Postings).FirstOrDefault(p => IsDue(p) && p.Amount == -rest) is { } old)
+        {
+            yield return $"The older posting {old.Id} has this amount. If it is not yet at the bank, count it with --since {old.Day:O}.";
+        }
+
+        yield return $"A file of the days before {_statement.First:O} may not be reconciled yet.";
         yield return "A line of an earlier file, or the opening balance, may not be in the books.";
-        yield return $"A posting before {_since:O} may not be at the bank: --since counts older ones.";
+        yield return $"A posting before {_open.Since:O} may not be at the bank: --since counts older ones.";
     }
 }

@@ -1,20 +1,28 @@
+using System.Collections;
 using System.Collections.Concurrent;
+using System.Numerics;
 
 namespace Synod.Import;
 
 /// <summary>
-/// Keeps an import from booking a line twice: one that another file brought (<see cref="Overlap"/>), or one that an application has booked
-/// (docs/guides/reconcile.md, "Duplicate detection during import"). Lines are held in memory only for accounts with postings that no import
-/// brought.
+/// Keeps an import from booking a line twice: one that another file brought (<see cref="Overlap"/>), one that an application has booked
+/// (docs/guides/reconcile.md, "Duplicate detection during import"), or a transfer that its other account's statement brought. Lines are
+/// held in memory only for accounts with postings that their own statements did not bring.
 /// </summary>
 internal sealed class ImportGuard(
     ImportMap map, MappedFile file, ILedgerLines source, ImportLedger ledger, ScratchFiles scratch, bool allowsSimilar)
 {
     private const string Advice = "match it with `synod reconcile`, or import it with `synod reconcile --book` or --allow-similar";
 
+    private const int MaxOlderPostings = 50_000;
+    private const int AmountHashes = 1 << 20;
+
+    private readonly ContraLines _contra = new(map, source, ledger.Calendar);
     private readonly Overlap _overlap = new(map, file, source, scratch, allowsSimilar);
     private readonly HashSet<AccountId> _opened = [];
     private readonly Dictionary<TransactionId, (Verdict Verdict, TransactionId Posting)> _verdicts = [];
+    private EarlierReading? _earlier;
+    private string? _unread;
     private bool _isJudged = !BankStatement.IsMadeBy(map);
 
     private enum Verdict
@@ -23,14 +31,21 @@ internal sealed class ImportGuard(
         Saved,
         Proposed,
         Matching,
+        Transfer,
         Near,
     }
 
     /// <summary>How many lines were let in although a rule proposes a posting for them.</summary>
     public long Proposed { get; private set; }
 
-    public string? Warning => Proposed == 0 ? null
-        : $"{Proposed:N0} of the new lines may be in the books already: `synod reconcile` shows the postings that they resemble";
+    public string? Warning => Warnings.Join(_unread, Proposed == 0 ? null
+        : $"{Proposed:N0} of the new lines may be in the books already: `synod reconcile` shows the postings that they resemble");
+
+    /// <summary>
+    /// False if the statement shows that a line of the last batch stands under an id. Outside a closed period, an undo has its line's date.
+    /// </summary>
+    public bool MayBeUndone(MappedRow row, TransactionId id) =>
+        _overlap.PostingOf(row) is not { } posting || posting.Id != id || posting.EffectiveAt < ledger.ClosedBefore;
 
     /// <inheritdoc cref="BookedLines.Opened"/>
     public void Opened(AccountId account)
@@ -53,28 +68,57 @@ internal sealed class ImportGuard(
 
         var bySaved = rows.ToLookup(row => _verdicts.GetValueOrDefault(row.Transaction!.Id).Verdict == Verdict.Saved);
         bySaved[true].ToList().ForEach(_ => tally.Done(isNew: false));
-        return [.. (await _overlap.SiftAsync([.. bySaved[false]], tally)).Where(row => allowsSimilar || Admit(row, tally))];
-    }
-
-    private bool Admit(MappedRow row, ImportTally tally)
-    {
-        var (verdict, posting) = _verdicts.GetValueOrDefault(row.Transaction!.Id);
-        if (verdict is Verdict.Matching or Verdict.Near)
+        rows = await _overlap.SiftAsync([.. bySaved[false]], tally);
+        if (allowsSimilar || !BankStatement.IsMadeBy(map))
         {
-            var finding = verdict == Verdict.Matching ? "matches this line" : "has no line yet, and may belong to this one";
-            tally.Refuse(row, Overlap.Similar, $"{posting} {finding}: {Advice}");
-            return false;
+            return rows;
         }
 
-        Proposed += verdict == Verdict.Proposed ? 1 : 0;
-        return true;
+        var admitted = new List<MappedRow>(rows.Count);
+        foreach (var row in rows)
+        {
+            var (verdict, posting) = _verdicts.GetValueOrDefault(row.Transaction!.Id);
+            var doubt = verdict switch
+            {
+                Verdict.Matching => $"{posting} matches this line: {Advice}",
+                Verdict.Transfer => $"{posting}, from the other account's statement, may be this transfer: {Advice}",
+                Verdict.Near => $"{posting} has no line yet, and may belong to this one: {Advice}",
+                _ => await DoubtOfOtherAccountsAsync(row),
+            };
+            if (doubt is null)
+            {
+                Proposed += verdict == Verdict.Proposed ? 1 : 0;
+                admitted.Add(row);
+            }
+            else
+            {
+                tally.Refuse(row, Overlap.Similar, doubt);
+            }
+        }
+
+        return admitted;
+    }
+
+    private async ValueTask<string?> DoubtOfOtherAccountsAsync(MappedRow row)
+    {
+        var isNew = _overlap.PostingOf(row) is null;
+        if (isNew && await (_earlier ??= new(file, source, _overlap)).ClaimAsync(row) is { } earlier)
+        {
+            return $"this file brought {earlier} by another mapping: run `synod import undo` first, or import with --allow-similar";
+        }
+
+        return await _contra.ClaimAsync(row, isNew) is { } half && isNew
+            ? $"{half} may be the other half of this transfer: check its accounts, and if it is not, import with --allow-similar"
+            : null;
     }
 
     private async Task JudgeAsync()
     {
         var (ids, accounts) = (new LineIds(scratch), new Dictionary<AccountId, (Asset Asset, DateOnly First, DateOnly Last)>());
+        var amounts = new BitArray(AmountHashes);
         await foreach (var row in Overlap.ReadAgainAsync(map, file, ids).Where(row => !_opened.Contains(row.Account)))
         {
+            amounts[HashOf(row.Change)] = true;
             var day = file.Calendar.DayOf(row.Transaction!.EffectiveAt!.Value);
             var (asset, first, last) = accounts.GetValueOrDefault(row.Account, (row.Asset, day, day));
             accounts[row.Account] = (asset, day < first ? day : first, day > last ? day : last);
@@ -84,7 +128,9 @@ internal sealed class ImportGuard(
         await Parallel.ForEachAsync(accounts, BookedLines.Reads, async (account, _) =>
         {
             var books = new AccountPostings(source, ledger, map, account.Key, account.Value.Asset);
-            if (await books.HasOthersAsync(account.Value.First, account.Value.Last, IsOfFile))
+            var (_, first, last) = account.Value;
+            if (_contra.MayBeInFile(account.Key)
+                || await books.HasOthersAsync(first, last, MaxOlderPostings, IsOfFile, a => amounts[HashOf(a)]))
             {
                 shared[account.Key] = books;
             }
@@ -95,12 +141,15 @@ internal sealed class ImportGuard(
         }
 
         var rows = Overlap.ReadAgainAsync(map, file, new LineIds(scratch)).Where(row => shared.ContainsKey(row.Account));
-        await foreach (var account in rows.GroupBy(row => row.Account, row => BankLine.Of(row, file.Calendar)))
+        await foreach (var account in rows.GroupBy(row => row.Account, new LineReader(map, file).LineOf))
         {
             var (books, lines) = (shared[account.Key], account.DistinctBy(line => line.Id).ToArray());
-            await books.ReadAsync(lines, accounts[account.Key].First, accounts[account.Key].Last, null, int.MaxValue);
+            await books.ReadAsync(lines, accounts[account.Key].First, accounts[account.Key].Last, null, int.MaxValue, MaxOlderPostings);
+            _unread ??= books.Warning;
             Judge(lines, books);
         }
+
+        static int HashOf(BigInteger amount) => amount.GetHashCode() & (AmountHashes - 1);
 
         bool IsOfFile(TransactionId id)
         {
@@ -113,18 +162,19 @@ internal sealed class ImportGuard(
 
     private void Judge(BankLine[] lines, AccountPostings books)
     {
-        // The imports of other files are left to the overlap.
+        // The imports of this account's other files are left to the overlap.
         var own = lines.Select(line => books.Find(books.CurrentId(line.Id))).OfType<Posting>();
-        var others = books.All.Where(posting => posting.ImportedDay is null || posting.Mark is not null).ToArray();
+        var others = books.All.Where(posting => posting.ImportedDay is null || posting.IsTransfer || posting.Mark is not null).ToArray();
         var saved = SavedMatches.Find(lines, [.. others.Union(own)], books);
         var openLines = lines.Where(line => books.Find(books.CurrentId(line.Id)) is null).Except(saved.SelectMany(m => m.Lines)).ToArray();
         var open = others.Except(saved.SelectMany(match => match.Postings)).ToArray();
         var found = Matcher.Match(openLines, open, books.All, Matcher.DefaultDays);
-        var isReconciled = saved.Exists(match => match.Rule == MatchRule.Marked);
+        var isReconciled = saved.Exists(match => match is { Rule: MatchRule.Marked, Postings: [{ IsTransfer: false }, ..] });
         foreach (var match in saved.Where(match => match.Rule == MatchRule.Marked).Concat(found))
         {
             var verdict = match.State == MatchState.Saved ? Verdict.Saved
-                : match.State == MatchState.New || isReconciled ? Verdict.Matching
+                : match.Postings[0].IsTransfer ? Verdict.Transfer
+                : match.Rule <= MatchRule.Late || isReconciled ? Verdict.Matching
                 : Verdict.Proposed;
             foreach (var line in match.Lines.Where(line => line.Number > 0))
             {
@@ -132,11 +182,25 @@ internal sealed class ImportGuard(
             }
         }
 
-        var sure = found.Where(match => match.State == MatchState.New).SelectMany(match => match.Postings);
-        var unmatched = new DayIndex<int>(isReconciled ? open.Except(sure) : [], posting => [posting.Amount.Sign]);
+        var settled = found.Where(match => match.State == MatchState.New || match.Rule == MatchRule.Transfer).SelectMany(m => m.Postings);
+        open = [.. open.Except(settled)];
+        open = [.. open.Except(Posting.CancelledAmong(open))];
+        var unmatched = new DayIndex<int>(open.Where(p => isReconciled && !p.IsTransfer), posting => [posting.Amount.Sign]);
+
+        // Postings from before the account's first statement have presumably reached the bank, as have the transfers before this one.
+        var first = lines.Min(line => line.Day);
+        var since = books.All.Where(p => !p.IsTransfer).Select(p => p.ImportedDay ?? first)
+            .Concat(saved.SelectMany(match => match.Lines).Select(line => line.Day)).Append(first).Min();
+        var waiting = open.Except(found.SelectMany(match => match.Postings)).Where(p => p.Day >= (p.IsTransfer ? first : since))
+            .GroupBy(p => p.Amount).ToDictionary(same => same.Key, same => same.MinBy(p => p.Day)!);
         foreach (var line in openLines)
         {
-            if (unmatched.Near(line.Amount.Sign, line.Day, AccountPostings.DaysAfter) is [Posting near, ..])
+            if (waiting.GetValueOrDefault(line.Amount) is { } equal && equal.Day <= line.Day)
+            {
+                var isLikely = isReconciled || (equal.IsTransfer && equal.OtherSide[0] == line.Contra);
+                _verdicts.TryAdd(line.Id, (isLikely ? Verdict.Near : Verdict.Proposed, equal.Id));
+            }
+            else if (unmatched.Near(line.Amount.Sign, line.Day, AccountPostings.DaysAfter) is [Posting near, ..])
             {
                 _verdicts.TryAdd(line.Id, (Verdict.Near, near.Id));
             }

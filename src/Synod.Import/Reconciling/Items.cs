@@ -5,7 +5,10 @@ namespace Synod.Import;
 /// <summary>A net change of the reconciled account on a day. Money that comes in is above zero.</summary>
 internal class Item(DateOnly day, BigInteger amount)
 {
-    public DateOnly Day => day;
+    public DateOnly Day { get; } = day;
+
+    /// <summary>The day from which it is in its side's balance. A bank may post a purchase days after it was made.</summary>
+    public DateOnly PostedOn { get; init; } = day;
 
     public BigInteger Amount => amount;
 
@@ -29,18 +32,13 @@ internal sealed class BankLine(TransactionId id, DateOnly day, BigInteger amount
     /// <summary>Its texts, references and values of metadata.</summary>
     public string Text { get; init; } = "";
 
-    public TransactionId FeeId => IdText.Derive(id, "/fee");
+    /// <inheritdoc cref="TableRow.Details"/>
+    public string Details { get; init; } = "";
 
-    public static BankLine Of(MappedRow row, LedgerCalendar calendar)
-    {
-        var line = row.Transaction!;
-        string[] texts = [.. row.Texts, line.Reference.Value, .. Marks.TextsOf(line.Metadata), .. row.Line.References];
-        return new BankLine(line.Id, calendar.DayOf(line.EffectiveAt!.Value), row.Change)
-        {
-            Number = row.Line.Number,
-            Text = string.Join(" · ", texts.Where(text => text.Length > 0).Distinct()),
-        };
-    }
+    /// <summary>The contra account that the mapping gives it; null for a line of a mark.</summary>
+    public AccountId? Contra { get; init; }
+
+    public TransactionId FeeId => IdText.Derive(id, "/fee");
 }
 
 /// <summary>A posting of the books.</summary>
@@ -64,6 +62,23 @@ internal sealed class Posting(TransactionId id, DateOnly day, BigInteger amount)
 
     /// <summary>The day of the line that it was imported from; null if no import brought it.</summary>
     public DateOnly? ImportedDay { get; init; }
+
+    /// <summary>The day on which the bank posted that line, if its metadata has it.</summary>
+    public DateOnly? ImportedPostingDay { get; init; }
+
+    /// <summary>True if it was imported from the statement of its other side. This account's statement has yet to confirm it.</summary>
+    public bool IsTransfer { get; init; }
+
+    /// <inheritdoc cref="BookedTransaction.Reverses"/>
+    public TransactionId? Reverses { get; init; }
+
+    /// <summary>Those of some postings that others of them reverse wholly, with these reversals.</summary>
+    public static HashSet<Posting> CancelledAmong(IReadOnlyCollection<Posting> postings)
+    {
+        var reversals = postings.Where(p => p.Reverses is not null).ToLookup(p => p.Reverses!.Value);
+        var originals = postings.Where(p => reversals.Contains(p.Id) && Sum(reversals[p.Id]) == -p.Amount);
+        return [.. originals.SelectMany(p => reversals[p.Id].Prepend(p))];
+    }
 }
 
 /// <summary>Lines and postings that stand for the same money.</summary>
@@ -82,6 +97,7 @@ internal enum MatchRule
     Parts,
     Equal,
     Late,
+    Transfer,
     Fee,
     Amount,
     Day,

@@ -18,7 +18,7 @@ internal static class Marks
 
     public static string Write(Pairing match, Asset asset) => match.Lines.Length == 0
         ? match.Postings[0].Day.ToIso()
-        : string.Join(',', match.Lines.OrderBy(line => line.Number).Select(line => $"{line.Day:O} {asset.ToMajor(line.Amount)} {line.Id}"));
+        : string.Join(',', match.Lines.OrderBy(line => line.Number).Select(l => $"{l.PostedOn:O} {asset.ToMajor(l.Amount)} {l.Id}"));
 
     /// <summary>The lines of a mark, none for a cleared posting; null if the text is no mark.</summary>
     public static BankLine[]? Read(string mark, Asset asset)

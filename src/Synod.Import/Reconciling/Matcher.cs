@@ -39,6 +39,10 @@ internal sealed class Matcher
     public static List<Pairing> Match(IEnumerable<BankLine> lines, IEnumerable<Posting> postings, IEnumerable<Posting> books, int days) =>
         new Matcher([.. lines], [.. postings], books, days).Match();
 
+    /// <summary>True if a fee can explain why the bank has less than the books.</summary>
+    public static bool IsLessFee(BigInteger line, BigInteger booked) =>
+        booked > line && (booked - line) * 100 <= BigInteger.Abs(booked) * MaxFeePercent;
+
     private List<Pairing> Match()
     {
         if (_lines.Count == 0 || _postings.Count == 0)
@@ -48,26 +52,54 @@ internal sealed class Matcher
 
         Naming.Link(_lines, _postings);
         var matches = new List<Pairing>();
+        var round = TakeSure(matches, TakeByNames());
 
-        // A sure match may resolve an ambiguity. The rules repeat until they find none, so that a second run has nothing to save.
-        var round = TakeByNames();
-        for (; round.Contains(MatchState.New); round = TakeByNames())
+        // A mistake and its reversal are no rivals of the corrected posting. They get only the lines that are left in the end.
+        var cancelled = Posting.CancelledAmong(_postings);
+        round = _postings.RemoveAll(cancelled.Contains) > 0 ? TakeSure(matches, TakeAgain(round)) : round;
+        matches.AddRange(round[MatchState.Proposed]);
+        Propose(matches);
+        if (cancelled.Count > 0)
         {
-            matches.AddRange(round[MatchState.New]);
-            _lines.AddRange(round[MatchState.Proposed].SelectMany(match => match.Lines));
-            _postings.AddRange(round[MatchState.Proposed].SelectMany(match => match.Postings));
+            _postings.Clear();
+            _postings.AddRange(cancelled);
+            Propose(matches);
         }
 
-        matches.AddRange(round[MatchState.Proposed]);
-        matches.AddRange(Take(MatchRule.Late, Pairs(item => item.Names, LateDays)));
-        matches.AddRange(Take(MatchRule.Fee, Sets(_lines, _postings, item => item.Keys, IsLessFee)));
-        matches.AddRange(Take(MatchRule.Amount, Pairs(_ => [""], _days)));
-        matches.AddRange(Take(MatchRule.Day, DayTotals()));
         return matches;
     }
 
-    private static bool IsLessFee(BigInteger line, BigInteger booked) =>
-        booked > line && (booked - line) * 100 <= BigInteger.Abs(booked) * MaxFeePercent;
+    // A sure match may resolve an ambiguity. The rules repeat until they find none, so that a second run has nothing to save.
+    private ILookup<MatchState, Pairing> TakeSure(List<Pairing> matches, ILookup<MatchState, Pairing> round)
+    {
+        for (; round.Contains(MatchState.New); round = TakeAgain(round))
+        {
+            matches.AddRange(round[MatchState.New]);
+        }
+
+        return round;
+    }
+
+    private ILookup<MatchState, Pairing> TakeAgain(ILookup<MatchState, Pairing> round)
+    {
+        _lines.AddRange(round[MatchState.Proposed].SelectMany(match => match.Lines));
+        _postings.AddRange(round[MatchState.Proposed].SelectMany(match => match.Postings));
+        return TakeByNames();
+    }
+
+    private void Propose(List<Pairing> matches)
+    {
+        matches.AddRange(Take(MatchRule.Late, Pairs(item => item.Names, LateDays)));
+        matches.AddRange(Take(MatchRule.Late, Pairs(item => item.Names, DateOnly.MaxValue.DayNumber).Where(IsOverdue)));
+        matches.AddRange(Remove(TransferRule.Match(_lines, _postings)));
+        matches.AddRange(Take(MatchRule.Fee, Sets(_lines, _postings, item => item.Keys, IsLessFee)));
+        matches.AddRange(Take(MatchRule.Amount, Pairs(_ => [""], _days)));
+        matches.AddRange(Take(MatchRule.Day, DayTotals()));
+    }
+
+    // A cheque may be cashed at any time. Another month's payment of a standing order is no such case.
+    private bool IsOverdue(Candidate pair) =>
+        pair.Others is [Posting posting] && posting.Day < pair.One.Day && !_repeated.Value.Contains((posting.Reference, posting.Amount));
 
     private ILookup<MatchState, Pairing> TakeByNames()
     {
@@ -112,10 +144,14 @@ internal sealed class Matcher
         }
 
         var state = rule <= MatchRule.Parts ? MatchState.New : MatchState.Proposed;
-        var matches = candidates.FindAll(c => uses[c.One] == 1 && c.Others.All(item => uses[item] == 1))
+        return Remove(candidates.FindAll(c => uses[c.One] == 1 && c.Others.All(item => uses[item] == 1))
             .ConvertAll(c => c.One is BankLine line
                 ? new Pairing(rule, state, [line], [.. c.Others.Cast<Posting>()])
-                : new Pairing(rule, state, [.. c.Others.Cast<BankLine>()], [(Posting)c.One]));
+                : new Pairing(rule, state, [.. c.Others.Cast<BankLine>()], [(Posting)c.One])));
+    }
+
+    private List<Pairing> Remove(List<Pairing> matches)
+    {
         var taken = matches.SelectMany(match => match.Items).ToHashSet();
         _lines.RemoveAll(taken.Contains);
         _postings.RemoveAll(taken.Contains);

@@ -25,8 +25,8 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
         var statements = await BankStatement.ReadAsync(map, file, scratch, tally, choices, most);
         if (statements.Length == 0)
         {
-            throw new FormatException(
-                "it has no line to reconcile" + (tally.Shown is [var refused, ..] ? $". Line {refused.Line}: {refused.Detail}" : ""));
+            var why = tally.Shown is [var refused, ..] ? $". Line {refused.Line}: {refused.Detail}" : ": name the account with --account";
+            throw new FormatException("it has no line to reconcile" + why);
         }
 
         var chosen = choices.AccountOf(ReconcileOption.Account);
@@ -40,25 +40,28 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
         }
 
         var books = new AccountPostings(source, ledger, map, statement.Account, statement.Asset);
-        string?[] warnings =
-            [file.Warning, await CheckAccountAsync(books), tally.Refused > 0 ? $"lines that cannot be read: {tally.Refused:N0}" : null];
-        var date = choices.DayOf(ReconcileOption.ClosingDate) ?? statement.ClosingDate;
+        var (date, sideWarning) = (statement.ClosingDate, await CheckAccountAsync(books));
         var bank = choices.Of(ReconcileOption.ClosingBalance) is not { } typed
             ? statement.BalanceOn(date)
             : Marks.AmountOf(typed, books.Asset)
                 ?? throw new ChoiceException(ReconcileOption.ClosingBalance, $"A balance is written like {books.Asset.ToMajor(-3588560)}.");
         var balance = books.Sign * await source.ReadDebitAsync(books.Account, ledger.Calendar.BeginOf(date.AddDays(1)));
         await books.ReadAsync(
-            statement.Lines, statement.First, new[] { statement.Last, date }.Max(), choices.DayOf(ReconcileOption.Since), most);
+            statement.Lines, statement.First, new[] { statement.Last, date }.Max(), choices.DayOf(ReconcileOption.Since), most, most / 2);
 
         var sheet = new Worksheet(statement, books, ledger, choices);
         sheet.Fill();
         var bookings = sheet.Bookings.ConvertAll(booking => booking.Command);
         var writes = (await AccountsToOpenAsync(bookings, map, books.Asset)).Concat(bookings).Concat(sheet.MarkChanges());
-        var report = new ClosingReport(sheet, statement, books, date, choices);
+        var report = new ClosingReport(sheet, statement, books, choices, balance, bank);
+        string?[] warnings =
+        [
+            file.Warning, sideWarning, tally.Refused > 0 ? $"lines that cannot be read: {tally.Refused:N0}" : null,
+            choices.Of(ReconcileOption.ClosingBalance) is null ? statement.Warning : null, books.Warning, report.Warning,
+        ];
         var result = new Reconciliation(
             mapText, [], tally.Shown, report.Matches(), report.OpenLines, report.OpenPostings(),
-            writes.Select(write => PlannedWrite.Of(ledger.Name, write)), report.Explain(balance, bank), Warnings.Join(warnings));
+            writes.Select(write => PlannedWrite.Of(ledger.Name, write)), report.Explain(), Warnings.Join(warnings));
         return (result, writes);
     }
 

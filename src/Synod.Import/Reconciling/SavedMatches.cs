@@ -17,34 +17,52 @@ internal static class SavedMatches
             byId[line.Id] = byId[books.CurrentId(line.Id)] = line;
         }
 
-        var imported = postings.Where(p => p.Mark is null && (p.ImportedDay is not null || byId.ContainsKey(p.Id)))
-            .Select(p => new Pairing(MatchRule.Imported, MatchState.Saved, [new(p.Id, p.ImportedDay ?? p.Day, p.Amount)], [p]));
+        var imported = postings.Where(p => p.Mark is null && (p is { ImportedDay: not null, IsTransfer: false } || byId.ContainsKey(p.Id)))
+            .Select(p => new Pairing(MatchRule.Imported, MatchState.Saved, [LineOf(p)], [p]));
         var marked = postings.Where(p => p.Mark is not null).GroupBy(p => p.Mark!).SelectMany(same =>
             Marks.Read(same.Key, books.Asset) is [_, ..] named
                 ? [new Pairing(MatchRule.Marked, MatchState.Saved, named, [.. same])]
                 : same.Select(p => new Pairing(MatchRule.Cleared, MatchState.Saved, [], [p])));
         var matches = imported.Concat(marked).ToList();
 
-        // Some banks use an id again in a later file.
-        Replace(matches, mark => byId.GetValueOrDefault(mark.Id) is { } line && (line.Day == mark.Day || line.Amount == mark.Amount)
-            ? line
-            : null);
+        Replace(matches, mark => byId.GetValueOrDefault(mark.Id) is { } line && IsSame(line, mark) ? line : null);
+        ReplaceAlike(matches, lines, line => line.PostedOn);
 
-        var alike = new Dictionary<(DateOnly, BigInteger), Queue<BankLine>>();
-        foreach (var mark in matches.SelectMany(match => match.Lines).Where(line => line.Number == 0))
+        // A mark from a layout with one date may have the day of the purchase. One before this file's days is another purchase.
+        if (lines.Where(line => line.PostedOn != line.Day).ToArray() is [_, ..] postedLater)
         {
-            alike.TryAdd((mark.Day, mark.Amount), []);
+            var first = lines.Min(line => line.PostedOn);
+            ReplaceAlike(matches.FindAll(match => match.Lines.All(mark => mark.PostedOn >= first)), postedLater, line => line.Day);
         }
 
-        foreach (var line in lines.Where(line => alike.ContainsKey((line.Day, line.Amount))).Except(matches.SelectMany(m => m.Lines)))
-        {
-            alike[(line.Day, line.Amount)].Enqueue(line);
-        }
-
-        Replace(matches, mark => alike[(mark.Day, mark.Amount)].TryDequeue(out var line) ? line : null);
         var claimed = new HashSet<BankLine>();
         return matches.FindAll(match => match.Lines.All(line => line.Number == 0)
             || (match.Difference.IsZero && !match.Lines.Any(claimed.Contains) && match.Lines.All(claimed.Add)));
+    }
+
+    private static BankLine LineOf(Posting import) => new(import.Id, import.ImportedDay ?? import.Day, import.Amount)
+    {
+        PostedOn = import.ImportedPostingDay ?? import.ImportedDay ?? import.Day,
+    };
+
+    // Some banks use an id again in a later file.
+    private static bool IsSame(BankLine line, BankLine mark) => mark.Day == line.Day || mark.Day == line.PostedOn
+        || (line.Amount == mark.Amount && Math.Abs(line.Day.DayNumber - mark.Day.DayNumber) <= AccountPostings.DaysBefore);
+
+    private static void ReplaceAlike(List<Pairing> matches, IReadOnlyList<BankLine> lines, Func<BankLine, DateOnly> dayOf)
+    {
+        var alike = new Dictionary<(DateOnly, BigInteger), Queue<BankLine>>();
+        foreach (var mark in matches.SelectMany(match => match.Lines).Where(line => line.Number == 0))
+        {
+            alike.TryAdd((mark.PostedOn, mark.Amount), []);
+        }
+
+        foreach (var line in lines.Where(line => alike.ContainsKey((dayOf(line), line.Amount))).Except(matches.SelectMany(m => m.Lines)))
+        {
+            alike[(dayOf(line), line.Amount)].Enqueue(line);
+        }
+
+        Replace(matches, mark => alike[(mark.PostedOn, mark.Amount)].TryDequeue(out var line) ? line : null);
     }
 
     private static void Replace(List<Pairing> matches, Func<BankLine, BankLine?> find)

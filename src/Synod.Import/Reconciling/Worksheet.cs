@@ -25,10 +25,10 @@ internal sealed class Worksheet(BankStatement statement, AccountPostings books, 
     /// <exception cref="ChoiceException">A choice cannot be carried out.</exception>
     public void Fill()
     {
-        // An import of the file's days that the file lacks came from a journal, or from the statement of a transfer's other account.
+        // An import of the file's days that the file lacks came from a journal, or from another account's statement.
         var (first, last) = (statement.First, statement.Last);
         SavedMatches.Find(statement.Lines, books.All, books)
-            .FindAll(match => !(match is { Rule: MatchRule.Imported, Lines: [{ Number: 0, Day: var day }] } && day > first && day <= last))
+            .FindAll(m => !(m is { Rule: MatchRule.Imported, Lines: [{ Number: 0, PostedOn: var day }] } && day > first && day <= last))
             .ForEach(Add);
         choices.ListOf(ReconcileOption.Unmatch)
             .Select(text => FindLine(text) ?? (Item)PostingOf(ReconcileOption.Unmatch, text.TrimStart('='))).ToList().ForEach(Unmatch);
@@ -210,7 +210,7 @@ internal sealed class Worksheet(BankStatement statement, AccountPostings books, 
         name.All(char.IsLetter) && Enum.TryParse<MatchRule>(name, true, out var rule) && rule is >= MatchRule.Equal and <= MatchRule.Day
             ? rule
             : throw new ChoiceException(
-                ReconcileOption.Accept, $"'{name}' is no line's number, and none of equal, late, fee, amount and day.");
+                ReconcileOption.Accept, $"'{name}' is no line's number, and none of equal, late, transfer, fee, amount and day.");
 
     private BankLine? FindLine(string number) => _lines.GetValueOrDefault(Choices.NumberOf(number) ?? 0);
 

@@ -49,6 +49,9 @@ internal sealed record BookedTransaction(
     /// <summary>For a capture or a refund, the reference of the first transaction.</summary>
     public string? OriginalReference { get; init; }
 
+    /// <summary>The transaction that it reverses, wholly or in part; null for none.</summary>
+    public TransactionId? Reverses { get; init; }
+
     /// <summary>True if <c>synod import undo</c> has reversed it.</summary>
     public bool IsUndone { get; init; }
 

@@ -13,6 +13,9 @@ internal sealed class Importer(ImportMap map, IImportTarget target, ImportTally 
     private readonly BalanceCheck _balances = new(isStrict: !map.AllowsGaps);
     private long _lastLine;
 
+    /// <summary>Gets each row that the mapping leaves out.</summary>
+    public Action<MappedRow>? LeftOut { get; init; }
+
     /// <summary>Imports a file to its end.</summary>
     /// <param name="file">The file.</param>
     /// <param name="batchDone">Called after each batch.</param>
@@ -49,6 +52,7 @@ internal sealed class Importer(ImportMap map, IImportTarget target, ImportTally 
         else if (row.IsIgnored)
         {
             tally.Ignore(row);
+            LeftOut?.Invoke(row);
         }
         else if (row.Transaction is null)
         {

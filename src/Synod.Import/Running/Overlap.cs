@@ -24,6 +24,9 @@ internal sealed class Overlap(ImportMap map, MappedFile file, ILedgerLines ledge
 
     // For each day on which the file and the ledger surely share a line, one such transaction.
     private readonly SortedList<DateOnly, TransactionId> _shared = [];
+
+    // The postings that the lines of the last batch have by their ids.
+    private readonly Dictionary<TransactionId, BookedLine> _claimed = [];
     private LineIds? _ids;
 
     private enum Verdict
@@ -55,15 +58,22 @@ internal sealed class Overlap(ImportMap map, MappedFile file, ILedgerLines ledge
     /// <inheritdoc cref="BookedLines.Opened"/>
     public void Opened(AccountId account) => _booked.Opened(account);
 
+    /// <summary>The posting that a line of the last batch has by its id, and that was not undone on its day; null for none.</summary>
+    public BookedLine? PostingOf(MappedRow row) => _claimed.GetValueOrDefault(row.Transaction!.Id);
+
+    /// <summary>The ids of all lines of the file.</summary>
+    public async ValueTask<LineIds> IdsAsync() => _ids ??= await ReadIdsAsync();
+
     /// <summary>The lines of a batch that are to be sent. The others are counted as already there, or as refused.</summary>
     public async Task<IReadOnlyList<MappedRow>> SiftAsync(IReadOnlyList<MappedRow> rows, ImportTally tally)
     {
+        _claimed.Clear();
         if (map.EffectiveAt is null || !await _booked.ReadAsync(rows))
         {
             return rows;
         }
 
-        var unknown = rows.Where(row => !Share(row, _booked.Claim(row))).ToArray();
+        var unknown = rows.Where(row => !Claim(row)).ToArray();
         var settled = new HashSet<MappedRow>(ReferenceEqualityComparer.Instance);
         _standing.Clear();
         await Parallel.ForEachAsync(await FirstStrangersAsync(unknown), BookedLines.Reads, async (id, _) => await StandingAsync(id));
@@ -104,6 +114,8 @@ internal sealed class Overlap(ImportMap map, MappedFile file, ILedgerLines ledge
 
     private bool IsIdOf(MappedRow row, TransactionId id) =>
         id == row.Transaction!.Id || (map.Id.NumbersEqualLines && id.Value.StartsWith($"{row.Transaction.Id}-", StringComparison.Ordinal));
+
+    private bool Claim(MappedRow row) => _booked.Claim(row) is { } line && Share(row, _claimed[row.Transaction!.Id] = line);
 
     private bool Share(MappedRow row, BookedLine? line)
     {
@@ -200,7 +212,7 @@ internal sealed class Overlap(ImportMap map, MappedFile file, ILedgerLines ledge
         var found = new HashSet<TransactionId>();
         foreach (var line in rows.SelectMany(row => _booked.Alike(row, MaxCompared)))
         {
-            if (!(_ids ??= await ReadIdsAsync()).Has(_booked.LineIdOf(line)))
+            if (!(await IdsAsync()).Has(_booked.LineIdOf(line)))
             {
                 found.Add(line.Id);
             }
@@ -218,7 +230,7 @@ internal sealed class Overlap(ImportMap map, MappedFile file, ILedgerLines ledge
             var strangers = new List<BookedLine>();
             foreach (var line in alike)
             {
-                if ((_ids ??= await ReadIdsAsync()).Has(_booked.LineIdOf(line)) || await StandingAsync(line.Id) is null)
+                if ((await IdsAsync()).Has(_booked.LineIdOf(line)) || await StandingAsync(line.Id) is null)
                 {
                     _booked.PassOver(row.Account, line);
                 }

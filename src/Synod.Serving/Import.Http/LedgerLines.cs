@@ -16,6 +16,7 @@ internal sealed class LedgerLines(ISynodClient client, LedgerName ledger, Cancel
         {
             Revision = known.Revision,
             OriginalReference = known.OriginalReference,
+            Reverses = known.Reverses,
             IsUndone = known.IsUndone(),
             IsUndo = known.Reverses is { } original && known.Id == ImportedLine.UndoOf(original),
         };
