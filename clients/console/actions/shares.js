@@ -66,7 +66,8 @@ function inProportion(moves, payers, wanted, most) {
 
 /** @type {(text: string, name: string, most: bigint, asset: string) => {label: HTMLElement, input: HTMLInputElement}} */
 function amountField(text, name, most, asset) {
-  const label = field(`${text}, up to ${moneyText(most, asset)}`, { name, value: typed(most, asset), inputmode: 'decimal' });
+  const label = field(`${text}, up to ${moneyText(most, asset).replace(' ', '\u00a0')}`,
+    { name, value: typed(most, asset), inputmode: 'decimal' });
   return { label, input: /** @type {HTMLInputElement} */ (label.lastChild) };
 }
 

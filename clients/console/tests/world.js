@@ -16,7 +16,7 @@ const executablePath = process.env.CHROMIUM
 // ledger.internal is this machine under a name that is not localhost. No other name leads anywhere.
 const args = ['--host-resolver-rules=MAP ledger.internal 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1', '--no-proxy-server'];
 
-// Chromium would spend over a second on the address bar of each window. This replaces Playwright's list, from which the last line is.
+// Chromium would spend over a second on the address bar of each window. This option replaces Playwright's, hence the last line.
 args.push('--disable-gpu', `--disable-features=${[
   'WebUIOmniboxPopup', 'WebUIOmniboxAimPopup', 'InitialWebUI', 'PreloadTopChromeWebUI', 'SpareRendererForSitePerProcess', 'RenderDocument',
   'AvoidUnnecessaryBeforeUnloadCheckSync', 'HttpsUpgrades', 'HttpsFirstBalancedModeAutoEnable', 'PaintHolding', 'OptimizationHints',
