@@ -22,14 +22,17 @@ export const downloading = (name, address, query = {}, label = 'Download CSV') =
 }, h('button', label));
 
 /**
- * The same for a list that the API has only as JSON.
+ * Saves a list that the API has only as JSON.
  * @template {string} K
  * @param {string} name
- * @param {K[]} columns
+ * @param {readonly K[]} columns
  * @param {Partial<Record<NoInfer<K>, unknown>>[]} items
  */
-export const downloadingItems = (name, columns, items) => button('Download CSV', () => save(`${name}.csv`,
-  [columns, ...items.map(item => columns.map(column => item[column]))].map(row => `${row.map(cell).join()}\r\n`)));
+export const saveItems = (name, columns, items) => save(`${name}.csv`,
+  [columns, ...items.map(item => columns.map(column => item[column]))].map(row => `${row.map(cell).join()}\r\n`));
+
+/** @type {<K extends string>(...list: Parameters<typeof saveItems<K>>) => Child} */
+export const downloadingItems = (...list) => button('Download CSV', () => saveItems(...list));
 
 /** @param {unknown} value Text that begins like a formula gets an apostrophe, as in the API's tables. */
 const cell = value => `"${String(value ?? '').replace(/^(?!-[\d.]+$)(?=[=+\-@\t\r\n])/, '\'').replaceAll('"', '""')}"`;

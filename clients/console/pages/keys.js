@@ -1,12 +1,14 @@
 // @ts-check
 // The keys of the service's callers.
 
-import { ask } from '../api.js';
-import { downloadingItems } from '../csv.js';
+import { ask, Problem, withQuery } from '../api.js';
+import { saveItems } from '../csv.js';
 import { action, beforeAndAfter } from '../dialog.js';
-import { fact, field, h, later, titled } from '../dom.js';
-import { date } from '../format.js';
-import { list, slices } from '../table.js';
+import { fact, field, form, h, titled } from '../dom.js';
+import { count, date } from '../format.js';
+import { list } from '../table.js';
+
+const COLUMNS = /** @type {const} */ (['name', 'may', 'createdAt', 'author', 'createdBy', 'createdByName', 'rate']);
 
 /**
  * @param {Api.Caller} caller
@@ -19,19 +21,46 @@ export function keys(caller, page) {
   }
 
   const isOwn = (/** @type {Api.Key} */ key) => caller.kind === 'key' && key.name === caller.name;
-  return [titled('Keys', action(page, 'New key', newKey, 'button.primary')), later(read().then(all => [
+  const { search, ledger } = Object.fromEntries(new URLSearchParams(location.search));
+  return [
+    titled('Keys', action(page, 'New key', newKey, 'button.primary')),
+    h('div.tools',
+      form('form.filter', values => page.open(withQuery('/keys', Object.fromEntries(values))),
+        field('Name contains', { name: 'search', value: search }), field('Ledger', { name: 'ledger', value: ledger }), h('button', 'Show')),
+      form('form.inline', async () => saveItems('keys', COLUMNS, (await read({ search, ledger })).items), h('button', 'Download CSV'))),
+    ledger && h('p.quiet', 'Keys for all ledgers have access too, and are not listed here.'),
     list('table.stacked', [
       ['Name', 'name', key => [key.name, isOwn(key) && h('span.tag', 'yours')]],
       ['Permissions', '', key => key.may.join(', ')],
+      ['Rate limit', '', key => rateOf(key.rate)],
       ['Created', 'date', key => date(key.createdAt)],
+      ['Created by', '', makerOf],
       ['Action', 'number controls', key => action(page, 'Revoke', () => revoke(key, isOwn(key)), 'button.small')],
-    ], slices(all), { signal: page.signal, empty: 'There are no keys.' }),
-    downloadingItems('keys', ['name', 'may', 'createdAt', 'author'], all),
-  ]))];
+    ], after => read({ search, ledger, after, limit: 100 }),
+    { signal: page.signal, empty: search || ledger ? 'No key matches.' : 'There are no keys.' }),
+  ];
 }
 
-/** @returns {Promise<Api.Key[]>} */
-const read = async () => (await ask('/keys')).keys;
+/**
+ * A service of an older version refuses these parameters, and has few keys.
+ * @param {{search?: string, ledger?: string, after?: string | null, limit?: number}} query
+ */
+async function read(query) {
+  /** @param {Api.Key} key */
+  const fits = ({ name, may }) => name > (query.after ?? '') && name.toLowerCase().includes(query.search?.toLowerCase() ?? '')
+    && (!query.ledger || may.some(one => one.startsWith(`${query.ledger}/`)));
+  /** @type {{keys: Api.Key[], next?: string | null}} */
+  const { keys: items, next = null } = await ask(withQuery('/keys', query)).catch(async error =>
+    error instanceof Problem && error.status === 400 ? { keys: (await ask('/keys')).keys.filter(fits) } : Promise.reject(error));
+  return { items, next };
+}
+
+/** @param {number | null} [rate] */
+const rateOf = rate => rate ? `${count(rate)} a second` : h('span.quiet', 'default');
+
+/** @param {Api.Key} key */
+const makerOf = ({ createdBy, createdByName }) => createdByName
+  ?? (!createdBy ? h('span.quiet', 'not recorded') : createdBy === 'machine' ? 'direct store access' : h('code', createdBy));
 
 /** @param {string} name */
 const addressOf = name => `/keys/${encodeURIComponent(name)}`;
@@ -44,16 +73,19 @@ const newKey = () => ({
     field('Permissions, separated by spaces', { name: 'may', value: 'read', required: true, autocapitalize: 'none' }),
     h('p.quiet', h('code', 'read'), ', ', h('code', 'write'), ' or ', h('code', 'administer'), ' for all ledgers; ',
       h('code', 'shop/write'), ' for one; ', h('code', 'shop/read:sellers:*'), ' for some accounts.'),
+    field('Transactions a second, if not the default', { name: 'rate', inputmode: 'numeric', pattern: '[1-9][0-9]{0,8}' }),
   ],
   async review(values) {
     const [name, may] = [values.get('name') ?? '', values.get('may')?.match(/[^\s,]+/g) ?? []];
-    if ((await read()).some(key => key.name === name)) {
+    const rate = values.has('rate') ? Number(values.get('rate')) : undefined;
+    if ((await read({ search: name })).items.some(key => key.name === name)) {
       throw new Error(`There is a key ‘${name}’ already.`);
     }
 
     return {
-      label: `Create the key ${name}`, hasSecret: true, writes: [{ method: 'PUT', address: addressOf(name), body: { may } }],
-      shown: h('dl.facts', fact('Name', name), fact('Permissions', may.join(', '))),
+      label: `Create the key ${name}`, hasSecret: true, writes: [{ method: 'PUT', address: addressOf(name), body: { may, rate } }],
+      to: withQuery('/keys', { search: name }),
+      shown: h('dl.facts', fact('Name', name), fact('Permissions', may.join(', ')), fact('Rate limit', rateOf(rate))),
     };
   },
 });
