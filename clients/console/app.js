@@ -8,13 +8,14 @@ import { resume } from './dialog.js';
 import { failure, h, isAbort, put } from './dom.js';
 import { useZone } from './format.js';
 import { door } from './pages/door.js';
-import { ledgers, missing } from './pages/ledgers.js';
+import { ledgers, missing, sealed } from './pages/ledgers.js';
 import { overview } from './pages/overview.js';
 import { status } from './pages/status.js';
 import { rightsOf } from './rights.js';
 import { search } from './search.js';
 import { comeBack } from './sign-in.js';
 
+const LIST_MILLISECONDS = 60_000;
 const PERMISSIONS = { readsAll: 'read', writes: 'write', administers: 'administer' };
 
 /**
@@ -41,6 +42,17 @@ let leaving = new AbortController();
 /** @type {Page | null} */
 let current = null;
 let shown = '';
+let lastList = { all: /** @type {Api.Ledger[]} */ ([]), at: 0 };
+
+/** @param {AbortSignal} signal The list may be a megabyte long, so the pages of its ledgers reuse it for a minute. */
+async function listLedgers(signal) {
+  const [, , name] = partsOfAddress();
+  if (Date.now() > lastList.at + LIST_MILLISECONDS || !lastList.all.some(one => one.name === name)) {
+    lastList = { all: (await ask('/ledgers', signal)).ledgers, at: Date.now() };
+  }
+
+  return lastList.all;
+}
 
 /** @param {Parameters<Page['open']>[1]} handed */
 async function show(handed = {}) {
@@ -55,7 +67,7 @@ async function show(handed = {}) {
   let caller = null;
   try {
     // The status is shown also while the ledgers do not answer.
-    const listed = ask('/ledgers', signal).then(answer => answer.ledgers);
+    const listed = listLedgers(signal);
     listed.catch(() => {});
     caller = /** @type {Api.Caller} */ (await ask('/caller', signal));
     useCaller(caller);
@@ -70,6 +82,8 @@ async function show(handed = {}) {
     }
   } catch (error) {
     if (!isAbort(error) && !signal.aborted) {
+      // The next key may read other ledgers.
+      lastList.at = 0;
       const isLocked = error instanceof Problem && (error.status === 401 || (error.status === 403 && hasKey()));
       draw(header(caller, [], null), isLocked ? door(error, show) : [h('h1', 'Synod'), failure(/** @type {Error} */ (error))]);
     }
@@ -98,10 +112,10 @@ async function route(caller, all, signal, handed) {
   const [, , name] = partsOfAddress();
   const ledger = all.find(one => one.name === name);
   if (ledger === undefined) {
-    return draw(header(caller, all, null), ledgers(caller, all, name, open));
+    return draw(header(caller, all, null), await ledgers(caller, all, name, { open, signal }));
   }
 
-  const rights = rightsOf(caller, name);
+  const rights = { ...rightsOf(caller, name), ...ledger.state && { writes: false, administers: false } };
   if (partsOfAddress().length === 3 && !rights.readsAll) {
     replaceAddress(rights.prefixes.length > 0
       ? withQuery(path(name, 'accounts'), { prefix: rights.prefixes[0] })
@@ -116,10 +130,12 @@ async function route(caller, all, signal, handed) {
   useZone(ledger.timeZone);
   const [seesService, query] = [rightsOf(caller).readsAll, new URLSearchParams(location.search)];
   current = { ledger, rights, seesService, id: parts[1] ?? '', query, signal, open, ...handed };
-  return draw(header(caller, all, current),
+  return draw(header(caller, all, current), [
+    ledger.state && sealed(caller, current),
     page === undefined ? [h('h1', 'No such page'), h('p', 'The search finds accounts and transactions.')]
-    : page.needs && !rights[page.needs] ? forbidden(page.needs, name)
-    : content?.(current));
+    : page.needs && !rights[page.needs] ? ledger.state && rights.readsAll ? h('h1', 'Not available') : forbidden(page.needs, name)
+    : content?.(current),
+  ]);
 }
 
 /**

@@ -64,7 +64,7 @@ async function send(url, method, path, body, key) {
     headers: { Connection: 'close', ...body && { 'Content-Type': 'application/json' }, ...key && { Authorization: `Bearer ${key}` } },
   });
   const text = await answer.text();
-  if (answer.status > 201) {
+  if (answer.status > 202) {
     throw new Error(`${method} ${path}: ${answer.status} ${text.slice(0, 1000)}`);
   }
 

@@ -282,8 +282,8 @@ promise('a file is verified without being sent, and a changed one is refused', a
   await alarms(page, 'This file proves nothing', 'do not lead to the root that was signed');
   await drop(page, 'letter.txt', 'Dear Ada');
   await alarms(page, 'This file proves nothing');
-  assert.deepEqual(new Set(front.asked.filter(one => one.includes('/v1/'))),
-    new Set(['GET /v1/ledgers', 'GET /v1/caller', 'GET /v1/ledgers/demo/key/changes']));
+  assert.deepEqual(new Set(front.asked.filter(one => one.includes('/v1/') && one !== 'GET /v1/ledgers')),
+    new Set(['GET /v1/caller', 'GET /v1/ledgers/demo/key/changes']));
 });
 
 promise('the file of a statement gives the same paper, whose foot names entry, block, key and root', async ({ visit }) => {
