@@ -31,7 +31,7 @@ export async function fillDemo() {
   await send('POST', path(DEMO, 'transactions'), [
     { id: 'top-up-today', transfers: [move('bank', CUSTOMERS[0], 150_00n)], reference: 'Card payment' },
     { id: 'rental-deposit', transfers: [move(CUSTOMERS[0], 'sellers:cycles', 80_00n)], pending: {}, reference: 'Cargo bike' },
-    { id: 'cake-preorder', transfers: [move(CUSTOMERS[0], 'sellers:bakery', 24_00n)], pending: { timeout: 43_200 }, reference: 'Pickup order' },
+    { id: 'cake-preorder', transfers: [move(CUSTOMERS[0], 'sellers:bakery', 24_00n)], pending: { timeout: 43_200 }, reference: 'Pickup' },
     { id: 'next-bill', transfers: [move('expenses:hosting', 'bank', 49_00n)], pending: { postAt }, reference: 'Servers' },
     { id: 'order-today', transfers: sale(CUSTOMERS[0], 'sellers:flowers', 42_50n), reference: 'ORD-TODAY', metadata: { item: 'Tulips' } },
   ]);
