@@ -73,7 +73,7 @@ public sealed partial class SynodClient
     /// <param name="cancellationToken">Stops the waiting.</param>
     public async Task<KeyImportDetails> ImportKeysAsync(IReadOnlyList<KeyLogChange> changes, CancellationToken cancellationToken = default)
     {
-        var body = new KeyLogPage([.. changes.Select(change => change with { ByName = null })]);
+        var body = new KeyLogPage([.. changes.Select(change => change with { ByName = null, ImportedAt = null, ImportedBy = null })]);
         return await _sender.AskAsync(
             ApiRequest.Post(ApiPath.KeyLog, body, WireJson.Default.KeyLogPage), SynodJson.Default.KeyImportDetails, cancellationToken);
     }

@@ -78,9 +78,9 @@ public sealed class SynodServer : IAsyncDisposable
             server = new SynodServer(options, output);
             if (options.Stores.Count == 0 && options.FirstKey is null
                 && new AccessFile(options.Data ?? DirectoryStore.DefaultPath) is var file
-                && !AccessKeys.IsMarker(await file.ReadAsync(cancellationToken)))
+                && (await file.ReadAsync(cancellationToken) is { } text ? !AccessKeys.IsMarker(text) : options.IsFollower))
             {
-                // The access rules are read before the first request is answered. A first key and the key log have to wait for the store.
+                // A text with keys counts from the first request on. Without one, only the store knows whether there is a key log.
                 await server._host.Access.OpenAsync(file, cancellationToken);
             }
 

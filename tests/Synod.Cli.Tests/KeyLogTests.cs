@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using Synod.Client;
 using Synod.Server;
@@ -9,11 +10,15 @@ namespace Synod.Cli.Tests;
 [Trait("Tier", "Thorough")]
 public sealed class KeyLogTests : IDisposable
 {
+    private const string Payments = "/v1/ledgers/bank/transactions";
+
     private readonly Scratch _scratch = new();
     private string _url = "";
     private string _secret = "";
 
     private string Data => $"--data {_scratch.Data}";
+
+    private string Text => Path.Combine(_scratch.Data, "access.json");
 
     private string Backup => $"backup {Data} -o {_scratch["backup"]}";
 
@@ -26,10 +31,11 @@ public sealed class KeyLogTests : IDisposable
     {
         _secret = await CreateAsync($"admin {Data}");
         await RunAsync($"key create early --may read --rate 5 {Data}", ExitCode.Refused);
+        var early = File.ReadAllText(Text);
         string shop, gone;
         await using (await ServeAsync())
         {
-            gone = await CreateAsync("zacharias");
+            gone = await CreateAsync("zacharias --may read:zacharias:*");
             shop = await CreateAsync("shop --rate 5");
             await RunAsync($"key revoke zacharias {Data}");
             await RunAsync(Backup + " --with-access");
@@ -43,10 +49,12 @@ public sealed class KeyLogTests : IDisposable
         Assert.DoesNotContain(
             Directory.GetFiles(_scratch.Root, "*", SearchOption.AllDirectories),
             file => File.ReadAllText(file, Encoding.Latin1).Contains("zacharias", StringComparison.Ordinal));
-        File.Delete(Path.Combine(_scratch.Data, "access.json"));
+        File.WriteAllText(Text, early);
+        await RunAsync(Backup, ExitCode.Unavailable);
+        File.Delete(Text);
         await RunAsync(Backup, ExitCode.Unavailable);
         _secret = await CreateAsync($"admin {Data}");
-        Assert.Contains("none of the backup's keys", (await RunAsync(Backup, ExitCode.Unavailable)).Error, StringComparison.Ordinal);
+        Assert.Contains("lacks keys of the backup", (await RunAsync(Backup, ExitCode.Unavailable)).Error, StringComparison.Ordinal);
         await using var server = await ServeAsync();
         Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(shop));
 
@@ -62,7 +70,7 @@ public sealed class KeyLogTests : IDisposable
     }
 
     [Fact]
-    public async Task Lists_go_on_past_a_page_a_revocation_ends_a_stream_and_a_lost_log_leaves_only_the_status()
+    public async Task Lists_have_pages_a_rate_is_charged_a_revocation_ends_a_stream_and_a_lost_log_leaves_only_the_status()
     {
         _secret = await CreateAsync($"admin {Data}");
         await using var server = await ServeAsync();
@@ -76,24 +84,64 @@ public sealed class KeyLogTests : IDisposable
         Assert.Equal((1_001, 200), ((await client.ListKeysAsync()).Count, (await client.RevokeKeyAsync("k1")).Count));
 
         await RunAsync("ledger create bank");
-        using var reader = Connect(await CreateAsync("reader"));
+        using var reader = Connect(await CreateAsync("reader --rate 1"));
+        using var burst = new StringContent(
+            string.Join('\n', Enumerable.Range(0, Runtime.TransactionRates.Burst).Select(Payment)), Encoding.UTF8, "application/x-ndjson");
+        Assert.True((await reader.PostAsync(Payments, burst)).IsSuccessStatusCode);
+        Assert.Equal(HttpStatusCode.TooManyRequests, (await reader.PostAsync(Payments, burst)).StatusCode);
         reader.DefaultRequestHeaders.Add("Accept", "text/event-stream");
         await using var stream = await reader.GetStreamAsync("/v1/ledgers/bank/events?after=now");
         await RunAsync("key revoke reader");
         await Assert.ThrowsAnyAsync<IOException>(() => stream.CopyToAsync(Stream.Null));
 
-        File.Move(_scratch.Write("marker", Runtime.AccessKeys.MarkerOf(999)), Path.Combine(_scratch.Data, "access.json"), overwrite: true);
+        File.Move(_scratch.Write("marker", Runtime.AccessKeys.MarkerOf(999)), Text, overwrite: true);
         await Eventually.TrueAsync(async () => await StatusAsync(_secret) == HttpStatusCode.ServiceUnavailable);
         await Eventually.TrueAsync(async () => (await admin.GetStringAsync("/v1/status")).Contains("slot 999", StringComparison.Ordinal));
-        using var payment = new StringContent(
-            """{"id": "t", "transfers": [{"debit": "a", "credit": "b", "amount": "1"}]}""", Encoding.UTF8, "application/json");
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await admin.PostAsync("/v1/ledgers/bank/transactions", payment)).StatusCode);
+        using var payment = new StringContent(Payment(0), Encoding.UTF8, "application/json");
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await admin.PostAsync(Payments, payment)).StatusCode);
         await RunAsync($"key create new --may read {Data}", ExitCode.Unavailable);
         await RunAsync("key create new --may read --start-over", ExitCode.Usage);
         var anew = await CreateAsync($"new --start-over {Data}");
         await Eventually.TrueAsync(async () => await StatusAsync(anew) == HttpStatusCode.OK);
         Assert.Single((await RunAsync($"key list --json {Data}")).Json.EnumerateArray());
     }
+
+    [Fact]
+    public async Task A_body_that_ends_after_the_revocation_of_its_key_is_refused()
+    {
+        _secret = await CreateAsync($"admin {Data}");
+        await using var server = await ServeAsync();
+        using var slow = new TcpClient("127.0.0.1", new Uri(_url).Port);
+        using var answer = new StreamReader(slow.GetStream());
+        await slow.GetStream().WriteAsync(Encoding.ASCII.GetBytes(
+            $"PUT /v1/keys/late HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer {_secret}\r\nExpect: 100-continue\r\n"
+            + "Content-Type: application/json\r\nContent-Length: 16\r\n\r\n"));
+        Assert.Equal("HTTP/1.1 100 Continue", await answer.ReadLineAsync() + await answer.ReadLineAsync());
+
+        await RunAsync("key revoke admin");
+        await slow.GetStream().WriteAsync("""{"may":["read"]}"""u8.ToArray());
+
+        // On a stalled machine the body times out first.
+        Assert.Matches("^HTTP/1.1 40[18] ", await answer.ReadLineAsync());
+    }
+
+    [Fact]
+    public async Task A_server_without_a_text_admits_nobody_before_it_has_opened_its_store()
+    {
+        _url = "http://127.0.0.1:" + Ports.Free();
+        var path = Path.Combine(Directory.CreateDirectory(_scratch.Data).FullName, "synod.lock");
+        var held = File.Open(path, FileMode.Create, FileAccess.ReadWrite, FileShare.None);
+        var starting = Task.Run(() => SynodServer.StartAsync(new ServerOptions(_scratch.Data, _url), TextWriter.Null, default));
+        await Eventually.TrueAsync(async () => await Record.ExceptionAsync(() => StatusAsync("none")) is null);
+
+        var early = await StatusAsync("none");
+        await held.DisposeAsync();
+        await using var server = await starting;
+
+        Assert.Equal((HttpStatusCode.ServiceUnavailable, HttpStatusCode.OK), (early, await StatusAsync("none")));
+    }
+
+    private static string Payment(int id) => $$"""{"id": "t{{id}}", "transfers": [{"debit": "a", "credit": "b", "amount": "1"}]}""";
 
     private async Task<SynodServer> ServeAsync()
     {

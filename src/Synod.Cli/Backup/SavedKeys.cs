@@ -53,7 +53,7 @@ internal sealed class SavedKeys(IAccessStore store, bool isAsked, TimeProvider c
             var saved = writer.Download(listed) is { } old ? Decode(old) : null;
             if (saved is not null && HasLost(keys, saved))
             {
-                Failure = "The store has none of the backup's keys, so the backup keeps them. Run 'synod key import', or use a new place.";
+                Failure = "The store lacks keys of the backup, so the backup keeps them. Run 'synod key import', or use a new place.";
                 return listed;
             }
 
@@ -67,8 +67,13 @@ internal sealed class SavedKeys(IAccessStore store, bool isAsked, TimeProvider c
     }
 
     // After a restore or a start over, a scheduled run must not replace the only copy of the keys before they are imported.
-    private static bool HasLost(AccessKeys keys, AccessKeys saved) =>
-        !saved.History(0).Any(record => keys.Knows(record.Author)) && saved.Keys.Any(key => keys.Named(key.Name) is null);
+    private static bool HasLost(AccessKeys keys, AccessKeys saved)
+    {
+        // Unlike the key log, a text keeps no trace of an erased key. So there, a missing key among known ones is no loss.
+        var mayBeErased = saved.History(0).All(record => record is { By: null, ImportedBy: null })
+            && keys.History(0).Any(record => record.ImportedBy is null && saved.Knows(record.Author));
+        return !mayBeErased && saved.Keys.Any(key => !keys.Knows(key.Author) && keys.Named(key.Name) is null && !keys.HasHash(key.Hash));
+    }
 
     private static AccessKeys Decode(byte[] bytes)
     {

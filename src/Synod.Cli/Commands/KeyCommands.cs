@@ -108,7 +108,9 @@ internal sealed class KeyCommands
                 ["at", "change", "key", "by", "may"],
                 changes.Select(one => new[]
                 {
-                    $"{one.At}", one.Change, one.Name ?? one.Author, one.ByName ?? one.By ?? "", string.Join(", ", one.May ?? []),
+                    $"{one.At}", one.Change, one.Name ?? one.Author,
+                    (one.ByName ?? one.By) + (one.ImportedBy is null ? "" : $" (imported by {one.ImportedBy})"),
+                    string.Join(", ", one.May ?? []),
                 })));
         });
     }

@@ -13,7 +13,7 @@ public sealed record KeyDetails(string Name, IReadOnlyList<string> May, Timestam
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Secret { get; init; }
 
-    /// <summary>Who made it: an author id, or <c>machine</c> for direct access to the store. Only the key log records it.</summary>
+    /// <summary>Who made or imported it: an author id, or <c>machine</c> for direct access. Only the key log records it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? CreatedBy { get; init; }
 
@@ -35,7 +35,7 @@ public sealed record KeyLogChange(string Change, string Author)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Name { get; init; }
 
-    /// <summary>For a creation, the permissions.</summary>
+    /// <summary>For a creation, the permissions, unless the name is erased.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? May { get; init; }
 
@@ -54,6 +54,14 @@ public sealed record KeyLogChange(string Change, string Author)
     /// <summary>The name of that author's key.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? ByName { get; init; }
+
+    /// <summary>When it was imported from another store.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Timestamp? ImportedAt { get; init; }
+
+    /// <summary>The importer's author id. The change, with its time and maker, is only that caller's claim.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ImportedBy { get; init; }
 
     /// <summary>The SHA-256 of the secret, which an import needs. The service never returns it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

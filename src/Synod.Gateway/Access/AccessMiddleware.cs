@@ -123,8 +123,11 @@ internal sealed class AccessMiddleware(
         }
     }
 
-    private Task AnswerAsync(HttpContext httpContext, OperationDoc? doc, AccessKey key) =>
-        AnswerAsync(httpContext, doc, Caller.Of(key), key.Author);
+    private Task AnswerAsync(HttpContext httpContext, OperationDoc? doc, AccessKey key)
+    {
+        httpContext.Features.Set<KeyCheck>(() => access.Admits(key.Hash) ? null : NotAdmitted());
+        return AnswerAsync(httpContext, doc, Caller.Of(key), key.Author);
+    }
 
     private async Task VerifyAsync(HttpContext httpContext, OperationDoc? doc, ITokenVerifier verifier, string token)
     {
@@ -150,6 +153,9 @@ internal sealed class AccessMiddleware(
             : next(httpContext);
     }
 }
+
+/// <summary>Checks a request's key again, and returns the problem if it no longer counts.</summary>
+internal delegate Problem? KeyCheck();
 
 /// <summary>
 /// Marks an endpoint that every caller with a key reaches: it says nothing of any ledger, or checks all permissions itself.

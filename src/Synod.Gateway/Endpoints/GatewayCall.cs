@@ -133,5 +133,16 @@ internal sealed class GatewayCall : LedgerCall
         return true;
     }
 
-    private Task<RequestBody> ReadBodyAsync(BodyTypes types) => RequestBody.ReadAsync(Http, _parts.Bodies, types);
+    private async Task<RequestBody> ReadBodyAsync(BodyTypes types)
+    {
+        // A caller can hold back the end of a body until after the revocation of its key.
+        var body = await RequestBody.ReadAsync(Http, _parts.Bodies, types);
+        if (Http.Features.Get<KeyCheck>()?.Invoke() is { } problem)
+        {
+            body.Dispose();
+            throw new ProblemException(problem);
+        }
+
+        return body;
+    }
 }

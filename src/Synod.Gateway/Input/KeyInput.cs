@@ -104,9 +104,12 @@ internal static class KeyInput
         fields.Require(Author, AuthorRule);
         if (fields.IsGood(Change) && record.Step == KeyStep.Created)
         {
-            fields.Require(May, MayRule);
             fields.Require(Hash, HashRule);
             fields.Require(At, TimeRule);
+            if (fields.Has(Name))
+            {
+                fields.Require(May, MayRule);
+            }
         }
         else if (fields.IsGood(Change) && (fields.Has(May) || fields.Has(Hash) || fields.Has(Rate)))
         {

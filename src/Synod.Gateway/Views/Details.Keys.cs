@@ -22,5 +22,7 @@ internal static partial class Details
         At = record.At,
         By = KeyRecord.TextOf(record.By),
         ByName = keys?.NameOf(record.By ?? AuthorId.None),
+        ImportedAt = record.ImportedAt,
+        ImportedBy = KeyRecord.TextOf(record.ImportedBy),
     };
 }

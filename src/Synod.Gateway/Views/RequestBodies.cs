@@ -316,7 +316,7 @@ internal sealed record ImportedKeyChangeBody(
     [Description("The SHA-256 of its secret, in hex. Required for a creation.")]
     public string? Hash { get; init; }
 
-    [Description("Its permissions. Required for a creation.")]
+    [Description("Its permissions. Required for a creation with a name.")]
     public IReadOnlyList<string>? May { get; init; }
 
     [Range(1, int.MaxValue), Description("Its rate, for a creation.")]

@@ -148,10 +148,11 @@ public sealed partial class AccessControl
     {
         records.ToList().ForEach(RequireFits);
         await MoveAsync(requireFormat, cancellationToken);
-        var added = new HashSet<AuthorId>();
+        var (added, now) = (new HashSet<AuthorId>(), Timestamp.From(time.GetUtcNow()));
+        var stamped = records.Select(record => record with { ImportedBy = Authorship.Current, ImportedAt = now });
 
         // A key's records share a slot, so that an interruption leaves no revoked key valid.
-        foreach (var some in records.GroupBy(record => record.Author).Chunk(KeysInSlot))
+        foreach (var some in stamped.GroupBy(record => record.Author).Chunk(KeysInSlot))
         {
             KeyRecord[] taken = [];
             var outcome = await ChangeAsync(keys => taken = [.. keys.NewAmong(some)], cancellationToken);

@@ -102,12 +102,16 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
         using var gauge = new TroubleGauge(BackgroundWork.Keys, () => _trouble);
         while (!stop.IsCancellationRequested)
         {
-            var before = _trouble;
+            var (before, usedLog) = (_trouble, _usesLog);
             try
             {
                 await Task.Delay(_store?.Patience ?? UntilOpen, clock, stop);
                 await RefreshAsync(stop);
                 _trouble = _ignored;
+                if (usedLog && !_usesLog && _keys is { Keys.Count: > 0 })
+                {
+                    log.LogWarning("The keys' text is no longer a marker. Its keys count alone, even those that the key log has revoked.");
+                }
             }
             catch (OperationCanceledException)
             {
@@ -127,6 +131,9 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
             }
         }
     }
+
+    /// <summary>True if the key with this hash admits its caller now.</summary>
+    public bool Admits(string hash) => !IsClosed && _keys?.HasHash(hash) == true;
 
     /// <summary>Returns a token that is cancelled when a key no longer admits its caller.</summary>
     public CancellationToken Watch(AccessKey key)
@@ -247,8 +254,6 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
             EndWatches();
         }
     }
-
-    private bool Admits(string hash) => !IsClosed && _keys?.HasHash(hash) == true;
 
     private void EndWatches()
     {

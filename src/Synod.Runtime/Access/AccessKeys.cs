@@ -52,7 +52,8 @@ public sealed partial class AccessKeys
 
             if (record is { Step: KeyStep.Created, Hash: { } hash, At: { } at, May: { } may })
             {
-                var key = new AccessKey(name, record.Author, hash, at, may) { Rate = record.Rate, CreatedBy = record.By };
+                var by = record.ImportedBy ?? record.By;
+                var key = new AccessKey(name, record.Author, hash, at, may) { Rate = record.Rate, CreatedBy = by };
                 if (!byHash.ContainsKey(hash) && byName.Add(key))
                 {
                     byHash.Add(hash, key);
@@ -102,7 +103,7 @@ public sealed partial class AccessKeys
     /// <summary>The changes in their order, without erased names.</summary>
     /// <param name="skipped">How many of the first to leave out.</param>
     public IEnumerable<KeyRecord> History(int skipped) =>
-        _history.Skip(skipped).Select(record => NameOf(record.Author) is null ? record with { Name = null } : record);
+        _history.Skip(skipped).Select(record => NameOf(record.Author) is null ? record.Erased() : record);
 
     /// <summary>The name of an author's key; null if the author had no key, or the name was erased.</summary>
     public string? NameOf(AuthorId author) => _names.GetValueOrDefault(author);
@@ -168,7 +169,7 @@ public sealed record AccessKey(string Name, AuthorId Author, string Hash, Timest
     /// <summary>How many items a second it may submit to one process; null for that process's default.</summary>
     public int? Rate { get; init; }
 
-    /// <inheritdoc cref="KeyRecord.By"/>
+    /// <summary>Who made or imported it, as in <see cref="KeyRecord.By"/>.</summary>
     public AuthorId? CreatedBy { get; init; }
 
     /// <summary>True for a name: see <see cref="NameRule"/>.</summary>

@@ -105,7 +105,7 @@ internal sealed class KeyLog(StoreAcceptors store, IEntropy entropy, TimeProvide
             && KeyBatch.Parse(text).Records.Any(record => IsErased(record) || record is { Name: null, Step: not KeyStep.Forgotten });
 
         string Erase(string text) => text.Contains($"\"{name}\"", StringComparison.Ordinal) && KeyBatch.Parse(text) is var batch
-            ? (batch with { Records = [.. batch.Records.Select(one => IsErased(one) ? one with { Name = null } : one)] }).ToString()
+            ? (batch with { Records = [.. batch.Records.Select(one => IsErased(one) ? one.Erased() : one)] }).ToString()
             : text;
     }
 

@@ -29,7 +29,7 @@ public sealed record KeyRecord(KeyStep Step, AuthorId Author, string? Name)
     /// <summary>For a creation, <see cref="AccessKey.Hash"/>.</summary>
     public string? Hash { get; init; }
 
-    /// <summary>For a creation, the permissions.</summary>
+    /// <summary>For a creation, the permissions. They may name accounts, so they are erased with the name.</summary>
     public ValueList<Permission>? May { get; init; }
 
     /// <summary>For a creation, <see cref="AccessKey.Rate"/>.</summary>
@@ -40,6 +40,12 @@ public sealed record KeyRecord(KeyStep Step, AuthorId Author, string? Name)
 
     /// <summary>Who did it: <see cref="AuthorId.None"/> for direct access to the store, and null before the key log.</summary>
     public AuthorId? By { get; init; }
+
+    /// <summary>Who brought it from another store. All other fields are then only that caller's claims.</summary>
+    public AuthorId? ImportedBy { get; init; }
+
+    /// <summary>When it was brought from another store.</summary>
+    public Timestamp? ImportedAt { get; init; }
 
     /// <summary><see cref="Step"/> as a word.</summary>
     public string Change => Words[(int)Step];
@@ -52,6 +58,8 @@ public sealed record KeyRecord(KeyStep Step, AuthorId Author, string? Name)
 
     /// <summary>Reads a <see cref="Change"/>.</summary>
     public static bool TryParseStep(string? text, out KeyStep step) => (step = (KeyStep)Array.IndexOf(Words, text)) >= 0;
+
+    internal KeyRecord Erased() => this with { Name = null, May = null };
 
     internal static KeyRecord Of(AccessKey key) => new(KeyStep.Created, key.Author, key.Name)
     {
@@ -87,25 +95,31 @@ internal sealed partial record KeyBatch(IReadOnlyList<KeyRecord> Records, bool I
 
     private static Row RowOf(KeyRecord record) => new(
         record.Change, record.Author.ToString(), record.Name, record.Hash, record.May?.Select(may => may.ToString()).ToArray(), record.Rate,
-        record.At?.ToString(), KeyRecord.TextOf(record.By));
+        record.At?.ToString(), KeyRecord.TextOf(record.By), record.ImportedAt?.ToString(), KeyRecord.TextOf(record.ImportedBy));
 
     private static KeyRecord RecordOf(Row? row) =>
-        KeyRecord.TryParseStep(row?.Change, out var step) && (step != KeyStep.Created || row is { Hash: { }, May: { }, At: { } })
+        KeyRecord.TryParseStep(row?.Change, out var step)
+        && (step != KeyStep.Created || row is { Name: null } or { Hash: { }, May: { }, At: { } })
             ? new KeyRecord(step, AccessKeys.AuthorOf(row!.Author), row.Name)
             {
                 Hash = row.Hash,
                 May = row.May is null ? null : AccessKeys.PermissionsOf(row.May),
                 Rate = row.Rate,
                 At = row.At is null ? null : AccessKeys.TimeOf(row.At),
-                By = row.By is null ? null : KeyRecord.TryParseBy(row.By, out var by) ? by : throw new JsonException("'by' is no author."),
+                By = ByOf(row.By),
+                ImportedAt = row.ImportedAt is null ? null : AccessKeys.TimeOf(row.ImportedAt),
+                ImportedBy = ByOf(row.ImportedBy),
             }
             : throw new JsonException($"The change '{row?.Change}' is unknown or incomplete.");
+
+    private static AuthorId? ByOf(string? text) =>
+        text is null ? null : KeyRecord.TryParseBy(text, out var by) ? by : throw new JsonException($"'{text}' is no author.");
 
     private sealed record Document(Row[] Changes, bool Imported = false);
 
     private sealed record Row(
         string Change, string Author, string? Name = null, string? Hash = null, string[]? May = null, int? Rate = null, string? At = null,
-        string? By = null);
+        string? By = null, string? ImportedAt = null, string? ImportedBy = null);
 
     [JsonSourceGenerationOptions(
         PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,

@@ -49,6 +49,38 @@ public partial class Scenario
     });
 
     [ContractFact]
+    public Task The_key_log_has_rates_makers_and_imported_keys() => RunAsync(Feature.Keys, async bank =>
+    {
+        var (name, author) = (bank.Name, Guid.NewGuid().ToString("N"));
+        var created = $$"""
+            {"change": "created", "author": "{{author}}", "name": "{{name}}-old", "hash": "{{author}}{{author}}", "may": ["{{name}}/read"],
+             "rate": 7, "at": "2026-01-31T12:00:00Z", "by": "machine"}
+            """;
+        await bank.PutAsync("/v1/key-log").Is(200);
+        var key = await bank.PutAsync("/v1/keys/" + name, $$"""{"may": ["{{name}}/write"], "rate": 5}""")
+            .Is(201, "rate=5", "createdByName=first");
+        await ImportAsync(created).Is(200, "imported=1");
+        await ImportAsync(created).Is(200, "imported=0", "known=1");
+
+        await bank.GetAsync($"/v1/keys?ledger={name}&limit=1").Is(200, "keys.*.rate=5", "next=" + name);
+        await bank.GetAsync($"/v1/keys?ledger={name}&search=OLD&after={name}").Is(200, "keys.*.rate=7", "keys.*.createdByName=first");
+        await bank.GetAsync($"/v1/key-log?name={name}-old").Is(200, "changes.*.by=machine", "changes.*.importedBy=" + key["createdBy"]);
+        await bank.DeleteAsync("/v1/keys/" + name).Is(200);
+        var first = await bank.GetAsync($"/v1/key-log?name={name}&limit=1").Is(200, "changes.*.change=created");
+        await bank.GetAsync($"/v1/key-log?name={name}&after={first["next"]}").Is(200, "changes.*.change=revoked", "changes.*.byName=first");
+
+        await bank.PutAsync("/v1/keys/" + name, """{"may": ["read"], "rate": 0}""").Refuses("400 malformed-request");
+        await bank.GetAsync("/v1/keys?ledger=A").IsMalformed("query.ledger");
+        await bank.GetAsync("/v1/key-log?after=x").IsMalformed("query.after");
+        foreach (var wrong in new[] { $"{created}, {created}", "7", "{}", $$"""{"change": "created", "author": "{{author}}"}""" })
+        {
+            await ImportAsync(wrong).Refuses("400 malformed-request");
+        }
+
+        Task<Answer> ImportAsync(string changes) => bank.PostAsync("/v1/key-log", $$"""{"changes": [{{changes}}]}""");
+    });
+
+    [ContractFact]
     public Task A_list_of_strangers_makes_no_consortium() => RunAsync(async bank =>
     {
         var members = Enumerable.Range(1, 4).Select(number =>

@@ -106,7 +106,8 @@ internal sealed record EveryCall(LedgerName Ledger, IReadOnlyList<VerifierKey> K
 
     private object? ValueOf(ParameterInfo parameter) => parameter.Name switch
     {
-        "limit" or "pageSize" => Size,
+        "limit" or "pageSize" or "rate" => Size,
+        "changes" => Array.Empty<KeyLogChange>(),
         "trusted" => Keys,
         _ when parameter.HasDefaultValue => parameter.DefaultValue,
         "after" or "effectiveFrom" or "effectiveBefore" => null,
