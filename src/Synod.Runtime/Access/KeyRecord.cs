@@ -74,14 +74,23 @@ public sealed record KeyRecord(KeyStep Step, AuthorId Author, string? Name)
 /// <summary>The text of one slot of the key log, or of the keys in a backup (docs/reference/formats.md, "Key log").</summary>
 /// <param name="Records">The changes, which take effect together.</param>
 /// <param name="IsImport">True for a copy of the keys' text, which counts only if the marker names its slot.</param>
-internal sealed partial record KeyBatch(IReadOnlyList<KeyRecord> Records, bool IsImport = false)
+internal sealed record KeyBatch(IReadOnlyList<KeyRecord> Records, bool IsImport = false)
 {
+    private static readonly JsonSerializerOptions Json = new()
+    {
+        PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
+        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+    };
+
     /// <exception cref="FormatException">This program does not understand it.</exception>
     public static KeyBatch Parse(string text)
     {
         try
         {
-            var document = JsonSerializer.Deserialize(text, Json.Default.Document) ?? throw new JsonException("It is null.");
+            var document = JsonSerializer.Deserialize<Document>(text, Json) ?? throw new JsonException("It is null.");
             return new KeyBatch([.. document.Changes.Select(RecordOf)], document.Imported);
         }
         catch (JsonException e)
@@ -90,8 +99,7 @@ internal sealed partial record KeyBatch(IReadOnlyList<KeyRecord> Records, bool I
         }
     }
 
-    public override string ToString() =>
-        JsonSerializer.Serialize(new Document([.. Records.Select(RowOf)], IsImport), Json.Default.Document);
+    public override string ToString() => JsonSerializer.Serialize(new Document([.. Records.Select(RowOf)], IsImport), Json);
 
     private static Row RowOf(KeyRecord record) => new(
         record.Change, record.Author.ToString(), record.Name, record.Hash, record.May?.Select(may => may.ToString()).ToArray(), record.Rate,
@@ -120,11 +128,4 @@ internal sealed partial record KeyBatch(IReadOnlyList<KeyRecord> Records, bool I
     private sealed record Row(
         string Change, string Author, string? Name = null, string? Hash = null, string[]? May = null, int? Rate = null, string? At = null,
         string? By = null, string? ImportedAt = null, string? ImportedBy = null);
-
-    [JsonSourceGenerationOptions(
-        PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
-        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow, RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true)]
-    [JsonSerializable(typeof(Document))]
-    private sealed partial class Json : JsonSerializerContext;
 }
