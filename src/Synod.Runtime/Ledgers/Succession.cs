@@ -218,7 +218,11 @@ public sealed class Succession(
         setting.Name == SettingName && setting.Value.StartsWith(_directory + "\n", StringComparison.Ordinal);
 
     private static string[] AddressesIn(IEnumerable<Setting> settings) =>
-        [.. KnownFollower.In(settings).Select(known => known.Follower.Address).Distinct().Order(StringComparer.Ordinal)];
+    [
+        // All ledgers have the same few notes, which are parsed once.
+        .. KnownFollower.In(settings.DistinctBy(setting => (setting.Name, setting.Value)))
+            .Select(known => known.Follower.Address).Distinct().Order(StringComparer.Ordinal),
+    ];
 
     // Only a change that the key itself has signed counts, so no follower can stop the service without that key.
     private static SignedNote? FindNote(FollowerAnswer answer, VerifierKey key) => TrustedKeys.FindChange(key, answer.KeyChanges ?? "");

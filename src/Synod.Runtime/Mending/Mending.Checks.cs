@@ -17,6 +17,10 @@ public sealed partial class Mending
     // The newest block and the tip may follow the last slot that is known to be decided.
     private const int SlotsAbove = 2;
 
+    // A round looks at all shards. So it takes a step in a share of them, or thousands of small ones would take quadratic time.
+    private const int ShardsPerStep = 32;
+
+    private static readonly TimeSpan LongestRound = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromDays(7);
     private static readonly TimeSpan GapPeriod = TimeSpan.FromMinutes(1);
 
@@ -55,18 +59,36 @@ public sealed partial class Mending
         _urgent.UnionWith(isUrgent && ports.ChecksRecords ? _decided.Keys : []);
     }
 
-    /// <summary>Counts the next records of one acceptor in one shard, and fills the gap after them.</summary>
+    /// <summary>Takes the first steps that are due, and returns their cost.</summary>
+    private async Task<long> TakeStepsAsync<T>(IEnumerable<T> due, Func<T, Task<long>> step)
+    {
+        var (start, cost) = (ports.Time.GetTimestamp(), 0L);
+        foreach (var one in due.Take(1 + (_decided.Count / ShardsPerStep)).ToArray())
+        {
+            cost += await step(one);
+            if (cost >= BytesPerSecond * LongestRound.TotalSeconds || ports.Time.GetElapsedTime(start) >= LongestRound)
+            {
+                break;
+            }
+        }
+
+        return cost;
+    }
+
     /// <returns>The cost; 0 if no search is due.</returns>
     private async Task<long> SearchGapsAsync(CancellationToken stop)
     {
         var due = Own.SelectMany(_ => _decided.Keys, (own, shard) => (Own: own, Shard: shard)).Where(search =>
             _notes[search.Shard].Whole.GetValueOrDefault(search.Own.Number) < _decided[search.Shard]
             && (!_searched.TryGetValue((search.Own.Number, search.Shard), out var end) || ports.Time.GetElapsedTime(end) >= GapPeriod));
-        if (ports.Machine is not null || _acceptors.Count == 1 || due.FirstOrDefault() is not ({ } own, var shard))
-        {
-            return 0;
-        }
+        return ports.Machine is not null || _acceptors.Count == 1
+            ? 0
+            : await TakeStepsAsync(due, search => SearchGapAsync(search.Own, search.Shard, stop));
+    }
 
+    /// <summary>Counts the next records of one acceptor in one shard, and fills the gap after them.</summary>
+    private async Task<long> SearchGapAsync(MendedAcceptor own, ShardKey shard, CancellationToken stop)
+    {
         var (note, last) = (_notes[shard], _decided[shard]);
         var whole = note.Whole.GetValueOrDefault(own.Number);
         var limit = (int)Math.Min(last - whole, VoteDigests.MaxSpan);
@@ -92,15 +114,13 @@ public sealed partial class Mending
         return (await MendAsync(own, PlacesOf(shard, first, count), stop) ? count : 0, (long)count * RecordCost * _acceptors.Count);
     }
 
-    /// <summary>Reads the next records of one shard against their checksums, and compares them with those of the others.</summary>
     /// <returns>The cost; 0 if no check is under way, or no acceptor can be read.</returns>
-    private async Task<long> CheckAsync(CancellationToken stop)
-    {
-        if (_notes.FirstOrDefault(one => IsUnderWay(one.Value) && _decided.ContainsKey(one.Key)) is not (var shard, { } note))
-        {
-            return 0;
-        }
+    private Task<long> CheckAsync(CancellationToken stop) => TakeStepsAsync(
+        _notes.Where(one => IsUnderWay(one.Value) && _decided.ContainsKey(one.Key)), one => CheckAsync(one.Key, one.Value, stop));
 
+    /// <summary>Reads the next records of one shard against their checksums, and compares them with those of the others.</summary>
+    private async Task<long> CheckAsync(ShardKey shard, CheckNote note, CancellationToken stop)
+    {
         var first = new Slot(note.Checked + 1);
         var limit = note.Checked < note.Last ? (int)Math.Min(note.Last - note.Checked, VoteDigests.MaxSpan) : 1;
         foreach (var reader in Own)

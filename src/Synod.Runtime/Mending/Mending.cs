@@ -8,7 +8,7 @@ namespace Synod.Runtime;
 /// (docs/operate/repair.md).
 /// </summary>
 /// <remarks>
-/// One loop works in short rounds. Each mends the damage that reads have met, and takes one step of the search for gaps or of the weekly
+/// One loop works in short rounds. Each mends the damage that reads have met, and takes some steps of the search for gaps or of the weekly
 /// check. The pause after a round keeps the reading below <see cref="BytesPerSecond"/>.
 /// </remarks>
 /// <param name="ports">The ports.</param>
