@@ -21,6 +21,11 @@ internal sealed class WebhookDelivery(
     // When later events have passed the oldest one in this many rounds, an answer that postpones it is about the event, not the load.
     private const int MostPassings = 5;
 
+    // After this many reads without a new entry, the delivery rests. Thousands that wake every second would fill a processor.
+    private const int IdleReads = 10;
+
+    private static readonly EventFilter AnyEntry = new("", EventKinds.All);
+    private static readonly TimeSpan LongestRest = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan BusyNotePeriod = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(3);
@@ -38,6 +43,7 @@ internal sealed class WebhookDelivery(
     private Timestamp? _failingSince = state.Progress.FailingSince;
     private bool _isAway = state.Progress.FailingSince is not null;
     private int _turn;
+    private int _idleReads;
     private long? _accepted;
     private long _noted = time.GetTimestamp();
 
@@ -131,7 +137,7 @@ internal sealed class WebhookDelivery(
 
         try
         {
-            var wait = _waiting.Count == 0 ? ReadWait : TimeSpan.Zero;
+            var wait = _waiting.Count == 0 && _idleReads < IdleReads ? ReadWait : TimeSpan.Zero;
             var page = await ledgers.AskAsync(ledger, new ReadEvents(_state.Webhook.Filter, _read, room, wait), stop);
             var (before, read) = (new ValueList<ulong>(page.From), new List<Outgoing>());
             foreach (var happened in page.Events)
@@ -142,7 +148,13 @@ internal sealed class WebhookDelivery(
             }
 
             _waiting.AddRange(read);
+            _idleReads = _waiting.Count + _unnoted == 0 && page.Next.SequenceEqual(_read) ? _idleReads + 1 : 0;
             _read = new(page.Next);
+            if (_idleReads >= IdleReads)
+            {
+                // A change of the webhook is an entry too, and so ends the rest.
+                await ledgers.AskAsync(ledger, new AwaitEvents(AnyEntry, page, LongestRest), stop);
+            }
         }
         catch (HistoryLostException e)
         {

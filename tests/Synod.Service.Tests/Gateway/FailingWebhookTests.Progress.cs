@@ -20,6 +20,23 @@ public sealed partial class FailingWebhookTests
         Assert.Equal(saves, (int)(await EntriesAsync() - before) - (rate * seconds));
     }
 
+    [SimulatedTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_idle_webhook_rests_until_a_payment_or_a_replay(bool pays)
+    {
+        _ = Send(await FindAsync());
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(15));
+        _shared.Looks = 0;
+        await Simulated.AdvanceAsync(TimeSpan.FromMinutes(1));
+        Assert.Equal(6, _shared.Looks);
+
+        await (pays ? PayAsync("t-1") : Webhooks.ReplayAsync(Bank, "orders", [], default).AsTask());
+        await Simulated.AdvanceAsync(TimeSpan.FromMilliseconds(100));
+
+        Assert.NotEmpty(_address.Taken);
+    }
+
     [SimulatedFact]
     public async Task Progress_is_saved_when_the_minute_ends_and_not_again_while_idle()
     {

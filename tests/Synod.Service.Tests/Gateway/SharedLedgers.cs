@@ -17,6 +17,9 @@ internal sealed class SharedLedgers(EmbeddedLedgers ledgers, ICheckpointSigner s
     /// <summary>Why it does not answer.</summary>
     public UnavailableReason Reason { get; set; } = UnavailableReason.NoQuorum;
 
+    /// <summary>How often it was asked who leads them.</summary>
+    public int Looks { get; set; }
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     public override UnavailableException? Unavailable => null;
@@ -36,5 +39,9 @@ internal sealed class SharedLedgers(EmbeddedLedgers ledgers, ICheckpointSigner s
 
     protected override Task<LedgerShards> OpenAsync(LedgerInfo info) => throw new NotSupportedException();
 
-    protected override bool Leads(ShardKey shard) => AreLedHere;
+    protected override bool Leads(ShardKey shard)
+    {
+        Looks++;
+        return AreLedHere;
+    }
 }
