@@ -22,6 +22,16 @@ public partial class Scenario
     });
 
     [ContractFact]
+    public Task Heads_list_the_shards_that_have_grown_since_a_time() => RunAsync(Feature.Status, async bank =>
+    {
+        await Eventually.ReadAsync(
+            () => bank.GetAsync("/v1/heads?since=2000-01-01T00:00:00Z").Is(200),
+            heads => heads.At("heads.*.ledger").Count(name => name == bank.Name) == bank.Shards);
+        Assert.Empty((await bank.GetAsync("/v1/heads?since=2200-01-01T00:00:00Z").Is(200)).At("heads.*.ledger"));
+        await bank.GetAsync("/v1/heads?since=yesterday").IsMalformed("query.since");
+    });
+
+    [ContractFact]
     public Task The_service_reports_on_itself() => RunAsync(Feature.Status, async bank =>
     {
         var origin = (await bank.GetAsync("/health/timeline").Is(200))["origin"];

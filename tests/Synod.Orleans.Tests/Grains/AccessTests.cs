@@ -13,7 +13,7 @@ public class AccessTests
     public async Task Grains_answer_silos_and_apps_with_a_key_that_permits_it(StoreKind store)
     {
         await using var disks = await ClusterStore.OpenAsync(store);
-        var access = new AccessControl(new SeededEntropy(7), TimeProvider.System);
+        var access = new AccessControl(new SeededEntropy(7), TimeProvider.System) { Rates = new(new StoppedTime(), usual: 1) };
         await access.OpenAsync(new KeysInMemory(), default);
         await using var cluster = await LedgerCluster.StartAsync(disks, configure: silo => silo.DedicateToSynod(), access: access);
         await cluster.OpenBankAsync(shards: 2);
@@ -68,6 +68,11 @@ public class AccessTests
         Assert.NotEmpty(await management.GetHosts());
         Assert.IsType<CommandResult.Done>(Assert.Single(await ledger.SubmitAsync([debt], default)));
         Assert.IsType<CommandResult.Done>(await ledger.CloseBooksAsync(new Timestamp(1), default));
+
+        // The key has submitted 21 items so far.
+        Assert.Null(access.Rates.Charge("key-0", null, TransactionRates.Burst - 21));
+        var tooMany = await Assert.ThrowsAsync<UnavailableException>(() => ledger.SubmitAsync([debt], default));
+        Assert.Equal(UnavailableReason.Overloaded, tooMany.Reason);
     }
 
     private static async Task AssertAuthorAsync(ILedgerGrain ledger, AuthorId author, IEnumerable<string> ids)
@@ -87,6 +92,11 @@ public class AccessTests
         {
             RequestContext.Set(SynodKey.ContextName, secret);
         }
+    }
+
+    private sealed class StoppedTime : TimeProvider
+    {
+        public override long GetTimestamp() => 0;
     }
 
     private sealed class KeysInMemory : IAccessStore

@@ -64,6 +64,7 @@ internal sealed record EveryCall(LedgerName Ledger, IReadOnlyList<VerifierKey> K
             {
                 WebhookDetails hook => new { hook.Id, hook.Url, HasSecret = hook.Secret is not null },
                 ServiceDetails status => status.Shards.Count,
+                HeadList cached => cached.Heads.Single(head => head.Ledger == LedgerName.Directory).Shard,
                 TransactionReceipt receipt => receipt.Entry.ToString(),
                 byte[] file => Unsigned(Encoding.UTF8.GetString(file)),
                 string or CheckpointProof => Unsigned(result.ToString()!),

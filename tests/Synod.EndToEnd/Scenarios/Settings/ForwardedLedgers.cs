@@ -23,6 +23,8 @@ internal class ForwardedLedgers(ILedgerService next) : ILedgerService
     public virtual ValueTask<LedgerView?> FindLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
         next.FindLedgerAsync(name, cancellationToken);
 
+    public ValueTask<ShardHeads> ReadHeadsAsync(CancellationToken cancellationToken) => next.ReadHeadsAsync(cancellationToken);
+
     public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) => next.AcceptClockAsync(cancellationToken);
 
     public virtual ValueTask<CommandResult> CloseBooksAsync(LedgerName ledger, Timestamp before, CancellationToken cancellationToken) =>
