@@ -1,4 +1,5 @@
 using System.Net.Mime;
+using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Http;
 
 namespace Synod.Gateway;
@@ -15,7 +16,7 @@ internal sealed class ConcurrencyMiddleware(RequestDelegate next, RequestLimits 
 
         var (request, doc) = (httpContext.Request, httpContext.GetEndpoint()!.Metadata.GetMetadata<OperationDoc>());
         return Waits(request, doc) ? WaitAsync(httpContext)
-            : HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method) ? ReadAsync(httpContext)
+            : HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method) ? PassAsync(limits.Reading, httpContext, WorkAsync)
             : WorkAsync(httpContext);
     }
 
@@ -44,15 +45,36 @@ internal sealed class ConcurrencyMiddleware(RequestDelegate next, RequestLimits 
         }
     }
 
-    private async Task ReadAsync(HttpContext httpContext)
+    private Task WorkAsync(HttpContext httpContext) => PassAsync(limits.Working, httpContext, next);
+
+    private async Task PassAsync(ConcurrencyLimiter limiter, HttpContext httpContext, RequestDelegate then)
     {
-        using var lease = await limits.Reading.AcquireAsync(cancellationToken: httpContext.RequestAborted);
-        await (lease.IsAcquired ? WorkAsync(httpContext) : new ProblemAnswer(limits.TooMany).ExecuteAsync(httpContext));
+        var lease = limiter.AttemptAcquire();
+        if (lease.IsAcquired || !await TryReserveAsync(httpContext))
+        {
+            using var held = lease.IsAcquired ? lease : await limiter.AcquireAsync(cancellationToken: httpContext.RequestAborted);
+            await (held.IsAcquired ? then(httpContext) : new ProblemAnswer(limits.TooMany).ExecuteAsync(httpContext));
+        }
     }
 
-    private async Task WorkAsync(HttpContext httpContext)
+    /// <summary>Answers the request in a place of the reserve; false if there is none for its caller.</summary>
+    private async Task<bool> TryReserveAsync(HttpContext httpContext)
     {
-        using var lease = await limits.Working.AcquireAsync(cancellationToken: httpContext.RequestAborted);
-        await (lease.IsAcquired ? next(httpContext) : new ProblemAnswer(limits.TooMany).ExecuteAsync(httpContext));
+        var caller = Caller.Of(httpContext);
+        var id = caller.IdIn(httpContext);
+        if (caller == Caller.Anyone || !limits.Reserve.TryTake(id, caller.May(Right.Read, null)))
+        {
+            return false;
+        }
+
+        try
+        {
+            await next(httpContext);
+            return true;
+        }
+        finally
+        {
+            limits.Reserve.Release(id);
+        }
     }
 }

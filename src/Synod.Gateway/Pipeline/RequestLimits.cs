@@ -14,6 +14,9 @@ internal sealed class RequestLimits(GatewayOptions options, AccessControl access
     /// <summary>A read needs one of these places first, so that reads leave a quarter of the working places to writes.</summary>
     public ConcurrencyLimiter Reading { get; } = LimiterOf(MostReads(options), options.MaxQueuedRequests);
 
+    /// <summary>Lets a few requests of each key or token pass the queues, which other callers may keep full with slow requests.</summary>
+    public HeldPlaces Reserve { get; } = new(pool: 0, reserve: options.MaxConcurrentRequests);
+
     /// <summary>The refusal of a request that finds a queue full.</summary>
     public Problem TooMany { get; } = new(
         ProblemType.Overloaded,

@@ -1,4 +1,5 @@
 using System.Net;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
@@ -107,6 +108,38 @@ public sealed class FairnessTests : IAsyncLifetime
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(loud));
         turns.Release();
         Assert.True(turns.TakeAsync("loud", CancellationToken.None).IsCompletedSuccessfully);
+    }
+
+    [Theory]
+    [InlineData("POST", 20)]
+    [InlineData("GET", 15)]
+    public async Task A_key_whose_slow_requests_take_all_places_does_not_hold_up_another(string method, int places)
+    {
+        await StartAsync(new GatewayOptions { MaxConcurrentRequests = 20 }, opens: false);
+        var (slow, running) = (new TaskCompletionSource(), 0);
+        var middleware = ActivatorUtilities.CreateInstance<ConcurrencyMiddleware>(_services, (RequestDelegate)Answer);
+
+        Task[] loud = [.. Enumerable.Range(0, 50).Select(_ => Send("loud", method))];
+
+        Assert.Equal(places + HeldPlaces.Few, running);
+        Assert.All(Enumerable.Range(0, 50), _ => Assert.True(Send("quiet", "GET").IsCompletedSuccessfully));
+        slow.SetResult();
+        await Task.WhenAll(loud);
+        Assert.Equal(100, running);
+
+        Task Answer(HttpContext http)
+        {
+            Interlocked.Increment(ref running);
+            return Caller.Of(http).Name == "loud" ? slow.Task : Task.CompletedTask;
+        }
+
+        Task Send(string key, string verb)
+        {
+            var http = new DefaultHttpContext { Request = { Method = verb } };
+            http.Features.Set(new Caller(key, new ValueList<Permission>([])));
+            http.SetEndpoint(new Endpoint(null, new EndpointMetadataCollection(GatewayParts.From(_services)), null));
+            return middleware.InvokeAsync(http);
+        }
     }
 
     private async Task<GatewayHost> StartAsync(GatewayOptions options, int? rate = null, bool opens = true)
