@@ -23,7 +23,7 @@ public static class GatewayApplication
             // The application has routing, errors and documents of its own.
             app.UseWhen(
                 httpContext => httpContext.Request.Path.StartsWithSegments("/v1/ledgers", StringComparison.Ordinal)
-                    || httpContext.Request.Path == "/v1/clock/accept" || httpContext.Request.Path == HeadEndpoints.Route,
+                    || httpContext.Request.Path == "/v1/clock/accept",
                 own => own.UseMiddleware<ProblemMiddleware>().UseMiddleware<ConcurrencyMiddleware>());
         }
         else
@@ -58,10 +58,10 @@ public static class GatewayApplication
         BlockEndpoints.Map(api);
         TileEndpoints.Map(api);
         FollowerEndpoints.MapBlocks(api);
-        HeadEndpoints.Map(api);
         if (!isGuest)
         {
             KeyEndpoints.Map(api);
+            HeadEndpoints.Map(api);
         }
 
         HealthEndpoints.Map(all);

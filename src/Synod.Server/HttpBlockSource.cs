@@ -44,17 +44,18 @@ internal sealed class HttpBlockSource(HttpClient http, FollowedService source, s
             var (status, body) => throw new SourceException(Describe(status, body)),
         };
 
-    private static ShardHeights ParseHeads(byte[] body)
+    // An application that embeds the ledger may answer every unknown path with a page of its own.
+    private static ShardHeights? ParseHeads(byte[] body)
     {
         try
         {
             return JsonSerializer.Deserialize(body, SynodJson.Default.HeadList) is (var now, { } heads) && heads.All(one => one is not null)
                 ? new ShardHeights(now, heads.ToDictionary(head => new ShardKey(head.Ledger, head.Shard), head => head.Height))
-                : throw new JsonException();
+                : null;
         }
         catch (Exception e) when (e is JsonException or ArgumentException)
         {
-            throw new SourceException("Its list of heads is unreadable for this version of Synod.", e);
+            return null;
         }
     }
 

@@ -8,14 +8,12 @@ namespace Synod.Gateway;
 /// <summary>The heights of all shards, for readers of many ledgers (docs/reference/api/blocks.md).</summary>
 internal static class HeadEndpoints
 {
-    public const string Route = "/v1/heads";
-
     public static void Map(IEndpointRouteBuilder routes)
     {
         var parts = GatewayParts.From(routes.ServiceProvider);
         var read = new PlainRead<ShardHeads>("read-heads", null, (ledgers, token) => ledgers.ReadHeadsAsync(token));
         var heads = new SharedQuestion<ShardHeads>(() => parts.Mediator.Send(read), parts.Time);
-        routes.MapGet(Route, (GatewayCall call) => ReadAsync(heads, call)).Produces<HeadList>().Document(new()
+        routes.MapGet("/v1/heads", (GatewayCall call) => ReadAsync(heads, call)).Produces<HeadList>().Document(new()
         {
             Id = "ListHeads",
             Tag = "Blocks",

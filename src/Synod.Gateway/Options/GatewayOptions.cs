@@ -27,7 +27,7 @@ public sealed record GatewayOptions
 
     /// <summary>
     /// True in an application that answers other requests too: then the gateway has no console and no OpenAPI document, and changes
-    /// nothing outside <c>/v1/ledgers</c>, <c>/v1/heads</c>, <c>/v1/clock</c> and <c>/health</c>.
+    /// nothing outside <c>/v1/ledgers</c>, <c>/v1/clock</c> and <c>/health</c>.
     /// </summary>
     public bool IsGuest { get; init; }
 
