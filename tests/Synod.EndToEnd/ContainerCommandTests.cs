@@ -80,7 +80,7 @@ public sealed class ContainerCommandTests : IDisposable
     }
 
     [FactIf(Has.Azurite)]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task The_terminal_is_a_silo_with_the_same_variables_and_exit_codes()
     {
         Assert.Equal(await Tool.TryAsync(ServerProcess.Program("Synod.Silo.dll", [])), await Tool.TryAsync(Silo()));

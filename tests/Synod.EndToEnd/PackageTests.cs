@@ -19,6 +19,7 @@ public sealed class PackageTests(PackedPackages packages) : IClassFixture<Packed
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task They_are_all_that_a_silo_and_its_test_cluster_need()
     {
         packages.CopySample("own-silo");

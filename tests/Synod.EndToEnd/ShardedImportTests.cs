@@ -11,6 +11,7 @@ public class ShardedImportTests
     private static readonly TimeSpan NoProgress = TimeSpan.FromMinutes(10);
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task The_excerpt_adds_up_on_eight_shards() => await ImportAsync(BankFile.Excerpt());
 
     [FactIf(Has.WholeBankFile)]

@@ -9,6 +9,7 @@ namespace Synod.EndToEnd;
 public class TablesTests
 {
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task A_server_on_tables_keeps_what_it_acknowledged_and_passes_an_audit()
     {
         using var scratch = new Scratch();
@@ -56,6 +57,7 @@ public class TablesTests
     }
 
     [Theory]
+    [Trait("Tier", "Long")]
     [InlineData("--key FILE", "--store", "TABLES")]
     [InlineData("--service-id is for a store on tables", "--service-id", "books")]
     [InlineData("cannot be a service id", "--store", "TABLES", "--key", "signing.key", "--service-id", "my_books")]

@@ -11,6 +11,7 @@ public class WebhookKillTests
     private static readonly LedgerName Bank = LedgerName.Parse("bank");
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Each_event_reaches_its_webhook_though_both_sides_are_killed()
     {
         using var scratch = new Scratch();

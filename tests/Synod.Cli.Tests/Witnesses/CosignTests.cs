@@ -56,6 +56,7 @@ public sealed class CosignTests : IDisposable
 
     [FactIf(Has.Linux)]
     [Trait("Tier", "Long")]
+    [Trait("Tier", "Long")]
     public async Task In_the_sample_both_receipts_verify_with_the_key_and_one_with_the_policy()
     {
         var said = await Tool.RunAsync(new ProcessStartInfo("bash", [Path.Combine(Checkout.Root, "samples/witnesses/run.sh")])

@@ -23,6 +23,7 @@ public class CrossShardKillTests(ITestOutputHelper output)
     private static readonly string[] Beginnings = ["Data in ", "Recovered "];
 
     [FactIf(Has.Linux)]
+    [Trait("Tier", "Long")]
     public async Task Nothing_across_shards_is_lost_doubled_or_left_held_whenever_the_server_is_killed()
     {
         var seed = Random.Shared.Next();

@@ -47,6 +47,7 @@ public sealed class RelayTests(ITestOutputHelper output) : IAsyncLifetime, IDisp
     }
 
     [FactIf(Has.RabbitMq)]
+    [Trait("Tier", "Long")]
     public async Task RabbitMQ_gets_every_event_and_the_cursor_passes_none_that_it_refuses()
     {
         await using var rabbit = new RabbitMqServer();

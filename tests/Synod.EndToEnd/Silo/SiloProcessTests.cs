@@ -167,6 +167,7 @@ public sealed class SiloProcessTests : IAsyncLifetime
     }
 
     [TheoryIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     [InlineData("Silo_7c1f0", "an earlier version (silo protocol 1)")]
     [InlineData("synod-99-9.0.0-00000000000000000000000000000000", "version 9.0.0 (silo protocol 99)")]
     public async Task A_silo_does_not_join_one_of_another_version_and_names_both(string name, string version)

@@ -61,7 +61,7 @@ public class SiloTests
     }
 
     [Fact]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task A_reservation_expires_in_a_new_cluster_without_a_request()
     {
         await using var disks = new Disks();

@@ -12,6 +12,7 @@ public sealed class ChangeTests : IDisposable
     public void Dispose() => _fresh.Dispose();
 
     [SimulatedFact]
+    [Trait("Tier", "Long")]
     public async Task Four_become_seven_and_then_four_without_a_convicted_one_while_payments_go_on()
     {
         await using var all = await Consortium.FoundAsync();

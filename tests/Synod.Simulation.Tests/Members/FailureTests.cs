@@ -76,6 +76,7 @@ public class FailureTests
     }
 
     [SimulatedTheory]
+    [Trait("Tier", "Long")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_member_that_lost_its_disk_or_its_journal_abstains_and_then_counts_again(bool isAllLost)

@@ -13,7 +13,7 @@ public sealed class ServerTests : IAsyncLifetime, IDisposable
     private readonly ServerProcess?[] _servers = new ServerProcess?[4];
 
     [FactIf(Has.Linux)]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task Four_servers_go_from_nothing_to_receipts_and_outlive_a_frozen_a_killed_and_a_lost_one()
     {
         var lines = await Task.WhenAll(Enumerable.Range(0, 4).Select(

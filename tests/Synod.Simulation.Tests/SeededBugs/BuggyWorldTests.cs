@@ -19,6 +19,7 @@ public class BuggyWorldTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public void A_project_that_the_bug_does_not_touch_is_as_it_was_built()
     {
         var half = new BuggyWorld(BugCatalog.Find("half-is-a-majority"));
