@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Synod.Proofs;
 
 namespace Synod.Ledger;
 
