@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Consensus;
-using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Storage.Memory;
 using static Synod.Runtime.Tests.Machine;

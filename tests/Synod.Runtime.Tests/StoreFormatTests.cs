@@ -42,7 +42,7 @@ public class StoreFormatTests
     public async Task A_process_that_joins_while_the_format_is_raised_fails_this_use_and_the_next()
     {
         var format = new Marker();
-        var gate = new FormatGate(format, TimeProvider.System);
+        var gate = new FormatGate(format, Simulated.Time);
 
         Assert.Equal(["late"], (await Assert.ThrowsAsync<UpgradeIncompleteException>(RequireAsync)).Processes);
         Assert.Equal(5, await gate.TryReadAsync());

@@ -31,7 +31,8 @@ public abstract class ThreeWays : IAsyncLifetime, IDisposable
     public async Task InitializeAsync()
     {
         Silo = await TheirSilo.StartAsync(null, silo => SendNoWebhooks(
-            silo.AddSynodLedger(options => options.Data = _scratch.Data).AddSynodClient().Services.AddSingleton(Options)));
+            silo.AddSynodLedger(options => (options.Data, options.DeletionGrace) = (_scratch.Data, TimeSpan.Zero))
+                .AddSynodClient().Services.AddSingleton(Options)));
         App = await Silo.ConnectAsync();
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");

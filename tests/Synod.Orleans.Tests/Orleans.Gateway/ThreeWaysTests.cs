@@ -36,6 +36,8 @@ public sealed class ThreeWaysTests : ThreeWays
                 1 => valid with { Size = 0 },
                 _ => valid with { Ledger = LedgerName.Parse("missing") },
             });
+            await PurgeAsync(first, valid.Ledger);
+            succeeded.Add(nameof(ISynodClient.PurgeLedgerAsync));
         }
 
         Assert.True(differences.SetEquals(EmbeddedDifferences), string.Join('\n', differences));
@@ -144,6 +146,17 @@ public sealed class ThreeWaysTests : ThreeWays
         RequestContext.Set(SynodKey.ContextName, writer);
         await Assert.ThrowsAsync<UnauthorizedAccessException>(() => ledger.SetChartAsync([], null, default));
         await Assert.ThrowsAsync<UnauthorizedAccessException>(() => ledger.SubmitAsync(Bank.Pay("t") with { PastOverdraft = true }));
+    }
+
+    // The state moves on in the background. The final checkpoint stays.
+    private async Task PurgeAsync(ISynodClient first, LedgerName ledger)
+    {
+        await first.DeleteLedgerAsync(ledger);
+        var end = Assert.Single((await first.PurgeLedgerAsync(ledger)).Checkpoints);
+        foreach (var client in new[] { OverHttp(), InProcess, OverGrains() })
+        {
+            Assert.Equal(end.Hash, Assert.Single((await client.PurgeLedgerAsync(ledger)).Checkpoints).Hash);
+        }
     }
 
     private async Task<string> KeyAsync(string name, params string[] may) => (await Access.CreateAsync(
