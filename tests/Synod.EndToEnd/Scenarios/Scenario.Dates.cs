@@ -141,7 +141,7 @@ public partial class Scenario
         await bank.GetAsync("accounts/my:cash/entries?period=2026-01-31").Is(200, "opening=0", "debits=1");
         Assert.Equal("my:1", await bank.FindAsync("period=2026-01-31"));
         Assert.StartsWith("2026-01-31,my:1,", (await bank.CsvAsync("journal?period=2026-01"))[1], StringComparison.Ordinal);
-        Assert.EndsWith($",{Midnight},2026-01-31", (await bank.CsvAsync("transactions"))[^1], StringComparison.Ordinal);
+        Assert.EndsWith($",{Midnight},2026-01-31,", (await bank.CsvAsync("transactions"))[^1], StringComparison.Ordinal);
         Assert.EndsWith($",{Midnight},2026-01-31", (await bank.CsvAsync("accounts/my:cash/entries"))[^1], StringComparison.Ordinal);
         await bank.PutAsync("closed", """{"before": "2026-02"}""").Is(200, "closedBefore=2026-01-31T23:00:00.000000Z");
     });

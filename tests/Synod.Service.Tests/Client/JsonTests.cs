@@ -35,6 +35,10 @@ public class JsonTests
         "timestamp":"{{Time}}","accounts":12,"secondsAhead":0}
         """;
 
+    private const string Height = """{"ledger":"bank","shard":0,"height":17}""";
+    private const string Final =
+        $$"""{"shard":0,"origin":"o/bank/0","height":17,"hash":"{{Hash}}","previous":"{{Hash}}","entries":4711,"root":"{{Hash}}"}""";
+
     private const string Lie = """{"says":"two votes in block 9, round 0","height":9,"evidence":"x"}""";
     private const string FaultyMember =
         $$"""{"name":"cargo","connected":true,"takesPart":true,"height":9,"lastVote":"{{Time}}","answersInMs":3,"lie":{{Lie}}}""";
@@ -63,6 +67,13 @@ public class JsonTests
             "timeZone":"UTC","closedBefore":"{{Time}}"}
             """,
         [typeof(HeadDetails)] = Head,
+        [typeof(HeadList)] = $$"""{"now":"{{Time}}","heads":[{{Height}}]}""",
+        [typeof(HeadSummary)] = Height,
+        [typeof(DeletionDetails)] = $$"""
+            {"name":"bank","state":"deleted","by":"5f","byName":"ops","at":"{{Time}}","purgeAfter":"{{Time}}","checkpoints":[{{Final}}],
+            "missingAcceptors":[3],"retiredAcceptors":["r"],"followers":["f"]}
+            """,
+        [typeof(FinalCheckpoint)] = Final,
         [typeof(SeenBlock)] = Seen,
         [typeof(StatedBalanceDetails)] = $$"""{"index":9,"height":4,"timestamp":"{{Time}}","balance":"-{{Most}}"}""",
         [typeof(AccountDetails)] = $$"""
@@ -126,6 +137,11 @@ public class JsonTests
             """,
         [typeof(KeyDetails)] =
             $$"""{"name":"shop","may":["bank/write"],"createdAt":"{{Time}}","author":"5f","secret":"synod_AAEC"}""",
+        [typeof(KeyLogChange)] = $$"""
+            {"change":"created","author":"5f","name":"shop","may":["read"],"rate":10,"at":"{{Time}}","by":"6e","byName":"ops",
+            "importedAt":"{{Time}}","importedBy":"7d","hash":"{{Hash}}"}
+            """,
+        [typeof(KeyImportDetails)] = """{"imported":2,"known":1,"taken":["shop"]}""",
         [typeof(AuthorDetails)] = """{"author":"5f","name":"shop"}""",
         [typeof(CallerDetails)] = """{"kind":"key","name":"shop","may":["bank/write"]}""",
         [typeof(ChartDetails)] = """

@@ -14,9 +14,10 @@ public class ModelJsonTests
         + "creditsPosted debitsPending creditsPending balance held seen available")]
     [InlineData(typeof(AccountSummary), "id asset normalSide overdraft status debitsPosted creditsPosted debitsPending creditsPending "
         + "balance held available metadata")]
-    [InlineData(typeof(LedgerDetails), "name shards createdAt timeZone closedBefore heads together timelines")]
+    [InlineData(typeof(LedgerDetails), "name shards createdAt timeZone closedBefore heads together state timelines")]
     [InlineData(typeof(PeriodBalance), "group asset accounts debits credits balance opening closing")]
-    [InlineData(typeof(ServiceDetails), "status reason warnings processes shards lastBackup mending copies witnessed followers following")]
+    [InlineData(typeof(ServiceDetails), "status reason warnings processes shards lastBackup mending copies witnessed followers following "
+        + "format")]
     [InlineData(typeof(StatementItem), "index height timestamp effectiveAt kind transaction reference otherSide debitPosted creditPosted "
         + "debitPending creditPending balance")]
     [InlineData(typeof(TransactionDetails), "id status transfers reference metadata metadataSalt revision shard height index timestamp "

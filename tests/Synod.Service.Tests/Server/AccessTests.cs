@@ -11,7 +11,8 @@ namespace Synod.Server.Tests;
 /// <summary>Who may do what, on every route that the OpenAPI document has.</summary>
 public sealed class AccessTests : IAsyncLifetime
 {
-    private static readonly string[] OnlyForAdministrators = ["ListKeys", "GetKeyLog", "ListWebhooks", "GetWebhook", "ListFailedEvents"];
+    private static readonly string[] OnlyForAdministrators =
+        ["ListKeys", "GetKeyLog", "GetDeletion", "ListWebhooks", "GetWebhook", "ListFailedEvents"];
     private static readonly string[] OfSellers = ["bank/read:sellers:*", "bank/debit:sellers:*", "bank/credit:till"];
 
     private readonly string _root = Directory.CreateTempSubdirectory("synod-").FullName;
