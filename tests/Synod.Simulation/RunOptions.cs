@@ -8,7 +8,7 @@ namespace Synod.Simulation;
 public sealed record RunOptions(ulong Seed, SimulationKind Kind = SimulationKind.Ledger)
 {
     /// <summary>After how many steps the search for an order of a history is undecided.</summary>
-    public long HistorySteps { get; init; } = LedgerHistory.DefaultStepLimit;
+    public long HistorySteps { get; init; } = 5 * LedgerHistory.DefaultStepLimit;
 
     /// <summary>True if the acceptors change while the run goes on.</summary>
     public bool ChangesSets => Kind is SimulationKind.Sets or SimulationKind.MachineSets;

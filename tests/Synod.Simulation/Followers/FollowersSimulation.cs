@@ -134,8 +134,9 @@ internal sealed class FollowersSimulation : IDisposable
         var process = _process = new SimProcess(_world, "follower", (_process?.Incarnation ?? 0) + 1) { PausedUntil = _world.Now + time };
 
         // An index in memory keeps every append. A real one saves no block before its vote is durable.
-        var losesBlocks = _follower?.Heads.Any(head => head.Height > 0 && _disk.Rows.Find(head.Shard, new Slot(head.Height)) is null);
-        if (_random.Chance(_faults.LostIndex) || losesBlocks == true)
+        var losesBlocks = _shards.Any(shard =>
+            _index.HeightAsync(shard, default).AsTask().Result is > 0 and var height && _disk.Rows.Find(shard, new Slot(height)) is null);
+        if (_random.Chance(_faults.LostIndex) || losesBlocks)
         {
             _index = new MemoryShardIndex();
         }
