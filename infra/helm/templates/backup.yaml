@@ -56,6 +56,9 @@ spec:
                 - /app/data
                 - -o
                 {{- include "synod.placeArgs" (list .Values.backup .Values.backup.folder) | nindent 16 }}
+                {{- if .Values.backup.withAccess }}
+                - --with-access
+                {{- end }}
               {{- include "synod.container" . | nindent 14 }}
                 {{- if .Values.backup.claim }}
                 - { name: backup, mountPath: /backup }

@@ -77,6 +77,15 @@ public sealed class ChartTests : IDisposable
     }
 
     [FactIf(Has.Kubernetes)]
+    public async Task The_backup_job_saves_the_API_keys_on_request()
+    {
+        var chart = await Chart.RenderAsync("--set", "backup.claim=b,backup.withAccess=true");
+        var job = chart.SpecOf("CronJob").At("jobTemplate.spec.template.spec").Items("containers").Single();
+
+        Assert.Equal("backup --data /app/data -o /backup/ledgers --with-access", string.Join(' ', job.Words("args")));
+    }
+
+    [FactIf(Has.Kubernetes)]
     public async Task Only_backup_and_restore_get_the_bucket_and_its_secret()
     {
         var chart = await Chart.RenderAsync("--set", Bucket);
