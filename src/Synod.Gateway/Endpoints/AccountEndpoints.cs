@@ -21,7 +21,7 @@ internal static class AccountEndpoints
                 Summary = "Opens an account, or many",
                 Description = "One object is answered with the account. An array or NDJSON is answered with a result for each item, "
                     + "in order: 201 if all are new, 200 if some were repeats, else 207.",
-                Body = typeof(AccountRequestBody),
+                Body = ("AccountRequest", () => AccountInput.Opening),
                 TakesMany = true,
                 Problems =
                 [
@@ -84,7 +84,7 @@ internal static class AccountEndpoints
             Right = Right.Write,
             Tag = Tag,
             Summary = "Changes an account's overdraft, status or metadata",
-            Body = typeof(AccountChangeRequestBody),
+            Body = ("AccountChangeRequest", () => AccountInput.Change),
             Problems =
             [
                 ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.AccountChanged, ProblemType.AccountNotEmpty,
@@ -197,7 +197,7 @@ internal static class AccountEndpoints
     private static async Task<IResult> ChangeAsync(string ledger, string id, GatewayCall call)
     {
         var (name, account) = (call.Path.Ledger(ledger), call.Path.Account(id));
-        var command = await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadChange(ref json, errors, account));
+        var command = await call.ReadObjectAsync((ref json, errors) => AccountInput.ReadChange(ref json, errors, account));
         var result = await call.SendAsync(new SubmitOne("change-account", name, command));
         return result is CommandResult.Refused { Why.Code: RefusalCode.AccountNotFound }
             ? new ProblemAnswer(Missing.Account(name, account))

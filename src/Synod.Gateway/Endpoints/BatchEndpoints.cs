@@ -16,7 +16,7 @@ internal static class BatchEndpoints
             Tag = TransactionEndpoints.Tag,
             Summary = "Opens, submits, posts, voids and reverses in one request: independently, all or nothing, or as a preview",
             Description = "A refused atomic batch is answered with the problem of the item at fault, whose number is in item.",
-            Body = typeof(BatchRequestBody),
+            Body = ("BatchRequest", () => BatchReader.Body),
             Problems =
             [
                 ProblemType.LedgerNotFound, ProblemType.TransactionNotFound, ProblemType.LedgerConflict, ProblemType.AccountConflict,

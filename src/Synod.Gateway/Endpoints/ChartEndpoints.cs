@@ -18,7 +18,7 @@ internal static class ChartEndpoints
             Tag = AccountEndpoints.Tag,
             Summary = "Sets the rules by which accounts are opened, and deal with each other",
             Description = "Repeating the request is harmless, and completes a change that has not reached every shard.",
-            Body = typeof(ChartRequestBody),
+            Body = ("ChartRequest", () => ChartInput.Change),
             Problems =
             [
                 ProblemType.LedgerNotFound, ProblemType.LedgerConflict, ProblemType.ChartChanged, ProblemType.LimitReached,

@@ -38,7 +38,7 @@ internal static class KeyEndpoints
             Id = "CreateKey",
             Tag = Tag,
             Summary = "Makes a key, and shows its secret, once",
-            Body = typeof(KeyRequestBody),
+            Body = ("KeyRequest", () => KeyInput.Creation),
             Problems = OfMove,
         });
         routes.MapDelete("/v1/keys/{name}", RevokeAsync).Produces<KeyList>().Document(new()
@@ -85,7 +85,7 @@ internal static class KeyEndpoints
             Id = "ImportKeys",
             Tag = Tag,
             Summary = "Adds the keys of a backup, with their history",
-            Body = typeof(KeyImportRequestBody),
+            Body = ("KeyImportRequest", () => KeyInput.Import),
             Problems = OfMove,
         });
     }

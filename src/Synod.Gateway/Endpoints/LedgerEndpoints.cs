@@ -20,7 +20,7 @@ internal static class LedgerEndpoints
             Description = "A repeat is answered with 200, and needs only the right to read the ledger. "
                 + "Without a body the ledger has one shard, and its days are those of UTC. "
                 + "With a member list the server joins a consortium.",
-            Body = typeof(LedgerRequestBody),
+            Body = ("LedgerRequest", () => LedgerInput.Creation),
             IsBodyOptional = true,
             Problems = [ProblemType.LedgerConflict, ProblemType.EffectiveInFuture, ProblemType.OutcomeUnknown],
         }).WithMetadata(new ForEveryCaller());
@@ -46,7 +46,7 @@ internal static class LedgerEndpoints
             Id = "CloseBooks",
             Tag = Tag,
             Summary = "Permanently closes the books for the time before a date",
-            Body = typeof(ClosingRequestBody),
+            Body = ("ClosingRequest", () => LedgerInput.Closing),
             Problems =
             [
                 ProblemType.LedgerNotFound, ProblemType.EffectiveInFuture, ProblemType.PeriodClosed, ProblemType.OutcomeUnknown,
@@ -76,7 +76,7 @@ internal static class LedgerEndpoints
             Tag = Tag,
             Summary = "Gives this member the list that its consortium is to change to",
             Description = "The response does not wait for the change, which needs the other members too. A repeat changes nothing.",
-            Body = typeof(NextMembersRequestBody),
+            Body = ("NextMembersRequest", () => LedgerInput.NextMembers),
             Problems = [ProblemType.LedgerNotFound, ProblemType.LedgerConflict],
         });
         routes.MapDelete("/v1/ledgers/{ledger}/members/next", CancelChangeAsync).Produces<ConsortiumDetails>().Document(new()
@@ -138,7 +138,7 @@ internal static class LedgerEndpoints
             call.Caller.Require(Right.Administer, name);
         }
 
-        var (ledgerToCreate, joining) = await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadLedger(ref json, errors, name));
+        var (ledgerToCreate, joining) = await call.ReadObjectAsync((ref json, errors) => LedgerInput.ReadLedger(ref json, errors, name));
         if (joining is not null)
         {
             // Required for a repeat too, since a repeat replaces the members' addresses.
@@ -172,7 +172,7 @@ internal static class LedgerEndpoints
     private static async Task<IResult> CloseAsync(string ledger, GatewayCall call)
     {
         var name = call.Path.Ledger(ledger);
-        var before = await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadClosing(ref json, errors, call.Dates));
+        var before = await call.ReadObjectAsync((ref json, errors) => LedgerInput.ReadClosing(ref json, errors, call.Dates));
         return Answers.Json(await call.CloseBooksAsync(name, before));
     }
 
@@ -185,7 +185,7 @@ internal static class LedgerEndpoints
     private static async Task<IResult> ChangeMembersAsync(string ledger, GatewayCall call)
     {
         var name = call.Path.Ledger(ledger);
-        var change = await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadNextMembers(ref json, errors, name));
+        var change = await call.ReadObjectAsync((ref json, errors) => LedgerInput.ReadNextMembers(ref json, errors, name));
         return await AskMemberAsync(call, name, change);
     }
 

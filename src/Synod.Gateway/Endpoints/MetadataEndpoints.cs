@@ -21,7 +21,7 @@ internal static class MetadataEndpoints
             Summary = "Sets or removes pairs of a transaction's metadata",
             Description = "Pairs that are not named stay. Each change is a new version; one that changes nothing makes none. Closed books "
                 + "do not refuse it.",
-            Body = typeof(MetadataChangeRequestBody),
+            Body = ("MetadataChangeRequest", () => ObjectInput.Mark),
             Problems =
             [
                 ProblemType.LedgerNotFound, ProblemType.TransactionNotFound, ProblemType.MetadataChanged, ProblemType.LimitReached,

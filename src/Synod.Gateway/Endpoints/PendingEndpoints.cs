@@ -17,7 +17,7 @@ internal static class PendingEndpoints
                 Right = Right.Write,
                 Tag = TransactionEndpoints.Tag,
                 Summary = "Posts a pending transaction, in full or in part",
-                Body = typeof(PostRequestBody),
+                Body = ("PostRequest", () => ObjectInput.Post),
                 IsBodyOptional = true,
                 Problems =
                 [
@@ -47,7 +47,7 @@ internal static class PendingEndpoints
                 Right = Right.Write,
                 Tag = TransactionEndpoints.Tag,
                 Summary = "Makes a new transaction that undoes a posted one, at once or by a pending transaction",
-                Body = typeof(ReverseRequestBody),
+                Body = ("ReverseRequest", () => ObjectInput.Reverse),
                 TakesKey = true,
                 Problems =
                 [
@@ -71,8 +71,8 @@ internal static class PendingEndpoints
     private static async Task<IResult> VoidAsync(string ledger, string id, GatewayCall call)
     {
         var (name, transaction) = (call.Path.Ledger(ledger), call.Path.Transaction(id));
-        await call.ReadObjectAsync(ObjectInput.ReadNothing);
-        var result = await call.SendAsync(new SubmitOne("void-pending", name, new VoidPending(transaction)));
+        var command = await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadVoid(ref json, errors, transaction));
+        var result = await call.SendAsync(new SubmitOne("void-pending", name, command));
         return await TransactionEndpoints.AnswerAsync(call, name, transaction, result);
     }
 

@@ -30,7 +30,7 @@ internal static class TransactionEndpoints
                 Description = "One object is answered with the transaction. An array or NDJSON is answered with a result for each item, "
                     + "in order: 201 if all are new, 200 if some were repeats, else 207. For a great many there is a binary body and a "
                     + "binary answer (docs/reference/formats.md); the answer is JSON unless Accept names the other.",
-                Body = typeof(TransactionRequestBody),
+                Body = ("TransactionRequest", () => TransactionReader.Body),
                 TakesMany = true,
                 TakesBulk = true,
                 TakesKey = true,

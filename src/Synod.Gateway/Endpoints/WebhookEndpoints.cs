@@ -37,7 +37,7 @@ internal static class WebhookEndpoints
             Tag = Tag,
             Summary = "Creates a webhook for future events",
             Description = "A repeat is answered with 200. Only the response 201 has the secret.",
-            Body = typeof(WebhookRequestBody),
+            Body = ("WebhookRequest", () => WebhookInput.Creation),
             Problems = [ProblemType.LedgerNotFound, ProblemType.WebhookConflict, ProblemType.OutcomeUnknown],
         });
         routes.MapDelete(One, DeleteAsync).Produces<WebhookDetails>().Document(new()
@@ -52,7 +52,7 @@ internal static class WebhookEndpoints
             Id = "ReplayWebhook",
             Tag = Tag,
             Summary = "Resumes a webhook, where it stopped or earlier",
-            Body = typeof(ReplayRequestBody),
+            Body = ("ReplayRequest", () => WebhookInput.Replay),
             IsBodyOptional = true,
             Problems = [ProblemType.LedgerNotFound, ProblemType.WebhookNotFound, ProblemType.HistoryLost, ProblemType.OutcomeUnknown],
         });
@@ -68,7 +68,7 @@ internal static class WebhookEndpoints
             Tag = Tag,
             Summary = "Changes the address of a webhook",
             Description = "Waiting events go to the new address, also those of a dead webhook. A repeat changes nothing.",
-            Body = typeof(WebhookChangeBody),
+            Body = ("WebhookChange", () => WebhookInput.Change),
             Problems = [ProblemType.LedgerNotFound, ProblemType.WebhookNotFound, ProblemType.OutcomeUnknown],
         });
         routes.MapPost(One + "/secret", ChangeSecretAsync).Produces<WebhookDetails>().Document(new()

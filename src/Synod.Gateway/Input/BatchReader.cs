@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Microsoft.OpenApi;
 
 namespace Synod.Gateway;
 
@@ -7,34 +8,39 @@ internal sealed class BatchReader(LedgerDates dates, GatewayOptions options)
 {
     private const string Rule = "Items is an array of at least one item";
 
-    private static readonly FieldNames Names = new("items", "atomic", "preview");
-    private static readonly FieldNames ItemNames = new("open", "submit", "post", "void", "reverse");
+    private static readonly FieldTable<Item> ItemFields = new FieldTable<Item>("An item of a batch. It has exactly one of these fields.")
+        .Add(new("open", AccountInput.Opening), Kind((batch, ref json, errors) => batch.ReadAccount(ref json, errors)))
+        .Add(new("submit", TransactionReader.Body), Kind((batch, ref json, errors) => batch.ReadTransaction(ref json, errors)))
+        .Add(new("post", ObjectInput.PostItem),
+            Kind((batch, ref json, errors) => ObjectInput.ReadPost(ref json, errors, batch._dates, reservation: null)))
+        .Add(new("void", ObjectInput.VoidItem),
+            Kind((_, ref json, errors) => ObjectInput.ReadVoid(ref json, errors, reservation: null)))
+        .Add(new("reverse", ObjectInput.ReverseItem),
+            Kind((batch, ref json, errors) => ObjectInput.ReadReverse(ref json, errors, batch._dates, reverses: null, key: null)));
 
+    private static readonly FieldType Items =
+        new(JsonSchemaType.Array, Rule) { Items = ItemFields, Range = (1, Client.SynodClient.MaxBatch) };
+
+    public static readonly FieldTable<Draft> Body = new FieldTable<Draft>("Several requests in one. By default they are independent.")
+        .Add(new("items", Items, "The writes; at most 1,000 with atomic or preview.", IsRequired: true),
+            (batch, ref json, ref fields, field, _) => batch with { Items = batch.Reader.ReadItems(ref json, ref fields, field) })
+        .Optional("atomic", FieldTypes.Flag, (batch, flag) => batch with { IsAtomic = flag },
+            "True if all items take effect, in order, or none. They have to concern one shard.")
+        .Optional("preview", FieldTypes.Flag, (batch, flag) => batch with { IsPreview = flag },
+            "True to learn the outcome, and change nothing. Several items have to concern one shard.");
+
+    private readonly LedgerDates _dates = dates;
     private readonly AccountReader _accounts = new();
     private readonly TransactionReader _transactions = new(key: null, dates);
+
+    // Returns null for a transaction, which is the next row of the columns.
+    private delegate Command? CommandReader(BatchReader batch, ref Utf8JsonReader json, InputErrors errors);
 
     /// <summary>Reads the body. A batch of only transactions stays in columns.</summary>
     /// <exception cref="ProblemException">It has too many items.</exception>
     public (IReadOnlyList<Command> Items, bool IsAtomic, bool IsPreview) Read(ref Utf8JsonReader json, InputErrors errors)
     {
-        const int Items = 0;
-        const int Atomic = 1;
-        const int Preview = 2;
-        var fields = new JsonFields(Names, errors);
-        if (!fields.Enter(ref json))
-        {
-            return default;
-        }
-
-        var (items, isAtomic, isPreview) = (new List<Command?>(), false, false);
-        while (fields.TryNext(ref json, out var field))
-        {
-            items = field == Items ? fields.Items(ref json, field, options.MaxItems, Rule, ReadItem) : items;
-            isAtomic |= field == Atomic && fields.Flag(ref json, field);
-            isPreview |= field == Preview && fields.Flag(ref json, field);
-        }
-
-        fields.Require(Items, Rule);
+        var (_, items, isAtomic, isPreview) = Body.Read(ref json, errors, new(this, []));
         if (errors.Any)
         {
             return default;
@@ -45,45 +51,39 @@ internal sealed class BatchReader(LedgerDates dates, GatewayOptions options)
         return (columns.Count == items.Count ? columns : items.Select(item => item ?? columns[next++]).ToArray(), isAtomic, isPreview);
     }
 
-    // Null for a transaction, which is the next row of the columns.
+    private static FieldSetter<Item> Kind(CommandReader read) => (item, ref json, ref fields, field, _) =>
+    {
+        using var place = fields.At(field);
+        return item with { Command = read(item.Reader, ref json, fields.Errors), Kinds = item.Kinds + 1 };
+    };
+
+    private List<Command?> ReadItems(ref Utf8JsonReader json, ref JsonFields fields, int field) =>
+        fields.Items(ref json, field, options.MaxItems, Rule, ReadItem);
+
     private Command? ReadItem(ref Utf8JsonReader json, InputErrors errors)
     {
-        var (fields, command, count) = (new JsonFields(ItemNames, errors), default(Command), 0);
-        if (!fields.Enter(ref json))
-        {
-            return null;
-        }
-
-        for (; fields.TryNext(ref json, out var field); count++)
-        {
-            using var place = fields.At(field);
-            command = ReadCommand(ref json, errors, ItemNames[field]);
-        }
-
-        if (count != 1)
+        var item = new Item(this);
+        if (ItemFields.TryRead(ref json, errors, ref item, out _) && item.Kinds != 1)
         {
             errors.Add("An item has one of the fields open, submit, post, void and reverse.");
         }
 
-        return command;
+        return item.Command;
     }
 
-    private Command? ReadCommand(ref Utf8JsonReader json, InputErrors errors, string kind)
+    private OpenAccount? ReadAccount(ref Utf8JsonReader json, InputErrors errors)
     {
-        switch (kind)
-        {
-            case "open":
-                _accounts.Read(ref json, errors);
-                return errors.Any ? null : _accounts.End()[^1];
-            case "submit":
-                _transactions.Read(ref json, errors);
-                return null;
-            case "post":
-                return ObjectInput.ReadPost(ref json, errors, dates, reservation: null);
-            case "void":
-                return ObjectInput.ReadVoid(ref json, errors);
-            default:
-                return ObjectInput.ReadReverse(ref json, errors, dates, reverses: null, key: null);
-        }
+        _accounts.Read(ref json, errors);
+        return errors.Any ? null : _accounts.End()[^1];
     }
+
+    private Command? ReadTransaction(ref Utf8JsonReader json, InputErrors errors)
+    {
+        _transactions.Read(ref json, errors);
+        return null;
+    }
+
+    public readonly record struct Draft(BatchReader Reader, List<Command?> Items, bool IsAtomic = false, bool IsPreview = false);
+
+    private readonly record struct Item(BatchReader Reader, Command? Command = null, int Kinds = 0);
 }

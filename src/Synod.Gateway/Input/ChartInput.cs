@@ -12,54 +12,28 @@ internal static class ChartInput
     // More rules or patterns than this make a text that is too long anyway.
     private const int Most = Setting.MaxBytes / 2;
 
-    private static readonly FieldNames Names = new("rules", "revision");
-    private static readonly FieldNames RuleNames = new("accounts", "asset", "normalSide", "overdraft", "with");
+    public static readonly FieldTable<ChangeChart> Change = new FieldTable<ChangeChart>("A chart of accounts.")
+        .Required("rules", FieldTypes.ArrayOf(FieldTypes.Model<ChartRule>(), ReadRule, RulesRule, Most),
+            (change, rules) => change with { Rules = rules },
+            "The first rule that fits an account counts. Without rules, everything is allowed.")
+        .Optional("revision", FieldTypes.Revision, (change, revision) => change with { Revision = revision },
+            "The revision that the client has read: if the chart was changed since, this is refused.");
 
-    public static ChangeChart Read(ref Utf8JsonReader json, InputErrors errors)
-    {
-        const int Rules = 0;
-        var (fields, change) = (new JsonFields(Names, errors), new ChangeChart([], null));
-        if (fields.Enter(ref json))
-        {
-            while (fields.TryNext(ref json, out var field))
-            {
-                change = field == Rules
-                    ? change with { Rules = fields.Items(ref json, field, Most, RulesRule, ReadRule) }
-                    : change with { Revision = (int?)fields.Whole(ref json, field, 0, int.MaxValue, FieldRules.Revision) };
-            }
+    // Responses have rules too, so their model describes them.
+    private static readonly FieldTable<ChartRule> Rule = new FieldTable<ChartRule>()
+        .Required("accounts", FieldTypes.Text(PatternRule), (rule, pattern) => rule with { Accounts = pattern })
+        .Optional("asset", FieldTypes.Asset, (rule, asset) => rule with { Asset = asset })
+        .Optional("normalSide", FieldTypes.Side, (rule, side) => rule with { NormalSide = side })
+        .Optional("overdraft", FieldTypes.Overdraft, (rule, limit) => rule with { Overdraft = limit })
+        .Optional("with", FieldTypes.ArrayOf(FieldTypes.AnyText, ReadPattern, "With is an array of patterns", Most),
+            (rule, patterns) => rule with { With = patterns });
 
-            fields.Require(Rules, RulesRule);
-        }
-
-        return change;
-    }
+    public static ChangeChart Read(ref Utf8JsonReader json, InputErrors errors) => Change.Read(ref json, errors, new([], null));
 
     private static ChartRule ReadRule(ref Utf8JsonReader json, InputErrors errors)
     {
-        const int Accounts = 0;
-        const int AssetField = 1;
-        const int Side = 2;
-        const int Limit = 3;
-        var (fields, rule, before) = (new JsonFields(RuleNames, errors), new ChartRule(""), errors.Count);
-        if (!fields.Enter(ref json))
-        {
-            return rule;
-        }
-
-        while (fields.TryNext(ref json, out var field))
-        {
-            rule = field switch
-            {
-                Accounts => rule with { Accounts = Encoding.UTF8.GetString(fields.Text(ref json, field, PatternRule)) },
-                AssetField => rule with { Asset = fields.Read<Asset>(ref json, field, Asset.TryParse, FieldRules.Asset) },
-                Side => rule with { NormalSide = fields.Read<NormalSide>(ref json, field, FieldRules.TryParseSide, FieldRules.NormalSide) },
-                Limit => rule with { Overdraft = fields.Read<Overdraft>(ref json, field, Overdraft.TryParse, FieldRules.Overdraft) },
-                _ => rule with { With = fields.Items(ref json, field, Most, "With is an array of patterns", ReadPattern) },
-            };
-        }
-
-        fields.Require(Accounts, PatternRule);
-        if (errors.Count == before && rule.Problem() is { } problem)
+        var (rule, before) = (new ChartRule(""), errors.Count);
+        if (Rule.TryRead(ref json, errors, ref rule, out _) && errors.Count == before && rule.Problem() is { } problem)
         {
             errors.Add(problem);
         }

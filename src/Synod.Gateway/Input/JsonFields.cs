@@ -13,6 +13,9 @@ internal sealed class FieldNames(params string[] names)
 
     public string this[int field] => names[field];
 
+    public int this[string name] =>
+        Array.IndexOf(names, name) is >= 0 and var field ? field : throw new ArgumentException($"No field is named {name}.", nameof(name));
+
     /// <summary>The same names, and one more after them.</summary>
     public FieldNames And(string name) => new([.. names, name]);
 
@@ -40,6 +43,19 @@ internal struct JsonFields(FieldNames names, InputErrors errors)
     private int _seen;
     private int _present;
     private int _bad;
+
+    public readonly InputErrors Errors => errors;
+
+    /// <summary>The number of a field.</summary>
+    public readonly int this[string name] => names[name];
+
+    public readonly bool Has(string name) => Has(names[name]);
+
+    public readonly bool IsGood(string name) => IsGood(names[name]);
+
+    public void Refuse(string name, string message) => Refuse(names[name], message);
+
+    public void Require(string name, string rule) => Require(names[name], rule);
 
     /// <summary>Enters the object at the reader's position; false, with an error, if there is none.</summary>
     public readonly bool Enter(ref Utf8JsonReader json)

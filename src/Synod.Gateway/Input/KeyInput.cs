@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Microsoft.OpenApi;
 
 namespace Synod.Gateway;
 
@@ -8,14 +9,6 @@ internal static class KeyInput
     /// <summary>The most changes of one import.</summary>
     public const int MaxChanges = 1_000;
 
-    private const int May = 0;
-    private const int Rate = 1;
-    private const int Change = 2;
-    private const int Author = 3;
-    private const int Name = 4;
-    private const int Hash = 5;
-    private const int At = 6;
-
     private const string MayRule = "May is an array of permissions such as read or shop/write";
     private const string ChangesRule = "Changes are an array of at most 1,000 objects";
     private const string ChangeRule = "A change is created, revoked or forgotten";
@@ -23,49 +16,53 @@ internal static class KeyInput
     private const string HashRule = "A hash is 64 hex digits of 0-9 a-f";
     private const string TimeRule = "A time is written as in 2026-01-31T12:00:00Z";
 
-    private static readonly FieldNames KeyNames = new("may", "rate");
-    private static readonly FieldNames ChangeNames = new("may", "rate", "change", "author", "name", "hash", "at", "by");
-    private static readonly FieldNames ImportNames = new("changes");
+    private static readonly FieldType<ValueList<Permission>> May =
+        new(JsonSchemaType.Array, MayRule, ReadMay) { Items = FieldTypes.AnyText };
 
-    public static (IReadOnlyList<Permission> May, int? Rate) Read(ref Utf8JsonReader json, InputErrors errors)
-    {
-        var fields = new JsonFields(KeyNames, errors);
-        (IReadOnlyList<Permission> may, int? rate) = ([], null);
-        if (fields.Enter(ref json))
-        {
-            while (fields.TryNext(ref json, out var field))
-            {
-                (may, rate) = field == May ? (ReadMay(ref json, ref fields), rate) : (may, ReadRate(ref json, ref fields));
-            }
+    private static readonly FieldType<int?> Rate =
+        FieldTypes.Whole(1, int.MaxValue, "A rate is a whole number of transactions per second, at least 1");
 
-            fields.Require(May, MayRule);
-        }
+    public static readonly FieldTable<Draft> Creation = new FieldTable<Draft>()
+        .Required("may", May, (key, may) => key with { May = may },
+            "Its permissions: LEDGER/RIGHT:ACCOUNTS each, where LEDGER/ and :ACCOUNTS may be left out.")
+        .Optional("rate", Rate, (key, rate) => key with { Rate = rate },
+            "The most transactions that it may submit to one process in a second. It needs the key log.");
 
-        return (may, rate);
-    }
+    private static readonly FieldTable<KeyRecord> Change = new FieldTable<KeyRecord>("A change of a key, as a backup has it.")
+        .Optional("may", May, (key, may) => key with { May = may }, "Its permissions. Required for a creation with a name.")
+        .Optional("rate", Rate, (key, rate) => key with { Rate = rate }, "Its rate, for a creation.")
+        .Required("change", FieldTypes.Parsed<KeyStep>(KeyRecord.TryParseStep, ChangeRule), (key, step) => key with { Step = step },
+            "created, revoked or forgotten.")
+        .Required("author", FieldTypes.Parsed<AuthorId>(AuthorId.TryParse, AuthorRule), (key, author) => key with { Author = author },
+            "The key's author id: 32 hex digits.")
+        .Optional("name", FieldTypes.Text(AccessKey.IsName, AccessKey.NameRule[..^1]), (key, name) => key with { Name = name },
+            "The key's name, unless it is erased.")
+        .Optional("hash", FieldTypes.Text(AccessKey.IsHash, HashRule), (key, hash) => key with { Hash = hash },
+            "The SHA-256 of its secret, in hex. Required for a creation.")
+        .Optional("at", FieldTypes.Parsed<Timestamp>(Timestamp.TryParse, TimeRule), (key, at) => key with { At = at },
+            "When it happened, in RFC 3339. Required for a creation.")
+        .Optional("by", FieldTypes.Parsed<AuthorId>(KeyRecord.TryParseBy, AuthorRule + ", or machine"), (key, by) => key with { By = by },
+            "Who did it: an author id, or machine.");
+
+    private static readonly FieldType<List<KeyRecord>> Changes = FieldTypes.ArrayOf(
+        Change with { ListedFirst = ["change", "author", "name", "hash"], IsSchemaOpen = true }, ReadChange, ChangesRule, MaxChanges);
+
+    public static readonly FieldTable<List<KeyRecord>> Import = new FieldTable<List<KeyRecord>>("Keys of another store.")
+        .Required("changes", Changes with { Range = (null, MaxChanges) }, (_, all) => all, "All changes of each key, in their order.");
+
+    public static Draft Read(ref Utf8JsonReader json, InputErrors errors) => Creation.Read(ref json, errors, new([], null));
 
     public static IReadOnlyList<KeyRecord> ReadImport(ref Utf8JsonReader json, InputErrors errors)
     {
-        const int Changes = 0;
-        var (fields, records) = (new JsonFields(ImportNames, errors), new List<KeyRecord>());
-        if (fields.Enter(ref json))
+        var records = new List<KeyRecord>();
+        if (Import.TryRead(ref json, errors, ref records, out var fields) && records.Count > MaxChanges)
         {
-            while (fields.TryNext(ref json, out _))
-            {
-                records = fields.Items(ref json, Changes, MaxChanges, ChangesRule, ReadChange);
-            }
-
-            fields.Require(Changes, ChangesRule);
-        }
-
-        if (records.Count > MaxChanges)
-        {
-            fields.Refuse(Changes, ChangesRule + ".");
+            fields.Refuse("changes", ChangesRule + ".");
         }
         else if (!errors.Any && records.GroupBy(record => record.Author).FirstOrDefault(key => !IsHistory([.. key])) is { } wrong)
         {
             fields.Refuse(
-                Changes,
+                "changes",
                 $"The changes of {wrong.Key} are no key's history: created, revoked and forgotten come in this order, each at most once "
                 + "and under one name. A valid key has a name, and a forgotten one has none.");
         }
@@ -79,39 +76,22 @@ internal static class KeyInput
 
     private static KeyRecord ReadChange(ref Utf8JsonReader json, InputErrors errors)
     {
-        var (fields, record) = (new JsonFields(ChangeNames, errors), new KeyRecord(KeyStep.Created, AuthorId.None, null));
-        if (!fields.Enter(ref json))
+        var record = new KeyRecord(KeyStep.Created, AuthorId.None, null);
+        if (!Change.TryRead(ref json, errors, ref record, out var fields) || !fields.IsGood("change"))
         {
             return record;
         }
 
-        while (fields.TryNext(ref json, out var field))
+        if (record.Step == KeyStep.Created)
         {
-            record = field switch
+            fields.Require("hash", HashRule);
+            fields.Require("at", TimeRule);
+            if (fields.Has("name"))
             {
-                May => record with { May = ReadMay(ref json, ref fields) },
-                Rate => record with { Rate = ReadRate(ref json, ref fields) },
-                Change => record with { Step = fields.Read<KeyStep>(ref json, field, KeyRecord.TryParseStep, ChangeRule) },
-                Author => record with { Author = fields.Read<AuthorId>(ref json, field, AuthorId.TryParse, AuthorRule) },
-                Name => record with { Name = fields.Read<string>(ref json, field, IsName, AccessKey.NameRule[..^1]) },
-                Hash => record with { Hash = fields.Read<string>(ref json, field, IsHash, HashRule) },
-                At => record with { At = fields.Read<Timestamp>(ref json, field, Timestamp.TryParse, TimeRule) },
-                _ => record with { By = fields.Read<AuthorId>(ref json, field, KeyRecord.TryParseBy, AuthorRule + ", or machine") },
-            };
-        }
-
-        fields.Require(Change, ChangeRule);
-        fields.Require(Author, AuthorRule);
-        if (fields.IsGood(Change) && record.Step == KeyStep.Created)
-        {
-            fields.Require(Hash, HashRule);
-            fields.Require(At, TimeRule);
-            if (fields.Has(Name))
-            {
-                fields.Require(May, MayRule);
+                fields.Require("may", MayRule);
             }
         }
-        else if (fields.IsGood(Change) && (fields.Has(May) || fields.Has(Hash) || fields.Has(Rate)))
+        else if (fields.Has("may") || fields.Has("hash") || fields.Has("rate"))
         {
             errors.Add("Only a creation has may, hash and rate.");
         }
@@ -119,19 +99,12 @@ internal static class KeyInput
         return record;
     }
 
-    private static bool IsName(string? text, out string name) => AccessKey.IsName(name = text ?? "");
-
-    private static bool IsHash(string? text, out string hash) => AccessKey.IsHash(hash = text ?? "");
-
-    private static int? ReadRate(ref Utf8JsonReader json, ref JsonFields fields) =>
-        (int?)fields.Whole(ref json, Rate, 1, int.MaxValue, "A rate is a whole number of transactions per second, at least 1");
-
-    private static ValueList<Permission> ReadMay(ref Utf8JsonReader json, ref JsonFields fields)
+    private static ValueList<Permission> ReadMay(ref Utf8JsonReader json, ref JsonFields fields, int field, BodyContext context)
     {
-        Permission[] may = [.. fields.Items(ref json, May, int.MaxValue, MayRule, ReadPermission).OfType<Permission>()];
-        if (may.Length == 0 && fields.IsGood(May))
+        Permission[] may = [.. fields.Items(ref json, field, int.MaxValue, MayRule, ReadPermission).OfType<Permission>()];
+        if (may.Length == 0 && fields.IsGood(field))
         {
-            fields.Refuse(May, "A key permits something.");
+            fields.Refuse(field, "A key permits something.");
         }
 
         return new(may);
@@ -149,4 +122,6 @@ internal static class KeyInput
         json.Skip();
         return null;
     }
+
+    public readonly record struct Draft(IReadOnlyList<Permission> May, int? Rate);
 }

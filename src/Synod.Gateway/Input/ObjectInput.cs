@@ -1,194 +1,85 @@
-using System.Text;
 using System.Text.Json;
-using Synod.Proofs;
+using Microsoft.OpenApi;
 
 namespace Synod.Gateway;
 
-/// <summary>Reads the JSON bodies of actions on transactions, accounts and ledgers (docs/reference/api/README.md).</summary>
+/// <summary>Reads the JSON bodies of actions on an existing transaction (docs/reference/api/transactions.md).</summary>
 internal static class ObjectInput
 {
-    private const string ListRule = "A member list is a text that begins with 'synod members 1' or 'synod members 2'";
-    private const string TrustRule = "A key history is the text of a file of trusted keys";
-    private const string MemberRule = "A member's name is 1 to 32 of a-z 0-9 -";
+    public const string PastOverdraftDescription =
+        "True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft.";
 
-    private static readonly FieldNames NoNames = new();
-    private static readonly FieldNames PostNames = new("amounts", "effectiveAt", "id", "total");
-    private static readonly FieldNames ReverseNames = new(
-        "id", "reference", "metadata", "effectiveAt", "amounts", "pastOverdraft", "pending");
+    private static readonly FieldType<TransactionId> Id =
+        FieldTypes.Parsed<TransactionId>(TransactionId.TryParse, FieldRules.TransactionId, Patterns.Id);
 
-    private static readonly FieldNames MarkNames = new("metadata", "revision");
-    private static readonly FieldNames LedgerNames = new("shards", "together", "timeZone", "members", "as", "trust");
-    private static readonly FieldNames NextMembersNames = new("members", "afterStop");
-    private static readonly FieldNames ClosingNames = new("before");
-    private static readonly FieldNames ChangeNames = new("overdraft", "status", "metadata", "revision");
+    private static readonly FieldType<Reference> OwnReference =
+        FieldTypes.Parsed<Reference>(Reference.TryParse, FieldRules.Reference) with { Range = (null, Reference.MaxBytes) };
 
-    // In a batch, a field names the transaction that the path names elsewhere.
-    private static readonly FieldNames VoidItemNames = NoNames.And("transaction");
-    private static readonly FieldNames PostItemNames = PostNames.And("transaction");
-    private static readonly FieldNames ReverseItemNames = ReverseNames.And("transaction");
-
-    /// <summary>Reads an object that has no fields.</summary>
-    public static bool ReadNothing(ref Utf8JsonReader json, InputErrors errors)
-    {
-        var fields = new JsonFields(NoNames, errors);
-        return fields.Enter(ref json) && fields.TryNext(ref json, out _);
-    }
-
-    /// <summary>Reads the body of a ledger's creation. Defaults: one shard, UTC, no consortium.</summary>
-    public static (CreateLedger Ledger, Membership? Joining) ReadLedger(ref Utf8JsonReader json, InputErrors errors, LedgerName name)
-    {
-        const int Shards = 0;
-        const int Together = 1;
-        const int Members = 3;
-        const int As = 4;
-        const int Trust = 5;
-        var fields = new JsonFields(LedgerNames, errors);
-        (MemberList? list, string? member, string? trust) = (null, null, null);
-        var ledger = new CreateLedger(name, 1);
-        if (fields.Enter(ref json))
+    private static readonly FieldType<Amount?> OneAmount =
+        new(JsonSchemaType.String, FieldRules.Amount, (ref json, ref fields, field, _) => fields.Amount(ref json, field))
         {
-            while (fields.TryNext(ref json, out var field))
-            {
-                list = field == Members ? ReadMembers(ref json, ref fields, field, name) : list;
-                member = field == As ? fields.Read<string>(ref json, field, IsMember, MemberRule) : member;
-                trust = field == Trust ? Encoding.UTF8.GetString(fields.Text(ref json, field, TrustRule)) : trust;
-                ledger = field switch
-                {
-                    Members or As or Trust => ledger,
-                    Shards => ledger with { Shards = (int)(fields.Whole(ref json, field, 1, ShardKey.MaxShards, FieldRules.Shards) ?? 1) },
-                    Together => ledger with { Together = (int?)fields.Whole(ref json, field, 1, 1, FieldRules.Together) },
-                    _ => ledger with { TimeZone = ReadTimeZone(ref json, ref fields, field) },
-                };
-            }
-        }
+            Pattern = Patterns.Amount,
+        };
 
-        if (fields.Has(Members) || fields.Has(As) || fields.Has(Trust))
+    private static readonly FieldType<PendingTerms?> Pending =
+        new(JsonSchemaType.Object, "", (ref json, ref fields, field, body) => fields.Pending(ref json, field, body.Dates!))
         {
-            fields.Require(Members, ListRule);
-            fields.Require(As, MemberRule);
-            if (ledger != new CreateLedger(name, 1))
-            {
-                fields.Refuse(Members, "A consortium ledger has one shard, and its days are those of UTC.");
-            }
-        }
+            Model = typeof(PendingRefundRequestBody),
+        };
 
-        var joining = list is null || member is null ? null : new Membership(member, list) { Trust = fields.IsGood(Trust) ? trust : null };
-        try
+    private static readonly FieldType<(Metadata Set, List<string> Remove)> Pairs =
+        new(JsonSchemaType.Object, "It is an object of the pairs to set, with null for a key to remove", ReadPairs)
         {
-            _ = joining?.ReadHistory();
-        }
-        catch (FormatException e)
-        {
-            fields.Refuse(Trust, e.Message);
-        }
+            Items = new(JsonSchemaType.String | JsonSchemaType.Null),
+        };
 
-        return (ledger, joining);
-    }
+    public static readonly FieldTable<ChangeMetadata> Mark = new FieldTable<ChangeMetadata>("A change of a transaction's metadata.")
+        .Required("metadata", Pairs, (change, pairs) => change with { Set = pairs.Set, Remove = new(pairs.Remove) },
+            "The pairs to set, and null for each key to remove: 1 to 64 in all. Other pairs stay.")
+        .Optional("revision", FieldTypes.Revision, (change, revision) => change with { Revision = revision },
+            "The revision that the client has read: if the metadata was changed since, this is refused.");
 
-    /// <summary>Reads the body of a change of the members.</summary>
-    public static ChangeMembers ReadNextMembers(ref Utf8JsonReader json, InputErrors errors, LedgerName name)
-    {
-        const int Members = 0;
-        var fields = new JsonFields(NextMembersNames, errors);
-        var change = new ChangeMembers(null);
-        if (fields.Enter(ref json))
-        {
-            while (fields.TryNext(ref json, out var field))
-            {
-                change = field == Members
-                    ? change with { Members = ReadMembers(ref json, ref fields, field, name)?.ToString() }
-                    : change with { IsAfterStop = fields.Flag(ref json, field) };
-            }
+    public static readonly FieldTable<CapturePending> Post =
+        new FieldTable<CapturePending>("How to post a pending transaction.") { ListedFirst = ["id", "amounts", "total"] }
+            .Optional("amounts", Amounts("to post nothing, void it"), (post, amounts) => post with { Amounts = amounts },
+                "One amount for each transfer; by default, all that remains.")
+            .Optional("effectiveAt", FieldTypes.Date, (post, date) => post with { EffectiveAt = date }, EffectiveDates.Request)
+            .Optional("id", Id, (post, id) => post with { Id = id },
+                "Creates a separate transaction with this id, which can be refunded by itself. The rest stays reserved.")
+            .Optional("total", OneAmount, (post, total) => post with { Total = total },
+                "Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order.");
 
-            fields.Require(Members, ListRule);
-        }
+    // ReadReverse reports an invalid id, when it compares the id with the header.
+    public static readonly FieldTable<ReverseTransaction> Reverse =
+        new FieldTable<ReverseTransaction>("The transaction that undoes another, or a part of it.")
+            .Optional("id", FieldTypes.Text(FieldRules.TransactionId) with { Pattern = Patterns.Id },
+                (refund, text) => refund with { Id = TransactionId.TryParse(text, out var id) ? id : default },
+                "The new transaction's id. Required unless the Idempotency-Key header has it.")
+            .Optional("reference", OwnReference, (refund, reference) => refund with { Reference = reference },
+                "The refund's own reference. It cannot be erased.")
+            .Optional("metadata", FieldTypes.Metadata, (refund, pairs) => refund with { Metadata = pairs },
+                "The refund's own metadata: at most 64 pairs and 4,096 bytes.")
+            .Optional("effectiveAt", FieldTypes.Date, (refund, date) => refund with { EffectiveAt = date }, EffectiveDates.Request)
+            .Optional("amounts", Amounts("to refund nothing, do nothing"), (refund, amounts) => refund with { Amounts = amounts },
+                "One amount for each transfer of the original, 0 allowed; without it, all that is left.")
+            .Optional("pastOverdraft", FieldTypes.Flag, (refund, flag) => refund with { PastOverdraft = flag }, PastOverdraftDescription)
+            .Optional("pending", Pending, (refund, terms) => refund with { Pending = terms },
+                "Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires.");
 
-        return change;
-    }
+    private static readonly FieldTable<TransactionId> Void = new();
 
-    /// <summary>Reads the date in the body of a closing.</summary>
-    public static Timestamp ReadClosing(ref Utf8JsonReader json, InputErrors errors, LedgerDates dates)
-    {
-        const int Before = 0;
-        var fields = new JsonFields(ClosingNames, errors);
-        Timestamp? before = null;
-        if (fields.Enter(ref json))
-        {
-            while (fields.TryNext(ref json, out var field))
-            {
-                before = fields.Date(ref json, field, dates);
-            }
-
-            fields.Require(Before, FieldRules.EffectiveAt);
-        }
-
-        return before ?? default;
-    }
-
-    /// <summary>Reads the body of an account's change.</summary>
-    public static ChangeAccount ReadChange(ref Utf8JsonReader json, InputErrors errors, AccountId account)
-    {
-        const int Limit = 0;
-        const int Status = 1;
-        const int MetadataField = 2;
-        var fields = new JsonFields(ChangeNames, errors);
-        var change = new ChangeAccount(account, null);
-        if (!fields.Enter(ref json))
-        {
-            return change;
-        }
-
-        while (fields.TryNext(ref json, out var field))
-        {
-            change = field switch
-            {
-                Limit => change with { Overdraft = fields.Read<Overdraft>(ref json, field, Overdraft.TryParse, FieldRules.Overdraft) },
-                Status => change with
-                {
-                    Status = fields.Read<AccountStatus>(ref json, field, FieldRules.TryParseStatus, FieldRules.Status),
-                },
-                MetadataField => change with { Metadata = fields.Metadata(ref json, field) },
-                _ => change with { Revision = (int?)fields.Whole(ref json, field, 0, int.MaxValue, FieldRules.Revision) },
-            };
-        }
-
-        if (!fields.Has(Limit) && !fields.Has(Status) && !fields.Has(MetadataField))
-        {
-            errors.Add(CommandSyntax.NothingToChange);
-        }
-
-        return change;
-    }
+    public static readonly FieldTable<TransactionId> VoidItem = InBatch(Void, (_, id) => id);
+    public static readonly FieldTable<CapturePending> PostItem = InBatch(Post, (post, id) => post with { Reservation = id });
+    public static readonly FieldTable<ReverseTransaction> ReverseItem = InBatch(Reverse, (refund, id) => refund with { Reverses = id });
 
     /// <summary>Reads the body of a change of a transaction's metadata.</summary>
     public static ChangeMetadata ReadMark(ref Utf8JsonReader json, InputErrors errors, TransactionId transaction)
     {
-        const int MetadataField = 0;
-        var fields = new JsonFields(MarkNames, errors);
         var (change, before) = (new ChangeMetadata(transaction, Metadata.None), errors.Count);
-        if (!fields.Enter(ref json))
+        if (Mark.TryRead(ref json, errors, ref change, out var fields)
+            && errors.Count == before && CommandSyntax.Problem(change) is { } problem)
         {
-            return change;
-        }
-
-        while (fields.TryNext(ref json, out var field))
-        {
-            if (field == MetadataField)
-            {
-                using var place = fields.At(field);
-                var removed = new List<string>();
-                change = change with { Set = FieldRules.ReadMetadata(ref json, errors, removed), Remove = new(removed) };
-            }
-            else
-            {
-                change = change with { Revision = (int?)fields.Whole(ref json, field, 0, int.MaxValue, FieldRules.Revision) };
-            }
-        }
-
-        fields.Require(MetadataField, "It is an object of the pairs to set, with null for a key to remove");
-        if (errors.Count == before && CommandSyntax.Problem(change) is { } problem)
-        {
-            fields.Refuse(MetadataField, problem);
+            fields.Refuse("metadata", problem);
         }
 
         return change;
@@ -197,145 +88,71 @@ internal static class ObjectInput
     /// <summary>Reads the body of <c>post</c>: with an id it makes a transaction of its own. The reservation is null in a batch.</summary>
     public static Command ReadPost(ref Utf8JsonReader json, InputErrors errors, LedgerDates dates, TransactionId? reservation)
     {
-        const int Amounts = 0;
-        const int Date = 1;
-        const int Id = 2;
-        const int Total = 3;
-        const int Transaction = 4;
-        var fields = new JsonFields(reservation is null ? PostItemNames : PostNames, errors);
-        var (post, id) = (new PostPending(reservation ?? default, null), default(TransactionId));
-        if (!fields.Enter(ref json))
+        var (table, post) = (reservation is null ? PostItem : Post, new CapturePending(default, reservation ?? default, null));
+        if (!table.TryReadPresent(ref json, errors, ref post, out var fields, new(dates)))
         {
             return post;
         }
 
-        while (fields.TryNext(ref json, out var field))
+        if (post.Total is { } total && (total.IsZero || fields.Has("amounts")))
         {
-            id = field == Id ? ReadId(ref json, ref fields, field) : id;
-            post = field switch
-            {
-                Amounts => post with { Amounts = ReadAmounts(ref json, ref fields, field, errors, "to post nothing, void it") },
-                Date => post with { EffectiveAt = fields.Date(ref json, field, dates) },
-                Total => post with { Total = fields.Amount(ref json, field) },
-                Transaction => post with { Id = ReadId(ref json, ref fields, field) },
-                _ => post,
-            };
+            fields.Refuse("total", "A total is at least 1, and comes without amounts.");
         }
 
-        if (post.Total is { } total && (total.IsZero || fields.Has(Amounts)))
-        {
-            fields.Refuse(Total, "A total is at least 1, and comes without amounts.");
-        }
-
-        if (reservation is null)
-        {
-            fields.Require(Transaction, FieldRules.TransactionId);
-        }
-
-        return fields.Has(Id) ? new CapturePending(id, post.Id, post.Amounts) { EffectiveAt = post.EffectiveAt, Total = post.Total } : post;
+        table.RefuseMissing(ref fields);
+        return fields.Has("id")
+            ? post
+            : new PostPending(post.Reservation, post.Amounts) { EffectiveAt = post.EffectiveAt, Total = post.Total };
     }
 
-    /// <summary>Reads <c>void</c> in a batch.</summary>
-    public static VoidPending ReadVoid(ref Utf8JsonReader json, InputErrors errors)
-    {
-        const int Transaction = 0;
-        var (fields, id) = (new JsonFields(VoidItemNames, errors), default(TransactionId));
-        if (fields.Enter(ref json))
-        {
-            while (fields.TryNext(ref json, out var field))
-            {
-                id = ReadId(ref json, ref fields, field);
-            }
-
-            fields.Require(Transaction, FieldRules.TransactionId);
-        }
-
-        return new VoidPending(id);
-    }
+    /// <summary>Reads the body of <c>void</c>. The reservation is null in a batch.</summary>
+    public static VoidPending ReadVoid(ref Utf8JsonReader json, InputErrors errors, TransactionId? reservation) =>
+        new((reservation is null ? VoidItem : Void).Read(ref json, errors, reservation ?? default));
 
     /// <summary>Reads the body of <c>reverse</c>. The original is null in a batch.</summary>
     public static ReverseTransaction ReadReverse(
         ref Utf8JsonReader json, InputErrors errors, LedgerDates dates, TransactionId? reverses, TransactionId? key)
     {
-        const int Id = 0;
-        const int Reference = 1;
-        const int Date = 3;
-        const int Amounts = 4;
-        const int PastOverdraft = 5;
-        const int Pending = 6;
-        const int Transaction = 7;
-        var fields = new JsonFields(reverses is null ? ReverseItemNames : ReverseNames, errors);
         var reverse = new ReverseTransaction(default, reverses ?? default, Metadata.None, default);
-        if (!fields.Enter(ref json))
+        if (!(reverses is null ? ReverseItem : Reverse).TryRead(ref json, errors, ref reverse, out var fields, new(dates)))
         {
             return reverse;
         }
 
-        var id = default(ReadOnlySpan<byte>);
-        while (fields.TryNext(ref json, out var field))
-        {
-            id = field == Id ? fields.Text(ref json, field, FieldRules.TransactionId) : id;
-            reverse = field switch
-            {
-                Id => reverse,
-                Reference => reverse with
-                {
-                    Reference = fields.Read<Reference>(ref json, field, Ledger.Reference.TryParse, FieldRules.Reference),
-                },
-                Date => reverse with { EffectiveAt = fields.Date(ref json, field, dates) },
-                Amounts => reverse with { Amounts = ReadAmounts(ref json, ref fields, field, errors, "to refund nothing, do nothing") },
-                PastOverdraft => reverse with { PastOverdraft = fields.Flag(ref json, field) },
-                Pending => reverse with { Pending = fields.Pending(ref json, field, dates) },
-                Transaction => reverse with { Reverses = ReadId(ref json, ref fields, field) },
-                _ => reverse with { Metadata = fields.Metadata(ref json, field) },
-            };
-        }
-
-        if (reverses is null)
-        {
-            fields.Require(Transaction, FieldRules.TransactionId);
-        }
-
         if (reverse.Pending?.PostAt is not null)
         {
-            fields.Refuse(Pending, CommandSyntax.Problem(reverse)!);
+            fields.Refuse("pending", CommandSyntax.Problem(reverse)!);
         }
 
         if (reverse is { Pending: not null, EffectiveAt: not null })
         {
-            fields.Refuse(Date, CommandSyntax.DatedReservation);
+            fields.Refuse("effectiveAt", CommandSyntax.DatedReservation);
         }
 
-        return reverse with { Id = fields.TransactionId(Id, id, key) };
+        return reverse with { Id = fields.TransactionId(fields["id"], reverse.Id.AsSpan(), key) };
     }
 
-    private static TransactionId ReadId(ref Utf8JsonReader json, ref JsonFields fields, int field) =>
-        fields.Read<TransactionId>(ref json, field, TransactionId.TryParse, FieldRules.TransactionId);
+    // In a batch, a field names the transaction that the path names elsewhere.
+    private static FieldTable<T> InBatch<T>(FieldTable<T> table, Func<T, TransactionId, T> set) =>
+        table.Required("transaction", Id, set) with { Description = null, ListedFirst = ["transaction", .. table.ListedFirst] };
 
-    private static bool IsMember(string? text, out string name) => Member.IsName(name = text ?? "");
-
-    private static MemberList? ReadMembers(ref Utf8JsonReader json, ref JsonFields fields, int field, LedgerName name)
+    private static (Metadata Set, List<string> Remove) ReadPairs(ref Utf8JsonReader json, ref JsonFields fields, int field, BodyContext _)
     {
-        var text = Encoding.UTF8.GetString(fields.Text(ref json, field, ListRule));
-        try
-        {
-            return !fields.IsGood(field) ? null
-                : MemberList.Parse(text) is var list && MemberBlocks.LedgerOf(list) == name ? list
-                : throw new FormatException($"The list's origin, {list.Origin}, is not that of the ledger '{name}'.");
-        }
-        catch (FormatException e)
-        {
-            fields.Refuse(field, e.Message);
-            return null;
-        }
+        using var place = fields.At(field);
+        var removed = new List<string>();
+        return (FieldRules.ReadMetadata(ref json, fields.Errors, removed), removed);
     }
 
-    private static string ReadTimeZone(ref Utf8JsonReader json, ref JsonFields fields, int field) =>
-        fields.Read<string?>(ref json, field, LedgerCalendar.TryFindName, FieldRules.TimeZone) ?? LedgerCalendar.Utc;
+    private static FieldType<List<Amount>?> Amounts(string nothing) =>
+        new(JsonSchemaType.Array, FieldRules.Amounts, (ref json, ref fields, field, _) => ReadAmounts(ref json, ref fields, field, nothing))
+        {
+            Items = OneAmount,
+            Range = (1, Transfer.MaxPerTransaction),
+        };
 
-    private static List<Amount>? ReadAmounts(
-        ref Utf8JsonReader json, ref JsonFields fields, int field, InputErrors errors, string nothing)
+    private static List<Amount>? ReadAmounts(ref Utf8JsonReader json, ref JsonFields fields, int field, string nothing)
     {
+        var errors = fields.Errors;
         using var place = fields.At(field);
         if (json.TokenType != JsonTokenType.StartArray)
         {

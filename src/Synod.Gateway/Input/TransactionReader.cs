@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 
@@ -8,6 +9,9 @@ namespace Synod.Gateway;
 /// <param name="dates">Reads dates.</param>
 internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) : ItemReader<SubmitTransaction>
 {
+    /// <summary>Describes a transaction. For speed, this reader has no field table.</summary>
+    public static readonly FieldType Body = FieldTypes.Model<TransactionRequestBody>();
+
     private const int Id = 0;
     private const int Transfers = 1;
     private const int Pending = 2;
@@ -42,10 +46,7 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
 
     public override string? Read(ref Utf8JsonReader json, InputErrors errors)
     {
-        // Drops the remains of a transaction that was abandoned halfway.
-        _transactions.Drop();
-        _formulas.Clear();
-        _withoutAmount = null;
+        Reset();
         var fields = new JsonFields(Names, errors);
         if (!fields.Enter(ref json))
         {
@@ -83,9 +84,11 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
                 case PastOverdraft:
                     isPastOverdraft = fields.Flag(ref json, field);
                     break;
-                default:
+                case Reference:
                     reference = fields.Read<Reference>(ref json, field, Ledger.Reference.TryParse, FieldRules.Reference);
                     break;
+                default:
+                    throw new UnreachableException();
             }
         }
 
@@ -133,6 +136,14 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
     }
 
     public override IReadOnlyList<SubmitTransaction> End() => _transactions.Build();
+
+    // Drops the remains of a transaction that was abandoned halfway.
+    private void Reset()
+    {
+        _transactions.Drop();
+        _formulas.Clear();
+        _withoutAmount = null;
+    }
 
     // The rules between the fields of a transaction.
     private void CheckTogether(ref JsonFields fields, InputErrors errors, bool isPending, bool isDated)
@@ -229,9 +240,11 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
                 case Credit:
                     credit = fields.Text(ref json, field, FieldRules.AccountId);
                     break;
-                default:
+                case Amount:
                     digits = fields.Text(ref json, field, FieldRules.Amount);
                     break;
+                default:
+                    throw new UnreachableException();
             }
         }
 
@@ -273,6 +286,7 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
     {
         const int Share = 0;
         const int Of = 1;
+        const int AtMost = 2;
         var fields = new JsonFields(FormulaNames, errors);
         var formula = new Formula(0, 1, 1, default, null);
         if (fields.Enter(ref json))
@@ -288,10 +302,12 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
                     case Of:
                         formula = formula with { Of = fields.Read<AccountId>(ref json, field, AccountId.TryParse, FieldRules.AccountId) };
                         break;
-                    default:
+                    case AtMost:
                         var most = fields.Read<Amount>(ref json, field, Ledger.Amount.TryParse, FieldRules.Amount);
                         formula = formula with { AtMost = most };
                         break;
+                    default:
+                        throw new UnreachableException();
                 }
             }
         }
@@ -303,6 +319,7 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
     {
         const int Account = 0;
         const int AtLeast = 1;
+        const int AtMost = 2;
         var (fields, bound) = (new JsonFields(BoundNames, errors), default(Bound));
         if (fields.Enter(ref json))
         {
@@ -312,7 +329,8 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
                 {
                     Account => bound with { Account = fields.Read<AccountId>(ref json, field, AccountId.TryParse, FieldRules.AccountId) },
                     AtLeast => bound with { AtLeast = fields.Amount(ref json, field) },
-                    _ => bound with { AtMost = fields.Amount(ref json, field) },
+                    AtMost => bound with { AtMost = fields.Amount(ref json, field) },
+                    _ => throw new UnreachableException(),
                 };
             }
 

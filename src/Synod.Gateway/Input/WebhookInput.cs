@@ -1,5 +1,6 @@
 using System.Numerics;
 using System.Text.Json;
+using Microsoft.OpenApi;
 
 namespace Synod.Gateway;
 
@@ -7,91 +8,52 @@ namespace Synod.Gateway;
 internal static class WebhookInput
 {
     private const string After = "After is the cursor of an event of this ledger, or start";
-    private const string Address = "An address is a string";
-    private const int Url = 0;
-    private static readonly FieldNames ChangeNames = new("url");
-    private static readonly FieldNames WebhookNames = new("url", "prefix", "kinds", "receipts", "balances", "crosses");
-    private static readonly FieldNames ReplayNames = new("after");
     private static readonly string Kinds = $"Kinds is an array of {string.Join(", ", WireNames.EventNames.Select(known => known.Name))}";
+    private static readonly FieldType<string?> Url = FieldTypes.Text(text => text.Length > 0, "An address is a string");
+    private static readonly FieldType<string?> Prefix = FieldTypes.Text(
+        text => text.Length == 0 || AccountId.TryParse(text, out _), "A prefix is the beginning of an account id", Patterns.Prefix);
+
+    private static readonly FieldType<IReadOnlyList<ulong>?> Cursor = new(JsonSchemaType.String, After, (ref json, ref fields, at, body) =>
+        fields.Read<IReadOnlyList<ulong>>(ref json, at, (text, out positions) => TryParse(text, body.Cursors!, out positions), After));
+
+    public static readonly FieldTable<Draft> Creation = new FieldTable<Draft>("A webhook that is to be created.")
+        .Required("url", Url, (hook, url) => hook with { Url = url }, "Where events are posted; https.")
+        .Optional("prefix", Prefix, (hook, prefix) => hook with { Prefix = prefix },
+            "Only events about an account whose id begins with this.")
+        .Optional("kinds", FieldTypes.ArrayOf(FieldTypes.AnyText, ReadKind, Kinds), (hook, kinds) => hook with { Kinds = kinds },
+            "Only events of these kinds; all if there are none.")
+        .Optional("receipts", FieldTypes.Flag, (hook, flag) => hook with { Receipts = flag },
+            "True if the events of transactions carry their receipts.")
+        .Optional("balances", FieldTypes.Flag, (hook, flag) => hook with { Balances = flag },
+            "True if events have the balances of their shard's accounts. Other shards then report theirs as synod.committed.")
+        .Optional("crosses", FieldTypes.Parsed<BigInteger>(FieldRules.TryParseCrosses, FieldRules.Crosses, Patterns.Signed),
+            (hook, limit) => hook with { Crosses = limit },
+            "Only events that take the balance of an account with the prefix below this, in minor units, or back. Implies balances.");
+
+    public static readonly FieldTable<Draft> Change = new FieldTable<Draft>("A change of a webhook.")
+        .Required("url", Url, (hook, url) => hook with { Url = url }, "Where events are posted from now on; https.");
+
+    public static readonly FieldTable<IReadOnlyList<ulong>?> Replay =
+        new FieldTable<IReadOnlyList<ulong>?>("The point from which a webhook resends its events.")
+            .Optional("after", Cursor, (_, positions) => positions,
+                "The cursor of an event, to continue after it, or start. Without it, where the webhook stopped.");
 
     /// <summary>Reads a webhook.</summary>
     public static Webhook Read(ref Utf8JsonReader json, InputErrors errors, string name, bool allowsPrivate)
     {
-        const int Prefix = 1;
-        const int KindsField = 2;
-        const int Receipts = 3;
-        const int Balances = 4;
-        var fields = new JsonFields(WebhookNames, errors);
-        var (url, prefix, kinds, receipts, balances, crosses) = ("", "", EventKinds.None, false, false, (BigInteger?)null);
-        if (!fields.Enter(ref json))
-        {
-            return new Webhook(name, url, new EventFilter(prefix, kinds), receipts);
-        }
-
-        while (fields.TryNext(ref json, out var field))
-        {
-            switch (field)
-            {
-                case Url:
-                    url = fields.Read<string>(ref json, field, TryParseText, Address) ?? "";
-                    break;
-                case Prefix:
-                    prefix = fields.Read<string>(ref json, field, TryParsePrefix, "A prefix is the beginning of an account id") ?? "";
-                    break;
-                case KindsField:
-                    kinds = ReadKinds(ref json, ref fields, field, errors);
-                    break;
-                case Receipts:
-                    receipts = fields.Flag(ref json, field);
-                    break;
-                case Balances:
-                    balances = fields.Flag(ref json, field);
-                    break;
-                default:
-                    crosses = fields.Read<BigInteger>(ref json, field, FieldRules.TryParseCrosses, FieldRules.Crosses);
-                    break;
-            }
-        }
-
-        CheckUrl(ref fields, url, allowsPrivate);
-        var filter = new EventFilter(prefix, kinds == EventKinds.None ? EventKinds.All : kinds);
-        return new Webhook(name, url, filter.WithBalances(balances, crosses), receipts);
+        var hook = ReadDraft(ref json, errors, Creation, allowsPrivate);
+        var kinds = hook.Kinds is null or [] ? EventKinds.All : hook.Kinds.Aggregate((all, kind) => all | kind);
+        var filter = new EventFilter(hook.Prefix ?? "", kinds).WithBalances(hook.Balances, hook.Crosses);
+        return new Webhook(name, hook.Url ?? "", filter, hook.Receipts);
     }
 
     /// <summary>Reads a webhook's new address.</summary>
-    public static string ReadChange(ref Utf8JsonReader json, InputErrors errors, bool allowsPrivate)
-    {
-        var fields = new JsonFields(ChangeNames, errors);
-        var url = "";
-        if (fields.Enter(ref json))
-        {
-            while (fields.TryNext(ref json, out var field))
-            {
-                url = fields.Read<string>(ref json, field, TryParseText, Address) ?? "";
-            }
-
-            CheckUrl(ref fields, url, allowsPrivate);
-        }
-
-        return url;
-    }
+    public static string ReadChange(ref Utf8JsonReader json, InputErrors errors, bool allowsPrivate) =>
+        ReadDraft(ref json, errors, Change, allowsPrivate).Url ?? "";
 
     /// <summary>Reads the position in each shard from which events are sent again; null to continue where the webhook stopped.</summary>
-    public static IReadOnlyList<ulong>? ReadReplay(ref Utf8JsonReader json, InputErrors errors, ListCursor cursors)
-    {
-        var fields = new JsonFields(ReplayNames, errors);
-        IReadOnlyList<ulong>? from = null;
-        if (fields.Enter(ref json))
-        {
-            while (fields.TryNext(ref json, out var field))
-            {
-                from = fields.Read<IReadOnlyList<ulong>>(
-                    ref json, field, (string? text, out IReadOnlyList<ulong> value) => TryParse(text, cursors, out value), After);
-            }
-        }
-
-        return from;
-    }
+    public static IReadOnlyList<ulong>? ReadReplay(ref Utf8JsonReader json, InputErrors errors, ListCursor cursors) =>
+        Replay.Read(ref json, errors, defaults: null, new(Cursors: cursors));
 
     /// <summary>Reads the cursor of an event, or <c>start</c>; false if the text is neither.</summary>
     public static bool TryParse(string? text, ListCursor cursors, out IReadOnlyList<ulong> positions)
@@ -107,44 +69,30 @@ internal static class WebhookInput
         return isCursor;
     }
 
-    private static void CheckUrl(ref JsonFields fields, string url, bool allowsPrivate)
+    private static Draft ReadDraft(ref Utf8JsonReader json, InputErrors errors, FieldTable<Draft> table, bool allowsPrivate)
     {
-        fields.Require(Url, Address);
-        if (fields.IsGood(Url) && WebhookTargets.ProblemOf(url, allowsPrivate) is { } problem)
+        var hook = default(Draft);
+        if (table.TryRead(ref json, errors, ref hook, out var fields)
+            && hook.Url is not null && WebhookTargets.ProblemOf(hook.Url, allowsPrivate) is { } problem)
         {
-            fields.Refuse(Url, problem);
+            fields.Refuse("url", problem);
         }
+
+        return hook;
     }
 
-    private static bool TryParseText(string? text, out string value) => (value = text ?? "").Length > 0;
-
-    private static bool TryParsePrefix(string? text, out string value) =>
-        (value = text ?? "").Length == 0 || AccountId.TryParse(text, out _);
-
-    private static EventKinds ReadKinds(ref Utf8JsonReader json, ref JsonFields fields, int field, InputErrors errors)
+    private static EventKinds ReadKind(ref Utf8JsonReader json, InputErrors errors)
     {
-        using var place = fields.At(field);
-        if (json.TokenType != JsonTokenType.StartArray)
+        var kind = json.TokenType == JsonTokenType.String ? WireNames.EventKindOf(json.GetString()) : EventKinds.None;
+        if (kind == EventKinds.None)
         {
-            errors.Add($"{Kinds}, not {StrictJson.KindOf(in json)}.");
+            errors.Add(Kinds + ".");
             json.Skip();
-            return EventKinds.None;
         }
 
-        var kinds = EventKinds.None;
-        for (var i = 0; json.Read() && json.TokenType != JsonTokenType.EndArray; i++)
-        {
-            using var item = errors.At(i);
-            var kind = json.TokenType == JsonTokenType.String ? WireNames.EventKindOf(json.GetString()) : EventKinds.None;
-            if (kind == EventKinds.None)
-            {
-                errors.Add(Kinds + ".");
-                json.Skip();
-            }
-
-            kinds |= kind;
-        }
-
-        return kinds;
+        return kind;
     }
+
+    public readonly record struct Draft(
+        string? Url, string? Prefix, List<EventKinds>? Kinds, bool Receipts, bool Balances, BigInteger? Crosses);
 }

@@ -14,7 +14,7 @@ internal static class BodySchemas
     public static void Describe(OpenApiSchema schema, JsonTypeInfo body)
     {
         // The service refuses unknown fields of a request, and takes null for an optional one.
-        var isRequest = body.Type.Name.EndsWith("RequestBody", StringComparison.Ordinal) || body.Type == typeof(WebhookChangeBody);
+        var isRequest = body.Type.Name.EndsWith("RequestBody", StringComparison.Ordinal);
         schema.AdditionalPropertiesAllowed = !isRequest;
         var members = schema.Properties!;
         foreach (var property in body.Properties.Where(property => members.ContainsKey(property.Name)))
@@ -47,7 +47,6 @@ internal static class BodySchemas
 
         generated.Description ??= declared.GetCustomAttribute<DescriptionAttribute>()?.Description;
         generated.Format ??= declared.GetCustomAttribute<DataTypeAttribute>()?.CustomDataType;
-        generated.Enum ??= declared.GetCustomAttribute<AllowedValuesAttribute>()?.Values.Select(word => (JsonNode)(string)word!).ToList();
         return generated;
     }
 
@@ -59,16 +58,13 @@ internal static class BodySchemas
             case ("TransferRequest", "amount"):
                 member.OneOf = [OptionalText(Patterns.Amount), Formula()];
                 break;
-            case ("MetadataChangeRequest", "metadata"):
-                member.AdditionalProperties = OptionalText(pattern: null);
-                break;
             case ("Problem", "type"):
                 member.Enum = [.. ProblemType.All.Select(problem => problem.Urn).Distinct().Select(urn => (JsonNode)urn)];
                 break;
         }
     }
 
-    private static OpenApiSchema OptionalText(string? pattern, string? description = null) => new()
+    private static OpenApiSchema OptionalText(string pattern, string? description = null) => new()
     {
         Type = JsonSchemaType.String | JsonSchemaType.Null,
         Pattern = pattern,

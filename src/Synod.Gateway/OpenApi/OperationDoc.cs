@@ -22,8 +22,8 @@ internal sealed record OperationDoc
 
     public string? Description { get; init; }
 
-    /// <summary>The object in the body; null for no body.</summary>
-    public Type? Body { get; init; }
+    /// <summary>The name and type of the body; null for no body. The type is deferred, so that a start builds no tables.</summary>
+    public (string Name, Func<FieldType> Type)? Body { get; init; }
 
     /// <summary>True if the body may be left out.</summary>
     public bool IsBodyOptional { get; init; }

@@ -19,8 +19,9 @@ internal static class OperationTransformer
         DescribeParameters(operation, doc);
         if (doc.Body is { } body)
         {
-            var schema = await ReferenceAsync(context, body, cancellationToken);
-            operation.RequestBody = BodyOf(doc, schema);
+            var schema = await new FieldSchemas(context, cancellationToken).OfAsync(body.Type());
+            context.Document!.AddComponent<IOpenApiSchema>(body.Name, schema);
+            operation.RequestBody = BodyOf(doc, new OpenApiSchemaReference(body.Name, context.Document));
         }
 
         if (doc.HasETag)

@@ -1,0 +1,46 @@
+using System.Text.Json;
+
+namespace Synod.Gateway;
+
+/// <summary>The JSON bodies of requests about accounts (docs/reference/api/accounts.md).</summary>
+internal static class AccountInput
+{
+    private static readonly FieldType<AccountId> Id = FieldTypes.Parsed<AccountId>(AccountId.TryParse, FieldRules.AccountId, Patterns.Id);
+    private static readonly FieldType<AccountStatus> Status =
+        FieldTypes.Parsed<AccountStatus>(FieldRules.TryParseStatus, FieldRules.Status) with { Words = ["open", "frozen", "closed"] };
+
+    public static readonly FieldTable<OpenAccount> Opening =
+        new FieldTable<OpenAccount>("An account to open. Repeating the request is harmless.")
+            .Required("id", Id, (account, id) => account with { Id = id }, "The account's id, unique in the ledger.")
+            .Required("asset", FieldTypes.Asset, (account, asset) => account with { Asset = asset },
+                "Its asset, CODE/scale: USD/2 counts cents.")
+            .Optional("normalSide", FieldTypes.Side, (account, side) => account with { NormalSide = side },
+                "The side on which its balance grows; credit if left out.")
+            .Optional("overdraft", FieldTypes.Overdraft, (account, limit) => account with { Overdraft = limit },
+                "How far its balance may go against the normal side, in minor units, or unlimited; 0 if left out.")
+            .Optional("metadata", FieldTypes.Metadata, (account, pairs) => account with { Metadata = pairs },
+                "At most 64 pairs and 4,096 bytes. The chain holds only a salted hash of it.");
+
+    public static readonly FieldTable<ChangeAccount> Change =
+        new FieldTable<ChangeAccount>("A change of an account. Each given field is replaced as a whole, and the others stay.")
+            .Optional("overdraft", FieldTypes.Overdraft, (change, limit) => change with { Overdraft = limit },
+                "How far its balance may go against the normal side. A limit below the account's debt applies to later transactions.")
+            .Optional("status", Status, (change, status) => change with { Status = status },
+                "frozen: nothing is taken from it any more. closed: nothing moves at all, and it has to be empty.")
+            .Optional("metadata", FieldTypes.Metadata, (change, pairs) => change with { Metadata = pairs },
+                "At most 64 pairs and 4,096 bytes; {} for none.")
+            .Optional("revision", FieldTypes.Revision, (change, revision) => change with { Revision = revision },
+                "The account's revision as the client read it. If it has another by now, nothing changes.");
+
+    public static ChangeAccount ReadChange(ref Utf8JsonReader json, InputErrors errors, AccountId account)
+    {
+        var change = new ChangeAccount(account, null);
+        if (Change.TryRead(ref json, errors, ref change, out var fields)
+            && !fields.Has("overdraft") && !fields.Has("status") && !fields.Has("metadata"))
+        {
+            errors.Add(CommandSyntax.NothingToChange);
+        }
+
+        return change;
+    }
+}
