@@ -106,20 +106,25 @@ public sealed class KeyLogTests : IDisposable
         Assert.Single((await RunAsync($"key list --json {Data}")).Json.EnumerateArray());
     }
 
-    [Fact]
-    public async Task A_body_that_ends_after_the_revocation_of_its_key_is_refused()
+    [Theory]
+    [InlineData("PUT /v1/keys/late", "application/json", """{"may":["read"]}""")]
+    [InlineData(
+        "POST /v1/ledgers/bank/imports/preview", "multipart/form-data; boundary=b",
+        "--b\r\nContent-Disposition: form-data; name=file; filename=a.csv\r\n\r\nDate,Amount\n2026-01-20,-7.00\n\r\n--b--\r\n")]
+    public async Task A_body_that_ends_after_the_revocation_of_its_key_is_refused(string request, string type, string body)
     {
         _secret = await CreateAsync($"admin {Data}");
         await using var server = await ServeAsync();
+        await RunAsync("ledger create bank");
         using var slow = new TcpClient("127.0.0.1", new Uri(_url).Port);
         using var answer = new StreamReader(slow.GetStream());
         await slow.GetStream().WriteAsync(Encoding.ASCII.GetBytes(
-            $"PUT /v1/keys/late HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer {_secret}\r\nExpect: 100-continue\r\n"
-            + "Content-Type: application/json\r\nContent-Length: 16\r\n\r\n"));
+            $"{request} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer {_secret}\r\nExpect: 100-continue\r\n"
+            + $"Content-Type: {type}\r\nContent-Length: {body.Length}\r\n\r\n"));
         Assert.Equal("HTTP/1.1 100 Continue", await answer.ReadLineAsync() + await answer.ReadLineAsync());
 
         await RunAsync("key revoke admin");
-        await slow.GetStream().WriteAsync("""{"may":["read"]}"""u8.ToArray());
+        await slow.GetStream().WriteAsync(Encoding.ASCII.GetBytes(body));
 
         // On a stalled machine the body times out first.
         Assert.Matches("^HTTP/1.1 40[18] ", await answer.ReadLineAsync());

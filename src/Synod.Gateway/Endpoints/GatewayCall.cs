@@ -65,7 +65,18 @@ internal sealed class GatewayCall : LedgerCall
     {
         Errors.ThrowIfAny();
         await Turn.TakeAsync(ledger, ScanTurns.AreFor(question) ? Caller.IdIn(Http) : null);
+        ThrowIfRevoked();
         return await AskAsync(ledger, question);
+    }
+
+    /// <summary>Checks the caller's key again, after a wait that the caller can prolong.</summary>
+    /// <exception cref="ProblemException">The key no longer counts.</exception>
+    public void ThrowIfRevoked()
+    {
+        if (Http.Features.Get<KeyCheck>()?.Invoke() is { } problem)
+        {
+            throw new ProblemException(problem);
+        }
     }
 
     /// <summary>Asks a ledger a question that may wait for a long time, unless something is wrong with the input so far.</summary>

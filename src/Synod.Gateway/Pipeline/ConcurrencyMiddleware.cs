@@ -53,7 +53,10 @@ internal sealed class ConcurrencyMiddleware(RequestDelegate next, RequestLimits 
         if (lease.IsAcquired || !await TryReserveAsync(httpContext))
         {
             using var held = lease.IsAcquired ? lease : await limiter.AcquireAsync(cancellationToken: httpContext.RequestAborted);
-            await (held.IsAcquired ? then(httpContext) : new ProblemAnswer(limits.TooMany).ExecuteAsync(httpContext));
+
+            // The key may have been revoked while the request was queued.
+            var refusal = lease.IsAcquired ? null : held.IsAcquired ? httpContext.Features.Get<KeyCheck>()?.Invoke() : limits.TooMany;
+            await (refusal is null ? then(httpContext) : new ProblemAnswer(refusal).ExecuteAsync(httpContext));
         }
     }
 

@@ -95,6 +95,7 @@ public static class PreviewEndpoint
             IReadOnlyList<Stream> answer;
             try
             {
+                call.ThrowIfRevoked();
                 late = new Problem(
                     ProblemType.TooLarge,
                     $"The file takes longer than {Timeouts.ImportPreview.TotalSeconds} seconds to read. The terminal has no such limit.");

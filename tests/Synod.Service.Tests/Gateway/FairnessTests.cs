@@ -133,13 +133,48 @@ public sealed class FairnessTests : IAsyncLifetime
             return Caller.Of(http).Name == "loud" ? slow.Task : Task.CompletedTask;
         }
 
-        Task Send(string key, string verb)
-        {
-            var http = new DefaultHttpContext { Request = { Method = verb } };
-            http.Features.Set(new Caller(key, new ValueList<Permission>([])));
-            http.SetEndpoint(new Endpoint(null, new EndpointMetadataCollection(GatewayParts.From(_services)), null));
-            return middleware.InvokeAsync(http);
-        }
+        Task Send(string key, string verb) => middleware.InvokeAsync(RequestOf(key, verb));
+    }
+
+    [Fact]
+    public async Task A_request_whose_key_is_revoked_while_it_is_queued_is_refused()
+    {
+        await StartAsync(new GatewayOptions { MaxConcurrentRequests = 1 }, opens: false);
+        var slow = new TaskCompletionSource();
+        var middleware = ActivatorUtilities.CreateInstance<ConcurrencyMiddleware>(_services, (RequestDelegate)(_ => slow.Task));
+        HttpContext[] requests = [.. Enumerable.Range(0, 3).Select(_ => RequestOf("loud", "DELETE"))];
+        var answers = Task.WhenAll(requests.Select(middleware.InvokeAsync));
+
+        Array.ForEach(requests, Revoke);
+        slow.SetResult();
+        await answers;
+
+        Assert.Equal([200, 200, 401], requests.Select(http => http.Response.StatusCode));
+    }
+
+    [Fact]
+    public async Task A_scan_whose_key_is_revoked_before_its_turn_is_refused()
+    {
+        await StartAsync(new GatewayOptions { MaxScans = 1 }, opens: false);
+        var (first, second) = (new GatewayCall(RequestOf("loud", "GET")), new GatewayCall(RequestOf("loud", "GET")));
+        await first.Turn.TakeAsync(LedgerName.Directory, "loud");
+        var scan = second.AskInTurnAsync(LedgerName.Directory, new ReadJournal(default, null, 1, null));
+
+        Revoke(second.Http);
+        first.Turn.End();
+
+        Assert.Equal(ProblemType.Unauthorized, (await Assert.ThrowsAsync<ProblemException>(() => scan)).Problem.Type);
+    }
+
+    private static void Revoke(HttpContext http) => http.Features.Set<KeyCheck>(() => new(ProblemType.Unauthorized, "It is revoked."));
+
+    private DefaultHttpContext RequestOf(string key, string method)
+    {
+        var http = new DefaultHttpContext { Request = { Method = method }, RequestServices = _services };
+        var doc = new OperationDoc { Id = "Any", Tag = "Any", Summary = "Any" };
+        http.Features.Set(new Caller(key, new ValueList<Permission>([])));
+        http.SetEndpoint(new Endpoint(null, new EndpointMetadataCollection(GatewayParts.From(_services), doc), null));
+        return http;
     }
 
     private async Task<GatewayHost> StartAsync(GatewayOptions options, int? rate = null, bool opens = true)
