@@ -15,7 +15,11 @@ internal interface IApiGrain : IGrainWithIntegerKey
 
 /// <summary>A request. Its target is the escaped path with the query.</summary>
 [GenerateSerializer, Immutable, Alias("synod.ApiCall")]
-internal sealed record ApiCall(string Method, string Target, string? Authorization, string Accept, string? ContentType, byte[] Body);
+internal sealed record ApiCall(string Method, string Target, string? Authorization, string Accept, string? ContentType, byte[] Body)
+{
+    // An application's call filter may log arguments, and a record would print the key.
+    public override string ToString() => $"{Method} {Target}";
+}
 
 /// <summary>A response, with the headers that the client reads.</summary>
 [GenerateSerializer, Immutable, Alias("synod.ApiReply")]

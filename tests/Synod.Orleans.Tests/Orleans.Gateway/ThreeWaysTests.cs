@@ -138,6 +138,7 @@ public sealed class ThreeWaysTests : ThreeWays
         Assert.Equal(401, (await grain.SendAsync(call, default)).Status);
         var page = await grain.SendAsync(call with { Authorization = "Bearer " + reader }, default);
         Assert.StartsWith("{\"events\":", Encoding.UTF8.GetString(page.Body), StringComparison.Ordinal);
+        Assert.DoesNotContain(reader, $"{call with { Authorization = "Bearer " + reader }}", StringComparison.Ordinal);
 
         var ledger = Bank.Of(App.Services.GetRequiredService<IGrainFactory>());
         RequestContext.Set(SynodKey.ContextName, reader);
@@ -146,6 +147,16 @@ public sealed class ThreeWaysTests : ThreeWays
         RequestContext.Set(SynodKey.ContextName, writer);
         await Assert.ThrowsAsync<UnauthorizedAccessException>(() => ledger.SetChartAsync([], null, default));
         await Assert.ThrowsAsync<UnauthorizedAccessException>(() => ledger.SubmitAsync(Bank.Pay("t") with { PastOverdraft = true }));
+
+        // Nor can a writer submit the steps of a deletion.
+        var directory = App.Services.GetRequiredService<IGrainFactory>().GetGrain<ILedgerGrain>(LedgerName.Directory.Value);
+        Command[] seals = [new ChangeLedgerState(Bank.Name, LedgerState.Sealed, 1), new ChangeShardState(LedgerState.Sealed, 1)];
+        foreach (var seal in seals)
+        {
+            await Assert.ThrowsAsync<LedgerNotFoundException>(() => directory.SubmitAsync([seal], default));
+            await Assert.ThrowsAsync<ArgumentException>(() => ledger.SubmitAsync([seal], default));
+            await Assert.ThrowsAsync<ArgumentException>(() => ledger.SubmitBatchAsync([seal], atomic: true, preview: false, default));
+        }
     }
 
     // The state moves on in the background. The final checkpoint stays.
