@@ -96,9 +96,11 @@ public sealed class MachineSlotStoreContract : SlotStoreContract
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_caller_without_the_signing_key_is_not_let_in(bool hasCertificate)
+    [InlineData(true, "2.0")]
+    [InlineData(false, "2.0")]
+    [InlineData(true, "1.1")]
+    [InlineData(false, "1.1")]
+    public async Task A_caller_without_the_signing_key_is_not_let_in(bool hasCertificate, string version)
     {
         using var other = PemCheckpointSigner.Create(_scratch["other.key"]);
         using var handler = new SocketsHttpHandler { UseProxy = false };
@@ -107,6 +109,7 @@ public sealed class MachineSlotStoreContract : SlotStoreContract
             hasCertificate ? (_, _, _, _, _) => new PeerCertificates(other).Create() : null;
         using var http = new HttpClient(handler);
         using var request = NewLink().Request(HttpMethod.Get, "machine");
+        request.Version = Version.Parse(version);
 
         await Assert.ThrowsAsync<HttpRequestException>(() => http.SendAsync(request));
     }
