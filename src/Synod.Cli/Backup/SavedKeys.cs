@@ -72,7 +72,10 @@ internal sealed class SavedKeys(IAccessStore store, bool isAsked, TimeProvider c
         // Unlike the key log, a text keeps no trace of an erased key. So there, a missing key among known ones is no loss.
         var mayBeErased = saved.History(0).All(record => record is { By: null, ImportedBy: null })
             && keys.History(0).Any(record => record.ImportedBy is null && saved.Knows(record.Author));
-        return !mayBeErased && saved.Keys.Any(key => !keys.Knows(key.Author) && keys.Named(key.Name) is null && !keys.HasHash(key.Hash));
+
+        // A revoked key counts too: only its record says who wrote its entries.
+        return !mayBeErased && (saved.Revoked.Any(key => !keys.Knows(key.Author))
+            || saved.Keys.Any(key => !keys.Knows(key.Author) && keys.Named(key.Name) is null && !keys.HasHash(key.Hash)));
     }
 
     private static AccessKeys Decode(byte[] bytes)

@@ -171,7 +171,14 @@ internal sealed class BackupCommand
     {
         var file = session.Get(_key) ?? DataDirectory.KeyOf(session.Get(_data));
         var encrypted = EncryptedSigningKey.Encrypt(file, OriginalKey.ReadPassphrase(passphrase));
-        if (place.Read(SigningKeyFile.Name) is null || new SigningKeyEditor(file).List().Any(key => key.CanSign && key.Id == run.SignerId))
+        var saved = place.Read(SigningKeyFile.Name)?.Bytes;
+        if (saved.AsSpan().IndexOf("BEGIN PRIVATE KEY"u8) >= 0)
+        {
+            throw CliException.Usage(
+                $"--with-key would overwrite the unencrypted {SigningKeyFile.Name} in '{place.Location}'. Use another place.");
+        }
+
+        if (saved is null || new SigningKeyEditor(file).List().Any(key => key.CanSign && key.Id == run.SignerId))
         {
             return encrypted;
         }
