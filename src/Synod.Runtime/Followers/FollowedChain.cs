@@ -42,6 +42,8 @@ internal sealed partial class FollowedChain
     /// <summary>Answers reads from the copy.</summary>
     public Shard Shard { get; }
 
+    public CopyRole Copy => CopyRole.Of(Shard);
+
     /// <summary>The time since it has taken a page of blocks, even an empty one, or seen an unchanged head, or since its start.</summary>
     public TimeSpan Silence => _ports.Time.GetElapsedTime(AnsweredAt);
 
@@ -213,7 +215,7 @@ internal sealed partial class FollowedChain
         foreach (var (_, shard, needed, named) in Dependency.Of(block, Chain.State))
         {
             await UntilAsync(shards[shard], state => ChainProgress.Of(state).Covers(needed), stop);
-            if (named is var (position, leaf) && await shards[shard].LeafOfCopyAsync(position) != leaf)
+            if (named is var (position, leaf) && await CopyRole.Of(shards[shard]).LeafAsync(position) != leaf)
             {
                 throw await AccuseAsync(
                     source,
@@ -240,7 +242,7 @@ internal sealed partial class FollowedChain
         // Erases first, and then writes the block that records the erasure. After a crash, only unwritten blocks are fetched again.
         foreach (var erased in OtherThanPostings(draft.Block).Select(MetadataErased.In).OfType<MetadataErased>())
         {
-            await Shard.EraseCopyAsync(erased);
+            await Copy.EraseAsync(erased);
         }
 
         if (draft.StoreFormat > _format)
@@ -261,7 +263,7 @@ internal sealed partial class FollowedChain
         }
 
         await Chain.CommitAsync(draft, null, next?.Bytes, CancellationToken.None);
-        Shard.OpenCopy();
+        Copy.Open();
     }
 
     private static IEnumerable<Entry> OtherThanPostings(Block block) =>

@@ -59,7 +59,7 @@ internal sealed class FollowedLedger
             await chain.LoadAsync();
         }
 
-        Array.ForEach(_chains, chain => chain.Shard.OpenCopy());
+        Array.ForEach(_chains, chain => chain.Copy.Open());
     }
 
     /// <summary>Follows and compares until it is stopped, or the copy has a fault that needs an operator. It never throws.</summary>
@@ -77,7 +77,7 @@ internal sealed class FollowedLedger
         catch (Exception e)
         {
             _stopped = $"The ledger {Router.Info.Name} is not copied any more: {e.Message}";
-            Array.ForEach(_chains, chain => chain.Shard.StopCopy(e));
+            Array.ForEach(_chains, chain => chain.Copy.Stop(e));
         }
     }
 

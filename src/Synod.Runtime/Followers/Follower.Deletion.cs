@@ -116,7 +116,7 @@ public sealed partial class Follower
         NoteTombstone(name);
         foreach (var shard in _kept.TryRemove(name, out var ledger) ? ledger.Shards : [])
         {
-            shard.CloseCopy();
+            CopyRole.Of(shard).Close();
         }
     }
 

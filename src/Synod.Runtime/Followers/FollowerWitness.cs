@@ -76,7 +76,7 @@ public sealed class FollowerWitness
         FollowedChain chain, CheckpointProof request, Checkpoint offered, CancellationToken cancellationToken)
     {
         var (shard, misfit) = (chain.Shard, await FindMisfitAsync(chain, request, offered));
-        var isCopied = await shard.HasCopiedAsync(offered, misfit is null ? LongestWait : TimeSpan.Zero, cancellationToken);
+        var isCopied = await chain.Copy.HasCopiedAsync(offered, misfit is null ? LongestWait : TimeSpan.Zero, cancellationToken);
         if (isCopied == false && _forks.TryAdd(
             shard.Key, $"The service's key has signed another history of {shard.Key}. This witness has refused:\n{request.Note}".TrimEnd()))
         {

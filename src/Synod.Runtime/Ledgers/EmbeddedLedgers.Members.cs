@@ -38,7 +38,8 @@ public sealed partial class EmbeddedLedgers
                 else if (known.Members is not null)
                 {
                     await OpenAsync(known);
-                    create = await FindConsortium(known.Name)!.TryJoinAsync(membership) ? create with { Members = known.Members } : create;
+                    var role = MemberRole.Of(FindConsortium(known.Name)!);
+                    create = await role.TryJoinAsync(membership) ? create with { Members = known.Members } : create;
                 }
 
                 return await CreateLedgerAsync(create, CancellationToken.None);

@@ -12,6 +12,6 @@ public sealed record ChangeMembers(string? Members, bool IsAfterStop = false) : 
 
     ValueTask<ConsortiumView?> ILedgerQuestion<ConsortiumView?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
         ledger is { Info.Members: not null, Shards: [Shard shard] }
-            ? shard.ChangeMembersAsync(Members is null ? null : MemberList.Parse(Members), IsAfterStop)
+            ? MemberRole.Of(shard).ChangeMembersAsync(Members is null ? null : MemberList.Parse(Members), IsAfterStop)
             : default;
 }

@@ -84,7 +84,7 @@ public sealed record SumAccounts(SumFilter Filter) : ShardQuestion<ShardSums>, I
         }
 
         // A follower can neither confirm nor pause the shards that it copies.
-        if (ledger.Shards[0] is Shard { IsCopy: true })
+        if (ledger.Shards[0] is Shard { Role: CopyRole })
         {
             var before = Array.ConvertAll(await ledger.Across.HeadsAsync(cancellationToken), head => head.Entries);
             return (await ledger.AskEachAsync(this, cancellationToken), before);

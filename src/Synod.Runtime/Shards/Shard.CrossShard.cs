@@ -46,7 +46,7 @@ public sealed partial class Shard
     public async ValueTask<IReadOnlyList<int>> LastAbortsAsync(
         IReadOnlyList<TransactionId> ids, CancellationToken cancellationToken)
     {
-        ThrowIfUnavailable();
+        _life.ThrowIfUnavailable();
         return await _reads.LastAbortsAsync(ids, cancellationToken);
     }
 
@@ -68,7 +68,7 @@ public sealed partial class Shard
             }
             catch (StoreException e) when (e is not CorruptRecordException)
             {
-                shard.ThrowIfUnavailable();
+                shard._life.ThrowIfUnavailable();
                 throw;
             }
         }

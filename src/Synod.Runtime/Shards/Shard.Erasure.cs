@@ -14,8 +14,8 @@ public sealed partial class Shard
     /// <inheritdoc/>
     public async ValueTask<MetadataErasure?> EraseMetadataAsync(MetadataOwner owner, CancellationToken cancellationToken)
     {
-        RequireOwn(owner);
-        await ConfirmByLoopAsync(default, cancellationToken);
+        Role.RequireOwn(owner);
+        await ConfirmByRoleAsync(default, cancellationToken);
         return await EntriesOfAsync(owner, cancellationToken) switch
         {
             null => null,
@@ -71,8 +71,25 @@ public sealed partial class Shard
         var left = await EraseEntriesAsync(entries);
 
         // Forces a new block. An answer from before the erasure names the newest block, and would otherwise still count as current.
-        await ConfirmByLoopAsync(new Timestamp(Read(s => s.HeadTimestamp).Microseconds + 1), CancellationToken.None);
+        await ConfirmByRoleAsync(new Timestamp(Read(s => s.HeadTimestamp).Microseconds + 1), CancellationToken.None);
         return left;
+    }
+
+    /// <summary>Repeats an erasure that a block from elsewhere records.</summary>
+    /// <returns>False if an acceptor may still have some of the metadata.</returns>
+    internal async ValueTask<bool> TryRepeatErasureAsync(MetadataErased erased)
+    {
+        // In a consortium, a faulty member may name the entries of others.
+        var entries = new List<ulong>();
+        foreach (var entry in erased.Entries.Where(entry => entry < _chain.State.TreeSize))
+        {
+            if (MetadataOwner.Of((await _blocks.OfEntryAsync(entry, CancellationToken.None)).Entry(entry)) == erased.Owner)
+            {
+                entries.Add(entry);
+            }
+        }
+
+        return await EraseEntriesAsync(entries) is { Missing.Count: 0 };
     }
 
     private async ValueTask<Unerased> EraseEntriesAsync(IReadOnlyList<ulong> entries)
@@ -190,8 +207,8 @@ public sealed partial class Shard
     {
         while (true)
         {
-            var current = _chain.Read(s => s.Settings.GetValueOrDefault(ErasureSetting));
-            var change = new ChangeSetting(ErasureSetting, text, current?.Position);
+            var current = _chain.Read(s => s.Settings.GetValueOrDefault(Role.ErasureSetting));
+            var change = new ChangeSetting(Role.ErasureSetting, text, current?.Position);
             switch (current?.Value == text ? null : (await SubmitAsync([change], CancellationToken.None))[0])
             {
                 case null or CommandResult.Done:

@@ -1,15 +1,23 @@
+using Synod.Consensus;
+
 namespace Synod.Runtime;
 
 /// <content>Reads, which run concurrently with the loop.</content>
 public sealed partial class Shard
 {
+    // How far a caller's clock may be ahead: a read as of such a time waits for it.
+    private static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(10);
+
+    // Timers count whole milliseconds, and may be that much early.
+    private static readonly TimeSpan TimerResolution = TimeSpan.FromMilliseconds(1);
+
     /// <summary>The shard's status. It needs no I/O, and is available in every state.</summary>
     public LedShard Status
     {
         get
         {
             var (height, timestamp) = Read(state => (state.Height, state.HeadTimestamp));
-            return new LedShard(Key, _unavailable ?? FindClockDoubt(), height, timestamp, AheadOfClock, Waiting);
+            return new LedShard(Key, _life.Unavailable ?? Role.FindClockDoubt(), height, timestamp, AheadOfClock, Waiting);
         }
     }
 
@@ -19,11 +27,14 @@ public sealed partial class Shard
     /// <summary>The damage that reads of the shard have found.</summary>
     public IReadOnlyList<ShardDamage> Damage => _chain.Index.Damage.All;
 
+    /// <summary>How far the shard's time is ahead of this machine's clock; less than 0 if it is behind.</summary>
+    public TimeSpan AheadOfClock => Unavailable is null ? Role.ReadClock().Ahead : TimeSpan.Zero;
+
     /// <inheritdoc/>
     public ValueTask<ShardHead> HeadAsync(CancellationToken cancellationToken)
     {
-        ThrowIfUnreadable();
-        var clock = ReadClock();
+        _life.ThrowIfUnreadable();
+        var clock = Role.ReadClock();
         return new(_chain.Read(s => new ShardHead(
             _reads.SeenIn(s), s.TreeSize, s.TreeRoot, s.Digest, s.HeadTimestamp, s.AccountCount)
         {
@@ -45,7 +56,7 @@ public sealed partial class Shard
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<Setting>> SettingsAsync(CancellationToken cancellationToken)
     {
-        ThrowIfUnavailable();
+        _life.ThrowIfUnavailable();
         return new(_chain.Read(state => state.Settings).Values.ToArray());
     }
 
@@ -75,7 +86,7 @@ public sealed partial class Shard
         WithShardFailure(_reads.FindTransactionAsync(id, consistency, cancellationToken));
 
     /// <summary>True once the shard has read its whole chain.</summary>
-    internal bool IsRecovered => IsCopy ? _unavailable is null : _recovered.Task.IsCompletedSuccessfully;
+    internal bool IsRecovered => _life.IsRecovered;
 
     /// <inheritdoc cref="FoundDamage.ForgetBlock"/>
     internal void ForgetDamage(ulong height) => _chain.Index.Damage.ForgetBlock(height);
@@ -83,26 +94,144 @@ public sealed partial class Shard
     /// <summary>The checkpoint of the newest block.</summary>
     internal ValueTask<string> CheckpointAsync(CancellationToken cancellationToken) => _reads.CheckpointAsync(cancellationToken);
 
-    bool ILeadership.IsCopy => IsCopy;
+    IShardRole ILeadership.Role => Role;
 
     SigningKeys ILeadership.Keys => _ports.Signer.Keys;
 
-    WitnessCollector? ILeadership.Witnesses => _witnesses;
+    void ILeadership.ThrowIfUnavailable() => _life.ThrowIfUnavailable();
 
-    void ILeadership.ThrowIfUnavailable() => ThrowIfUnavailable();
-
-    void ILeadership.ThrowIfUnreadable() => ThrowIfUnreadable();
+    void ILeadership.ThrowIfUnreadable() => _life.ThrowIfUnreadable();
 
     ValueTask ILeadership.ReachAsync(AsOf asOf, CancellationToken cancellationToken) => ReachAsync(asOf, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask ConfirmAsync(CancellationToken cancellationToken) => ConfirmAsync(default, cancellationToken);
+
+    private async ValueTask ConfirmAsync(Timestamp time, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ConfirmByRoleAsync(time, cancellationToken);
+        }
+        catch (UnavailableException)
+        {
+            if (!await ConfirmReadOnlyAsync(time, cancellationToken))
+            {
+                throw;
+            }
+        }
+    }
+
+    /// <summary>Waits for <see cref="IShardRole.ConfirmAsync"/>. Fails in a shard that cannot write.</summary>
+    internal async ValueTask ConfirmByRoleAsync(Timestamp time, CancellationToken cancellationToken)
+    {
+        _life.ThrowIfUnavailable();
+        try
+        {
+            await Role.ConfirmAsync(time).WaitAsync(_options.SubmitTimeout, _ports.Time, cancellationToken);
+        }
+        catch (TimeoutException)
+        {
+            throw new UnavailableException(UnavailableReason.NoQuorum, $"The {Role.Deciders} did not confirm in time.");
+        }
+    }
+
+    /// <summary>True if the shard is read-only, has a block at or after this time, and lacks no chosen block.</summary>
+    /// <remarks>Ballots prove nothing here: our prepare may have failed, and a write that was reported as failed may be a vote.</remarks>
+    private async ValueTask<bool> ConfirmReadOnlyAsync(Timestamp time, CancellationToken cancellationToken) =>
+        _life.ReadOnly is { } head && time <= head.Time && _acceptors.Find(head.Set) is { } set
+        && await set.IsUndecidedAsync(new Slot(head.Height + 1), cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken)
+    {
+        _life.ThrowIfUnavailable();
+        var before = Role.ReadClock();
+        Role.ReadClock(accepts: true);
+
+        // Not the difference of the two readings, which would count a pause of this thread as a step.
+        return new(before.State is ClockState.Waits or ClockState.WaitsForPerson ? -before.Ahead : TimeSpan.Zero);
+    }
+
+    /// <summary>How long ago something was, by the shard's time.</summary>
+    internal TimeSpan TimeSince(Timestamp then) => Now().ToDateTimeOffset() - then.ToDateTimeOffset();
+
+    private Timestamp Now() => Role.ReadClock().Time;
+
+    /// <inheritdoc/>
+    public ValueTask ReachAsync(Timestamp time, CancellationToken cancellationToken) =>
+        ReachAsync(new AsOf(null, time), cancellationToken);
+
+    /// <inheritdoc cref="ILeadership.ReachAsync"/>
+    private async ValueTask ReachAsync(AsOf asOf, CancellationToken cancellationToken)
+    {
+        _life.ThrowIfUnreadable();
+        if (!IsPast(asOf))
+        {
+            // Another leader may have made the block.
+            await ConfirmAsync(cancellationToken);
+        }
+
+        while (!IsPast(asOf))
+        {
+            if (Read(state => state.Stage.HasEnded))
+            {
+                throw UnavailableException.Deleted(Key.Ledger);
+            }
+
+            var clock = Role.ReadClock();
+            var ahead = asOf.Time is { } time ? time.ToDateTimeOffset() - clock.Time.ToDateTimeOffset() : TimeSpan.MaxValue;
+            if (ahead > ClockTolerance)
+            {
+                var (height, newest) = _chain.Read(s => (s.Height, s.HeadTimestamp));
+                throw new NotYetException(
+                    (asOf.Time is null ? $"There is no block {asOf.Height} yet" : $"The time {asOf.Time} has not come yet")
+                    + $": the newest block of shard {Key.Number} is {height}, of {newest}.{(clock.Problem is { } why ? " " + why : "")}");
+            }
+
+            if (ahead > TimeSpan.Zero)
+            {
+                await Task.Delay(ahead + TimerResolution, _ports.Time, cancellationToken);
+            }
+            else
+            {
+                await ConfirmAsync(asOf.Time!.Value, cancellationToken);
+            }
+        }
+    }
+
+    private bool IsPast(AsOf asOf) => _chain.Read(s => asOf.Time is { } time ? time <= s.HeadTimestamp : (asOf.Height ?? 0) <= s.Height);
 
     // A deposed leader may lack a block that is known to be chosen.
     private ValueTask CatchUpToAsync(ulong height, CancellationToken cancellationToken) =>
         ReachAsync(new AsOf(height, null), cancellationToken);
 
+    /// <summary>Reads something of the state between two blocks.</summary>
+    internal T Read<T>(Func<ShardState, T> read) => _chain.Read(read);
+
     /// <summary>Reads the state in this process, without confirming leadership.</summary>
     private ValueTask<T> ReadStateAsync<T>(Func<ShardState, T> read)
     {
-        ThrowIfUnreadable();
+        _life.ThrowIfUnreadable();
         return new(_chain.Read(read));
+    }
+
+    // A read that needs unwritten index rows fails for the shard's own reason, which tells callers to retry.
+    private ValueTask<T> WithShardFailure<T>(ValueTask<T> read)
+    {
+        return _life.Unavailable is null ? read : AwaitAsync(read);
+
+        async ValueTask<T> AwaitAsync(ValueTask<T> pending)
+        {
+            try
+            {
+                return await pending;
+            }
+            catch (StoreException e) when (e is not CorruptRecordException)
+            {
+                _life.ThrowIfUnavailable();
+                throw;
+            }
+        }
     }
 }

@@ -1,63 +1,30 @@
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Synod.Consensus;
+using Synod.Proofs;
 
 namespace Synod.Runtime;
 
 /// <summary>
-/// One shard in one process: a single loop that recovers the chain up to its tip, then makes blocks of the waiting commands. All state
-/// belongs to the loop; callers submit work and wait.
+/// One shard in one process: its chain, a mailbox where callers leave work and wait, and the reads. Its <see cref="IShardRole"/> extends
+/// the chain.
 /// </summary>
-/// <remarks>
-/// Safety rests on the acceptors alone. A second loop for the same shard, in this process or another, slows both down and
-/// harms neither.
-/// </remarks>
 public sealed partial class Shard : IShard, ILeadership
 {
-    private const long NoTurn = long.MinValue;
-
+    private readonly ShardIdentity _identity;
     private readonly ShardPorts _ports;
     private readonly ShardOptions _options;
-    private readonly ShardIdentity _identity;
-
-    // Null if this machine does not know the ledger's time zone. It cannot tell the days apart then, and takes a refund of any date.
-    private readonly LedgerCalendar? _calendar;
     private readonly ILogger _log;
+    private readonly ShardLife _life;
     private readonly Mailbox _mailbox;
-    private readonly SubmitDeadline _deadline;
     private readonly ShardAcceptors _acceptors;
     private readonly ShardChain _chain;
-    private readonly bool _isWarm;
-    private readonly ShardProposer _proposer;
     private readonly ChosenBlocks _blocks;
     private readonly EarlierTransactions _earlier;
     private readonly ShardReads _reads;
-    private readonly WitnessCollector? _witnesses;
-    private readonly TaskCompletionSource<ShardRecovery> _recovered = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    // Written by the loop, read by any thread.
-    private volatile UnavailableException? _unavailable =
-        new(UnavailableReason.Starting, "The shard is catching up with its chain.");
-
-    // Used by the loop only.
-    private PendingBlock? _inDoubt;
-    private LookAhead? _ahead;
-
-    // The next block, executed on top of the one that was decided last.
-    private PendingBlock? _prepared;
-
-    // False after a block with known transactions, such as a repeated batch. Executing the next one as new would probably be wasted.
-    private bool _expectsNew = true;
-    private bool _hasLed;
-
-    // A lower bound of the store's declared format. Stores begin with 1.
-    private int _storeFormat = StoreFormats.First;
-    private int _failures;
-
-    private volatile bool _draining;
-
-    // Written by the loop, read by any thread: the timestamp at which its turn began.
-    private long _turnStart = NoTurn;
+    private readonly SubmitDeadline _deadline;
+    private readonly ConcurrentDictionary<BackgroundWork, string?> _troubles = new(concurrencyLevel: 1, capacity: 2);
 
     /// <summary>A shard that does nothing until <see cref="RunAsync"/> is called.</summary>
     public Shard(ShardKey key, ShardIdentity identity, ShardPorts ports, ShardOptions options, ILogger log)
@@ -74,50 +41,106 @@ public sealed partial class Shard : IShard, ILeadership
         ArgumentNullException.ThrowIfNull(options);
         Key = key;
         _identity = identity;
-        _calendar = LedgerCalendar.TryFind(identity.TimeZone, out var calendar) ? calendar : null;
         _ports = ports;
         _options = options;
         _log = log;
         _mailbox = new Mailbox(options.MaxWaitingCommands);
         _deadline = new SubmitDeadline(options.SubmitTimeout, ports.Time, GiveUp);
         _acceptors = new ShardAcceptors(key, ports, options);
-        _isWarm = follower is { IsSound: true };
-        _chain = _isWarm ? follower!.Chain : new ShardChain(
-            key, _acceptors, ports.Index, ports.Signer, options, ports.Time, log,
-            IsOfConsortium ? height => _member?.Given.Journal.FindDecision(height) : ports.CopiedSignature);
-        _member = OpenMember();
-        _proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain);
+
+        // A leader's chain signs its checkpoints. The other chains are given the signatures.
+        MemberRole? member = null;
+        var signatureOf = identity.Members is null ? ports.CopiedSignature : height => member!.FindDecision(height);
+        var isWarm = follower is { IsSound: true };
+        _chain = isWarm ? follower!.Chain : new(key, _acceptors, ports.Index, ports.Signer, options, ports.Time, log, signatureOf);
+        _life = new ShardLife(key, _chain, isWarm, _mailbox, ports, options, log);
         _blocks = new ChosenBlocks(key, _acceptors, _chain.Index, ports.Cache, ports.Time);
         _earlier = new EarlierTransactions(key, _chain.Index, _blocks);
-        _pauses = new ShardPauses(ports.Time);
-        _reads = new ShardReads(key, _chain, _blocks, _earlier, this, _pauses, ports.Time);
-        _witnesses = ports.Witnesses is { } witnesses && !IsOfConsortium ? new WitnessCollector(_reads, witnesses, log) : null;
+        var pauses = new ShardPauses(ports.Time);
+        _reads = new ShardReads(key, _chain, _blocks, _earlier, this, pauses, ports.Time);
+
+        var parts = new ShardParts(identity, ports, options, log, _life, _mailbox, _acceptors, _chain, _blocks, _earlier, _reads);
+        var proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain);
+        Role = identity.Members is not null ? member = new MemberRole(this, parts, proposer)
+            : ports.CopiedSignature is not null ? new CopyRole(this, parts)
+            : new PaxosRole(this, parts, proposer, pauses);
     }
+
+    /// <summary>The refusal of everything that a follower cannot do.</summary>
+    public static UnavailableException OnlyFollows => new(
+        UnavailableReason.Follower, "This is a follower. It answers reads from its copy, which may be behind: ask the service it follows.");
 
     /// <inheritdoc/>
     public ShardKey Key { get; }
 
     /// <summary>Completes when the shard first answers; faults if it never will.</summary>
-    public Task<ShardRecovery> Recovered => _recovered.StayOnScheduler();
+    public Task<ShardRecovery> Recovered => _life.Recovered;
 
     /// <summary>Null while the shard answers; otherwise why it does not. A shard that only fails to write still answers reads.</summary>
-    public UnavailableException? Unavailable => _unavailable;
+    public UnavailableException? Unavailable => _life.Unavailable;
 
     /// <summary>The failure that keeps the shard from answering, if another process may not have it; otherwise null.</summary>
     public string? Failure =>
-        _unavailable is { InnerException: NoQuorumException or (StoreException and not CorruptRecordException) } why
+        _life.Unavailable is { InnerException: NoQuorumException or (StoreException and not CorruptRecordException) } why
             ? $"{Key} failed there: {why.Message}"
             : null;
 
     /// <summary>For how long the loop has worked on its current block or confirmation; zero while it waits for work.</summary>
-    public TimeSpan TurnTime =>
-        Volatile.Read(ref _turnStart) is not NoTurn and var start ? _ports.Time.GetElapsedTime(start) : TimeSpan.Zero;
+    public TimeSpan TurnTime => _life.TurnTime;
+
+    /// <summary>The members as this process sees them; null for a ledger of one organisation, and before block 1 is read.</summary>
+    public ConsortiumView? Consortium => Role.Consortium
+        ?? (Read(state => state.Signers.Members) is { } list
+            ? new(list, null, [.. list.Members.Select(one => new MemberView(one))]) : null);
+
+    /// <summary>The shard's work in the background that fails now.</summary>
+    public IEnumerable<Trouble> Troubles =>
+    [
+        .. _troubles.SelectMany(noted => Trouble.Of(noted.Key, noted.Value)),
+        .. Trouble.Of(BackgroundWork.Snapshots, _chain.SnapshotTrouble),
+        .. Role.Troubles,
+    ];
+
+    /// <summary>How the shard gets its blocks.</summary>
+    internal IShardRole Role { get; }
+
+    /// <summary>The chain. Outside the loop only a follower writes it, and only that of a copy.</summary>
+    internal ShardChain Chain => _chain;
 
     /// <summary>How many commands are not answered yet.</summary>
     internal int Waiting => _mailbox.Waiting;
 
     /// <inheritdoc cref="AcceptorSet.Requests"/>
     internal WorkCount AcceptorRequests => _acceptors.Requests;
+
+    /// <inheritdoc cref="WitnessCollector.Unwitnessed"/>
+    internal TimeSpan Unwitnessed => Role.Witnesses?.Unwitnessed ?? TimeSpan.Zero;
+
+    /// <summary>A line of the status for each shard that has witnesses, or for the ten that are furthest behind.</summary>
+    public static IReadOnlyList<string> SummarizeWitnesses(IEnumerable<Shard> shards) =>
+        [.. shards.OrderByDescending(shard => shard.Unwitnessed).Select(shard => shard.Role.Witnesses?.Summary).OfType<string>().Take(10)];
+
+    /// <summary>
+    /// Runs the shard until it is drained, is deposed for good, or finds a fault that needs an operator. It never throws. The token stops
+    /// it at any point, which for the chain is the same as a crash.
+    /// </summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        var life = _life.RunAsync(Role, cancellationToken);
+        await (Role.Witnesses?.RunAsync(life) ?? life);
+
+        // Waits for all writes, since the host closes the stores next.
+        await _chain.EndAsync();
+        _blocks.Forget();
+        Role.OnEnded();
+    }
+
+    /// <summary>Ends the loop after all waiting commands are answered, with a snapshot for a quick start.</summary>
+    public void Drain()
+    {
+        _life.Drain();
+        Role.Wake();
+    }
 
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
@@ -142,88 +165,33 @@ public sealed partial class Shard : IShard, ILeadership
             }
         }
 
-        if (IsOfConsortium && RefusalOfConsortium(commands, validity) is { } result)
-        {
-            return new([.. commands.Select(_ => result)]);
-        }
-
-        return IsOfConsortium && NeedsCheck(commands)
-            ? CheckAndEnqueueAsync(commands, validity, cancellationToken)
-            : EnqueueAsync(commands, validity, cancellationToken);
+        return Role.AdmitAsync(commands, validity, cancellationToken);
     }
 
-    private ValueTask<IReadOnlyList<CommandResult>> EnqueueAsync(
+    /// <summary>Queues commands that the role has admitted, and waits for their results.</summary>
+    internal ValueTask<IReadOnlyList<CommandResult>> EnqueueAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
         var submission = new WaitingCommands(commands, validity);
-        if (((IsCopy ? OnlyFollows : _unavailable) ?? FindClockDoubt() ?? _mailbox.TryAdd(submission)) is { } refusal)
+        if ((_life.Unavailable ?? Role.FindClockDoubt() ?? _mailbox.TryAdd(submission)) is { } refusal)
         {
-            return new([.. commands.Select(_ => new CommandResult.Failed(refusal))]);
+            return AnswerAll(commands, new CommandResult.Failed(refusal));
         }
 
         // The loop may have failed all waiting commands between the check and the addition.
-        if (_unavailable is { } since)
+        if (_life.Unavailable is { } since)
         {
-            submission.GiveUp(new CommandResult.Failed(since), Unknown(since.Message));
+            submission.GiveUp(new CommandResult.Failed(since), ShardLife.Unknown(since.Message));
         }
 
         _deadline.Watch(submission);
-        _member?.Given.Signal.Wake();
+        Role.OnQueued();
         return new(submission.Done.WaitAsync(cancellationToken));
     }
 
-    /// <inheritdoc/>
-    public ValueTask ConfirmAsync(CancellationToken cancellationToken) => ConfirmAsync(default, cancellationToken);
-
-    private async ValueTask ConfirmAsync(Timestamp time, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await ConfirmByLoopAsync(time, cancellationToken);
-        }
-        catch (UnavailableException)
-        {
-            if (!await ConfirmReadOnlyAsync(time, cancellationToken))
-            {
-                throw;
-            }
-        }
-    }
-
-    private async ValueTask ConfirmByLoopAsync(Timestamp time, CancellationToken cancellationToken)
-    {
-        ThrowIfUnavailable();
-        if (IsCopy)
-        {
-            RequireCopied(time);
-            return;
-        }
-
-        try
-        {
-            var confirmed = _mailbox.AddConfirmation(time);
-            _pauses.Wake();
-            _member?.Given.Signal.Wake();
-            await confirmed.WaitAsync(_options.SubmitTimeout, _ports.Time, cancellationToken);
-        }
-        catch (TimeoutException)
-        {
-            throw new UnavailableException(UnavailableReason.NoQuorum, $"The {Deciders} did not confirm in time.");
-        }
-    }
-
-    /// <summary>Reads something of the state between two blocks.</summary>
-    internal T Read<T>(Func<ShardState, T> read) => _chain.Read(read);
-
-    /// <summary>Ends the loop after all waiting commands are answered, with a snapshot for a quick start.</summary>
-    public void Drain()
-    {
-        // The flag first: closing wakes the loop, and it must then see that it is to end.
-        _draining = true;
-        _mailbox.Close(Draining);
-        _pauses.Wake();
-        _member?.Given.Signal.Wake();
-    }
+    /// <summary>The same result for each command.</summary>
+    internal static ValueTask<IReadOnlyList<CommandResult>> AnswerAll(IReadOnlyList<Command> commands, CommandResult result) =>
+        new([.. commands.Select(_ => result)]);
 
     private void ThrowIfUnfit(Command command)
     {
@@ -247,16 +215,38 @@ public sealed partial class Shard : IShard, ILeadership
 
     private void GiveUp(WaitingCommands submission)
     {
-        var late = $"The {Deciders} did not decide in time.";
-        submission.GiveUp(new CommandResult.Failed(new UnavailableException(UnavailableReason.NoQuorum, late)), Unknown(late));
+        var late = $"The {Role.Deciders} did not decide in time.";
+        submission.GiveUp(new CommandResult.Failed(new UnavailableException(UnavailableReason.NoQuorum, late)), ShardLife.Unknown(late));
     }
 
-    private UnavailableException Draining =>
-        Read(state => state.Stage.HasEnded) ? UnavailableException.Deleted(Key.Ledger)
-        : new(UnavailableReason.Draining, "The server is shutting down.");
+    async ValueTask<(ulong Slot, Hash256 Hash)> ILeadership.MoveAsync(int revision, int set, CancellationToken cancellationToken)
+    {
+        _life.ThrowIfUnavailable();
+        if (_acceptors.Store.Plan.Revision < revision)
+        {
+            await _acceptors.Store.RefreshAsync(cancellationToken);
+        }
 
-    private static CommandResult.Failed Unknown(string why) => new(new OutcomeUnknownException(
-        why + " The command may still take effect: repeat it with the same id to learn."));
+        await Role.AwaitMoveAsync(cancellationToken);
+        var (named, change, head) = Read(state => (_acceptors.NamedIn(state), state.AcceptorChange, (state.Height, state.HeadHash)));
+        return named < set ? head
+            : change is var (entry, position) && entry.Set == new AcceptorSetId(_acceptors.Store.Store, set)
+                && await _chain.Index.BlockOfEntryAsync(Key, position, cancellationToken) is var row ? (row!.Height, row.Hash)
+            : default;
+    }
+
+    /// <summary>Notes how a round of some work has ended, and logs a failure when it begins.</summary>
+    /// <param name="work">The work.</param>
+    /// <param name="failure">What is wrong; null for nothing.</param>
+    internal void NoteRound(BackgroundWork work, string? failure)
+    {
+        if (failure is not null && _troubles.GetValueOrDefault(work) is null)
+        {
+            _log.LogWarning("{Trouble}", failure);
+        }
+
+        _troubles[work] = failure;
+    }
 
     // A fresh id for every incarnation: without it a restarted process could reuse a ballot for another value.
     internal static ProposerId DrawProposerId(IEntropy entropy)
@@ -271,14 +261,5 @@ public sealed partial class Shard : IShard, ILeadership
         while (id == ProposerId.Nobody);
 
         return id;
-    }
-
-    private void ThrowIfUnavailable()
-    {
-        if (_unavailable is { } unavailable)
-        {
-            // A fresh exception for each caller: an exception object is not to be thrown twice at once.
-            throw new UnavailableException(unavailable.Reason, unavailable.Message, unavailable);
-        }
     }
 }

@@ -100,6 +100,14 @@ internal readonly record struct ClockReading(Timestamp Time, TimeSpan Ahead, Clo
             $"This machine's clock is {Difference} ahead of the ledger's time, which follows so far only after `synod clock accept`.",
     };
 
+    /// <summary>The wall clock's time, or the newest block's if that is later.</summary>
+    public static ClockReading Unguarded(TimeProvider clock, ShardChain chain)
+    {
+        var (wall, newest) = (Timestamp.From(clock.GetUtcNow()), chain.Read(state => state.HeadTimestamp));
+        var time = wall > newest ? wall : newest;
+        return new ClockReading(time, time.ToDateTimeOffset() - wall.ToDateTimeOffset(), ClockState.Together, RefusesWrites: false);
+    }
+
     // 01:00:00, or 30.00:00:00 with days.
     private string Difference => TimeSpan.FromSeconds(Math.Round(Ahead.Duration().TotalSeconds)).ToString("c");
 }

@@ -20,7 +20,7 @@ internal sealed partial class ShardReads
 
         // A follower may not have reached the reader's timeline yet.
         var end = signers.EndOf(known.Timeline);
-        return _leadership.IsCopy && known.Entries > size && end == 0 ? null : PositionAfter(end < known.Entries ? end : 0);
+        return _leadership.Role is CopyRole && known.Entries > size && end == 0 ? null : PositionAfter(end < known.Entries ? end : 0);
     }
 
     /// <summary>Throws if a timeline's log has ended without something that a reader asks for.</summary>

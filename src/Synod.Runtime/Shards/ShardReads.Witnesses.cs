@@ -10,7 +10,7 @@ internal sealed partial class ShardReads
     /// <exception cref="UnavailableException">This is a follower, which lacks the signing keys.</exception>
     public IEnumerable<LogSigner> LogSigners()
     {
-        var origin = _leadership.IsCopy ? throw Shard.OnlyFollows : Read(state => state.Signers.Newest!.Origin);
+        var origin = _leadership.Role is CopyRole ? throw Shard.OnlyFollows : Read(state => state.Signers.Newest!.Origin);
         return _leadership.Keys.SecretsFor("log " + origin).Take(SignedNote.MaxSignatures - WitnessPolicy.MaxWitnesses - 1)
             .Select(seed => new LogSigner(origin, seed));
     }
@@ -30,8 +30,8 @@ internal sealed partial class ShardReads
     /// <summary>The receipt of a chosen entry, with a quorum of cosignatures; null if the shard has no witnesses.</summary>
     /// <exception cref="UnavailableException">No quorum comes in time, or this is a follower.</exception>
     public async ValueTask<string?> WitnessedReceiptAsync(ulong entry, CancellationToken cancellationToken) =>
-        _leadership.IsCopy ? throw Shard.OnlyFollows
-        : _leadership.Witnesses is { } witnesses && await witnesses.CoverAsync(entry, cancellationToken) is { } round
+        _leadership.Role is CopyRole ? throw Shard.OnlyFollows
+        : _leadership.Role.Witnesses is { } witnesses && await witnesses.CoverAsync(entry, cancellationToken) is { } round
             ? await ReceiptAsync(await _blocks.OfEntryAsync(entry, cancellationToken), entry, round.Size, round.Note, cancellationToken)
             : null;
 }

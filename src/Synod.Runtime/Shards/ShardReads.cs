@@ -49,6 +49,14 @@ internal sealed partial class ShardReads(
         return aborts.Count == 0 ? new int[ids.Count] : [.. ids.Select(id => aborts.GetValueOrDefault(id).Attempt)];
     }
 
+    /// <summary>Answers the commands of a decided block. The answer to a repeat is read from its earlier block.</summary>
+    public ValueTask AnswerAsync(PendingBlock pending, CancellationToken cancellationToken) => pending.AnswerAsync(
+        Key.Number, AccountsOf, async index =>
+        {
+            var block = await _blocks.OfEntryAsync(index, cancellationToken);
+            return new CommandResult.Done(block.Place(Key.Number, index), IsRepeat: true) { Leaf = block.Leaf(index) };
+        });
+
     /// <summary>The newest block of a state.</summary>
     public Seen SeenIn(ShardState state) => new(Key.Number, state.Height, state.HeadHash);
 
@@ -107,14 +115,11 @@ internal sealed partial class ShardReads(
 /// <summary>The interface between readers and a shard's leader: whether the shard answers, and whether its state is current.</summary>
 internal interface ILeadership
 {
-    /// <summary>True for a follower's copy, which may be behind.</summary>
-    bool IsCopy { get; }
+    /// <summary>How the shard gets its blocks.</summary>
+    IShardRole Role { get; }
 
     /// <summary>The store's signing keys.</summary>
     SigningKeys Keys { get; }
-
-    /// <summary>Collects the shard's cosignatures; null without witnesses.</summary>
-    WitnessCollector? Witnesses { get; }
 
     /// <summary>Throws unless the shard answers both reads and commands.</summary>
     /// <exception cref="UnavailableException">The shard does not answer, or is read-only.</exception>

@@ -9,7 +9,7 @@ namespace Synod.SeededBugs;
 /// </remarks>
 internal static class AnswerBugs
 {
-    private const string Shard = "Synod.Runtime.Shard";
+    private const string Leader = "Synod.Runtime.PaxosRole";
     private const string Reads = "Synod.Runtime.ShardReads";
     private const string Mailbox = "Synod.Runtime.Mailbox";
     private const string Waiting = "Synod.Runtime.WaitingCommands";
@@ -27,7 +27,7 @@ internal static class AnswerBugs
             Edits =
             [
                 new(
-                    Shard,
+                    Leader,
                     "if (pending.Count < _options.ManyCommands && !_mailbox.HasMore)",
                     """
                     if (pending.Draft.EntryCount > 0)
@@ -51,7 +51,7 @@ internal static class AnswerBugs
             Harm = "After a recovery a block that was in doubt counts as chosen if its slot has a block, whosever it is.",
             Edits =
             [
-                new(Shard, "if (chosen?.Hash == pending.Draft.Block.Header.Hash())", "if (chosen is not null)"),
+                new(Leader, "if (chosen?.Hash == pending.Draft.Block.Header.Hash())", "if (chosen is not null)"),
             ],
         },
         new()
@@ -63,7 +63,7 @@ internal static class AnswerBugs
             Edits =
             [
                 new(
-                    Shard + ".LeadOnceAsync",
+                    Leader + ".LeadOnceAsync",
                     "_mailbox.PutBack(confirmations);",
                     """
                     _inDoubt?.PutBack();
@@ -81,7 +81,7 @@ internal static class AnswerBugs
             Edits =
             [
                 new(
-                    Shard,
+                    Leader,
                     "ahead.Prepared = prepared;",
                     """
                     ahead.Prepared = prepared;
@@ -103,8 +103,8 @@ internal static class AnswerBugs
             Harm = "What was executed on top of a block is proposed though that block failed.",
             Edits =
             [
-                new(Shard, "ahead.Prepared?.PutBack();", "_prepared = ahead.Prepared;"),
-                new(Shard, "_prepared?.PutBack();\n        _prepared = null;\n", ""),
+                new(Leader, "ahead.Prepared?.PutBack();", "_prepared = ahead.Prepared;"),
+                new(Leader, "_prepared?.PutBack();\n        _prepared = null;\n", ""),
             ],
         },
         new()
@@ -124,7 +124,7 @@ internal static class AnswerBugs
             Edits =
             [
                 new(
-                    Shard + ".LeadOnceAsync",
+                    Leader + ".LeadOnceAsync",
                     "await _proposer.ConfirmAsync(cancellationToken);",
                     """
                     if (confirmations.Count > 0)
@@ -181,7 +181,7 @@ internal static class AnswerBugs
             Edits =
             [
                 new(
-                    Shard + ".LeadOnceAsync",
+                    Leader + ".LeadOnceAsync",
                     "confirmations.ForEach(c => c.Done.TrySetResult());",
                     """
                     confirmations.AddRange(_mailbox.TakeConfirmations());
@@ -198,7 +198,7 @@ internal static class AnswerBugs
             Harm = "A time counts as past by the leader's clock, and the next leader's, which is behind, puts a block into it.",
             Edits =
             [
-                new(Shard, "time <= s.HeadTimestamp", "time <= s.HeadTimestamp || time <= Now()"),
+                new("Synod.Runtime.Shard", "time <= s.HeadTimestamp", "time <= s.HeadTimestamp || time <= Now()"),
             ],
         },
         new()
@@ -222,7 +222,7 @@ internal static class AnswerBugs
             Checker = Deterministic,
             MaxSeeds = 10,
             Harm = "The pause after a failure does not come from the injected entropy, and no run with a failure can be repeated.",
-            Edits = [new(Shard + ".Backoff", "_ports.Entropy.Fill(random);", "Random.Shared.NextBytes(random);")],
+            Edits = [new("Synod.Runtime.ShardLife", "ports.Entropy.Fill(random);", "Random.Shared.NextBytes(random);")],
         },
     ];
 }

@@ -124,7 +124,7 @@ internal static class BookkeepingBugs
             Edits =
             [
                 new(
-                    "Synod.Runtime.Shard",
+                    "Synod.Runtime.PaxosRole",
                     "expiry.ToDateTimeOffset() - now.ToDateTimeOffset();",
                     "expiry.ToDateTimeOffset() - _ports.Time.GetUtcNow();"),
             ],

@@ -87,7 +87,7 @@ internal static class ChainBugs
             Edits =
             [
                 new(
-                    "Synod.Runtime.Shard",
+                    "Synod.Runtime.PaxosRole",
                     """
                     await ProposeAsync(pending, cancellationToken);
                     await _chain.CommitAsync(pending.Draft, pending.LookUp, cancellationToken);
@@ -138,7 +138,7 @@ internal static class ChainBugs
             Edits =
             [
                 new(
-                    "Synod.Runtime.Shard",
+                    "Synod.Runtime.PaxosRole",
                     "return _expectsNew = pending.LookUp is not null;",
                     "return _expectsNew = true;"),
             ],

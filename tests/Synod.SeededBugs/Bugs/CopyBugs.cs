@@ -12,7 +12,7 @@ internal static class CopyBugs
         OfFollowers(
             "follower-takes-a-block-early", ChainAudits, "A follower takes a block before what it names in other shards.",
             new SourceEdit(Chain, "Covers(needed)", "Covers(needed with { TreeSize = named?.Position ?? 0 })"),
-            new SourceEdit(Chain, "await shards[shard].LeafOfCopyAsync(position) != leaf", "leaf == default")),
+            new SourceEdit(Chain, "await CopyRole.Of(shards[shard]).LeafAsync(position) != leaf", "leaf == default")),
         OfFollowers(
             "follower-settles-books-early", BooksBalance, "A follower takes the last step of a closing before all shards have the first.",
             new SourceEdit(Chain, "Covers(needed)", "Covers(named is null ? new(1, default) : needed)")),
@@ -21,7 +21,7 @@ internal static class CopyBugs
             new SourceEdit("Synod.Ledger.Dependency", "case HoldEnded ended:", "case HoldEnded ended when ended.HoldId == ended.Id:")),
         OfFollowers(
             "follower-misses-an-erasure", VotesNeverGoBack, "A follower keeps metadata that the source has erased.",
-            new SourceEdit(Chain, "await Shard.EraseCopyAsync(erased);", "await Task.CompletedTask;")),
+            new SourceEdit(Chain, "await Copy.EraseAsync(erased);", "await Task.CompletedTask;")),
         OfFollowers(
             "follower-forgets-its-checkpoints", ReceiptsVerify, "After a crash a follower has no checkpoint to show as evidence.",
             new SourceEdit(

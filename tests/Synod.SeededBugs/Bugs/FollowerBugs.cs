@@ -46,8 +46,8 @@ internal static class FollowerBugs
                     """),
                 new(
                     Shard,
-                    "_proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain);",
-                    "_proposer = new ShardProposer(DrawProposerId(ports.Entropy), _isWarm ? _chain.Acceptors : _acceptors, _chain);"),
+                    "var proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain);",
+                    "var proposer = new ShardProposer(DrawProposerId(ports.Entropy), isWarm ? _chain.Acceptors : _acceptors, _chain);"),
             ],
         },
 

@@ -9,7 +9,7 @@ internal static class SetbackBugs
     [
         OfSetbacks(
             "shard-writes-before-its-timeline", OneHistory, "A restored shard goes on under the old origin.",
-            [new("Synod.Runtime.Shard", "while (IsTimelineDue || IsSignerDue)", "while (IsSignerDue)")]),
+            [new("Synod.Runtime.PaxosRole", "while (IsTimelineDue || IsSignerDue)", "while (IsSignerDue)")]),
         OfSetbacks(
             "service-writes-before-it-asks", Fences, "A service takes commands before its first round of asking.",
             [new("Synod.Runtime.EmbeddedLedgers", "_succession?.AskAsync(cancellationToken) ?? ", "")]),
@@ -26,13 +26,13 @@ internal static class SetbackBugs
             ]),
         OfSetbacks(
             "follower-ignores-the-hash-of-a-link", ChainAudits, "A follower takes shards of two histories.",
-            [new("Synod.Runtime.FollowedChain", "LeafOfCopyAsync(position) != leaf", "LeafOfCopyAsync(position) == default")]),
+            [new("Synod.Runtime.FollowedChain", "LeafAsync(position) != leaf", "LeafAsync(position) == default")]),
         OfSetbacks(
             "backup-copies-half-a-closing", ChainAudits, "A backup has the last step of a closing, and lacks a shard's first step.",
             [new("Synod.Runtime.ChainCopy", "Join(dependency.Needed)", "Join(new(dependency.Needed.TreeSize, default))")]),
         OfSetbacks(
             "timeline-begins-with-a-newer-key", ReceiptsVerify, "Lost receipts of a key that is newer than the backup still verify.",
-            [new("Synod.Runtime.Shard", "IsTimelineDue && signer is not null ?", "!IsSignerDue ?")]),
+            [new("Synod.Runtime.PaxosRole", "IsTimelineDue && signer is not null ?", "!IsSignerDue ?")]),
     ];
 
     private static SeededBug OfSetbacks(string name, string checker, string harm, SourceEdit[] edits) =>

@@ -12,7 +12,7 @@ internal static class StoredAcceptorBugs
 {
     private const string Acceptor = "Synod.Runtime.StoredAcceptor";
     private const string Proposer = "Synod.Runtime.ShardProposer";
-    private const string Shard = "Synod.Runtime.Shard";
+    private const string Leader = "Synod.Runtime.PaxosRole";
 
     private const string WriteAndAnswer = """
         var write = await store.WriteAsync(shard, request.Slot, step.State, known.Version, cancellationToken);
@@ -155,7 +155,7 @@ internal static class StoredAcceptorBugs
                     throw new DeposedException(blockCannotBeChosen: isOwnBlock && slot.IsRejectedByAll);
                     """),
                 new(
-                    Shard + ".LeadOnceAsync",
+                    Leader + ".LeadOnceAsync",
                     """
                     catch
                     {

@@ -1,0 +1,312 @@
+using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.Logging;
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <summary>
+/// The shard of a consortium ledger (docs/operate/consortium.md): its members decide the blocks, and this store's acceptors only keep them.
+/// It runs the turns of <see cref="MemberLoop"/>, and between them the operator's requests. A process that is no member only reads.
+/// </summary>
+[SuppressMessage("Reliability", "CA1001", Justification = "No wait handle of the semaphores is used.")]
+internal sealed class MemberRole : IShardRole
+{
+    private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(1);
+
+    private readonly Shard _shard;
+    private readonly ShardParts _parts;
+    private readonly ShardPorts _ports;
+    private readonly ShardLife _life;
+    private readonly Mailbox _mailbox;
+    private readonly ShardChain _chain;
+    private readonly ShardProposer _proposer;
+    private readonly MemberAdmission _admission;
+
+    // Held by the loop for each turn, and by each request of the member's operator.
+    private readonly SemaphoreSlim _turn = new(1);
+
+    // Held while a block is stored.
+    private readonly SemaphoreSlim _storing = new(1);
+
+    // Null until this process has joined the ledger.
+    private volatile ListChange? _member;
+
+    public MemberRole(Shard shard, ShardParts parts, ShardProposer proposer)
+    {
+        (_shard, _parts, _proposer) = (shard, parts, proposer);
+        (_ports, _life, _mailbox, _chain) = (parts.Ports, parts.Life, parts.Mailbox, parts.Chain);
+        _admission = new MemberAdmission(shard);
+        _member = OpenMember();
+    }
+
+    public string Deciders => "members";
+
+    public string ErasureSetting => MetadataErased.SettingOf(_member?.Given.Name);
+
+    public ConsortiumView? Consortium => IsMember ? _member!.View : null;
+
+    public IEnumerable<Trouble> Troubles => Trouble.Of(BackgroundWork.Members, (_member?.Warnings ?? []).Concat(AbsentMembers));
+
+    private ShardKey Key => _shard.Key;
+
+    private bool IsMember => _member is { HasLeft: false };
+
+    private UnavailableException OnlyReads => new(UnavailableReason.Stopped, WhyOnlyReads(Key));
+
+    private IEnumerable<string> AbsentMembers => _member is { HasLeft: false, View: var view }
+        ? view.Members.Where((member, number) => number != view.Self && !member.IsConnected)
+            .Select(member => $"The member {member.Member.Name} of the ledger '{Key.Ledger}' is not connected.")
+        : [];
+
+    /// <summary>The role of a consortium ledger's shard.</summary>
+    /// <exception cref="RefusedException">The shard is a follower's copy.</exception>
+    public static MemberRole Of(Shard shard) => shard.Role as MemberRole ?? throw ListChange.Conflict(WhyOnlyReads(shard.Key));
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        do
+        {
+            try
+            {
+                await _life.LoadAsync(cancellationToken);
+                await TakePartAsync(cancellationToken);
+            }
+            catch (Exception e) when (ShardLife.IsTransient(e) && !cancellationToken.IsCancellationRequested)
+            {
+                _life.CountFailure();
+                _life.Suspend(e is NoQuorumException ? UnavailableReason.NoQuorum : UnavailableReason.Starting, e);
+                await _life.BackOffAsync(cancellationToken);
+            }
+        }
+        while (!_life.IsDraining);
+
+        _life.EndDrained();
+    }
+
+    private async ValueTask TakePartAsync(CancellationToken cancellationToken)
+    {
+        var chain = new MemberChain(
+            _chain, _parts.Acceptors, _parts.Blocks, _parts.Earlier, Shard.DrawProposerId(_ports.Entropy), _storing, _ports.Format);
+        if (_member is null)
+        {
+            await LoadConsortiumAsync(chain, cancellationToken);
+            _life.Announce();
+            while (!_life.IsDraining && _member is null)
+            {
+                await _mailbox.WaitAsync(LongestWait, _ports.Time, cancellationToken);
+                ConfirmOwnCopy();
+            }
+        }
+
+        if (_member is { } member)
+        {
+            await RunMemberAsync(member, chain, cancellationToken);
+            await _chain.SnapshotAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>Runs until the shard drains and all commands are answered.</summary>
+    private async ValueTask RunMemberAsync(ListChange member, MemberChain chain, CancellationToken cancellationToken)
+    {
+        // First, since it locks the journal: two processes with one key would act as a faulty member.
+        var records = member.Given.Journal.Recover();
+        await LoadConsortiumAsync(chain, cancellationToken);
+        var orders = new OwnOrders(
+            member.Given.Journal, chain, _mailbox, () => PendingBlock.NewSalt(_ports.Entropy),
+            pending => _parts.Reads.AnswerAsync(pending, cancellationToken));
+        var loop = new MemberLoop(member, chain, _mailbox, orders, NewProbes, RepeatOwnAsync, _parts.Log);
+        using var stop = cancellationToken.UnsafeRegister(_ => member.Given.Signal.Wake(), null);
+        await _turn.WaitAsync(CancellationToken.None);
+        try
+        {
+            loop.Recover(records, await _chain.Index.BlockAsync(Key, _chain.State.Height, cancellationToken) is { Checkpoint: "" });
+            _life.Announce();
+            while (!_life.IsDraining || _mailbox.Waiting > 0)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                var wait = await loop.TurnAsync(cancellationToken);
+                ConfirmOwnCopy();
+                _turn.Release();
+                await member.Given.Signal.WaitAsync(wait, _ports.Time);
+                await _turn.WaitAsync(CancellationToken.None);
+            }
+        }
+        finally
+        {
+            loop.End();
+            _turn.Release();
+        }
+    }
+
+    private async ValueTask LoadConsortiumAsync(MemberChain chain, CancellationToken cancellationToken)
+    {
+        await _chain.Index.DrainAsync();
+
+        // Completes a block that only some acceptors have. A member stores only decided blocks, so that is safe.
+        await _proposer.RecoverAsync(yields: false, cancellationToken);
+        _chain.CheckIndexIsNotAhead();
+        if (_chain.State.Height == 0 && _member is not null)
+        {
+            var first = MemberBlocks.First(_chain.State, _member.Given.Membership.ReadHistory()[0].Members!);
+            await chain.CommitAsync(new Candidate(first, BlockCodec.Encode(first.Block)), cancellationToken);
+        }
+
+        if (_chain.State.Height > 0 && _chain.State.Signers[0].Members?.Hash != _parts.Identity.Members)
+        {
+            throw new CorruptRecordException($"Block 1 of {Key} does not have the member list that the ledger was created with.");
+        }
+    }
+
+    private MemberProbes NewProbes(MemberContext context)
+    {
+        var random = new byte[sizeof(ulong)];
+        _ports.Entropy.Fill(random);
+        return new MemberProbes(context, BinaryPrimitives.ReadUInt64BigEndian(random) >> 1, _parts.Options.SubmitTimeout);
+    }
+
+    // One absent acceptor of several must not keep the member from its blocks.
+    private async ValueTask RepeatOwnAsync(MetadataErased erased)
+    {
+        if (!await _shard.TryRepeatErasureAsync(erased))
+        {
+            _parts.Log.LogWarning("An acceptor may still have the metadata of the {Owner} in {Shard}. Erase it again.", erased.Owner, Key);
+        }
+    }
+
+    // A process that is no member has no members to ask, so its reads are of this copy, however old it is.
+    private void ConfirmOwnCopy()
+    {
+        if (IsMember)
+        {
+            return;
+        }
+
+        foreach (var (done, time) in _mailbox.TakeConfirmations())
+        {
+            _ = time > _chain.State.HeadTimestamp ? done.TrySetException(OnlyReads) : done.TrySetResult();
+        }
+
+        _mailbox.RemoveFinished();
+    }
+
+    public ValueTask<IReadOnlyList<CommandResult>> AdmitAsync(
+        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken) =>
+        IsMember
+            ? _admission.AdmitAsync(commands, validity, cancellationToken)
+            : Shard.AnswerAll(commands, new CommandResult.Failed(OnlyReads));
+
+    public Task ConfirmAsync(Timestamp time)
+    {
+        var confirmed = _mailbox.AddConfirmation(time);
+        Wake();
+        return confirmed;
+    }
+
+    // The other members refuse a wrong time, so this clock needs no guard of its own.
+    public ClockReading ReadClock(bool accepts = false) => ClockReading.Unguarded(_ports.Time, _chain);
+
+    // A consortium's chain names no acceptors. Its member stores every block after the present one with both sets.
+    public async ValueTask AwaitMoveAsync(CancellationToken cancellationToken)
+    {
+        await _storing.WaitAsync(CancellationToken.None);
+        _storing.Release();
+    }
+
+    public void RequireOwn(MetadataOwner owner)
+    {
+        if (_member?.Given.Name is { } name && MetadataErased.MemberOf(owner) != name)
+        {
+            throw new RefusedException(
+                new Refusal(RefusalCode.NotYours, $"The {owner} is not {name}'s: only its member has its metadata."));
+        }
+    }
+
+    public void Wake() => _member?.Given.Signal.Wake();
+
+    public void OnQueued() => Wake();
+
+    public void OnEnded() => _member?.Given.Dispose();
+
+    /// <summary>The members' decision of a block, which signs its checkpoint; null if this process lacks it.</summary>
+    public byte[]? FindDecision(ulong height) => _member?.Given.Journal.FindDecision(height);
+
+    /// <summary>Joins under a list of this ledger; false if nothing shows that it is one.</summary>
+    /// <exception cref="RefusedException">This process cannot be that member.</exception>
+    public ValueTask<bool> TryJoinAsync(Membership joining) => BetweenTurnsAsync<bool>(() =>
+    {
+        var (signers, list, given) = (_chain.Read(state => state.Signers), joining.List, _member?.Given);
+        if (signers.HasNamed(list.Key) && signers.Members!.Hash != list.Hash)
+        {
+            throw ListChange.Conflict($"The members have changed since this list. The ledger has the list {signers.Members.Hash}.");
+        }
+
+        if (joining.Trust is null && list.Hash != _parts.Identity.Members
+            && (signers.HasNamed(list.Key) || given?.Under(list) is not null))
+        {
+            joining = joining with { Trust = given?.Membership.Trust ?? signers.ToTrustedKeys() };
+        }
+
+        if (!IsOfThisLedger(joining))
+        {
+            return new(false);
+        }
+
+        if (_member is { } member)
+        {
+            member.Join(joining);
+            return new(true);
+        }
+
+        _ports.Memberships!.Save(Key.Ledger, joining);
+        _member = OpenMember();
+
+        // Wakes the loop, which waits for reads.
+        _ = _mailbox.AddConfirmation(default);
+        return new(true);
+    });
+
+    /// <inheritdoc cref="ChangeMembers"/>
+    /// <exception cref="RefusedException">This process cannot make that change.</exception>
+    public ValueTask<ConsortiumView?> ChangeMembersAsync(MemberList? next, bool isAfterStop) => BetweenTurnsAsync(async () =>
+    {
+        var member = _member ?? throw ListChange.Conflict(OnlyReads.Message);
+        if (next is null)
+        {
+            member.Cancel();
+        }
+        else
+        {
+            await member.BeginAsync(next, isAfterStop, _ports.Format);
+        }
+
+        return _shard.Consortium;
+    });
+
+    private async ValueTask<T> BetweenTurnsAsync<T>(Func<ValueTask<T>> request)
+    {
+        await _turn.WaitAsync(CancellationToken.None);
+        try
+        {
+            _life.ThrowIfUnavailable();
+            return _member is { IsLoaded: false }
+                ? throw new UnavailableException(UnavailableReason.Starting, "The member is reading its journal.")
+                : await request();
+        }
+        finally
+        {
+            _turn.Release();
+            Wake();
+        }
+    }
+
+    private static string WhyOnlyReads(ShardKey key) =>
+        $"This process only reads the consortium ledger '{key.Ledger}'. A member is a server with --member-port that has joined it, "
+        + "and is in its present list.";
+
+    private bool IsOfThisLedger(Membership membership) => membership.ReadHistory()[0].Members!.Hash == _parts.Identity.Members;
+
+    private ListChange? OpenMember() => _ports.Memberships?.Read(Key.Ledger) is { } saved && IsOfThisLedger(saved)
+        ? new ListChange(new GivenLists(Key.Ledger, _ports.Memberships, saved, _ports.Time, _parts.Log), _chain)
+        : null;
+}

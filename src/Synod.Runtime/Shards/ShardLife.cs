@@ -1,0 +1,217 @@
+using Microsoft.Extensions.Logging;
+
+namespace Synod.Runtime;
+
+/// <summary>
+/// The life cycle of a shard in any role: it starts, answers, is suspended by a failure, answers again, and ends. The loop reports these
+/// steps, and any thread may ask whether the shard answers.
+/// </summary>
+internal sealed class ShardLife(
+    ShardKey key, ShardChain chain, bool isWarm, Mailbox mailbox, ShardPorts ports, ShardOptions options, ILogger log)
+{
+    private const long NoTurn = long.MinValue;
+
+    private readonly TaskCompletionSource<ShardRecovery> _recovered = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // Written by the loop, read by any thread.
+    private volatile UnavailableException? _unavailable =
+        new(UnavailableReason.Starting, "The shard is catching up with its chain.");
+
+    // Written by the loop before _unavailable, and meaningful only while that is set. Null if reads are refused too.
+    private volatile ReadOnlyHead? _readOnly;
+
+    // Written by the loop, read by any thread: the timestamp at which its turn began.
+    private long _turnStart = NoTurn;
+
+    private volatile bool _draining;
+
+    // Used by the loop only.
+    private long _start;
+    private ulong? _snapshotHeight;
+    private int _failures;
+
+    /// <summary>Completes when the shard first answers; faults if it never will.</summary>
+    public Task<ShardRecovery> Recovered => _recovered.StayOnScheduler();
+
+    /// <summary>True once the shard has read its whole chain.</summary>
+    public bool IsRecovered => _unavailable is null || _recovered.Task.IsCompletedSuccessfully;
+
+    /// <summary>Null while the shard answers; otherwise why it does not. A shard that only fails to write still answers reads.</summary>
+    public UnavailableException? Unavailable => _unavailable;
+
+    /// <summary>The head of a suspended shard that still answers reads; otherwise null.</summary>
+    public ReadOnlyHead? ReadOnly => _unavailable is null ? null : _readOnly;
+
+    /// <summary>True if the loop is to end once all waiting commands are answered.</summary>
+    public bool IsDraining => _draining;
+
+    /// <summary>For how long the loop has worked on its current block or confirmation; zero while it waits for work.</summary>
+    public TimeSpan TurnTime =>
+        Volatile.Read(ref _turnStart) is not NoTurn and var start ? ports.Time.GetElapsedTime(start) : TimeSpan.Zero;
+
+    private UnavailableException Draining =>
+        chain.Read(state => state.Stage.HasEnded) ? UnavailableException.Deleted(key.Ledger)
+        : new(UnavailableReason.Draining, "The server is shutting down.");
+
+    /// <summary>True for a failure after which the loop may recover and go on.</summary>
+    public static bool IsTransient(Exception failure) =>
+        failure is DeposedException or NoQuorumException or (StoreException and not CorruptRecordException);
+
+    /// <summary>Runs a role's loop, and ends the shard if that throws.</summary>
+    public async Task RunAsync(IShardRole role, CancellationToken cancellationToken)
+    {
+        _start = ports.Time.GetTimestamp();
+        try
+        {
+            await role.RunAsync(cancellationToken);
+        }
+        catch (Exception) when (cancellationToken.IsCancellationRequested)
+        {
+            EndDrained();
+        }
+        catch (UnavailableException e) when (e.Reason == UnavailableReason.Deleted)
+        {
+            End(e);
+        }
+        catch (Exception e)
+        {
+            // Replicas differ, data is corrupt, or the program has a bug. Continuing could only make it worse.
+            Stop(e);
+        }
+    }
+
+    /// <summary>Loads the newest snapshot, or takes over a warm chain from a stopped follower, unless that is done.</summary>
+    public async ValueTask LoadAsync(CancellationToken cancellationToken) =>
+        _snapshotHeight ??= isWarm ? await chain.TakeOverAsync(cancellationToken) : await chain.LoadAsync(cancellationToken);
+
+    /// <summary>Lets the shard answer.</summary>
+    public void Open() => _unavailable = null;
+
+    /// <summary>Lets the shard answer after a recovery, and tells the host and the log.</summary>
+    public void Announce()
+    {
+        Open();
+        var state = chain.State;
+        var recovery = new ShardRecovery(
+            _snapshotHeight!.Value, state.Height, state.TreeSize, state.AccountCount, ports.Time.GetElapsedTime(_start));
+        if (_recovered.TrySetResult(recovery))
+        {
+            // Silos that start together may depose each other. That must not count against the first command, however late it comes.
+            _failures = 0;
+            log.LogInformation("{Shard} is at block {Height}, {Entries} entries.", key, state.Height, state.TreeSize);
+        }
+        else
+        {
+            log.LogInformation("{Shard} answers again, at block {Height}.", key, state.Height);
+        }
+    }
+
+    public void BeginTurn() => Volatile.Write(ref _turnStart, ports.Time.GetTimestamp());
+
+    public void EndTurn() => Volatile.Write(ref _turnStart, NoTurn);
+
+    /// <summary>Returns the number of failures in a row, with this one. Each doubles the backoff.</summary>
+    public int CountFailure() => ++_failures;
+
+    public void ResetFailures() => _failures = 0;
+
+    /// <summary>Fails all waiting callers, and refuses new ones until the next recovery. Given a head, reads go on.</summary>
+    public void Suspend(UnavailableReason reason, Exception why, ReadOnlyHead? readOnly = null)
+    {
+        var unavailable = new UnavailableException(reason, why.Message, why);
+        _readOnly = readOnly;
+        _unavailable = unavailable;
+        mailbox.FailAll(unavailable, Unknown(why.Message).Why);
+        log.LogWarning("{Shard} does not answer: {Reason}", key, why.Message);
+    }
+
+    /// <summary>Waits before the next recovery. The token only shortens the wait.</summary>
+    public async ValueTask BackOffAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            // Awaited directly: after a cancellation, a continuation would run on the thread pool, not on the caller's scheduler.
+            await Task.Delay(Backoff(), ports.Time, cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            // The loop checks the token itself.
+        }
+    }
+
+    /// <summary>Refuses new callers, and asks the loop to end.</summary>
+    public void Drain()
+    {
+        // The flag first: closing wakes the loop, and it must then see that it is to end.
+        _draining = true;
+        mailbox.Close(Draining);
+    }
+
+    /// <summary>Ends the shard at its host's request.</summary>
+    public void EndDrained() => End(Draining);
+
+    /// <summary>Ends the shard because of a fault that needs an operator.</summary>
+    public void Stop(Exception why)
+    {
+        var stopped = new UnavailableException(UnavailableReason.Stopped, why.Message, why);
+        End(stopped);
+        log.LogCritical(why, "{Shard} has stopped: {Reason}", key, why.Message);
+    }
+
+    /// <summary>Ends the shard, and fails all waiting callers.</summary>
+    /// <param name="why">The answer from now on.</param>
+    /// <param name="inDoubt">The answer to the commands that the loop has taken; null if their outcome is unknown.</param>
+    public void End(UnavailableException why, UnavailableException? inDoubt = null)
+    {
+        if (why.Reason == UnavailableReason.Deleted)
+        {
+            chain.Index.PrepareDrop();
+        }
+
+        _readOnly = null;
+        _unavailable = why;
+        EndTurn();
+        mailbox.Close(why);
+        mailbox.FailAll(why, inDoubt ?? Unknown(why.Message).Why);
+        _recovered.TrySetException(why);
+
+        // Marks the exception as observed, since the recovery may have no waiter.
+        _ = _recovered.Task.Exception;
+    }
+
+    /// <inheritdoc cref="ILeadership.ThrowIfUnavailable"/>
+    public void ThrowIfUnavailable()
+    {
+        if (_unavailable is { } unavailable)
+        {
+            // A fresh exception for each caller: an exception object is not to be thrown twice at once.
+            throw new UnavailableException(unavailable.Reason, unavailable.Message, unavailable);
+        }
+    }
+
+    /// <inheritdoc cref="ILeadership.ThrowIfUnreadable"/>
+    public void ThrowIfUnreadable()
+    {
+        if (_unavailable is not null && _readOnly is null)
+        {
+            ThrowIfUnavailable();
+        }
+    }
+
+    /// <summary>The result of a command that the loop has taken and cannot answer.</summary>
+    public static CommandResult.Failed Unknown(string why) => new(new OutcomeUnknownException(
+        why + " The command may still take effect: repeat it with the same id to learn."));
+
+    // Random, between the pause and twice the pause, so that two leaders that deposed each other do not collide again.
+    private TimeSpan Backoff()
+    {
+        var pause = Math.Min(
+            options.BackoffMin.TotalMilliseconds * Math.Pow(2, Math.Min(_failures, 30)), options.BackoffMax.TotalMilliseconds);
+        Span<byte> random = stackalloc byte[1];
+        ports.Entropy.Fill(random);
+        return TimeSpan.FromMilliseconds(pause * (1 + (random[0] / 256.0)));
+    }
+}
+
+/// <summary>The newest block when writing last failed, and the newest acceptor set that the chain names up to it.</summary>
+internal sealed record ReadOnlyHead(ulong Height, Timestamp Time, int Set);
