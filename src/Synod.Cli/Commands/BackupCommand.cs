@@ -69,6 +69,7 @@ internal sealed class BackupCommand
     {
         await using var held = FolderPlace.TryLock(folder.Root)
             ?? throw new CliException(ExitCode.Unavailable, $"Another backup is writing to '{folder.Root}'.");
+        await FolderFork.RefuseAsync(folder, store, session.Cancel);
         var run = new BackupRun(store, folder, session.Cancel) { Progress = progress };
         folder.Clean();
         await run.RunAsync();
