@@ -47,6 +47,9 @@ internal sealed class BackupAudit
 
     public long Entries => Session.Verdicts.Sum(verdict => (long?)verdict.Report?.Entries ?? 0);
 
+    /// <summary>The newest block that changes a signing key or begins a timeline, and that a cut has dropped.</summary>
+    public BlockHeader? DroppedChange => LastChangeAfter(Run);
+
     private BackupFolder Folder => _source.Folder;
 
     /// <summary>Audits under a progress bar, and prints the notes when the bar is gone.</summary>
@@ -112,7 +115,7 @@ internal sealed class BackupAudit
         Run.AddFollowersOf(whole);
 
         // Otherwise a retired key would sign a second successor.
-        if (isReplacement && LastChangeAfter(Run) is { } dropped)
+        if (isReplacement && DroppedChange is { } dropped)
         {
             var advice = LastChangeAfter(whole) is null ? "Give a later time" : "The backup is incomplete there. Use a complete one";
             throw new CliException(

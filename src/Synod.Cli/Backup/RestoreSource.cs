@@ -19,7 +19,7 @@ internal sealed class RestoreSource : IDisposable
         {
             if (Segments is not null)
             {
-                Download(place, ledgers);
+                Download(place, ledgers, salvage);
             }
 
             if (ledgers.Count > 0 && Folder.Shards.Contains(ShardKey.Directory))
@@ -53,10 +53,16 @@ internal sealed class RestoreSource : IDisposable
         }
     }
 
-    private void Download(IPlace place, IReadOnlyList<LedgerName> ledgers)
+    private void Download(IPlace place, IReadOnlyList<LedgerName> ledgers, Action<string>? salvage)
     {
         Download(ShardKey.Directory);
         var listed = Folder.Replay(ShardKey.Directory).Ledgers.Values;
+        var saved = Segments!.Commit.Chains.Select(chain => chain.Key.Ledger);
+        foreach (var lost in saved.Except(listed.Select(one => one.Name).Append(LedgerName.Directory)))
+        {
+            salvage?.Invoke($"The ledger '{lost}' is not restored: the list of ledgers ends before its creation.");
+        }
+
         foreach (var ledger in listed.Where(one => ledgers.Count == 0 || ledgers.Contains(one.Name)))
         {
             for (var number = 0; number < ledger.Shards; number++)

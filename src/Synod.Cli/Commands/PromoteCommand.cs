@@ -93,7 +93,6 @@ internal static class PromoteCommand
         SetbackOptions.Announce(session, begun);
     }
 
-    // One refusal names all dangers, since --force accepts them all.
     private static async Task CheckDangersAsync(
         CommandSession session, SetbackOptions setback, FollowerDirectory directory, IReadOnlyList<LedgerName> kept)
     {
@@ -118,11 +117,7 @@ internal static class PromoteCommand
             dangers.Add(($"The promotion destroys the copies of deleted ledgers: {string.Join(", ", kept)}.", "Export the copies first."));
         }
 
-        if (dangers.Count > 0)
-        {
-            setback.RefuseUnlessForced(
-                session, string.Join(' ', dangers.Select(one => one.Text)), string.Join(' ', dangers.Select(one => one.Advice).Distinct()));
-        }
+        setback.RefuseUnlessForced(session, dangers);
     }
 
     private static async Task<T> WithFollowerAsync<T>(FollowerDirectory directory, TimeProvider clock, Func<Follower, Task<T>> use)

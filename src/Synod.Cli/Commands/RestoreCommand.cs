@@ -72,7 +72,7 @@ internal static class RestoreCommand
             var (audit, ends) = await scope.AuditAsync(session, source, scratch, session.Get(replace), setback);
             var run = audit.Run;
             using var original = session.Get(replace) ? OriginalKey.Open(run, keyFile, passphrase) : null;
-            var begun = original is null ? null : await DecideAsync(session, setback, run, original);
+            var begun = original is null ? null : await DecideAsync(session, setback, audit, original);
             var written = machine is not null ? await ToMachineAsync(run, machine, begun, session)
                 : path is not null ? await ToDirectoryAsync(run, path, session.Get(acceptors), original, begun, session)
                 : await ToTablesAsync(run, tables, session.Get(acceptors), keyFile!, original, begun, session);
@@ -84,8 +84,10 @@ internal static class RestoreCommand
     }
 
     /// <summary>Asks the followers, and returns the timeline that a replacement begins; null if it stays in the backup's.</summary>
-    private static async Task<Timeline?> DecideAsync(CommandSession session, SetbackOptions setback, RestoreRun run, OriginalKey original)
+    private static async Task<Timeline?> DecideAsync(
+        CommandSession session, SetbackOptions setback, BackupAudit audit, OriginalKey original)
     {
+        var (run, dangers) = (audit.Run, new List<(string, string)>());
         if (run.Followers.Count > 0)
         {
             using var keys = PemCheckpointSigner.Load(original.Path, KeyVaultKeys.Connect);
@@ -94,7 +96,7 @@ internal static class RestoreCommand
             {
                 if (isProved)
                 {
-                    setback.RefuseUnlessForced(session, text, PromoteInstead);
+                    dangers.Add((text, PromoteInstead));
                 }
                 else
                 {
@@ -103,6 +105,16 @@ internal static class RestoreCommand
             }
         }
 
+        // Unlike with --until, there may be no better backup to choose, so this can be forced.
+        if (audit.DroppedChange is { } change)
+        {
+            dangers.Add((
+                $"The cut drops the change of signing key or timeline in {change.Shard} at {change.Timestamp}, so the key before it would "
+                    + "sign a second successor.",
+                "Use a complete backup, or make a copy."));
+        }
+
+        setback.RefuseUnlessForced(session, dangers);
         return setback.Decide(session);
     }
 

@@ -26,7 +26,7 @@ internal sealed class SetbackOptions
     private readonly Option<bool> _force = new("--force")
     {
         Description = "Continue even if a read replica has newer blocks than the backup, keeps deleted ledgers, "
-            + "or has a source that is still serving.",
+            + "or has a source that is still serving, or if a cut drops a change of signing key or timeline.",
     };
 
     private Option<bool>[] All => [_afterLoss, _nothingLost, _force];
@@ -69,10 +69,18 @@ internal sealed class SetbackOptions
         return isLoss == true ? NewTimeline() : null;
     }
 
-    /// <summary>Ends the command because of a danger, or with <c>--force</c> only names it.</summary>
-    public void RefuseUnlessForced(CommandSession session, string danger, string advice) => session.Output.Note(session.Get(_force)
-        ? "Warning: " + danger
-        : throw new CliException(ExitCode.Refused, $"{danger} {advice} --force goes on all the same."));
+    /// <summary>Ends the command if there are dangers. One refusal names them all, since <c>--force</c> accepts them all.</summary>
+    public void RefuseUnlessForced(CommandSession session, IReadOnlyList<(string Text, string Advice)> dangers)
+    {
+        if (dangers.Count > 0)
+        {
+            var text = string.Join(' ', dangers.Select(one => one.Text));
+            var advice = string.Join(' ', dangers.Select(one => one.Advice).Distinct());
+            session.Output.Note(session.Get(_force)
+                ? "Warning: " + text
+                : throw new CliException(ExitCode.Refused, $"{text} {advice} --force goes on all the same."));
+        }
+    }
 
     // Null in a script.
     private static bool? Ask(CliHost host)
