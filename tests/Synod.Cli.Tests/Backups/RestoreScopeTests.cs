@@ -102,6 +102,42 @@ public sealed class RestoreScopeTests : BackedUpBank
         await DoAsync(
             $"restore {early} --cut --until {time} --data {Files["a"]} --replace --after-loss --key {Data}/signing.key", ExitCode.Refused,
             "cannot undo");
+        var cut = $"restore {early} --cut --data {Files["a"]} --replace --after-loss --key {Data}/signing.key";
+        await DoAsync(cut, ExitCode.Refused, "second successor");
+        await DoAsync(cut + " --force", words: "second successor");
+        await AssertEndsWithAsync(Files["a"], 4);
+    }
+
+    [Fact]
+    public async Task A_store_that_was_set_back_leaves_the_folder_of_its_original_unchanged()
+    {
+        var time = Now;
+        await DoAsync("account open later --asset USD/2");
+        await DoAsync(BackUp);
+        var before = Sizes();
+        await DoAsync($"{Replace} --after-loss --until {time}");
+        await AssertEndsWithAsync(Copy, 3);
+
+        await DoAsync($"backup --data {Copy} -o {Folder}", ExitCode.VerificationFailed, "Use a new folder");
+
+        Assert.Equal(before, Sizes());
+        await DoAsync($"backup verify {Folder}");
+
+        Dictionary<string, long> Sizes() => Directory.GetFiles(Folder).ToDictionary(file => file, file => new FileInfo(file).Length);
+    }
+
+    [Fact]
+    public async Task A_cut_in_the_list_of_ledgers_names_the_ledgers_that_it_omits()
+    {
+        await DoAsync("ledger create earlier");
+        await DoAsync(BackUp + " --segments");
+        await DoAsync("ledger create later");
+        await DoAsync(BackUp);
+        File.Delete(Directory.GetFiles(Path.Combine(Folder, "chains", "synod", "0"), "*.2-*.blocks").Single());
+
+        var run = await DoAsync(Restore + " --cut", words: "'later' is not restored");
+
+        Assert.DoesNotContain("'earlier'", run.Error, StringComparison.Ordinal);
     }
 
     [Theory]
