@@ -161,7 +161,7 @@ internal static class StoredAcceptorBugs
                     {
                     """,
                     """
-                    catch (DeposedException e) when (e.BlockCannotBeChosen && ++_failures < 4)
+                    catch (DeposedException e) when (e.BlockCannotBeChosen && _life.CountFailure() < 4)
                     {
                         _inDoubt?.PutBack();
                         _inDoubt = null;
