@@ -639,7 +639,7 @@ type LedgerDetails struct {
 	// How far its deletion is; null while it is open. Left out if null. Values: open, sealed, ending, deleted, purged.
 	State string `json:"state,omitzero"`
 
-	// The timelines that it has begun after setbacks, the oldest first; left out if it has none. Left out if null.
+	// The timelines that it has begun after restores and promotions, oldest first; null if it has none. Left out if null.
 	Timelines []Timeline `json:"timelines,omitzero"`
 }
 

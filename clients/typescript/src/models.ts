@@ -572,7 +572,7 @@ export interface LedgerDetails {
   together?: number | null;
   /** How far its deletion is; null while it is open. Left out if null. */
   state?: 'open' | 'sealed' | 'ending' | 'deleted' | 'purged' | null;
-  /** The timelines that it has begun after setbacks, the oldest first; left out if it has none. Left out if null. */
+  /** The timelines that it has begun after restores and promotions, oldest first; null if it has none. Left out if null. */
   timelines?: Timeline[] | null;
 }
 

@@ -21,7 +21,7 @@ public sealed record KeyDetails(string Name, IReadOnlyList<string> May, Timestam
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? CreatedByName { get; init; }
 
-    /// <summary>The most transactions that it may submit to one process in a second.</summary>
+    /// <summary>The most transactions and other items that it may submit to one process in a second.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Rate { get; init; }
 }

@@ -47,7 +47,7 @@ public sealed record LedgerDetails(
     /// <summary>The books are closed for the time before this: nothing recorded now takes effect earlier. Null if they are open.</summary>
     public Timestamp? ClosedBefore { get; init; }
 
-    /// <summary>The timelines that it has begun after setbacks, the oldest first; left out if it has none.</summary>
+    /// <summary>The timelines that it has begun after restores and promotions, oldest first; null if it has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<TimelineDetails>? Timelines { get; init; }
 }

@@ -10,7 +10,7 @@ namespace Synod.Client;
 /// <seealso cref="Proofs.MemberList"/>
 public sealed record ConsortiumDetails(string List, string? As, int Spare, IReadOnlyList<MemberDetails> Members)
 {
-    /// <summary>The change of the members that is under way; left out if there is none.</summary>
+    /// <summary>The change of the members that is under way; null if there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public NextMembersDetails? Next { get; init; }
 }
@@ -32,7 +32,7 @@ public sealed record NextMembersDetails(string List, IReadOnlyList<string> Agree
 public sealed record MemberDetails(
     string Name, bool Connected, bool TakesPart, ulong? Height, Timestamp? LastVote, long? AnswersInMs, LieDetails? Lie)
 {
-    /// <summary>How far its last proposal was ahead of the server's clock, or behind it if negative; left out if not known.</summary>
+    /// <summary>How far its last proposal was ahead of the server's clock, or behind it if negative; null if not known.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? ClockAheadSeconds { get; init; }
 }

@@ -25,7 +25,7 @@ public sealed record ServiceDetails(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Witnessed { get; init; }
 
-    /// <summary>The followers that keep a copy of the service, as it has last asked them; left out if it has noted none.</summary>
+    /// <summary>The followers that keep a copy of the service, as it has last asked them; null if it has noted none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<NotedFollower>? Followers { get; init; }
 

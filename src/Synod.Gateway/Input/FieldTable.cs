@@ -17,9 +17,6 @@ internal abstract record FieldTable(string? Description) : FieldType(JsonSchemaT
 
     /// <summary>The fields that the schema lists first, where its order differs from that of the errors.</summary>
     public string[] ListedFirst { get; init; } = [];
-
-    /// <summary>True if the schema allows unknown fields. The reader always refuses them.</summary>
-    public bool IsSchemaOpen { get; init; }
 }
 
 /// <summary>A table whose fields are read into a <typeparamref name="T"/>. Adding a field returns a new table.</summary>

@@ -26,7 +26,7 @@ internal static class KeyInput
         .Required("may", May, (key, may) => key with { May = may },
             "Its permissions: LEDGER/RIGHT:ACCOUNTS each, where LEDGER/ and :ACCOUNTS may be left out.")
         .Optional("rate", Rate, (key, rate) => key with { Rate = rate },
-            "The most transactions that it may submit to one process in a second. It needs the key log.");
+            "The most transactions and other items that it may submit to one process in a second. It needs the key log.");
 
     private static readonly FieldTable<KeyRecord> Change = new FieldTable<KeyRecord>("A change of a key, as a backup has it.")
         .Optional("may", May, (key, may) => key with { May = may }, "Its permissions. Required for a creation with a name.")
@@ -45,7 +45,7 @@ internal static class KeyInput
             "Who did it: an author id, or machine.");
 
     private static readonly FieldType<List<KeyRecord>> Changes = FieldTypes.ArrayOf(
-        Change with { ListedFirst = ["change", "author", "name", "hash"], IsSchemaOpen = true }, ReadChange, ChangesRule, MaxChanges);
+        Change with { ListedFirst = ["change", "author", "name", "hash"] }, ReadChange, ChangesRule, MaxChanges);
 
     public static readonly FieldTable<List<KeyRecord>> Import = new FieldTable<List<KeyRecord>>("Keys of another store.")
         .Required("changes", Changes with { Range = (null, MaxChanges) }, (_, all) => all, "All changes of each key, in their order.");
@@ -113,7 +113,7 @@ internal static class KeyInput
     private static Permission? ReadPermission(ref Utf8JsonReader json, InputErrors errors)
     {
         var problem = MayRule + ".";
-        if (json.TokenType == JsonTokenType.String && Permission.TryParse(json.GetString()!, out var permission, out problem))
+        if (StrictJson.TextOrNull(ref json) is { } text && Permission.TryParse(text, out var permission, out problem))
         {
             return permission;
         }

@@ -81,6 +81,19 @@ internal static class StrictJson
         }
     }
 
+    /// <summary>The text of a string. Null for any other value, and for a string with half of a surrogate pair.</summary>
+    public static string? TextOrNull(ref Utf8JsonReader json)
+    {
+        try
+        {
+            return json.TokenType == JsonTokenType.String ? json.GetString() : null;
+        }
+        catch (InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
     // The parser's own words, without the position that it appends and without control characters that it may quote.
     private static string Reason(JsonException e)
     {

@@ -83,7 +83,7 @@ internal static class WebhookInput
 
     private static EventKinds ReadKind(ref Utf8JsonReader json, InputErrors errors)
     {
-        var kind = json.TokenType == JsonTokenType.String ? WireNames.EventKindOf(json.GetString()) : EventKinds.None;
+        var kind = WireNames.EventKindOf(StrictJson.TextOrNull(ref json));
         if (kind == EventKinds.None)
         {
             errors.Add(Kinds + ".");

@@ -52,7 +52,7 @@ internal sealed class FieldSchemas(OpenApiOperationTransformerContext context, C
             Description = table.Description,
             Properties = members,
             Required = table.Rows.Where(row => row.IsRequired).Select(row => row.Name).ToHashSet(),
-            AdditionalPropertiesAllowed = table.IsSchemaOpen,
+            AdditionalPropertiesAllowed = false,
         };
     }
 }

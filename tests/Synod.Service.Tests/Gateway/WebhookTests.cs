@@ -81,6 +81,7 @@ public class WebhookTests
     [InlineData("orders", """{"url":"http://shop.example"}""", "$.url")]
     [InlineData("orders", """{"url":"https://me:secret@shop.example"}""", "$.url")]
     [InlineData("orders", """{"url":"https://shop.example","kinds":["lost"],"receipts":1}""", "$.kinds[0] $.receipts")]
+    [InlineData("orders", """{"url":"https://shop.example","kinds":["\ud800",1]}""", "$.kinds[0] $.kinds[1]")]
     [InlineData("Orders", """{"url":"https://shop.example"}""", "path.id")]
     public async Task A_malformed_webhook_is_refused(string id, string body, string paths)
     {

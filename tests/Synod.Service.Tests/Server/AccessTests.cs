@@ -425,6 +425,7 @@ public sealed class AccessTests : IAsyncLifetime
         await AssertAsync(HttpStatusCode.OK, "shop", HttpMethod.Get, "/v1/ledgers/bank");
         await AssertAsync(HttpStatusCode.Conflict, "admin", HttpMethod.Put, "/v1/keys/shop", """{"may":["read"]}""");
         await AssertAsync(HttpStatusCode.BadRequest, "admin", HttpMethod.Put, "/v1/keys/Shop", """{"may":["rule","bank/write:a"]}""");
+        await AssertAsync(HttpStatusCode.BadRequest, "admin", HttpMethod.Put, "/v1/keys/half", """{"may":["\ud800"]}""");
         var listed = await AssertAsync(HttpStatusCode.OK, "admin", HttpMethod.Get, "/v1/keys");
         Assert.DoesNotContain("secret", listed.ToString(), StringComparison.Ordinal);
         Assert.DoesNotContain(_keys["shop"], await File.ReadAllTextAsync(Path.Combine(Data, "access.json")), StringComparison.Ordinal);

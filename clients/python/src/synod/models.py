@@ -673,7 +673,7 @@ class LedgerDetails:
     state: Literal["open", "sealed", "ending", "deleted", "purged"] | None = None
     """How far its deletion is; null while it is open. Left out if null."""
     timelines: list[Timeline] | None = None
-    """The timelines that it has begun after setbacks, the oldest first; left out if it has none. Left out if null."""
+    """The timelines that it has begun after restores and promotions, oldest first; null if it has none. Left out if null."""
 
 
 @dataclass(kw_only=True, slots=True)
