@@ -82,7 +82,6 @@ internal sealed class WebhookDelivery(
                     continue;
                 }
 
-                await ReadAsync(stop);
                 if (_waiting.Count > 0 && await SendAsync(stop) is { } failure)
                 {
                     await FailAsync(failure, stop);
@@ -91,6 +90,9 @@ internal sealed class WebhookDelivery(
                 {
                     await SucceedAsync(stop);
                 }
+
+                // This comes last, so that a reload lies between reading an event and sending it. The webhook may change during the wait.
+                await ReadAsync(stop);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested && _unnoted > 0)

@@ -74,6 +74,24 @@ public sealed partial class FailingWebhookTests
     }
 
     [SimulatedFact]
+    public async Task Changes_during_the_wait_for_an_event_apply_to_that_event()
+    {
+        var sending = Send(await FindAsync());
+        await Simulated.RunUntilIdleAsync();
+        await Webhooks.ChangeUrlAsync(Bank, "orders", "https://new.example", default);
+        await Webhooks.ChangeSecretAsync(Bank, "orders", default);
+        await PayAsync("t-1");
+        await _address.UntilTakenAsync("t-1");
+
+        await Simulated.RunUntilIdleAsync();
+        await Webhooks.DeleteAsync(Bank, "orders", default);
+        await PayAsync("t-2");
+        await sending;
+
+        Assert.Equal([("t-1", "new.example", 2)], _address.Attempts.Select(one => (one.Subject, one.Host, one.Signatures.Length)));
+    }
+
+    [SimulatedFact]
     public async Task A_webhook_of_an_older_version_keeps_its_secret_and_its_status()
     {
         const string old = """{"url":"https://old.example","prefix":"","kinds":null,"receipts":false,"from":[0]}""";
