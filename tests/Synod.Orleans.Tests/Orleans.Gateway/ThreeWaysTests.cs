@@ -168,6 +168,10 @@ public sealed class ThreeWaysTests : ThreeWays
         {
             Assert.Equal(end.Hash, Assert.Single((await client.PurgeLedgerAsync(ledger)).Checkpoints).Hash);
         }
+
+        // The last step runs in the background, and would change the list of ledgers between two calls that are compared.
+        await Eventually.TrueAsync(async () =>
+            (await first.ListAllLedgersAsync()).Single(one => one.Name == ledger).State == LedgerState.Purged);
     }
 
     private async Task<string> KeyAsync(string name, params string[] may) => (await Access.CreateAsync(
