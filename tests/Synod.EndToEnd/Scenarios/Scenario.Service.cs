@@ -34,6 +34,8 @@ public partial class Scenario
     [ContractFact]
     public Task The_service_reports_on_itself() => RunAsync(Feature.Status, async bank =>
     {
+        // A silo that has just joined reads the list of ledgers in the background, as its standby.
+        await Eventually.ReadAsync(() => bank.GetAsync("/health/timeline"), answer => answer.Status != 503);
         var origin = (await bank.GetAsync("/health/timeline").Is(200))["origin"];
         Assert.Equal(origin.Contains("/timeline-", StringComparison.Ordinal), (await bank.TextAsync("/health/key-changes")).Length > 0);
         Assert.Equal(bank.Shards, (await bank.GetAsync("/v1/status").Is(200)).At("shards.*.ledger").Count(name => name == bank.Name));
