@@ -1,0 +1,121 @@
+using System.Reflection;
+using Synod.Runtime;
+
+namespace Synod.Grains.Tests;
+
+/// <summary>
+/// Some C# names are the protocol between silos: a query travels under its record's name, and a type without an alias under its full name
+/// and assembly. <c>wire-names.txt</c> pins them. With UPDATE_WIRE_NAMES=1 new lines are added to it, and none is removed.
+/// </summary>
+public class WireNamesTests
+{
+    private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    private static readonly string Golden = Path.Combine(Checkout.Root, "tests", "Synod.Orleans.Tests", "golden", "wire-names.txt");
+
+    private static readonly string[] Current =
+    [
+        .. new[] { typeof(ShardQuestion), typeof(ILedgerGrain), typeof(SiloProtocol) }.SelectMany(type => type.Assembly.GetTypes())
+            .Where(type => type.Namespace?.StartsWith("Synod", StringComparison.Ordinal) == true)
+            .SelectMany(type => Query(type).Concat(Conversions(type)).Concat(Aliased(type)).Concat(GrainType(type))),
+    ];
+
+    [Fact]
+    public void No_name_on_the_wire_has_changed()
+    {
+        var gone = File.ReadLines(Golden).Except(Current).ToArray();
+
+        Assert.True(
+            gone.Length == 0,
+            $"Silos of the last release send these names. Restore them, or raise SiloProtocol.Version:\n{string.Join('\n', gone)}");
+    }
+
+    [Fact]
+    public void Every_name_on_the_wire_is_pinned()
+    {
+        var pinned = File.ReadAllLines(Golden);
+        var added = Current.Except(pinned).ToArray();
+        if (Environment.GetEnvironmentVariable("UPDATE_WIRE_NAMES") == "1")
+        {
+            File.WriteAllText(Golden, string.Concat(pinned.Concat(added).Order(StringComparer.Ordinal).Select(line => line + "\n")));
+            return;
+        }
+
+        Assert.True(
+            added.Length == 0,
+            $"Run: dotnet test tests/Synod.Orleans.Tests --filter WireNames -e UPDATE_WIRE_NAMES=1\n{string.Join('\n', added)}");
+    }
+
+    // A line for each parameter, since one with a default may be appended.
+    private static IEnumerable<string> Query(Type type)
+    {
+        if (!type.IsSubclassOf(typeof(ShardQuestion)) || type.IsAbstract)
+        {
+            return [];
+        }
+
+        var question = type;
+        while (!question.IsGenericType || question.GetGenericTypeDefinition() != typeof(ShardQuestion<>))
+        {
+            question = question.BaseType!;
+        }
+
+        return type.GetConstructors().Single().GetParameters()
+            .Select(value => $"query {type.Name} #{value.Position} {value.Name}: {NameOf(value.ParameterType)}")
+            .Prepend($"query {type.Name} -> {NameOf(question.GenericTypeArguments[0])}");
+    }
+
+    private static IEnumerable<string> Conversions(Type type) =>
+        from converter in type.GetInterfaces()
+        where type.IsDefined(typeof(RegisterConverterAttribute)) && converter.IsGenericType
+        where converter.GetGenericTypeDefinition() == typeof(IConverter<,>)
+        select $"converted {NameOf(converter.GenericTypeArguments[0])} as {NameOf(converter.GenericTypeArguments[1])}";
+
+    private static IEnumerable<string> Aliased(Type type)
+    {
+        if (AliasOf(type) is not { } alias)
+        {
+            yield break;
+        }
+
+        yield return $"alias {alias}";
+
+        // Orleans numbers the parameters of a record by their position.
+        foreach (var value in type.GetConstructors().Take(1).SelectMany(constructor => constructor.GetParameters()))
+        {
+            yield return $"alias {alias} #{value.Position}: {NameOf(value.ParameterType)}";
+        }
+
+        foreach (var member in type.GetMembers(Declared))
+        {
+            if (member is MethodInfo method && type.IsInterface)
+            {
+                var values = string.Join(", ", method.GetParameters().Select(parameter => NameOf(parameter.ParameterType)));
+                yield return $"alias {alias} call {AliasOf(method) ?? method.Name}({values}) -> {NameOf(method.ReturnType)}";
+            }
+            else if (member.GetCustomAttribute<IdAttribute>() is { } field)
+            {
+                var value = (member as FieldInfo)?.FieldType ?? ((PropertyInfo)member).PropertyType;
+                yield return $"alias {alias} field {field.Id}: {NameOf(value)}";
+            }
+        }
+    }
+
+    private static IEnumerable<string> GrainType(Type type) =>
+        from name in type.GetCustomAttributes<GrainTypeAttribute>()
+        from contract in type.GetInterfaces()
+        where AliasOf(contract) is not null
+        select $"grain {name.GetGrainType(null!, type)} is {AliasOf(contract)}";
+
+    private static string? AliasOf(MemberInfo member) => member.GetCustomAttributes<AliasAttribute>(inherit: false).FirstOrDefault()?.Alias;
+
+    private static string NameOf(Type type) => type switch
+    {
+        { IsGenericParameter: true } => $"T{type.GenericParameterPosition}",
+        { IsArray: true } => $"{NameOf(type.GetElementType()!)}[]",
+        { IsGenericType: true, IsGenericTypeDefinition: false } =>
+            $"{NameOf(type.GetGenericTypeDefinition())}<{string.Join(", ", type.GenericTypeArguments.Select(NameOf))}>",
+        _ when type.FullName!.StartsWith("System.", StringComparison.Ordinal) => type.Name,
+        _ => AliasOf(type) ?? $"{type.FullName}@{type.Assembly.GetName().Name}",
+    };
+}
