@@ -19,8 +19,8 @@ public class LayerTests
         ],
         ["Synod.Runtime"] =
         [
-            "Ports", "Answers", "Acceptors", "Chain", "Shards", "Failover", "Machines", "Mending", "Changes", "Ledgers", "Questions",
-            "Access", "Followers", "Recovery",
+            "Ports", "Results", "Acceptors", "Chain", "Failover", "Shards", "Nodes", "Backup", "Repair", "Reconfiguration", "CrossShard",
+            "Ledgers", "Queries", "Webhooks", "Service", "Access", "Replicas",
         ],
         ["Synod.Import"] = [".", "Words", "Reading", "Mapping", "Running", "Suggesting", "Reconciling", "Previewing"],
         ["Synod.Gateway"] =
