@@ -13,7 +13,7 @@ public class LayerTests
     {
         ["Synod.Ledger"] =
         [
-            ".", "Accounts", "Transactions", "Encoding", "Entries", "Commands", "Blocks", "Execution", "Orders", "Receipts",
+            ".", "Accounts", "Transactions", "Encoding", "Entries", "Commands", "Blocks", "Execution", "Consortium", "Receipts",
             "Bulk", "Export",
             "Audit",
         ],
@@ -22,16 +22,18 @@ public class LayerTests
             "Ports", "Results", "Acceptors", "Chain", "Failover", "Shards", "Nodes", "Backup", "Repair", "Reconfiguration", "CrossShard",
             "Ledgers", "Queries", "Webhooks", "Service", "Access", "Replicas",
         ],
+        ["Synod.Hosting"] = ["Files", "Keys", "Process", "."],
+        ["Synod.Storage.Sqlite"] = ["Database", "Index", "Slots", "Consortium", "DataDirectory"],
         ["Synod.Import"] = [".", "Words", "Reading", "Mapping", "Running", "Suggesting", "Reconciling", "Previewing"],
         ["Synod.Gateway"] =
         [
             "Options", "Problems", "Input", "Views", "OpenApi", "Requests", "Access", "Pipeline", "Webhooks", "Connections", "Endpoints",
             ".", "InProcess",
         ],
-        ["Synod.Serving"] = ["Tokens", "Telemetry", "Import.Http", "."],
-        ["Synod.Server"] = ["Members", "."],
-        ["Synod.Silo"] = ["Machines", "."],
-        ["Synod.Cli"] = ["Host", "Import", "Audit", "Places", "Backup", "Mirror", "Relay", "Bench", "Commands", "."],
+        ["Synod.Serving"] = ["Tokens", "Telemetry", "ImportPreview", "."],
+        ["Synod.Server"] = ["Consortium", "."],
+        ["Synod.Silo"] = ["Nodes", "."],
+        ["Synod.Cli"] = ["Host", "Import", "Audit", "Backup", "Mirror", "Relay", "Bench", "Commands", "."],
     };
 
     // The allowed upward references, each with its reason.
@@ -49,8 +51,8 @@ public class LayerTests
 
     // The project may use these libraries, and the folder must not.
     [Theory]
-    [InlineData("src/Synod.Server/Members/", @"Synod\.(Gateway|Serving|Storage)|Microsoft\.AspNetCore")]
-    [InlineData("src/Synod.Silo/Machines/", @"Orleans|Synod\.(Gateway|Grains|Serving|Storage\.AzureTables)")]
+    [InlineData("src/Synod.Server/Consortium/", @"Synod\.(Gateway|Serving|Storage)|Microsoft\.AspNetCore")]
+    [InlineData("src/Synod.Silo/Nodes/", @"Orleans|Synod\.(Gateway|Grains|Serving|Storage\.AzureTables)")]
     public void A_network_knows_nothing_of_its_host(string folder, string foreign)
     {
         var files = Repository.Files.Where(f => f.StartsWith(folder, StringComparison.Ordinal)).ToArray();
