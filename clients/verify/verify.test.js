@@ -155,7 +155,7 @@ test('a tree continues an earlier one by its proof, and by no other', async () =
 });
 
 test('a receipt of a consortium names its signers, and no character of it can change', async () => {
-  const golden = new URL('../../tests/Synod.Simulation.Tests/Members/golden/', import.meta.url);
+  const golden = new URL('../../tests/Synod.Simulation.Tests/Consortium/golden/', import.meta.url);
   const read = async name => (await readFile(new URL(name, golden))).toString();
   const [list, votes, finals] = await Promise.all(['trade.keys', 'votes.tlog-proof', 'finals.tlog-proof'].map(read));
   assert.deepEqual((await verifyReceipt(votes, [list])).subject.signers, ['acme', 'bolt', 'cargo', 'delta']);

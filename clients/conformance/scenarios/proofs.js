@@ -10,7 +10,7 @@ import { witnessCases } from '../witnesses.js';
 const ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
 
 const golden = (name, folder = 'Ledger') => JSON.parse(readFileSync(inCheckout(`tests/Synod.Core.Tests/${folder}/golden/${name}.json`)));
-const ofMembers = name => readFileSync(inCheckout(`tests/Synod.Simulation.Tests/Members/golden/${name}`), 'utf8');
+const ofMembers = name => readFileSync(inCheckout(`tests/Synod.Simulation.Tests/Consortium/golden/${name}`), 'utf8');
 const file = lines => lines.map(line => `${line}\n`).join('');
 const resigned = (text, change) => text.replace(/\S+\n$/, old => `${change(Buffer.from(old, 'base64')).toString('base64')}\n`);
 const mirrored = s => Buffer.from((ORDER - BigInt(`0x${s.toString('hex')}`)).toString(16), 'hex');

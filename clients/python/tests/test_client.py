@@ -15,7 +15,7 @@ import synod
 from synod.verify import ProofError, verify_receipt
 
 SERVERS = ["http://a.invalid/below/"]
-GOLDEN = Path(__file__).parents[3] / "tests/Synod.Simulation.Tests/Members/golden"
+GOLDEN = Path(__file__).parents[3] / "tests/Synod.Simulation.Tests/Consortium/golden"
 
 
 @pytest.fixture

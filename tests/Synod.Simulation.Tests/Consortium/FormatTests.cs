@@ -114,8 +114,8 @@ public sealed class FormatTests : IDisposable
     [InlineData("changed", "changed", "acme bolt echo delta")]
     public void The_golden_receipt_verifies_as_it_does_in_JavaScript(string history, string receipt, string signers)
     {
-        var keys = TrustedKeys.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Members", "golden", history + ".keys")));
-        var file = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Members", "golden", receipt + ".tlog-proof"), Encoding.UTF8);
+        var keys = TrustedKeys.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Consortium", "golden", history + ".keys")));
+        var file = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Consortium", "golden", receipt + ".tlog-proof"), Encoding.UTF8);
 
         Assert.Equal(signers.Split(' '), LedgerReceipt.Verify(file, keys).Subject.Proof.Signers);
     }
