@@ -11,6 +11,7 @@ public class LayerTests
     // From the bottom up; "." is the project's own folder.
     private static readonly Dictionary<string, string[]> Layers = new()
     {
+        ["Synod.Proofs"] = [".", "Hashing", "Merkle", "Notes", "Witnesses", "Consortium", "Receipts"],
         ["Synod.Ledger"] =
         [
             ".", "Accounts", "Transactions", "Encoding", "Entries", "Commands", "Blocks", "Execution", "Consortium", "Receipts",
@@ -24,6 +25,8 @@ public class LayerTests
         ],
         ["Synod.Hosting"] = ["Files", "Keys", "Process", "."],
         ["Synod.Storage.Sqlite"] = ["Database", "Index", "Slots", "Consortium", "DataDirectory"],
+        ["Synod.Storage.AzureTables"] = ["Tables", "KeyVault", "Checkpoints", "Slots", "Store"],
+        ["Synod.Grains"] = ["Ports", "Placement", "Slots", "Failover", "Shards", "Silos", "Ledgers", "."],
         ["Synod.Import"] = [".", "Words", "Reading", "Mapping", "Running", "Suggesting", "Reconciling", "Previewing"],
         ["Synod.Gateway"] =
         [
@@ -41,6 +44,14 @@ public class LayerTests
     {
         ["Accounts/Account -> Transactions/Held"] = "an account shows what is held of it, and a hold has transfers between accounts",
         ["Entries/AuthorsNamed -> Blocks/Block"] = "the entry names authors by runs of a block's entries, of which a block has a limit",
+        ["Failover/FollowerGrain -> Shards/ShardGrain"] = "a standby has the key of its shard's grain",
+        ["Failover/FollowerGrain -> Shards/SiloShards"] = "one table has the shards that a silo leads and those that it stands by for",
+        ["Failover/SiloHeartbeats -> Shards/SiloShards"] = "a heartbeat says whether the silo's standbys are current",
+        ["Failover/SiloHeartbeats -> Silos/ISiloGrain"] = "heartbeats and the status share the one grain of a silo",
+        ["Notes/VerifierKey -> Consortium/MemberList"] = "a consortium's key is the list of its members' keys",
+        ["Notes/VerifierKey -> Consortium/MembersSignature"] = "the signature of that key consists of the members' signatures",
+        ["Shards/ShardGrain -> Silos/SiloSuccession"] = "a shard takes no command before its silo knows that it is not fenced",
+        ["Silos/SiloSuccession -> Ledgers/ClusterLedgers"] = "the notes that fence a service are in its ledgers",
         ["Options/GatewayOptions -> Input/BodyRegion"] = "the limit of all bodies together must leave room for one region of memory",
         ["Ports/ShardTracing -> Shards/PendingBlock"] = "the trace of a block is linked to the callers whose commands are in it",
     };

@@ -15,13 +15,11 @@ internal interface IFollowerGrain : IGrainWithStringKey
 }
 
 /// <summary>Passes the leader's blocks to the shard's follower. <see cref="ComputedDirectory"/> places it on the follower's silo.</summary>
-[GrainType(GrainTypeName)]
+[GrainType(GrainTypes.Standby)]
 [GrainDirectory(ComputedDirectory.Name)]
 [Reentrant]
 internal sealed class FollowerGrain(SiloShards silo) : Grain, IFollowerGrain
 {
-    public const string GrainTypeName = "synod.follower";
-
     public Task<bool> HearAsync(ulong height, ReadOnlyMemory<byte> block) =>
         Task.FromResult(silo.Hear(ShardGrain.ParseKey(this.GetPrimaryKeyString()), height, block));
 }

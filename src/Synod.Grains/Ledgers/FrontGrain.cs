@@ -21,19 +21,16 @@ internal abstract class FrontGrain : Grain
 /// </remarks>
 internal static class FrontClasses
 {
-    public const string LedgerType = "synod.ledger";
-    public const string DirectoryType = "synod.directory";
-
     /// <summary>The classes that new references lead to: Orleans prefers the class that is named like its interface.</summary>
     public static Type[] Current => [typeof(LedgerGrain), typeof(DirectoryGrain)];
 
     /// <summary>The same grains under the types that they had before version 1.2.</summary>
     public static Type[] Released => [typeof(ReleasedLedgerGrain), typeof(ReleasedDirectoryGrain)];
 
-    [GrainType(LedgerType)]
+    [GrainType(GrainTypes.Ledger)]
     private sealed class LedgerGrain(ILedgerService service) : Grains.LedgerGrain(service);
 
-    [GrainType(DirectoryType)]
+    [GrainType(GrainTypes.Directory)]
     private sealed class DirectoryGrain(ILedgerService service) : Grains.DirectoryGrain(service);
 
     [GrainType("ledger")]

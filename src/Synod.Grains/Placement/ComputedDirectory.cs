@@ -24,12 +24,12 @@ internal sealed class ComputedDirectory(ShardLocations places) : IGrainDirectory
     /// <summary>The name that grains refer to it by.</summary>
     public const string Name = "synod";
 
-    private static readonly GrainType Slots = GrainType.Create(SlotGrain.GrainTypeName);
-    private static readonly GrainType Shards = GrainType.Create(ShardGrain.GrainTypeName);
-    private static readonly GrainType Followers = GrainType.Create(FollowerGrain.GrainTypeName);
-    private static readonly GrainType Silos = GrainType.Create(SiloGrain.GrainTypeName);
-    private static readonly GrainType LedgerFronts = GrainType.Create(FrontClasses.LedgerType);
-    private static readonly GrainType DirectoryFronts = GrainType.Create(FrontClasses.DirectoryType);
+    private static readonly GrainType Slots = GrainType.Create(GrainTypes.Slot);
+    private static readonly GrainType Shards = GrainType.Create(GrainTypes.Shard);
+    private static readonly GrainType Followers = GrainType.Create(GrainTypes.Standby);
+    private static readonly GrainType Silos = GrainType.Create(GrainTypes.Silo);
+    private static readonly GrainType LedgerFronts = GrainType.Create(GrainTypes.Ledger);
+    private static readonly GrainType DirectoryFronts = GrainType.Create(GrainTypes.Directory);
     private static readonly TimeSpan ListDelay = TimeSpan.FromMilliseconds(100);
 
     /// <summary>True for the grains of this directory.</summary>

@@ -23,7 +23,7 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
     // The last protocol version without a mark. In its silos the shard grain has the type UnmarkedShards.
     private const int UnmarkedProtocol = 2;
     private static readonly GrainType UnmarkedShards = GrainType.Create("shard");
-    private static readonly GrainType Shards = GrainType.Create(ShardGrain.GrainTypeName);
+    private static readonly GrainType Shards = GrainType.Create(GrainTypes.Shard);
 
     /// <summary>The mark in a silo's manifest; null for a silo without the ledger.</summary>
     public static LedgerMark? Of(GrainManifest manifest)

@@ -23,7 +23,7 @@ namespace Synod.Grains;
 /// </para>
 /// <para><see cref="SiloShards"/> activates it, and it is never collected: reservations expire without a request.</para>
 /// </remarks>
-[GrainType(GrainTypeName)]
+[GrainType(GrainTypes.Shard)]
 [GrainDirectory(ComputedDirectory.Name)]
 [KeepAlive]
 [Reentrant]
@@ -31,8 +31,6 @@ internal sealed partial class ShardGrain(
     ClusterPorts ports, SiloShards silo, SiloSuccession fencing, ShardLocations places, ShardOptions options, ILoggerFactory logs)
     : Grain, IShardGrain, IDisposable
 {
-    public const string GrainTypeName = "synod.shard";
-
     private readonly ILogger<ShardGrain> _log = logs.CreateLogger<ShardGrain>();
     private readonly CancellationTokenSource _end = new();
     private readonly CancellationTokenSource _leaving = new();

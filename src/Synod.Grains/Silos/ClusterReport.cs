@@ -95,13 +95,11 @@ internal interface ISiloGrain : IGrainWithStringKey
 }
 
 /// <summary>Returns the report of its own silo. <see cref="ComputedDirectory"/> places it on the silo that its key names.</summary>
-[GrainType(GrainTypeName)]
+[GrainType(GrainTypes.Silo)]
 [GrainDirectory(ComputedDirectory.Name)]
 [Reentrant]
 internal sealed class SiloGrain(SiloReport report, SiloShards shards, SiloHeartbeats heartbeats) : Grain, ISiloGrain
 {
-    public const string GrainTypeName = "synod.silo";
-
     public Task<ProcessStatus> ReportAsync(CancellationToken cancellationToken) => report.ReadAsync(cancellationToken).AsTask();
 
     public Task<LedShard[]> LedAsync() => Task.FromResult(shards.LedStatus);

@@ -29,12 +29,10 @@ internal interface ISlotGrain : IGrainWithStringKey
 /// </para>
 /// <para>It is placed on its leader's silo. Durability comes from the storage, so a network hop would only cost time.</para>
 /// </remarks>
-[GrainType(GrainTypeName)]
+[GrainType(GrainTypes.Slot)]
 [GrainDirectory(ComputedDirectory.Name)]
 internal sealed class SlotGrain : Grain, ISlotGrain
 {
-    public const string GrainTypeName = "synod.slot";
-
     private readonly Slot _slot;
     private readonly StoredAcceptor _acceptor;
 

@@ -129,7 +129,7 @@ public class ShardPlacesTests
 
         public GrainManifest LocalGrainManifest { get; } = new(
             ImmutableDictionary<GrainType, GrainProperties>.Empty.Add(
-                GrainType.Create(ShardGrain.GrainTypeName),
+                GrainType.Create(GrainTypes.Shard),
                 new GrainProperties(ImmutableDictionary.Create<string, string>(StringComparer.Ordinal).Add("synod.protocol", "1"))),
             ImmutableDictionary<GrainInterfaceType, GrainInterfaceProperties>.Empty);
 
