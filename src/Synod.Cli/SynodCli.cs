@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using Synod.Serving;
+using Synod.Server.Shared;
 
 namespace Synod.Cli;
 

@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Net.Sockets;
 using Synod.Gateway;
 using Synod.Ledger;
-using Synod.Members;
 using Synod.Storage.AzureTables;
 
 namespace Synod.Server;

@@ -1,5 +1,4 @@
 using Synod.Orleans;
-using Synod.Storage.Machines;
 
 namespace Synod.Silo;
 

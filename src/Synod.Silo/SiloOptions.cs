@@ -1,5 +1,4 @@
 using System.Net;
-using Synod.Storage.Machines;
 
 namespace Synod.Silo;
 

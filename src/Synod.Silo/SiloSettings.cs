@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Net;
-using Synod.Storage.Machines;
 
 namespace Synod.Silo;
 

@@ -4,7 +4,6 @@ using Orleans.Configuration;
 using Synod.Grains;
 using Synod.Orleans;
 using Synod.Orleans.AzureTables;
-using Synod.Storage.Machines;
 
 namespace Synod.Silo;
 

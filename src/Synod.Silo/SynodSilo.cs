@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using Synod.Gateway;
 using Synod.Orleans;
 using Synod.Orleans.AzureTables;
-using Synod.Storage.Machines;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Silo;

@@ -1,5 +1,4 @@
 using Synod.Gateway;
-using Synod.Storage.Machines;
 
 namespace Synod.Silo;
 

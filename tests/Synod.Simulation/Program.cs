@@ -55,7 +55,7 @@ command.SetAction(parsed =>
         var seeds = duration is null
             ? Enumerable.Range(from, parsed.GetValue(runs))
             : Enumerable.InfiniteSequence(from, 1).TakeWhile(_ => watch.Elapsed < duration);
-        var found = Synod.Members.Simulation.Campaign.Run(seeds, parsed.GetValue(tooManyFaulty));
+        var found = Synod.Consensus.Simulation.Campaign.Run(seeds, parsed.GetValue(tooManyFaulty));
         Console.WriteLine(found);
         return found.Failures.Count == 0 ? 0 : 1;
     }

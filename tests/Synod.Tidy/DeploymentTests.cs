@@ -15,7 +15,7 @@ public class DeploymentTests
     [Fact]
     public void The_template_sets_every_variable_that_the_silo_reads()
     {
-        var settings = Repository.Read("src/Synod.Silo/SiloSettings.cs") + Repository.Read("src/Synod.Serving/ServiceArguments.cs");
+        var settings = Repository.Read("src/Synod.Silo/SiloSettings.cs") + Repository.Read("src/Synod.Server.Shared/ServiceArguments.cs");
         var options = Find(settings, @"""--([a-z-]+)""");
 
         Assert.Equal(Regex.Count(settings, @"readonly Option<"), options.Length);

@@ -33,7 +33,7 @@ public class LayerTests
             "Options", "Problems", "Input", "Views", "OpenApi", "Requests", "Access", "Pipeline", "Webhooks", "Connections", "Endpoints",
             ".", "InProcess",
         ],
-        ["Synod.Serving"] = ["Tokens", "Telemetry", "ImportPreview", "."],
+        ["Synod.Server.Shared"] = ["Tokens", "Telemetry", "ImportPreview", "."],
         ["Synod.Server"] = ["Consortium", "."],
         ["Synod.Silo"] = ["Nodes", "."],
         ["Synod.Cli"] = ["Host", "Import", "Audit", "Backup", "Mirror", "Relay", "Bench", "Commands", "."],
@@ -62,8 +62,8 @@ public class LayerTests
 
     // The project may use these libraries, and the folder must not.
     [Theory]
-    [InlineData("src/Synod.Server/Consortium/", @"Synod\.(Gateway|Serving|Storage)|Microsoft\.AspNetCore")]
-    [InlineData("src/Synod.Silo/Nodes/", @"Orleans|Synod\.(Gateway|Grains|Serving|Storage\.AzureTables)")]
+    [InlineData("src/Synod.Server/Consortium/", @"Synod\.(Gateway|Server\.Shared|Storage)|Microsoft\.AspNetCore")]
+    [InlineData("src/Synod.Silo/Nodes/", @"Orleans|Synod\.(Gateway|Grains|Server|Storage\.AzureTables)")]
     public void A_network_knows_nothing_of_its_host(string folder, string foreign)
     {
         var files = Repository.Files.Where(f => f.StartsWith(folder, StringComparison.Ordinal)).ToArray();

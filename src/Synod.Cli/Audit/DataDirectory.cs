@@ -1,7 +1,7 @@
 using Synod.Hosting;
 using Synod.Runtime;
+using Synod.Silo;
 using Synod.Storage.AzureTables;
-using Synod.Storage.Machines;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Cli;

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using Spectre.Console;
 using Synod.Runtime;
+using Synod.Silo;
 using Synod.Storage.AzureTables;
-using Synod.Storage.Machines;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Cli;

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Text;
 using Synod.Client;
 using Synod.Hosting;
-using Synod.Import.Http;
+using Synod.Server.Shared;
 
 namespace Synod.Cli;
 

@@ -3,8 +3,8 @@ using Synod.Client;
 using Synod.Gateway;
 using Synod.Hosting;
 using Synod.Runtime;
+using Synod.Silo;
 using Synod.Storage.AzureTables;
-using Synod.Storage.Machines;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Cli;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.CommandLine;
 using Synod.Client;
-using Synod.Import.Http;
+using Synod.Server.Shared;
 
 namespace Synod.Cli;
 

@@ -4,7 +4,6 @@ using Synod.Proofs;
 using Synod.Runtime;
 using Synod.Silo;
 using Synod.Storage.AzureTables;
-using Synod.Storage.Machines;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Cli;

@@ -1,5 +1,5 @@
 using Synod.Client;
-using Synod.Import.Http;
+using Synod.Server.Shared;
 
 namespace Synod.Cli;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Synod.Client;
-using Synod.Import.Http;
+using Synod.Server.Shared;
 
 namespace Synod.Cli;
 

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
 using Synod.Client;
 using Synod.Gateway;
-using Synod.Import.Http;
+using Synod.Server.Shared;
 
 namespace Synod.Cli;
 

@@ -9,7 +9,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Synod.Proofs;
 
-namespace Synod.Members;
+namespace Synod.Server;
 
 /// <summary>One connection from a member to another: the handshake, and the frames after it.</summary>
 /// <remarks>

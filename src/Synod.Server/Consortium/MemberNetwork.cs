@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Synod.Proofs;
 
-namespace Synod.Members;
+namespace Synod.Server;
 
 /// <summary>
 /// A server's connections to the other members of its consortia: TCP with TLS (docs/reference/formats.md, "Between members"). Each member

@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 
-namespace Synod.Members;
+namespace Synod.Server;
 
 /// <summary>The messages that wait for one member. A member that does not read loses messages, and holds up no other.</summary>
 internal sealed class Outbox

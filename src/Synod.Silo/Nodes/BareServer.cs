@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Synod.Storage.Machines;
+namespace Synod.Silo;
 
 /// <summary>
 /// Kestrel without a running host. A host would take the process's signals, and would count and trace these requests as those of the API.

@@ -3,7 +3,7 @@ using System.Text;
 using Synod.Consensus;
 using Synod.Ledger;
 
-namespace Synod.Storage.Machines;
+namespace Synod.Silo;
 
 /// <summary>Small votes of all shards for one acceptor. They share requests, and so reach its group commit together.</summary>
 /// <param name="link">The connection.</param>

@@ -8,7 +8,7 @@ using System.Text;
 using System.Text.Json;
 using Synod.Ledger;
 
-namespace Synod.Storage.Machines;
+namespace Synod.Silo;
 
 /// <summary>The connection to the port of one machine: HTTP over TLS, on which both ends prove that they have the signing key.</summary>
 /// <param name="address">The machine, as <c>HOST:PORT</c>.</param>

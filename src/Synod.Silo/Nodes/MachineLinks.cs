@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Synod.Storage.Machines;
+namespace Synod.Silo;
 
 /// <summary>The connections to all machines that were asked so far.</summary>
 /// <param name="signer">The signing key, which admits this process to their ports.</param>

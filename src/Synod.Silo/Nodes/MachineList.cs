@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 
-namespace Synod.Storage.Machines;
+namespace Synod.Silo;
 
 /// <summary>The addresses of the machines that have a store's acceptors, in the order of their numbers.</summary>
 public sealed class MachineList

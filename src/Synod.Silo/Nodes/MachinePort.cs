@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
-namespace Synod.Storage.Machines;
+namespace Synod.Silo;
 
 /// <summary>The port on which a machine offers its votes. It admits only peers that have the signing key.</summary>
 internal static class MachinePort

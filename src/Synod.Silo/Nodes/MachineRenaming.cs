@@ -1,4 +1,4 @@
-namespace Synod.Storage.Machines;
+namespace Synod.Silo;
 
 /// <summary>Gives machines new names in the plan, although no two of them may reach each other under the old ones.</summary>
 /// <param name="store">The store's id.</param>

@@ -6,7 +6,7 @@ using System.Text.Json;
 using Synod.Consensus;
 using Synod.Ledger;
 
-namespace Synod.Storage.Machines;
+namespace Synod.Silo;
 
 /// <summary>Answers the requests on the machines' port (docs/reference/formats.md, "Protocol between nodes").</summary>
 /// <param name="node">This machine.</param>

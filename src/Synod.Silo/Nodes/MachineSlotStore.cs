@@ -3,7 +3,7 @@ using System.Text.Json;
 using Synod.Consensus;
 using Synod.Ledger;
 
-namespace Synod.Storage.Machines;
+namespace Synod.Silo;
 
 /// <summary>
 /// The votes on another machine. The acceptor's rules run in this process, and conditional writes keep that safe, as on tables.

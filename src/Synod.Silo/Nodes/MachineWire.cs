@@ -3,7 +3,7 @@ using System.Net;
 using System.Text;
 using Synod.Consensus;
 
-namespace Synod.Storage.Machines;
+namespace Synod.Silo;
 
 /// <summary>The conventions that both ends of the machines' port share (docs/reference/formats.md, "Protocol between nodes").</summary>
 internal static class MachineWire

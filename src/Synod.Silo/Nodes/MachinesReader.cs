@@ -1,7 +1,7 @@
 using Synod.Ledger;
 using Synod.Storage.Sqlite;
 
-namespace Synod.Storage.Machines;
+namespace Synod.Silo;
 
 /// <summary>One acceptor of a store on machines.</summary>
 /// <param name="Location">Its machine's address, or its file.</param>

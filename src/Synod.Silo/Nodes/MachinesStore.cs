@@ -5,7 +5,7 @@ using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Storage.Sqlite;
 
-namespace Synod.Storage.Machines;
+namespace Synod.Silo;
 
 /// <summary>The location of one machine of a store.</summary>
 /// <param name="Machines">The machines that have the acceptors.</param>

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Synod.Storage.Machines;
+namespace Synod.Silo;
 
 /// <summary>A TCP connection to a host name, which is closed when the name stands for other addresses.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Synod.Storage.Machines;
+namespace Synod.Silo;
 
 /// <summary>The time of each silo's last sign of life. It is kept in memory only, and is sent as an age, since clocks differ.</summary>
 /// <param name="time">The clock.</param>

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Synod.Storage.Machines;
+namespace Synod.Silo;
 
 /// <summary>
 /// Chooses the connection for gathered votes. They go one request at a time, and for that HTTP/1.1 needs fewer writes and thread switches

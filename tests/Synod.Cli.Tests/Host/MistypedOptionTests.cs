@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Synod.Serving;
+using Synod.Server.Shared;
 using Command = System.CommandLine.Command;
 
 namespace Synod.Cli.Tests;

@@ -1,7 +1,6 @@
 using System.CommandLine;
-using Synod.Telemetry;
 
-namespace Synod.Serving.Tests;
+namespace Synod.Server.Shared.Tests;
 
 public class ServiceArgumentsTests
 {

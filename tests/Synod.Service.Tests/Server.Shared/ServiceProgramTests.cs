@@ -1,6 +1,6 @@
 using System.CommandLine;
 
-namespace Synod.Serving.Tests;
+namespace Synod.Server.Shared.Tests;
 
 public class ServiceProgramTests
 {

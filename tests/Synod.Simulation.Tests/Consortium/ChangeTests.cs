@@ -1,7 +1,7 @@
 using Synod.Simulation;
-using static Synod.Members.Tests.Trade;
+using static Synod.Server.Consortium.Tests.Trade;
 
-namespace Synod.Members.Tests;
+namespace Synod.Server.Consortium.Tests;
 
 /// <summary>Whole members change their list, with real files.</summary>
 [Trait("Tier", "Thorough")]

@@ -1,8 +1,8 @@
 using Synod.Consensus;
 using Synod.Simulation;
-using static Synod.Members.Tests.Trade;
+using static Synod.Server.Consortium.Tests.Trade;
 
-namespace Synod.Members.Tests;
+namespace Synod.Server.Consortium.Tests;
 
 /// <summary>Honest members that fail, while the others pay.</summary>
 [Trait("Tier", "Thorough")]

@@ -1,8 +1,8 @@
 using Synod.Consensus;
 using Synod.Simulation;
-using static Synod.Members.Tests.Trade;
+using static Synod.Server.Consortium.Tests.Trade;
 
-namespace Synod.Members.Tests;
+namespace Synod.Server.Consortium.Tests;
 
 /// <summary>The member delta is faulty, in the simulator's ways and some more, while the other members pay.</summary>
 public class FaultyMemberTests

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Synod.Members.Tests;
+namespace Synod.Server.Consortium.Tests;
 
 /// <summary>The member list, its key, the members' signature and evidence.</summary>
 public sealed class FormatTests : IDisposable

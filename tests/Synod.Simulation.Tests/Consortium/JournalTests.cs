@@ -1,6 +1,6 @@
 using Synod.Storage.Sqlite;
 
-namespace Synod.Members.Tests;
+namespace Synod.Server.Consortium.Tests;
 
 public sealed class JournalTests : IDisposable
 {

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Text;
 using Synod.Simulation;
-using static Synod.Members.Tests.Trade;
+using static Synod.Server.Consortium.Tests.Trade;
 
-namespace Synod.Members.Tests;
+namespace Synod.Server.Consortium.Tests;
 
 /// <summary>What the clients of honest members see.</summary>
 public class LedgerTests

@@ -8,7 +8,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.Extensions.Logging;
 
-namespace Synod.Members.Tests;
+namespace Synod.Server.Consortium.Tests;
 
 /// <summary>acme dials bolt.</summary>
 public sealed class NetworkTests : IAsyncLifetime, IDisposable, ILogger

@@ -1,6 +1,6 @@
-using static Synod.Members.Tests.Trade;
+using static Synod.Server.Consortium.Tests.Trade;
 
-namespace Synod.Members.Tests;
+namespace Synod.Server.Consortium.Tests;
 
 /// <content>The change of the list, and the rules of version 2.</content>
 public sealed partial class OrderTests

@@ -1,6 +1,6 @@
-using static Synod.Members.Tests.Trade;
+using static Synod.Server.Consortium.Tests.Trade;
 
-namespace Synod.Members.Tests;
+namespace Synod.Server.Consortium.Tests;
 
 /// <summary>Orders, and what their members may do, on a state without any runtime.</summary>
 public sealed partial class OrderTests : IDisposable

@@ -3,7 +3,7 @@ using System.Net.Http.Json;
 using System.Text.RegularExpressions;
 using Synod.Cli;
 
-namespace Synod.Members.Tests;
+namespace Synod.Server.Consortium.Tests;
 
 /// <summary>Servers in processes of their own, and the terminal.</summary>
 public sealed class ServerTests : IAsyncLifetime, IDisposable

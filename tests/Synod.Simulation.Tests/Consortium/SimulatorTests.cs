@@ -1,8 +1,8 @@
-using Synod.Members.Simulation;
+using Synod.Consensus.Simulation;
 using Synod.SeededBugs;
 using Xunit.Abstractions;
 
-namespace Synod.Members.Tests;
+namespace Synod.Server.Consortium.Tests;
 
 /// <summary>The protocol's simulator in a small size, and the bugs that it has to catch.</summary>
 public class SimulatorTests(ITestOutputHelper output)

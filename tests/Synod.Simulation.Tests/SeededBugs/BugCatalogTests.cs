@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis.CSharp;
-using Synod.Members.Tests;
+using Synod.Server.Consortium.Tests;
 
 namespace Synod.SeededBugs.Tests;
 

@@ -3,7 +3,7 @@ using Synod.Hosting;
 using Synod.Runtime;
 using Synod.Storage.Sqlite;
 
-namespace Synod.Storage.Machines.Tests;
+namespace Synod.Silo.Tests;
 
 /// <summary>Changes of the acceptors on machines, and a single server that becomes a machine.</summary>
 [Trait("Tier", "Thorough")]

@@ -8,7 +8,7 @@ using Synod.Runtime;
 using Synod.Storage.Contract;
 using Synod.Storage.Sqlite;
 
-namespace Synod.Storage.Machines.Tests;
+namespace Synod.Silo.Tests;
 
 /// <summary>The votes of a machine keep the contract of slots through its port.</summary>
 [System.Diagnostics.CodeAnalysis.SuppressMessage("Reliability", "CA1001", Justification = "RemoveDataAsync disposes of the fields.")]

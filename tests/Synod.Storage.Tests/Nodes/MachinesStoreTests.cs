@@ -6,7 +6,7 @@ using Synod.Runtime;
 using Synod.Storage.Contract;
 using Synod.Storage.Sqlite;
 
-namespace Synod.Storage.Machines.Tests;
+namespace Synod.Silo.Tests;
 
 /// <summary>First starts, later ones, and disks that are lost or put back.</summary>
 public sealed class MachinesStoreTests

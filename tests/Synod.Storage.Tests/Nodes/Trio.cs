@@ -3,7 +3,7 @@ using System.Threading.Channels;
 using Synod.Hosting;
 using Synod.Runtime;
 
-namespace Synod.Storage.Machines.Tests;
+namespace Synod.Silo.Tests;
 
 /// <summary>Three machines in this process, on real sockets and files.</summary>
 internal sealed class Trio : IAsyncDisposable

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Time.Testing;
 using Synod.Runtime;
 
-namespace Synod.Storage.Machines.Tests;
+namespace Synod.Silo.Tests;
 
 public sealed class VoteConnectionTests
 {

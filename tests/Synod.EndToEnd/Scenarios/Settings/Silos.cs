@@ -5,7 +5,6 @@ using System.Text;
 using Synod.Azurite;
 using Synod.Hosting;
 using Synod.Silo;
-using Synod.Storage.Machines;
 
 namespace Synod.Scenarios;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using Synod.Runtime;
-using Synod.Storage.Machines;
+using Synod.Silo;
 using Synod.Storage.Memory;
 
 namespace Synod.Grains.Tests;

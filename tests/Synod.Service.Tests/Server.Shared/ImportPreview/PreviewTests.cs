@@ -3,9 +3,9 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
-using Synod.Server;
+using Synod.Import;
 
-namespace Synod.Import.Http.Tests;
+namespace Synod.Server.Shared.Tests;
 
 /// <summary>The preview of a bank's file, asked of a real server.</summary>
 public sealed class PreviewTests : IAsyncLifetime, IDisposable

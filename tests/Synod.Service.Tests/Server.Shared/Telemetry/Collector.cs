@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
-namespace Synod.Telemetry.Tests;
+namespace Synod.Server.Shared.Tests;
 
 /// <summary>Takes what is sent by OpenTelemetry's protocol over HTTP.</summary>
 internal sealed class Collector : IAsyncDisposable

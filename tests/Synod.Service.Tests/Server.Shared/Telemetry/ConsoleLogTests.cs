@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Synod.Telemetry.Tests;
+namespace Synod.Server.Shared.Tests;
 
 public sealed class ConsoleLogTests
 {

@@ -1,9 +1,8 @@
 using System.Diagnostics;
 using System.Text;
 using Synod.Ledger;
-using Synod.Server;
 
-namespace Synod.Telemetry.Tests;
+namespace Synod.Server.Shared.Tests;
 
 /// <summary>What a collector gets of a server that the standard variables point to it.</summary>
 [Collection(nameof(AloneInTheProcess))]

@@ -4,11 +4,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Hosting;
 using Synod.Ledger;
 using Synod.Runtime;
-using Synod.Server;
 using Synod.Storage.Memory;
 using Synod.Storage.Sqlite;
 
-namespace Synod.Telemetry.Tests;
+namespace Synod.Server.Shared.Tests;
 
 /// <summary>Alerts must name metrics that exist: an alert on a missing metric silently never fires.</summary>
 [Collection(nameof(AloneInTheProcess))]

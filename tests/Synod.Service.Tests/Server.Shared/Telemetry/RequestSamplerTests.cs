@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Microsoft.Extensions.Time.Testing;
 using OpenTelemetry.Trace;
 
-namespace Synod.Telemetry.Tests;
+namespace Synod.Server.Shared.Tests;
 
 public class RequestSamplerTests
 {

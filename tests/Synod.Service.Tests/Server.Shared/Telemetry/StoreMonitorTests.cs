@@ -2,10 +2,9 @@ using Microsoft.Extensions.Time.Testing;
 using Synod.Gateway.Tests;
 using Synod.Hosting;
 using Synod.Ledger;
-using Synod.Server;
 using Synod.Storage.Sqlite;
 
-namespace Synod.Telemetry.Tests;
+namespace Synod.Server.Shared.Tests;
 
 public sealed class StoreMonitorTests : IDisposable
 {

@@ -5,7 +5,7 @@ using Synod.Gateway;
 using Synod.Ledger;
 using Synod.Runtime;
 
-namespace Synod.Tokens.Tests;
+namespace Synod.Server.Shared.Tests;
 
 /// <summary>Which tokens count, and what is said of the others.</summary>
 public sealed class TokenVerifierTests : IAsyncLifetime

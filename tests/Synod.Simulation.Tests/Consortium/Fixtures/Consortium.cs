@@ -1,6 +1,6 @@
 using Synod.Simulation;
 
-namespace Synod.Members.Tests;
+namespace Synod.Server.Consortium.Tests;
 
 /// <summary>Members in one process. Each has an account <c>NAME:cash</c> with a million in it.</summary>
 internal sealed class Consortium(int members) : IAsyncDisposable

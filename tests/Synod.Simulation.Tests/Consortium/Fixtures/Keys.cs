@@ -1,7 +1,7 @@
 using System.Text;
 using Synod.Hosting;
 
-namespace Synod.Members.Tests;
+namespace Synod.Server.Consortium.Tests;
 
 /// <summary>The keys of some members, in files, and their list. acme issues USD/2.</summary>
 internal sealed class Keys : IDisposable

@@ -4,7 +4,7 @@ using Synod.Simulation;
 using Synod.Storage.Memory;
 using Synod.Storage.Sqlite;
 
-namespace Synod.Members.Tests;
+namespace Synod.Server.Consortium.Tests;
 
 /// <summary>
 /// A member's whole runtime in this process: its real journal, votes in memory, and a clock and network under test control.

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Synod.Members.Tests;
+namespace Synod.Server.Consortium.Tests;
 
 /// <summary>
 /// A port of the test that forwards to another port, so that a member keeps its address when it restarts on a new port.

@@ -1,4 +1,4 @@
-namespace Synod.Members.Tests;
+namespace Synod.Server.Consortium.Tests;
 
 /// <summary>The ledger of the tests, its commands, and waiting.</summary>
 internal static class Trade

@@ -1,4 +1,4 @@
-namespace Synod.Members.Simulation;
+namespace Synod.Consensus.Simulation;
 
 /// <summary>The result of many seeds.</summary>
 /// <param name="Seeds">How many were run.</param>

@@ -1,6 +1,4 @@
-using Synod.Consensus;
-
-namespace Synod.Members.Simulation;
+namespace Synod.Consensus.Simulation;
 
 /// <summary>
 /// All faulty members together. They read the whole network, and send whatever their keys and the ballots of others allow.

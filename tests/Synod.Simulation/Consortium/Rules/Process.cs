@@ -1,6 +1,4 @@
-using Synod.Consensus;
-
-namespace Synod.Members.Simulation;
+namespace Synod.Consensus.Simulation;
 
 /// <summary>A member's program: the real rules and timers, with a journal in memory. A block is a number.</summary>
 internal sealed class Process(World world, int member, bool isFaulty, bool side, bool isTwin)

@@ -1,6 +1,4 @@
-using Synod.Consensus;
-
-namespace Synod.Members.Simulation;
+namespace Synod.Consensus.Simulation;
 
 /// <summary>The checkers. They see everything, and count and compare by themselves, without the code that they check.</summary>
 public sealed class Referee(int members, IReadOnlySet<int> faulty)

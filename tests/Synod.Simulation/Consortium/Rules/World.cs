@@ -1,6 +1,4 @@
-using Synod.Consensus;
-
-namespace Synod.Members.Simulation;
+namespace Synod.Consensus.Simulation;
 
 /// <summary>
 /// One seed: 4, 7 or 10 members decide three slots, on one thread and in virtual time. For a while the network loses, delays and cuts, and

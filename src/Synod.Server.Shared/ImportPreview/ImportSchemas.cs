@@ -1,8 +1,9 @@
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
 using Synod.Gateway;
+using Synod.Import;
 
-namespace Synod.Import.Http;
+namespace Synod.Server.Shared;
 
 /// <summary>Completes the OpenAPI schemas of the import's answers, which leave out nulls, and hold amounts and times as text.</summary>
 internal static class ImportSchemas

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Routing;
 using Synod.Gateway;
 using Synod.Runtime;
 
-namespace Synod.Serving;
+namespace Synod.Server.Shared;
 
 /// <summary>The routes of a follower that cosigns. C2SP tlog-witness defines them, so they need no key and answer in plain text.</summary>
 internal static class WitnessEndpoints

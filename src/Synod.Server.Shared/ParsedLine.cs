@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Synod.Hosting;
 
-namespace Synod.Serving;
+namespace Synod.Server.Shared;
 
 /// <summary>A command line of any of the programs, parsed with its <c>@FILE</c>s.</summary>
 /// <param name="Result">The parser's result.</param>

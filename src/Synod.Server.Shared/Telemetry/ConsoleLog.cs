@@ -6,7 +6,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
 
-namespace Synod.Telemetry;
+namespace Synod.Server.Shared;
 
 /// <summary>How a log is written.</summary>
 public enum LogFormat

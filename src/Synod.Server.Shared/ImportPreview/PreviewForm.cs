@@ -4,8 +4,9 @@ using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Net.Http.Headers;
 using Microsoft.OpenApi;
 using Synod.Gateway;
+using Synod.Import;
 
-namespace Synod.Import.Http;
+namespace Synod.Server.Shared;
 
 /// <summary>The parts of a request for a preview (RFC 7578).</summary>
 /// <param name="File">The bank's file, in a temporary file.</param>

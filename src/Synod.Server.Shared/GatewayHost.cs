@@ -4,12 +4,9 @@ using Microsoft.AspNetCore.OpenApi;
 using Microsoft.Extensions.DependencyInjection;
 using Synod.Gateway;
 using Synod.Hosting;
-using Synod.Import.Http;
 using Synod.Runtime;
-using Synod.Telemetry;
-using Synod.Tokens;
 
-namespace Synod.Serving;
+namespace Synod.Server.Shared;
 
 /// <summary>The web application of a server or a silo. Its options are checked when this is made, before any store is opened.</summary>
 internal sealed class GatewayHost

@@ -1,10 +1,11 @@
 using System.Collections.Concurrent;
 using System.Numerics;
 using Synod.Client;
+using Synod.Import;
 using Synod.Ledger;
 using Synod.Runtime;
 
-namespace Synod.Import.Http;
+namespace Synod.Server.Shared;
 
 /// <summary>The postings of a ledger behind a client.</summary>
 internal sealed class LedgerLines(ISynodClient client, LedgerName ledger, CancellationToken cancellationToken) : ILedgerLines

@@ -8,7 +8,7 @@ using Synod.Gateway;
 using Synod.Ledger;
 using Synod.Runtime;
 
-namespace Synod.Tokens;
+namespace Synod.Server.Shared;
 
 /// <summary>
 /// Verifies tokens with the keys that their provider publishes. It fetches them at the start, retrying until the provider answers, and

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Synod.Hosting;
 
-namespace Synod.Serving;
+namespace Synod.Server.Shared;
 
 /// <summary>The entry of a program that serves until it is stopped.</summary>
 internal static class ServiceProgram

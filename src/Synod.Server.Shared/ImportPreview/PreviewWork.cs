@@ -1,9 +1,10 @@
 using System.Text.Json;
 using Synod.Client;
 using Synod.Gateway;
+using Synod.Import;
 using Synod.Ledger;
 
-namespace Synod.Import.Http;
+namespace Synod.Server.Shared;
 
 /// <summary>A route that takes a bank's file.</summary>
 /// <param name="Route">Its address.</param>

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Synod.Tokens;
+namespace Synod.Server.Shared;
 
 /// <summary>Reads a claim that may be nested in others, such as Keycloak's <c>realm_access.roles</c>.</summary>
 internal static class ClaimPath

@@ -13,7 +13,7 @@ using OpenTelemetry.Trace;
 using Synod.Gateway;
 using Synod.Runtime;
 
-namespace Synod.Telemetry;
+namespace Synod.Server.Shared;
 
 /// <summary>Traces and logs by OpenTelemetry's protocol, set up by its standard environment variables.</summary>
 public static class TelemetryExport

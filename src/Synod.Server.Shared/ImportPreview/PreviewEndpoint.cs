@@ -4,10 +4,11 @@ using Microsoft.Extensions.DependencyInjection;
 using Synod.Client;
 using Synod.Embedded;
 using Synod.Gateway;
+using Synod.Import;
 using Synod.Runtime;
 using Problem = Synod.Gateway.Problem;
 
-namespace Synod.Import.Http;
+namespace Synod.Server.Shared;
 
 /// <summary>
 /// The previews of a bank's file (docs/guides/import.md and docs/guides/reconcile.md, "Preview over HTTP"). They write nothing.

@@ -6,7 +6,7 @@ using OpenTelemetry.Metrics;
 using Synod.Gateway;
 using Synod.Runtime;
 
-namespace Synod.Telemetry;
+namespace Synod.Server.Shared;
 
 /// <summary>Metrics for scrapers such as Prometheus. They are also sent to the OpenTelemetry endpoint, if there is one.</summary>
 public static class Metrics

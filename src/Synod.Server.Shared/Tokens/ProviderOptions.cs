@@ -1,7 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Synod.Gateway;
 
-namespace Synod.Tokens;
+namespace Synod.Server.Shared;
 
 /// <summary>The OpenID Connect provider whose tokens callers may send beside keys.</summary>
 /// <param name="Issuer">Its address: its discovery document is at <c>/.well-known/openid-configuration</c> below it.</param>

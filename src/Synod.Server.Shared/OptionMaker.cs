@@ -1,9 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Synod.Hosting;
-using Synod.Telemetry;
 
-namespace Synod.Serving;
+namespace Synod.Server.Shared;
 
 /// <summary>Makes the options of a command line.</summary>
 /// <param name="variables">Reads an environment variable, which then stands in for a missing option; null to read none.</param>

@@ -1,8 +1,7 @@
 using Synod.Hosting;
 using Synod.Runtime;
-using Synod.Telemetry;
 
-namespace Synod.Serving;
+namespace Synod.Server.Shared;
 
 /// <summary>The options of the HTTP service, which a server and a silo both have.</summary>
 public abstract record ServiceOptions

@@ -1,9 +1,8 @@
 using System.CommandLine;
 using Synod.Hosting;
 using Synod.Runtime;
-using Synod.Telemetry;
 
-namespace Synod.Serving;
+namespace Synod.Server.Shared;
 
 /// <summary>The part of a command line that sets <see cref="ServiceOptions"/>.</summary>
 /// <param name="make">Makes each option.</param>
