@@ -25,7 +25,7 @@ public sealed class ShardGrain : Namesake;
 
 public sealed class SlotGrain : Namesake;
 
-public sealed class FollowerGrain : Namesake;
+public sealed class StandbyGrain : Namesake;
 
 public sealed class SiloGrain : Namesake;
 

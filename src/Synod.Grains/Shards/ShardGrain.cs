@@ -146,8 +146,8 @@ internal sealed partial class ShardGrain(
 
     private AcceptorView Acceptors(ShardKey key)
     {
-        var teller = new FollowerTeller(GrainFactory, places, key);
-        return new AcceptorView(ports.Acceptors, (number, _) => Open(number) is { } one ? new TellingAcceptor(one, teller) : null);
+        var teller = new StandbyFeed(GrainFactory, places, key);
+        return new AcceptorView(ports.Acceptors, (number, _) => Open(number) is { } one ? new FeedingAcceptor(one, teller) : null);
 
         IAcceptor? Open(int number) => ports.Acceptors.VotesOf(number) is not { } votes ? null
             : ports.SlotStorages.ContainsKey(number) ? new GrainAcceptor(GrainFactory, key, number, votes, _log)

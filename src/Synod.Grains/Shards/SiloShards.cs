@@ -31,7 +31,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
 
     // Guarded by _lock. A shard is in one of them at most.
     private readonly Dictionary<ShardKey, Led> _led = [];
-    private readonly Dictionary<ShardKey, FollowedShard> _followed = [];
+    private readonly Dictionary<ShardKey, RunningStandby> _followed = [];
 
     // The deleted ledgers that were closed. Guarded by _lock.
     private readonly HashSet<LedgerName> _closed = [];
@@ -60,7 +60,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     public LedShard[] LedStatus => [.. LedHere.Select(shard => shard.Status)];
 
     /// <summary>The shards that are followed here.</summary>
-    public IReadOnlyList<ShardFollower> FollowedHere => Held(() => _followed.Values.Select(followed => followed.Follower));
+    public IReadOnlyList<ShardStandby> FollowedHere => Held(() => _followed.Values.Select(followed => followed.Follower));
 
     /// <summary>The state of the shards, for the <see cref="FailoverRule"/>.</summary>
     public ShardsHealth Health
@@ -100,7 +100,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     /// <summary>Ends the leaders and followers of a deleted ledger, for good.</summary>
     public async Task CloseAsync(LedgerName ledger)
     {
-        FollowedShard[] followed;
+        RunningStandby[] followed;
         lock (_lock)
         {
             _closed.Add(ledger);
@@ -127,9 +127,9 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
 
     /// <summary>Stops following a shard that this silo is about to lead.</summary>
     /// <returns>Its follower, for the leader to start from; null if there was none.</returns>
-    public async Task<ShardFollower?> TakeAsync(ShardKey key, IGrainContext leader)
+    public async Task<ShardStandby?> TakeAsync(ShardKey key, IGrainContext leader)
     {
-        FollowedShard? followed;
+        RunningStandby? followed;
         lock (_lock)
         {
             _led[key] = _closed.Contains(key.Ledger) ? throw UnavailableException.Deleted(key.Ledger) : new Led(leader);
@@ -187,7 +187,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         _replays.Dispose();
     }
 
-    private FollowedShard? FindFollowed(ShardKey shard)
+    private RunningStandby? FindFollowed(ShardKey shard)
     {
         lock (_lock)
         {
@@ -310,7 +310,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         var all = _ledgers.SelectMany(
             ledger => Enumerable.Range(0, ledger.Value.Shards).Select(number => new ShardKey(ledger.Key, number)));
         var held = all.Where(key => _places.IsHeldHere(key.ToString())).Append(ShardKey.Directory).ToHashSet();
-        FollowedShard[] left;
+        RunningStandby[] left;
         Led[] moved;
         lock (_lock)
         {
@@ -336,7 +336,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     // Every silo follows or leads the directory's shard, so it knows each ledger's number of shards without asking.
     private async Task ReadLedgersAsync()
     {
-        ShardFollower? follower;
+        ShardStandby? follower;
         Shard? leader;
         lock (_lock)
         {
@@ -373,7 +373,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
                 {
                     FirstSet = Find(key.Ledger)?.FirstSet ?? default,
                 };
-                _followed[key] = new FollowedShard(new ShardFollower(key, ports, _options, _logs.CreateLogger<ShardFollower>()), _replays);
+                _followed[key] = new RunningStandby(new ShardStandby(key, ports, _options, _logs.CreateLogger<ShardStandby>()), _replays);
             }
         }
     }
@@ -392,7 +392,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
 
     private async Task EndAsync(CancellationToken cancellationToken)
     {
-        FollowedShard[] all;
+        RunningStandby[] all;
         lock (_lock)
         {
             all = [.. _followed.Values];

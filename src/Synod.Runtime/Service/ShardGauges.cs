@@ -12,7 +12,7 @@ public sealed class ShardGauges : IDisposable
     /// <param name="led">The shards that this process leads now.</param>
     /// <param name="followed">The shards that it follows.</param>
     /// <param name="isDemoted">Whether it is a demoted silo now; null for a process that is no silo.</param>
-    public ShardGauges(Func<IEnumerable<Shard>> led, Func<IEnumerable<ShardFollower>> followed, Func<bool>? isDemoted = null)
+    public ShardGauges(Func<IEnumerable<Shard>> led, Func<IEnumerable<ShardStandby>> followed, Func<bool>? isDemoted = null)
     {
         if (isDemoted is not null)
         {

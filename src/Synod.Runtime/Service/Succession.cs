@@ -18,7 +18,7 @@ namespace Synod.Runtime;
 /// <param name="reachAsync">Returns the store's ledgers, as soon as this process can reach them.</param>
 /// <param name="log">Gets the warnings, and the reason for the fence.</param>
 public sealed class Succession(
-    string origin, IFollowerProbe probe, Func<IEnumerable<Shard>> led, Func<IEnumerable<ShardFollower>> followed,
+    string origin, IFollowerProbe probe, Func<IEnumerable<Shard>> led, Func<IEnumerable<ShardStandby>> followed,
     Func<CancellationToken, Task<LedgerService>> reachAsync, ILogger log)
 {
     /// <summary>The setting of each ledger that keeps the signed note, so that later starts are fenced without any follower.</summary>

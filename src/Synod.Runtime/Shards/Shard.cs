@@ -34,7 +34,7 @@ public sealed partial class Shard : IShard, ILeadership
 
     /// <summary>A shard that continues from the chain of a stopped follower.</summary>
     public Shard(
-        ShardKey key, ShardIdentity identity, ShardPorts ports, ShardOptions options, ILogger log, ShardFollower? follower)
+        ShardKey key, ShardIdentity identity, ShardPorts ports, ShardOptions options, ILogger log, ShardStandby? follower)
     {
         ArgumentNullException.ThrowIfNull(identity);
         ArgumentNullException.ThrowIfNull(ports);

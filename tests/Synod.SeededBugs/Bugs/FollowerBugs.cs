@@ -5,7 +5,7 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Runtime: followers, and leaders that continue from a follower's state.</summary>
 internal static class FollowerBugs
 {
-    private const string Follower = "Synod.Runtime.ShardFollower";
+    private const string Follower = "Synod.Runtime.ShardStandby";
     private const string Shard = "Synod.Runtime.Shard";
     private const string Chain = "Synod.Runtime.ShardChain";
 

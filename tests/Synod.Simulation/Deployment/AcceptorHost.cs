@@ -33,7 +33,7 @@ internal sealed class RemoteAcceptor(Network network, SimProcess caller, Group<A
 }
 
 /// <summary>Announces each proposed block to the other silos, as a leader does to its shard's follower.</summary>
-internal sealed class TellingAcceptor(IAcceptor acceptor, Action<ulong, ReadOnlyMemory<byte>> tell) : IAcceptor
+internal sealed class FeedingAcceptor(IAcceptor acceptor, Action<ulong, ReadOnlyMemory<byte>> tell) : IAcceptor
 {
     public ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken)
     {

@@ -283,7 +283,7 @@ public sealed class Deployment : IDisposable
         // Only the first acceptor that is not lost announces blocks to the other silos.
         IAcceptor? OpenTelling(int number, ShardKey shard) =>
             number == ports.Store.Plan.All.FirstOrDefault(place => ports.Store.Open(place.Number, shard) is not null)?.Number
-                ? new TellingAcceptor(ports.Store.Open(number, shard)!, (height, block) => Tell(shard, height, block))
+                ? new FeedingAcceptor(ports.Store.Open(number, shard)!, (height, block) => Tell(shard, height, block))
                 : ports.Store.Open(number, shard);
 
         void Tell(ShardKey shard, ulong height, ReadOnlyMemory<byte> block)

@@ -103,13 +103,13 @@ internal sealed class SimSilo(
         }
     }
 
-    private ShardFollower Follow(ShardKey key, AcceptorSetId firstSet)
+    private ShardStandby Follow(ShardKey key, AcceptorSetId firstSet)
     {
         if (!_followed.TryGetValue(key, out var followed))
         {
-            var follower = new ShardFollower(
+            var follower = new ShardStandby(
                 key, new ShardPorts(votes, ports.Index, ports.Signer, ports.Entropy, ports.Time) { FirstSet = firstSet }, options,
-                logs.CreateLogger<ShardFollower>());
+                logs.CreateLogger<ShardStandby>());
             var stop = new CancellationTokenSource();
             _followed[key] = followed = new Followed(follower, follower.RunAsync(stop.Token), stop);
         }
@@ -166,5 +166,5 @@ internal sealed class SimSilo(
         return shard;
     }
 
-    private sealed record Followed(ShardFollower Follower, Task Running, CancellationTokenSource Stop);
+    private sealed record Followed(ShardStandby Follower, Task Running, CancellationTokenSource Stop);
 }

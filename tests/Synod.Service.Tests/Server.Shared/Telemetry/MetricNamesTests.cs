@@ -96,7 +96,7 @@ public sealed partial class MetricNamesTests : IDisposable
     {
         var (bank, key) = (LedgerName.Parse("bank"), new ShardKey(LedgerName.Parse("bank"), 0));
         using var signer = new TestSigner();
-        var follower = new ShardFollower(
+        var follower = new ShardStandby(
             key, new ShardPorts([], new MemoryShardIndex(), signer, new SeededEntropy(1), TimeProvider.System), new ShardOptions(),
             NullLogger.Instance);
         await using var server = await SynodServer.StartAsync(

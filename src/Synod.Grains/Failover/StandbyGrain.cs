@@ -6,7 +6,7 @@ namespace Synod.Grains;
 
 /// <summary>The silo that follows a shard. The key is "ledger/shard".</summary>
 [Alias("synod.IFollowerGrain")]
-internal interface IFollowerGrain : IGrainWithStringKey
+internal interface IStandbyGrain : IGrainWithStringKey
 {
     /// <summary>Receives a block that the shard's leader proposes, so that the follower need not read it from the acceptors.</summary>
     /// <returns>True if the follower gets the blocks from its own acceptor, and needs no more of them.</returns>
@@ -18,7 +18,7 @@ internal interface IFollowerGrain : IGrainWithStringKey
 [GrainType(GrainTypes.Standby)]
 [GrainDirectory(ComputedDirectory.Name)]
 [Reentrant]
-internal sealed class FollowerGrain(SiloShards silo) : Grain, IFollowerGrain
+internal sealed class StandbyGrain(SiloShards silo) : Grain, IStandbyGrain
 {
     public Task<bool> HearAsync(ulong height, ReadOnlyMemory<byte> block) =>
         Task.FromResult(silo.Hear(ShardGrain.ParseKey(this.GetPrimaryKeyString()), height, block));
@@ -28,7 +28,7 @@ internal sealed class FollowerGrain(SiloShards silo) : Grain, IFollowerGrain
 /// Pushes each proposed block to the shard's follower while an acceptor votes on it. A slow or absent follower reads the missed blocks from
 /// the acceptors.
 /// </summary>
-internal sealed class TellingAcceptor(IAcceptor acceptor, FollowerTeller teller) : IAcceptor
+internal sealed class FeedingAcceptor(IAcceptor acceptor, StandbyFeed teller) : IAcceptor
 {
     public ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken)
     {
@@ -46,7 +46,7 @@ internal sealed class TellingAcceptor(IAcceptor acceptor, FollowerTeller teller)
 }
 
 /// <summary>Pushes each proposed block to the shard's follower once, however many acceptors are asked.</summary>
-internal sealed class FollowerTeller(IGrainFactory grains, ShardLocations places, ShardKey shard)
+internal sealed class StandbyFeed(IGrainFactory grains, ShardLocations places, ShardKey shard)
 {
     // Further calls would only queue up, each holding its block in memory.
     private const int MaxUnderWay = 4;
@@ -77,7 +77,7 @@ internal sealed class FollowerTeller(IGrainFactory grains, ShardLocations places
         {
             if (Interlocked.Increment(ref _underWay) <= MaxUnderWay)
             {
-                var hasDeclined = await grains.GetGrain<IFollowerGrain>(_key).HearAsync(height, block);
+                var hasDeclined = await grains.GetGrain<IStandbyGrain>(_key).HearAsync(height, block);
                 _declinedAt = hasDeclined ? ClusterPorts.SiloTime.GetTimestamp() : null;
             }
         }

@@ -1,7 +1,7 @@
 namespace Synod.Grains;
 
 /// <summary>A running follower.</summary>
-internal sealed class FollowedShard : IAsyncDisposable
+internal sealed class RunningStandby : IAsyncDisposable
 {
     // A leader's push and its vote travel apart, so the push may be some blocks ahead.
     private const int MostAhead = 4;
@@ -12,7 +12,7 @@ internal sealed class FollowedShard : IAsyncDisposable
     // The height of the last vote of this silo's acceptor; 0 for none.
     private ulong _voted;
 
-    public FollowedShard(ShardFollower follower, SemaphoreSlim replays)
+    public RunningStandby(ShardStandby follower, SemaphoreSlim replays)
     {
         Follower = follower;
         FirstRead = Task.Run(() => ReadFirstAsync(replays));
@@ -23,7 +23,7 @@ internal sealed class FollowedShard : IAsyncDisposable
         });
     }
 
-    public ShardFollower Follower { get; }
+    public ShardStandby Follower { get; }
 
     /// <summary>Completes when the first read of the chain has reached its end, or has failed.</summary>
     public Task FirstRead { get; }

@@ -8,7 +8,7 @@ using static Synod.Runtime.Tests.Machine;
 namespace Synod.Runtime.Tests;
 
 /// <summary>A follower that reads a chain as it grows, and the leader that continues from its state.</summary>
-public class ShardFollowerTests
+public class ShardStandbyTests
 {
     [Fact]
     public async Task A_follower_comes_to_the_state_of_its_leader_and_asks_for_no_vote()
@@ -238,7 +238,7 @@ public class ShardFollowerTests
         await loop;
     }
 
-    private static ShardFollower Follow(Machine machine, ISlotStore[] votes, TimeProvider? time = null) => new(
+    private static ShardStandby Follow(Machine machine, ISlotStore[] votes, TimeProvider? time = null) => new(
         BankShard,
         new ShardPorts(
             [.. votes.Select(store => new VoteReader(BankShard, store))], new MemoryShardIndex(), machine.Signer, new SeededEntropy(7),
@@ -246,7 +246,7 @@ public class ShardFollowerTests
         machine.Options,
         NullLogger.Instance);
 
-    private static Shard Lead(Machine machine, ShardFollower follower) => new(
+    private static Shard Lead(Machine machine, ShardStandby follower) => new(
         BankShard,
         new ShardIdentity(1, $"test.example/{BankShard}"),
         new ShardPorts(

@@ -20,7 +20,7 @@ namespace Synod.Runtime;
 /// the votes.
 /// </para>
 /// </remarks>
-public sealed class ShardFollower
+public sealed class ShardStandby
 {
     // Polls often while blocks arrive, and seldom when the shard is idle: each poll is a request to every acceptor.
     private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(50);
@@ -50,7 +50,7 @@ public sealed class ShardFollower
     private volatile bool _hasEnded;
 
     /// <summary>A follower that has read nothing yet.</summary>
-    public ShardFollower(ShardKey key, ShardPorts ports, ShardOptions options, ILogger log)
+    public ShardStandby(ShardKey key, ShardPorts ports, ShardOptions options, ILogger log)
     {
         ArgumentNullException.ThrowIfNull(ports);
         ArgumentNullException.ThrowIfNull(options);
