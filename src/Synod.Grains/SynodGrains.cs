@@ -43,8 +43,8 @@ public static class SynodGrains
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloHeartbeats>());
         silo.Services.AddSingleton(
             services => new SiloConnections(services.GetRequiredService<SiloHeartbeats>(), services.GetRequiredService<ShardLocations>()));
-        silo.Services.AddSingleton<SiloSuccession>();
-        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloSuccession>());
+        silo.Services.AddSingleton<SiloFencing>();
+        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloFencing>());
         silo.Services.AddSingleton<SiloDeletions>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloDeletions>());
         silo.Services.AddSingleton<SiloReport>();

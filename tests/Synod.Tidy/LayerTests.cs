@@ -50,8 +50,8 @@ public class LayerTests
         ["Failover/SiloHeartbeats -> Silos/ISiloGrain"] = "heartbeats and the status share the one grain of a silo",
         ["Notes/VerifierKey -> Consortium/MemberList"] = "a consortium's key is the list of its members' keys",
         ["Notes/VerifierKey -> Consortium/MembersSignature"] = "the signature of that key consists of the members' signatures",
-        ["Shards/ShardGrain -> Silos/SiloSuccession"] = "a shard takes no command before its silo knows that it is not fenced",
-        ["Silos/SiloSuccession -> Ledgers/ClusterLedgers"] = "the notes that fence a service are in its ledgers",
+        ["Shards/ShardGrain -> Silos/SiloFencing"] = "a shard takes no command before its silo knows that it is not fenced",
+        ["Silos/SiloFencing -> Ledgers/ClusterLedgers"] = "the notes that fence a service are in its ledgers",
         ["Options/GatewayOptions -> Input/BodyRegion"] = "the limit of all bodies together must leave room for one region of memory",
         ["Ports/ShardTracing -> Shards/PendingBlock"] = "the trace of a block is linked to the callers whose commands are in it",
     };

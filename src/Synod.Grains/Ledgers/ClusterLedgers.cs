@@ -6,7 +6,7 @@ namespace Synod.Grains;
 /// <summary>The ledgers of a cluster as one silo sees them: shards are grains, wherever they are.</summary>
 internal sealed class ClusterLedgers(
     IGrainFactory grains, ShardOptions options, ClusterPorts ports, ShardLocations places, SiloReadiness readiness, SiloShards shards,
-    SiloReport report, ClusterReport cluster, ClusterWrites writes, ClusterLag lag, SiloSuccession fencing, LedgerSilos silos,
+    SiloReport report, ClusterReport cluster, ClusterWrites writes, ClusterLag lag, SiloFencing fencing, LedgerSilos silos,
     ILogger<GrainShard> log, ILogger<LedgerDeletions> deletionLog)
     : LedgerService
 {
@@ -22,9 +22,9 @@ internal sealed class ClusterLedgers(
 
     public override IReadOnlyList<Trouble> Troubles => report.Troubles;
 
-    public override ServiceRole? Role => fencing.Succession?.Role;
+    public override ServiceRole? Role => fencing.Fencing?.Role;
 
-    public override IReadOnlyList<FollowerAnswer> Followers => fencing.Succession?.Followers ?? [];
+    public override IReadOnlyList<FollowerAnswer> Followers => fencing.Fencing?.Followers ?? [];
 
     public override Proofs.Timeline TimelineOf(LedgerName ledger) => ShardOrigin.TimelineOf(ports.OriginPrefix);
 

@@ -8,7 +8,7 @@ internal sealed partial class ShardGrain
     public async Task<Immutable<IReadOnlyList<CommandResult>>> SubmitAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
-        var isFence = commands is not (TransactionBatch or StepBatch) and [ChangeSetting { Name: Succession.SettingName }];
+        var isFence = commands is not (TransactionBatch or StepBatch) and [ChangeSetting { Name: Fencing.SettingName }];
         if ((_shard is null ? RefuseAsDeleted() : isFence ? null : await fencing.FindRefusalAsync(cancellationToken)) is { } refusal)
         {
             return new(commands.Select(CommandResult (_) => new CommandResult.Failed(refusal)).ToArray());

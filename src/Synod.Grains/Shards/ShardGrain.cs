@@ -28,7 +28,7 @@ namespace Synod.Grains;
 [KeepAlive]
 [Reentrant]
 internal sealed partial class ShardGrain(
-    ClusterPorts ports, SiloShards silo, SiloSuccession fencing, ShardLocations places, ShardOptions options, ILoggerFactory logs)
+    ClusterPorts ports, SiloShards silo, SiloFencing fencing, ShardLocations places, ShardOptions options, ILoggerFactory logs)
     : Grain, IShardGrain, IDisposable
 {
     private readonly ILogger<ShardGrain> _log = logs.CreateLogger<ShardGrain>();

@@ -110,7 +110,7 @@ internal sealed class SiloGrain(SiloReport report, SiloShards shards, SiloHeartb
 /// <summary>The report of this silo for load balancers and operators.</summary>
 internal sealed class SiloReport(
     SiloShards shards, SiloReadiness readiness, SiloMending mending, SiloHeartbeats heartbeats, ShardLocations places, ClusterPorts ports,
-    SiloSuccession fencing, SiloDeletions deletions, ShardOptions options)
+    SiloFencing fencing, SiloDeletions deletions, ShardOptions options)
     : IDisposable
 {
     private readonly TroubleGauge _gauge = new(() => TroublesOf(ports, mending, shards, fencing, deletions));
@@ -159,12 +159,12 @@ internal sealed class SiloReport(
     public void Dispose() => _gauge.Dispose();
 
     private static IReadOnlyList<Trouble> TroublesOf(
-        ClusterPorts ports, SiloMending mending, SiloShards shards, SiloSuccession fencing, SiloDeletions deletions) =>
+        ClusterPorts ports, SiloMending mending, SiloShards shards, SiloFencing fencing, SiloDeletions deletions) =>
     [
         .. ProcessTroubles.Of(
             ports.Acceptors, mending.Mending,
             [.. shards.LedHere.SelectMany(shard => shard.Troubles), .. shards.FollowedHere.SelectMany(follower => follower.Troubles)]),
-        .. fencing.Succession?.Troubles ?? [],
+        .. fencing.Fencing?.Troubles ?? [],
         .. deletions.Troubles,
     ];
 

@@ -29,7 +29,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     private readonly AcceptorCheck _quorum;
     private readonly FormatGate _format;
     private readonly Mending? _mending;
-    private readonly Succession? _succession;
+    private readonly Fencing? _succession;
     private readonly SharedQuestion<UnavailableException?> _leadership;
     private readonly UnavailableException _starting = new(UnavailableReason.Starting, "The server is starting.");
     private volatile UnavailableException? _unavailable;
@@ -49,9 +49,9 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         _quorum = new AcceptorCheck(ports.Store, options.AcceptorTimeout, ports.Time, number => _mending?.Lost.GetValueOrDefault(number));
         _leadership = new SharedQuestion<UnavailableException?>(ConfirmLeadershipAsync, ports.Time);
         _mending = ports.Mending is { } mending ? new Mending(mending, () => Shards, logs.CreateLogger<Mending>()) : null;
-        _succession = ports.Followers is not { } probe ? null : new Succession(
+        _succession = ports.Followers is not { } probe ? null : new Fencing(
             ports.OriginPrefix, probe, () => LedHere.Prepend(_directory), () => [], _ => Task.FromResult<LedgerService>(this),
-            logs.CreateLogger<Succession>());
+            logs.CreateLogger<Fencing>());
     }
 
     /// <inheritdoc/>

@@ -56,7 +56,7 @@ public class KnownFollowersTests
         var server = await machine.StartWithBankAsync();
         var noted = await Task.WhenAll(
             Enumerable.Range(0, KnownFollower.MostOfLedger + 9).Select(i => NoteAsync(server, $"http://f{i}", (uint)(1 + (i % 9)))));
-        var succession = new Succession(
+        var succession = new Fencing(
             "test", new SilentFollowers(), () => server.Shards, () => [], _ => Task.FromResult<LedgerService>(server), NullLogger.Instance);
         await succession.AskAsync(default);
 
@@ -73,7 +73,7 @@ public class KnownFollowersTests
         await using var machine = new Machine();
         var server = await machine.StartWithBankAsync();
         await NoteAsync(server, "http://a");
-        var succession = new Succession(
+        var succession = new Fencing(
             "test", new SilentFollowers(), () => server.Shards.Take(1), () => [], _ => Task.FromResult<LedgerService>(server),
             NullLogger.Instance);
 

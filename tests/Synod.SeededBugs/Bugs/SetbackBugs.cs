@@ -21,7 +21,7 @@ internal static class SetbackBugs
         OfSetbacks(
             "own-change-of-key-fences", Fences, "A service is fenced by its own change of key, which its follower has copied.",
             [
-                new("Synod.Runtime.Succession", "held is not null && ", "held is null && "),
+                new("Synod.Runtime.Fencing", "held is not null && ", "held is null && "),
                 new("Synod.Runtime.ConfirmKey", "state.Signers.Newest!", "state.Signers.First(one => one.Origin == state.Origin)"),
             ]),
         OfSetbacks(

@@ -6,40 +6,40 @@ using Microsoft.Extensions.Options;
 namespace Synod.Grains;
 
 /// <summary>
-/// Runs the <see cref="Runtime.Succession"/> of a silo, and keeps commands from its shards until the first round is over. A fenced silo
+/// Runs the <see cref="Runtime.Fencing"/> of a silo, and keeps commands from its shards until the first round is over. A fenced silo
 /// ends, unless it has other grains than the ledger's.
 /// </summary>
-internal sealed class SiloSuccession : SiloLoop
+internal sealed class SiloFencing : SiloLoop
 {
     private readonly IServiceProvider _services;
     private readonly ShardOptions _options;
     private readonly TaskCompletionSource _needsCluster = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public SiloSuccession(IServiceProvider services, ClusterPorts ports, SiloShards shards, ShardOptions options, ILogger<Succession> log)
+    public SiloFencing(IServiceProvider services, ClusterPorts ports, SiloShards shards, ShardOptions options, ILogger<Fencing> log)
     {
         (_services, _options) = (services, options);
-        Succession = ports.Followers is { } probe
-            ? new Succession(ports.OriginPrefix, probe, () => shards.LedHere, () => shards.FollowedHere, ReachAsync, log)
+        Fencing = ports.Followers is { } probe
+            ? new Fencing(ports.OriginPrefix, probe, () => shards.LedHere, () => shards.FollowedHere, ReachAsync, log)
             : null;
     }
 
     /// <summary>Null for a store that has no followers.</summary>
-    public Succession? Succession { get; }
+    public Fencing? Fencing { get; }
 
-    public UnavailableException? Fence => Succession?.Fence;
+    public UnavailableException? Fence => Fencing?.Fence;
 
     // After the shards are read, since they name the followers.
     protected override int Stage => ServiceLifecycleStage.ApplicationServices + 1;
 
     // The silo asks before it joins, so that no shard moves to a silo that has to wait for a silent follower.
-    protected override Task Started => Task.WhenAny(Succession?.Asked ?? Task.CompletedTask, _needsCluster.Task);
+    protected override Task Started => Task.WhenAny(Fencing?.Asked ?? Task.CompletedTask, _needsCluster.Task);
 
     /// <summary>Why this silo's shards must not take a command; null if they may.</summary>
     public async ValueTask<UnavailableException?> FindRefusalAsync(CancellationToken cancellationToken)
     {
         try
         {
-            await (Succession?.Asked ?? Task.CompletedTask).WaitAsync(_options.SubmitTimeout, ClusterPorts.SiloTime, cancellationToken);
+            await (Fencing?.Asked ?? Task.CompletedTask).WaitAsync(_options.SubmitTimeout, ClusterPorts.SiloTime, cancellationToken);
             return Fence;
         }
         catch (TimeoutException)
@@ -50,7 +50,7 @@ internal sealed class SiloSuccession : SiloLoop
 
     protected override async Task RunAsync(CancellationToken stop)
     {
-        await (Succession?.RunAsync(ClusterPorts.SiloTime, stop) ?? Task.CompletedTask);
+        await (Fencing?.RunAsync(ClusterPorts.SiloTime, stop) ?? Task.CompletedTask);
         if (Fence is not null && _services.GetRequiredService<IOptions<DedicatedSiloOptions>>().Value.IsDedicated)
         {
             // A stop during the start would look like an operator's, and hide the reason.

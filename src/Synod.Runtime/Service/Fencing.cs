@@ -17,7 +17,7 @@ namespace Synod.Runtime;
 /// <param name="followed">The shards that it stands by for.</param>
 /// <param name="reachAsync">Returns the store's ledgers, as soon as this process can reach them.</param>
 /// <param name="log">Gets the warnings, and the reason for the fence.</param>
-public sealed class Succession(
+public sealed class Fencing(
     string origin, IFollowerProbe probe, Func<IEnumerable<Shard>> led, Func<IEnumerable<ShardStandby>> followed,
     Func<CancellationToken, Task<LedgerService>> reachAsync, ILogger log)
 {
