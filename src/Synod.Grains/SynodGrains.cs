@@ -37,8 +37,8 @@ public static class SynodGrains
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SlotStorage>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SiloAdmission>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloShards>());
-        silo.Services.AddSingleton<SiloMending>();
-        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloMending>());
+        silo.Services.AddSingleton<SiloRepair>();
+        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloRepair>());
         silo.Services.AddSingleton<SiloHeartbeats>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloHeartbeats>());
         silo.Services.AddSingleton(

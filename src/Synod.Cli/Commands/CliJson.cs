@@ -29,7 +29,7 @@ namespace Synod.Cli;
 [JsonSerializable(typeof(AcceptorsReport))]
 [JsonSerializable(typeof(CompletionReport))]
 [JsonSerializable(typeof(HealthReport))]
-[JsonSerializable(typeof(MendReport))]
+[JsonSerializable(typeof(RepairReport))]
 [JsonSerializable(typeof(ClockReport))]
 [JsonSerializable(typeof(MemberLineReport))]
 [JsonSerializable(typeof(JoinReport))]

@@ -34,7 +34,7 @@ internal static class MendCommand
             // The reader refuses a directory without a store. It also supplies the index: a writer's index would fence a running server.
             await using var reader = SqliteStoreReader.Open(session.Get(data));
             await using var store = SqliteStoreDirectory.OpenAnyOrCreate(session.Get(data), null, null, session.Host.Clock);
-            var run = new MendRun(
+            var run = new RepairFromCopy(
                 [.. store.Acceptors.Select(acceptor => acceptor.Store)], reader.Index,
                 backup is null ? AskAsync : (shard, height) => Task.FromResult(backup.Find(shard, height)),
                 new CryptographicEntropy(), session.Cancel);
@@ -44,7 +44,7 @@ internal static class MendCommand
                 throw new CliException(ExitCode.VerificationFailed, string.Join('\n', run.Faults));
             }
 
-            session.Output.Result(run.Report, CliJson.Default.MendReport, console => console.WriteFields(
+            session.Output.Result(run.Report, CliJson.Default.RepairReport, console => console.WriteFields(
                 ("blocks", Texts.Number(run.Report.Blocks)), ("votes mended", Texts.Number(run.Report.Mended))));
 
             async Task<ReadOnlyMemory<byte>?> AskAsync(ShardKey shard, ulong height) =>

@@ -109,7 +109,7 @@ internal sealed class SiloGrain(SiloReport report, SiloShards shards, SiloHeartb
 
 /// <summary>The report of this silo for load balancers and operators.</summary>
 internal sealed class SiloReport(
-    SiloShards shards, SiloReadiness readiness, SiloMending mending, SiloHeartbeats heartbeats, ShardLocations places, ClusterPorts ports,
+    SiloShards shards, SiloReadiness readiness, SiloRepair mending, SiloHeartbeats heartbeats, ShardLocations places, ClusterPorts ports,
     SiloFencing fencing, SiloDeletions deletions, ShardOptions options)
     : IDisposable
 {
@@ -159,7 +159,7 @@ internal sealed class SiloReport(
     public void Dispose() => _gauge.Dispose();
 
     private static IReadOnlyList<Trouble> TroublesOf(
-        ClusterPorts ports, SiloMending mending, SiloShards shards, SiloFencing fencing, SiloDeletions deletions) =>
+        ClusterPorts ports, SiloRepair mending, SiloShards shards, SiloFencing fencing, SiloDeletions deletions) =>
     [
         .. ProcessTroubles.Of(
             ports.Acceptors, mending.Mending,

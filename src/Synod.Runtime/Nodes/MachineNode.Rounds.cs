@@ -148,7 +148,7 @@ public sealed partial class MachineNode
             gaps.Heard(shard, mark);
         }
 
-        var mender = new VoteMender(Acceptors, plan, _description.Place, gaps, entropy, time);
+        var mender = new VoteCatchUp(Acceptors, plan, _description.Place, gaps, entropy, time);
         string? failure = null;
         foreach (var shard in gaps.Shards)
         {

@@ -10,7 +10,7 @@ internal sealed class AcceptorFindings(int number)
     private const string Replace = "Replace it with 'synod acceptors replace'.";
 
     // The damaged records that are not mended, each with the outcome of its last try. The queue has the same ones, in the order of retries.
-    private readonly Dictionary<(ShardKey Shard, Slot Slot), MendOutcome> _unmended = [];
+    private readonly Dictionary<(ShardKey Shard, Slot Slot), RepairOutcome> _unmended = [];
     private readonly Queue<(ShardKey Shard, Slot Slot)> _retries = [];
 
     // Filters duplicates: a read that began before a record was mended may report the damage afterwards, with the same version.
@@ -23,7 +23,7 @@ internal sealed class AcceptorFindings(int number)
     public string? Loss { get; set; }
 
     /// <summary>True if its damage keeps it from deciding new blocks.</summary>
-    public bool IsLost => Loss is not null || _unmended.ContainsValue(MendOutcome.Open);
+    public bool IsLost => Loss is not null || _unmended.ContainsValue(RepairOutcome.Open);
 
     /// <summary>True if a record was replaced, and its old value may still be in the store's files.</summary>
     public bool HasRemains { get; set; }
@@ -40,7 +40,7 @@ internal sealed class AcceptorFindings(int number)
     /// <returns>False if it is known.</returns>
     public bool AddDamaged(ShardKey shard, Slot slot)
     {
-        var isNew = _unmended.TryAdd((shard, slot), MendOutcome.Postponed);
+        var isNew = _unmended.TryAdd((shard, slot), RepairOutcome.Postponed);
         if (isNew)
         {
             _retries.Enqueue((shard, slot));
@@ -68,10 +68,10 @@ internal sealed class AcceptorFindings(int number)
 
     /// <summary>Notes the outcome of a try.</summary>
     /// <returns>True if a damaged record is sound now.</returns>
-    public bool Add(ShardKey shard, Slot slot, MendOutcome outcome)
+    public bool Add(ShardKey shard, Slot slot, RepairOutcome outcome)
     {
-        HasRemains |= outcome is MendOutcome.Replaced or MendOutcome.Rewritten;
-        if (outcome is MendOutcome.Open or MendOutcome.Postponed)
+        HasRemains |= outcome is RepairOutcome.Replaced or RepairOutcome.Rewritten;
+        if (outcome is RepairOutcome.Open or RepairOutcome.Postponed)
         {
             if (_unmended.ContainsKey((shard, slot)))
             {
@@ -86,10 +86,10 @@ internal sealed class AcceptorFindings(int number)
             return true;
         }
 
-        _missing += outcome == MendOutcome.Filled ? 1 : 0;
-        _outvoted += outcome == MendOutcome.Replaced ? 1 : 0;
-        _damaged += outcome == MendOutcome.Rewritten ? 1 : 0;
-        return outcome == MendOutcome.Rewritten;
+        _missing += outcome == RepairOutcome.Filled ? 1 : 0;
+        _outvoted += outcome == RepairOutcome.Replaced ? 1 : 0;
+        _damaged += outcome == RepairOutcome.Rewritten ? 1 : 0;
+        return outcome == RepairOutcome.Rewritten;
     }
 
     /// <summary>The counts, as in <c>acceptor 2: 6,469 votes missing, 10 damaged, mended</c>; null if nothing was found.</summary>
@@ -117,8 +117,8 @@ internal sealed class AcceptorFindings(int number)
             return null;
         }
 
-        var ((shard, slot), outcome) = _unmended.MinBy(record => (record.Value != MendOutcome.Open, record.Key.Slot.Number));
-        return outcome == MendOutcome.Open
+        var ((shard, slot), outcome) = _unmended.MinBy(record => (record.Value != RepairOutcome.Open, record.Key.Slot.Number));
+        return outcome == RepairOutcome.Open
             ? $"Acceptor {number} is lost. Its record of slot {slot} of {shard} is damaged, and that slot is still open. {Replace}"
             : $"Acceptor {number} has {Votes(_unmended.Count)} damaged, first in slot {slot} of {shard}, and "
                 + (isAlone

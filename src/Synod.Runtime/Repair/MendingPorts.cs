@@ -4,9 +4,9 @@ namespace Synod.Runtime;
 /// <param name="Number">Its number.</param>
 /// <param name="Votes">Its votes; null if it is lost.</param>
 /// <param name="IsOwn">False if it is on another machine, which checks and mends it.</param>
-public sealed record MendedAcceptor(int Number, ISlotStore? Votes, bool IsOwn = true);
+public sealed record RepairedAcceptor(int Number, ISlotStore? Votes, bool IsOwn = true);
 
-/// <summary>The ports that <see cref="Mending"/> needs from its host.</summary>
+/// <summary>The ports that <see cref="VoteRepair"/> needs from its host.</summary>
 /// <param name="Acceptors">
 /// Returns the acceptors that the store has now. It must return none while a majority of them may lack a chosen block, as during a change
 /// of the set. Mending pauses then.
@@ -14,7 +14,7 @@ public sealed record MendedAcceptor(int Number, ISlotStore? Votes, bool IsOwn = 
 /// <param name="Notes">Keeps the progress of the weekly check.</param>
 /// <param name="Entropy">Randomness.</param>
 /// <param name="Time">The machine's clock.</param>
-public sealed record MendingPorts(Func<IReadOnlyList<MendedAcceptor>> Acceptors, ICheckNotes Notes, IEntropy Entropy, TimeProvider Time)
+public sealed record MendingPorts(Func<IReadOnlyList<RepairedAcceptor>> Acceptors, ICheckNotes Notes, IEntropy Entropy, TimeProvider Time)
 {
     /// <summary>False for a store in which reading costs money. Its weekly check looks for gaps only.</summary>
     public bool ChecksRecords { get; init; } = true;
@@ -43,8 +43,8 @@ public sealed record MendingPorts(Func<IReadOnlyList<MendedAcceptor>> Acceptors,
             Store = machine.Acceptors,
         };
 
-    private static MendedAcceptor[] BaseOf(StoreAcceptors store, Func<int, bool> isOwn) =>
+    private static RepairedAcceptor[] BaseOf(StoreAcceptors store, Func<int, bool> isOwn) =>
         store.Plan is { Stage: not ChangeStage.Binding } plan
-            ? [.. plan.Acceptors.Select(place => new MendedAcceptor(place.Number, store.VotesOf(place.Number), isOwn(place.Number)))]
+            ? [.. plan.Acceptors.Select(place => new RepairedAcceptor(place.Number, store.VotesOf(place.Number), isOwn(place.Number)))]
             : [];
 }

@@ -16,7 +16,7 @@ public sealed partial class Follower : LedgerService
     private readonly FollowerSources _sources;
     private readonly Func<LedgerInfo, FollowedLedger> _make;
     private readonly FollowedLedger _directory;
-    private readonly Mending? _check;
+    private readonly VoteRepair? _check;
     private readonly ILogger _log;
     private readonly ConcurrentDictionary<LedgerName, FollowedLedger> _ledgers = new();
 
@@ -35,7 +35,7 @@ public sealed partial class Follower : LedgerService
         _directory = _make(new LedgerInfo(LedgerName.Directory, 1, default));
 
         // The check reads through the buffer, or it would take buffered blocks for lost.
-        _check = check is null ? null : new Mending(
+        _check = check is null ? null : new VoteRepair(
             check with { Acceptors = () => [.. check.Acceptors().Select(one => one with { Votes = ports.Votes })] },
             () => Shards.Concat(_kept.Values.SelectMany(ledger => ledger.Shards)), log);
         Witness = ports.Witness is var (name, notes)

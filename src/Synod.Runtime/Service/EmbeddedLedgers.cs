@@ -28,7 +28,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     private readonly Shard _directory;
     private readonly AcceptorCheck _quorum;
     private readonly FormatGate _format;
-    private readonly Mending? _mending;
+    private readonly VoteRepair? _mending;
     private readonly Fencing? _succession;
     private readonly SharedQuestion<UnavailableException?> _leadership;
     private readonly UnavailableException _starting = new(UnavailableReason.Starting, "The server is starting.");
@@ -48,7 +48,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         _directory = NewShard(ShardKey.Directory, new ShardLayout(1));
         _quorum = new AcceptorCheck(ports.Store, options.AcceptorTimeout, ports.Time, number => _mending?.Lost.GetValueOrDefault(number));
         _leadership = new SharedQuestion<UnavailableException?>(ConfirmLeadershipAsync, ports.Time);
-        _mending = ports.Mending is { } mending ? new Mending(mending, () => Shards, logs.CreateLogger<Mending>()) : null;
+        _mending = ports.Mending is { } mending ? new VoteRepair(mending, () => Shards, logs.CreateLogger<VoteRepair>()) : null;
         _succession = ports.Followers is not { } probe ? null : new Fencing(
             ports.OriginPrefix, probe, () => LedHere.Prepend(_directory), () => [], _ => Task.FromResult<LedgerService>(this),
             logs.CreateLogger<Fencing>());

@@ -144,7 +144,7 @@ public sealed class KeyLogTests
         store[3].BeforeWrite = works;
 
         var ports = MendingPorts.Of(acceptors, rig, new SeededEntropy(9), Simulated.Time);
-        var mending = new Mending(ports, () => server.Shards, NullLogger.Instance).RunAsync(stop.Token);
+        var mending = new VoteRepair(ports, () => server.Shards, NullLogger.Instance).RunAsync(stop.Token);
         await Simulated.AdvanceAsync(TimeSpan.FromSeconds(10));
 
         Assert.Equal(3, await ((ISlotStore)store[3]).CountAsync(ReplicatedValue.KeyLog, new Slot(1), 9, default));

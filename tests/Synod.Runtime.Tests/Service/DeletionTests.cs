@@ -148,11 +148,11 @@ public class DeletionTests
         await machine.CrashAsync();
         machine.Stores[0].FlipBit(BankShard, slot, 30);
         machine.Stores[0].FlipBit(BankShard, slot.Next, 30);
-        MendedAcceptor[] all = [.. machine.Stores.Select((votes, i) => new MendedAcceptor(i + 1, votes))];
-        var mender = new SlotMender(all, all[0], _ => new(true), new SeededEntropy(1), machine.Time);
-        var run = new MendRun(machine.Stores, null, (_, _) => throw new InvalidOperationException(), new SeededEntropy(2), default);
+        RepairedAcceptor[] all = [.. machine.Stores.Select((votes, i) => new RepairedAcceptor(i + 1, votes))];
+        var mender = new SlotRepair(all, all[0], _ => new(true), new SeededEntropy(1), machine.Time);
+        var run = new RepairFromCopy(machine.Stores, null, (_, _) => throw new InvalidOperationException(), new SeededEntropy(2), default);
 
-        Assert.Equal(MendOutcome.Rewritten, await mender.MendAsync(BankShard, slot, isDecided: false, default));
+        Assert.Equal(RepairOutcome.Rewritten, await mender.MendAsync(BankShard, slot, isDecided: false, default));
         await run.RunAsync();
 
         Assert.Equal((0, 1L), (run.Faults.Count, run.Report.Mended));

@@ -33,7 +33,7 @@ internal static class MachineBugs
         OfMachines(
             "mended-from-one-other", VotesNeverGoBack, "A damaged record is mended from one other acceptor instead of a majority.",
             new(
-                "Synod.Runtime.SlotMender",
+                "Synod.Runtime.SlotRepair",
                 "var states = await ValueSlots.StatesAsync(others, slot, cancellationToken);",
                 """
                 var states = await ValueSlots.StatesAsync(others, slot, cancellationToken);

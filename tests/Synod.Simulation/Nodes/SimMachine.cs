@@ -119,7 +119,7 @@ internal sealed class SimMachine(
             process.Run(() => ReplaceLostAsync(process, node.Acceptors));
         }
 
-        var mending = new Mending(MendingPorts.Of(node, new NoNotes(), entropy, process.Time), () => [], NullLogger.Instance);
+        var mending = new VoteRepair(MendingPorts.Of(node, new NoNotes(), entropy, process.Time), () => [], NullLogger.Instance);
         process.Run(() => mending.RunAsync(stop.Token));
         await node.RunAsync(stop.Token);
         Crash();

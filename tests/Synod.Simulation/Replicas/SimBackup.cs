@@ -86,7 +86,7 @@ internal sealed class SimBackup(Dictionary<ShardKey, ReadOnlyMemory<byte>[]> cha
             }
         }
 
-        var repair = new MendRun(
+        var repair = new RepairFromCopy(
             [disk.Rows], null, (shard, height) => Task.FromResult<ReadOnlyMemory<byte>?>(chains[shard][height - 1]),
             new SimEntropy(random.Fork()), CancellationToken.None);
         await repair.RunAsync();

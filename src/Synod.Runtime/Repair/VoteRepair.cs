@@ -14,7 +14,7 @@ namespace Synod.Runtime;
 /// <param name="ports">The ports.</param>
 /// <param name="led">Returns the shards that the process leads.</param>
 /// <param name="log">Logs the findings.</param>
-public sealed partial class Mending(MendingPorts ports, Func<IEnumerable<Shard>> led, ILogger log)
+public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shard>> led, ILogger log)
 {
     /// <summary>The most bytes that are read in a second, of all acceptors together.</summary>
     public const int BytesPerSecond = 20_000_000;
@@ -27,7 +27,7 @@ public sealed partial class Mending(MendingPorts ports, Func<IEnumerable<Shard>>
 
     // Used by the loop only. The acceptors and the heights are those of the current round.
     private readonly SortedDictionary<int, AcceptorFindings> _findings = [];
-    private IReadOnlyList<MendedAcceptor> _acceptors = [];
+    private IReadOnlyList<RepairedAcceptor> _acceptors = [];
     private int _set;
     private IReadOnlyDictionary<ShardKey, ulong> _decided = new Dictionary<ShardKey, ulong>();
     private string[] _logged = [];
@@ -54,7 +54,7 @@ public sealed partial class Mending(MendingPorts ports, Func<IEnumerable<Shard>>
     /// <inheritdoc cref="MachineNode.WhyNotWhole"/>
     public UnavailableException? WhyNotWhole => ports.Machine?.WhyNotWhole;
 
-    private IEnumerable<MendedAcceptor> Own => _acceptors.Where(acceptor => acceptor is { IsOwn: true, Votes: not null });
+    private IEnumerable<RepairedAcceptor> Own => _acceptors.Where(acceptor => acceptor is { IsOwn: true, Votes: not null });
 
     /// <summary>Makes rounds until it is stopped, and then writes the notes. The stores must stay open until it has ended.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -156,9 +156,9 @@ public sealed partial class Mending(MendingPorts ports, Func<IEnumerable<Shard>>
     }
 
     /// <returns>True if all these slots are sound now.</returns>
-    private async Task<bool> MendAsync(MendedAcceptor own, IEnumerable<(ShardKey Shard, Slot Slot)> places, CancellationToken stop)
+    private async Task<bool> MendAsync(RepairedAcceptor own, IEnumerable<(ShardKey Shard, Slot Slot)> places, CancellationToken stop)
     {
-        var mender = new SlotMender(
+        var mender = new SlotRepair(
             _acceptors, own, token => ports.Store?.HasDecidedAllAsync(_set, token) ?? new(true), ports.Entropy, ports.Time);
         var (findings, areSound) = (FindingsOf(own), true);
         foreach (var some in places.Chunk(SlotsAtOnce))
@@ -170,7 +170,7 @@ public sealed partial class Mending(MendingPorts ports, Func<IEnumerable<Shard>>
             foreach (var ((shard, slot), (outcome, loss)) in some.Zip(tries))
             {
                 findings.Loss ??= loss;
-                areSound &= outcome is not (MendOutcome.Open or MendOutcome.Postponed);
+                areSound &= outcome is not (RepairOutcome.Open or RepairOutcome.Postponed);
                 if (findings.Add(shard, slot, outcome))
                 {
                     led().FirstOrDefault(one => one.Key == shard)?.ForgetDamage(slot.Number);
@@ -181,8 +181,8 @@ public sealed partial class Mending(MendingPorts ports, Func<IEnumerable<Shard>>
         return areSound;
     }
 
-    private async Task<(MendOutcome Outcome, string? Loss)> TryMendAsync(
-        SlotMender mender, ShardKey shard, Slot slot, CancellationToken stop)
+    private async Task<(RepairOutcome Outcome, string? Loss)> TryMendAsync(
+        SlotRepair mender, ShardKey shard, Slot slot, CancellationToken stop)
     {
         try
         {
@@ -190,7 +190,7 @@ public sealed partial class Mending(MendingPorts ports, Func<IEnumerable<Shard>>
         }
         catch (StoreException e)
         {
-            return (MendOutcome.Postponed, e is CorruptRecordException { Record: not null } ? e.Message : null);
+            return (RepairOutcome.Postponed, e is CorruptRecordException { Record: not null } ? e.Message : null);
         }
     }
 
@@ -217,7 +217,7 @@ public sealed partial class Mending(MendingPorts ports, Func<IEnumerable<Shard>>
         }
     }
 
-    private AcceptorFindings FindingsOf(MendedAcceptor own) =>
+    private AcceptorFindings FindingsOf(RepairedAcceptor own) =>
         _findings.TryGetValue(own.Number, out var findings) ? findings : _findings[own.Number] = new AcceptorFindings(own.Number);
 
     private void ReportFailures()

@@ -3,7 +3,7 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <content>The searches: for gaps every minute, and through all records once a week.</content>
-public sealed partial class Mending
+public sealed partial class VoteRepair
 {
     /// <summary>Each record counts as this many bytes beside its own, so that small blocks do not fill the processor.</summary>
     public const int RecordCost = 4096;
@@ -87,7 +87,7 @@ public sealed partial class Mending
     }
 
     /// <summary>Counts the next records of one acceptor in one shard, and fills the gap after them.</summary>
-    private async Task<long> SearchGapAsync(MendedAcceptor own, ShardKey shard, CancellationToken stop)
+    private async Task<long> SearchGapAsync(RepairedAcceptor own, ShardKey shard, CancellationToken stop)
     {
         var (note, last) = (_notes[shard], _decided[shard]);
         var whole = note.Whole.GetValueOrDefault(own.Number);
@@ -103,7 +103,7 @@ public sealed partial class Mending
     }
 
     private async ValueTask<(int Count, long Cost)> CountOrFillAsync(
-        MendedAcceptor own, ShardKey shard, Slot first, int limit, CancellationToken stop)
+        RepairedAcceptor own, ShardKey shard, Slot first, int limit, CancellationToken stop)
     {
         if (await own.Votes!.CountAsync(shard, first, limit, stop) is > 0 and var count)
         {
@@ -140,7 +140,7 @@ public sealed partial class Mending
     }
 
     private async Task CompareAsync(
-        ShardKey shard, Slot first, int span, (MendedAcceptor Reader, IReadOnlyList<StoredSlot> Records) read, bool mends,
+        ShardKey shard, Slot first, int span, (RepairedAcceptor Reader, IReadOnlyList<StoredSlot> Records) read, bool mends,
         CancellationToken stop)
     {
         if (_acceptors.Count == 1)
@@ -177,7 +177,7 @@ public sealed partial class Mending
     }
 
     /// <summary>The digests of all acceptors that answer, except <paramref name="but"/>.</summary>
-    private async Task<byte[][]> DigestsAsync(ShardKey shard, Slot first, int span, MendedAcceptor? but, CancellationToken stop)
+    private async Task<byte[][]> DigestsAsync(ShardKey shard, Slot first, int span, RepairedAcceptor? but, CancellationToken stop)
     {
         var digests = new List<byte[]?>();
         foreach (var acceptor in _acceptors.Where(acceptor => acceptor != but && acceptor.Votes is not null))
@@ -189,7 +189,7 @@ public sealed partial class Mending
     }
 
     /// <summary>Asks an acceptor; the default value if it does not answer. The status reports a silent acceptor separately.</summary>
-    private async Task<T?> TryAsync<T>(MendedAcceptor acceptor, Func<CancellationToken, ValueTask<T>> ask, CancellationToken stop)
+    private async Task<T?> TryAsync<T>(RepairedAcceptor acceptor, Func<CancellationToken, ValueTask<T>> ask, CancellationToken stop)
     {
         using var limit = new CancellationTokenSource(acceptor.IsOwn ? Timeout.InfiniteTimeSpan : MachineCalls.Timeout, ports.Time);
         using var stopping = stop.Register(limit.Cancel);

@@ -7,7 +7,7 @@ namespace Synod.Cli.Tests;
 
 /// <summary>Votes that rot, or go missing, under a running server.</summary>
 [Trait("Tier", "Thorough")]
-public sealed class MendingTests : IDisposable
+public sealed class RepairTests : IDisposable
 {
     // The block that opens customers:42 with the name Ada, and the block of the large batch.
     private const int Named = 3;

@@ -6,7 +6,7 @@ namespace Synod.Runtime;
 /// <summary>The result of <c>synod mend</c>.</summary>
 /// <param name="Blocks">How many blocks were read.</param>
 /// <param name="Mended">How many records were written anew.</param>
-internal sealed record MendReport(long Blocks, long Mended);
+internal sealed record RepairReport(long Blocks, long Mended);
 
 /// <summary>
 /// Writes damaged records anew where no majority of other acceptors can (docs/operate/repair.md). The index, or the next block, names the
@@ -20,7 +20,7 @@ internal sealed record MendReport(long Blocks, long Mended);
 /// <param name="copyOf">Returns the copy of a block; null if there is none. A shard's heights are asked for in rising order.</param>
 /// <param name="entropy">For the ballots of the new records.</param>
 /// <param name="cancellationToken">Cancels at any point.</param>
-internal sealed class MendRun(
+internal sealed class RepairFromCopy(
     IReadOnlyList<ISlotStore?> acceptors, IShardIndex? index, Func<ShardKey, ulong, Task<ReadOnlyMemory<byte>?>> copyOf,
     IEntropy entropy, CancellationToken cancellationToken)
 {
@@ -29,7 +29,7 @@ internal sealed class MendRun(
     /// <summary>Why shards were not mended.</summary>
     public IReadOnlyList<string> Faults => _faults;
 
-    public MendReport Report { get; private set; } = new(0, 0);
+    public RepairReport Report { get; private set; } = new(0, 0);
 
     /// <summary>Mends all shards.</summary>
     public async Task RunAsync()

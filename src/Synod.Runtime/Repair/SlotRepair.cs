@@ -3,7 +3,7 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>The outcome of mending one slot of one acceptor.</summary>
-internal enum MendOutcome
+internal enum RepairOutcome
 {
     /// <summary>The record needs no mending.</summary>
     Sound,
@@ -35,8 +35,8 @@ internal enum MendOutcome
 /// <param name="haveDecidedAll">False if another set of acceptors may have decided a slot by now.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for time-outs.</param>
-internal sealed class SlotMender(
-    IReadOnlyList<MendedAcceptor> acceptors, MendedAcceptor own, Func<CancellationToken, ValueTask<bool>> haveDecidedAll, IEntropy entropy,
+internal sealed class SlotRepair(
+    IReadOnlyList<RepairedAcceptor> acceptors, RepairedAcceptor own, Func<CancellationToken, ValueTask<bool>> haveDecidedAll, IEntropy entropy,
     TimeProvider time)
 {
     private readonly ISlotStore _votes = own.Votes!;
@@ -47,13 +47,13 @@ internal sealed class SlotMender(
     /// <param name="isDecided">True if the caller knows that a block is chosen there.</param>
     /// <param name="cancellationToken">Cancels at any point.</param>
     /// <exception cref="StoreException">The acceptor cannot be read or written.</exception>
-    public async Task<MendOutcome> MendAsync(ShardKey shard, Slot slot, bool isDecided, CancellationToken cancellationToken)
+    public async Task<RepairOutcome> MendAsync(ShardKey shard, Slot slot, bool isDecided, CancellationToken cancellationToken)
     {
         // Read before the others: if an erasure writes the record after they were read, the version differs and the write fails.
         var (state, damaged) = await ReadOwnAsync(shard, slot, cancellationToken);
         if (acceptors.Count == 1)
         {
-            return state.Vote is null ? MendOutcome.Postponed : MendOutcome.Sound;
+            return state.Vote is null ? RepairOutcome.Postponed : RepairOutcome.Sound;
         }
 
         var others = MachineCalls.AcceptorsOf(shard, [.. acceptors.Select(one => one == own ? null : one.Votes)], time);
@@ -71,7 +71,7 @@ internal sealed class SlotMender(
 
             if (state.Vote is { } kept && !IsOutvoted(kept, states))
             {
-                return MendOutcome.Sound;
+                return RepairOutcome.Sound;
             }
 
             if (Quorum.FindChosen(states) is not { } chosen || chosen.Ballot < state.Promised)
@@ -79,12 +79,12 @@ internal sealed class SlotMender(
                 // A record in the next slot shows that this one is decided.
                 if (!isDecided && (await ValueSlots.StatesAsync(others, slot.Next, cancellationToken)).All(next => next is null))
                 {
-                    return MendOutcome.Open;
+                    return RepairOutcome.Open;
                 }
 
                 if (!await haveDecidedAll(cancellationToken))
                 {
-                    return MendOutcome.Postponed;
+                    return RepairOutcome.Postponed;
                 }
 
                 var proposer = new SlotProposer(slot, Shard.DrawProposerId(entropy), others.Count);
@@ -93,13 +93,13 @@ internal sealed class SlotMender(
                 states = await ValueSlots.StatesAsync(others, slot, cancellationToken);
             }
 
-            return Quorum.FindChosen(states) is not { } vote || !await haveDecidedAll(cancellationToken) ? MendOutcome.Postponed
+            return Quorum.FindChosen(states) is not { } vote || !await haveDecidedAll(cancellationToken) ? RepairOutcome.Postponed
                 : damaged is not null ? await RewriteAsync(damaged, vote, cancellationToken)
                 : await DeliverAsync(shard, slot, state, vote, cancellationToken);
         }
         catch (NoQuorumException)
         {
-            return MendOutcome.Postponed;
+            return RepairOutcome.Postponed;
         }
     }
 
@@ -121,23 +121,23 @@ internal sealed class SlotMender(
         }
     }
 
-    private async Task<MendOutcome> RewriteAsync(DamagedRecord damaged, Vote vote, CancellationToken cancellationToken)
+    private async Task<RepairOutcome> RewriteAsync(DamagedRecord damaged, Vote vote, CancellationToken cancellationToken)
     {
         var (shard, slot, version) = damaged;
         if (!(await _votes.WriteAsync(shard, slot, new SlotState(vote.Ballot, vote), version, cancellationToken)).Written)
         {
-            return MendOutcome.Postponed;
+            return RepairOutcome.Postponed;
         }
 
         // Throws if the disk damages the new record too.
         await _votes.ReadAsync(shard, slot, cancellationToken);
-        return MendOutcome.Rewritten;
+        return RepairOutcome.Rewritten;
     }
 
     // A late copy of the request that the others accepted, which Paxos allows at any time.
-    private async Task<MendOutcome> DeliverAsync(
+    private async Task<RepairOutcome> DeliverAsync(
         ShardKey shard, Slot slot, SlotState before, Vote vote, CancellationToken cancellationToken) =>
         await new StoredAcceptor(shard, _votes).AskAsync(new AcceptRequest(slot, vote.Ballot, vote.Value), cancellationToken) is Accepted
-            ? before.Vote is null ? MendOutcome.Filled : MendOutcome.Replaced
-            : MendOutcome.Postponed;
+            ? before.Vote is null ? RepairOutcome.Filled : RepairOutcome.Replaced
+            : RepairOutcome.Postponed;
 }

@@ -13,7 +13,7 @@ namespace Synod.Runtime;
 /// <param name="gaps">Its gaps.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for time-outs.</param>
-internal sealed class VoteMender(IStoreAcceptors store, AcceptorPlan plan, int number, VoteGaps gaps, IEntropy entropy, TimeProvider time)
+internal sealed class VoteCatchUp(IStoreAcceptors store, AcceptorPlan plan, int number, VoteGaps gaps, IEntropy entropy, TimeProvider time)
 {
     // Their votes share one flush. A store ends a range of large blocks early.
     private const int SlotsAtOnce = 256;

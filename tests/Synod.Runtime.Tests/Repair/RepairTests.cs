@@ -8,7 +8,7 @@ using Synod.Storage.Memory;
 namespace Synod.Runtime.Tests;
 
 /// <summary>Faulty votes are found, and written anew from a majority of the others.</summary>
-public sealed class MendingTests
+public sealed class RepairTests
 {
     private static readonly Slot Old = new(4);
 
@@ -202,7 +202,7 @@ public sealed class MendingTests
 
         public EmbeddedLedgers Server => server;
 
-        public Mending Mending { get; private set; } = null!;
+        public VoteRepair Mending { get; private set; } = null!;
 
         public static async Task<Rig> StartAsync(int acceptors)
         {
@@ -217,7 +217,7 @@ public sealed class MendingTests
         {
             if (_stop is null)
             {
-                MendedAcceptor[] acceptors = [.. Stores.Zip([1, 3, 4], (store, number) => new MendedAcceptor(number, store))];
+                RepairedAcceptor[] acceptors = [.. Stores.Zip([1, 3, 4], (store, number) => new RepairedAcceptor(number, store))];
                 Mending = new(new(() => acceptors, Notes, new SeededEntropy(99), Time), () => server.Shards, NullLogger.Instance);
                 _stop = new CancellationTokenSource();
                 _run = Mending.RunAsync(_stop.Token);
