@@ -47,7 +47,7 @@ public sealed class HttpFollowerProbe(TimeSpan? timeout = null) : IFollowerProbe
     {
         try
         {
-            return JsonSerializer.Deserialize<RoleText>(json, MachineJson.Options) is { Role: "follower" or "service", Key.Length: 8 } text
+            return JsonSerializer.Deserialize<RoleText>(json, NodeJson.Options) is { Role: "follower" or "service", Key.Length: 8 } text
                 && StoreOptions.IsOrigin(text.Origin) && text.Key.All(char.IsAsciiHexDigitLower)
                 && Timestamp.TryParse(text.NewestBlock, out var newest)
                     ? new ServiceRole(text.Role == "follower", text.Origin, text.Key, newest)

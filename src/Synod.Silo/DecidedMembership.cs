@@ -68,7 +68,7 @@ internal sealed class DecidedMembership(
     private static string TagOf(TextVersion table) => table.Number.ToString(CultureInfo.InvariantCulture);
 
     private static Row[] RowsOf(TextVersion table) =>
-        table.Text is null ? [] : JsonSerializer.Deserialize<Row[]>(table.Text, MachineJson.Options)!;
+        table.Text is null ? [] : JsonSerializer.Deserialize<Row[]>(table.Text, NodeJson.Options)!;
 
     private async Task<bool> WriteAsync(Row row, TableVersion expected, bool isNew)
     {
@@ -92,7 +92,7 @@ internal sealed class DecidedMembership(
     private Task<TextVersion> ReadAsync() => WithMajorityAsync(() => text.ReadAsync(CancellationToken.None), () => text.Known);
 
     private Task<bool> ReplaceAsync(TextVersion table, Row[] rows) => WithMajorityAsync(
-        () => text.TryReplaceAsync(table, JsonSerializer.Serialize(rows, MachineJson.Options), CancellationToken.None), Pretend);
+        () => text.TryReplaceAsync(table, JsonSerializer.Serialize(rows, NodeJson.Options), CancellationToken.None), Pretend);
 
     // Orleans would retry a failed write for minutes. It must not gossip this one: the others would take a version that was never decided.
     private bool Pretend()

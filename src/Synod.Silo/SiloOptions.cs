@@ -9,10 +9,10 @@ namespace Synod.Silo;
 public sealed record SiloOptions(IReadOnlyList<string> Stores, string Key, string Urls) : ServiceOptions
 {
     /// <summary>The machines whose disks have the votes, instead of <see cref="Stores"/>; null for none.</summary>
-    public MachineList? Machines { get; init; }
+    public NodeList? Machines { get; init; }
 
     /// <summary>The port on which this machine listens for votes; null for the one that all of <see cref="Machines"/> have.</summary>
-    public int? MachinePort { get; init; }
+    public int? NodePort { get; init; }
 
     /// <summary>How many acceptors a new store gets; null for one. An existing store keeps its number.</summary>
     public int? Acceptors { get; init; }

@@ -23,7 +23,7 @@ public static class SiloSettings
         "Store votes on the disks of 3, 5 or 7 nodes: a comma-separated list of HOST or HOST:PORT, the same on all nodes. "
         + "Each node has its own data directory and a copy of the same signing key.");
 
-    private static readonly Option<int?> MachinePort = Make.Number(
+    private static readonly Option<int?> NodePort = Make.Number(
         "--machine-port", "The port on which this node's acceptor listens. Default: its port in --machines, or 5081.");
 
     private static readonly Option<string?> Key = Make.Path("--key", "The signing key, a PEM file. It is created for a new store.");
@@ -79,12 +79,12 @@ public static class SiloSettings
     /// <summary>All options.</summary>
     public static IReadOnlyList<Option> All { get; } =
     [
-        Stores, Machines, MachinePort, Key, Data, Urls, Acceptors, Origin, ServiceId, Cluster, ClusterId, SiloPort, GatewayPort, Advertise,
+        Stores, Machines, NodePort, Key, Data, Urls, Acceptors, Origin, ServiceId, Cluster, ClusterId, SiloPort, GatewayPort, Advertise,
         SiloTls, GatewayTls, IsAlone, FailoverAfter, ExclusiveIndex, .. Service.All,
     ];
 
     /// <summary>The options that say which machine of a store this is.</summary>
-    public static IReadOnlyList<Option> OfMachine { get; } = [Machines, MachinePort, Advertise];
+    public static IReadOnlyList<Option> OfMachine { get; } = [Machines, NodePort, Advertise];
 
     /// <summary>The options that a silo on machines has beyond those of a single server.</summary>
     public static IReadOnlyList<Option> BeyondServer { get; } = [.. OfMachine, SiloPort, GatewayPort, FailoverAfter];
@@ -146,17 +146,17 @@ public static class SiloSettings
         return others with
         {
             Machines = parsed.GetValue(Machines) is { } list ? MachinesOf(list) : null,
-            MachinePort = parsed.GetValue(MachinePort) is null ? null : PortOf(parsed, MachinePort),
+            NodePort = parsed.GetValue(NodePort) is null ? null : PortOf(parsed, NodePort),
             Advertise = advertised?.Address,
             AdvertisedPort = advertised is { Port: > 0 } ? advertised.Port : null,
         };
     }
 
-    private static MachineList MachinesOf(string text)
+    private static NodeList MachinesOf(string text)
     {
         try
         {
-            return MachineList.Parse(text);
+            return NodeList.Parse(text);
         }
         catch (FormatException e)
         {

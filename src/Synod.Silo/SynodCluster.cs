@@ -32,7 +32,7 @@ internal static class SynodCluster
             cluster.ServiceId = ServiceIdOf(store);
         });
         silo.Configure<global::Orleans.Configuration.SiloOptions>(
-            named => named.SiloName = SiloName.New(options.HasSiloTls, (store as MachinesSiloStore)?.Machines.Description.Id));
+            named => named.SiloName = SiloName.New(options.HasSiloTls, (store as NodeSiloStore)?.Machines.Description.Id));
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, UnlikeSilos>();
         WatchdogLog.AddTo(silo.Services);
         silo.Configure<SynodSiloOptions>(ledger => (ledger.Witnesses, ledger.WarnAt) = (options.Witnesses, options.WarnAt));
@@ -67,7 +67,7 @@ internal static class SynodCluster
     /// <summary>The address on which the silo listens.</summary>
     public static IPAddress ListeningAddress(SiloOptions options) =>
         options.Advertise is { } address && (options.Machines is not null || IPAddress.IsLoopback(address))
-            ? MachineList.ListeningAddress(address)
+            ? NodeList.ListeningAddress(address)
             : IPAddress.Any;
 
     private static TimeSpan ProbeTimeoutOf(SiloOptions options) => FailoverLimit.Scale(options.FailoverAfter, seconds: 2);
@@ -80,7 +80,7 @@ internal static class SynodCluster
             return;
         }
 
-        if (store is MachinesSiloStore { Machines: var machines })
+        if (store is NodeSiloStore { Machines: var machines })
         {
             UseDecidedMembership(silo, machines, ProbeTimeoutOf(options), clock);
         }
@@ -108,7 +108,7 @@ internal static class SynodCluster
         }
     }
 
-    private static void UseDecidedMembership(ISiloBuilder silo, MachinesStore machines, TimeSpan probeTimeout, TimeProvider clock)
+    private static void UseDecidedMembership(ISiloBuilder silo, NodeStore machines, TimeSpan probeTimeout, TimeProvider clock)
     {
         silo.Services.AddSingleton<IMembershipTable>(services => new DecidedMembership(
             machines.Acceptors.TextOf(ReplicatedValue.Silos), machines.ExchangeSignsOfLifeAsync,

@@ -74,7 +74,7 @@ public sealed class SynodSilo : IAsyncDisposable
         IDisposable? indexLock = null;
         try
         {
-            var machine = options.Machines is null && options.MachinePort is null ? null : LocationOf(options);
+            var machine = options.Machines is null && options.NodePort is null ? null : LocationOf(options);
             if (machine is not null)
             {
                 options = options with { Advertise = machine.Own.Address, HasSiloTls = true, HasGatewayTls = HasGatewayTls(options) };
@@ -112,7 +112,7 @@ public sealed class SynodSilo : IAsyncDisposable
     /// <summary>The machine that options with <see cref="SiloOptions.Machines"/> stand for.</summary>
     /// <exception cref="SiloStartException">The options contradict each other.</exception>
     /// <exception cref="MachineRefusedException">This machine's address or port cannot be derived.</exception>
-    public static MachineLocation LocationOf(SiloOptions options)
+    public static NodeLocation LocationOf(SiloOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
         var machines = options.Machines ?? throw new SiloStartException("--machine-port is for --machines.");
@@ -127,7 +127,7 @@ public sealed class SynodSilo : IAsyncDisposable
         };
         return foreign is not null
             ? throw new SiloStartException($"{foreign} does not go with --machines: each machine has one acceptor, and the list of silos.")
-            : new MachineLocation(machines, machines.FindOwn(options.Advertise, options.MachinePort), options.Data ?? "./data", options.Key)
+            : new NodeLocation(machines, machines.FindOwn(options.Advertise, options.NodePort), options.Data ?? "./data", options.Key)
             {
                 Origin = options.Origin,
                 Connect = KeyVaultKeys.Connect,
@@ -179,13 +179,13 @@ public sealed class SynodSilo : IAsyncDisposable
             cancellationToken);
 
     private static async Task<SiloStore> OpenMachineAsync(
-        MachineLocation machine, GatewayHost host, TextWriter output, CancellationToken cancellationToken)
+        NodeLocation machine, GatewayHost host, TextWriter output, CancellationToken cancellationToken)
     {
         ThreadPool.GetMinThreads(out var workers, out var completions);
         ThreadPool.SetMinThreads(Math.Max(workers, LeastThreadsOfMachine), completions);
         var waiting = new WaitingGateway(output);
         await using var server = await waiting.ListenAsync(host.Urls, host.Certificate);
-        return await MachinesSiloStore.OpenAsync(machine, waiting.Report, cancellationToken);
+        return await NodeSiloStore.OpenAsync(machine, waiting.Report, cancellationToken);
     }
 
     private static IHost BuildSilo(
@@ -250,7 +250,7 @@ public sealed class SynodSilo : IAsyncDisposable
     private static string PlaceOf(TablesSiloStore store) =>
         $"Data in {store.Place}, {store.Tables.Acceptors.Count} acceptor(s), origin {store.Origin}, index in {store.IndexPath}";
 
-    private static string PlaceOf(MachinesStore store) =>
+    private static string PlaceOf(NodeStore store) =>
         $"Data on {string.Join(", ", store.Acceptors.Plan.Acceptors.Select(place => place.At))}, origin {store.Origin}; this machine has "
         + (store.Acceptors.Plan.Find(store.Description.Place) is { Number: var number }
             && store.Acceptors.WhyLost(number) is null ? $"acceptor {number}" : "no acceptor")
@@ -266,7 +266,7 @@ public sealed class SynodSilo : IAsyncDisposable
         await _output.WriteLineAsync(
             $"Silo on port {options.SiloPort}, client gateway on port {options.GatewayPort}, cluster {options.ClusterId}, "
             + $"service {SynodCluster.ServiceIdOf(_store)}");
-        await _output.WriteLineAsync(_store is MachinesSiloStore machine ? PlaceOf(machine.Machines) : PlaceOf((TablesSiloStore)_store));
+        await _output.WriteLineAsync(_store is NodeSiloStore machine ? PlaceOf(machine.Machines) : PlaceOf((TablesSiloStore)_store));
         foreach (var address in Addresses)
         {
             await _output.WriteLineAsync($"Listening on {address}");

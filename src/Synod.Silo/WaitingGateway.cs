@@ -8,7 +8,7 @@ namespace Synod.Silo;
 /// </summary>
 internal sealed class WaitingGateway(TextWriter output)
 {
-    private volatile MachineWait _wait = new("The machine opens its store.", "");
+    private volatile NodeWait _wait = new("The machine opens its store.", "");
 
     public Task<BareServer> ListenAsync(string[] urls, CertificateFile? certificate) => BareServer.StartAsync(
         host =>
@@ -21,7 +21,7 @@ internal sealed class WaitingGateway(TextWriter output)
         },
         http => StartingAnswers.WriteAsync(http, _wait.Summary));
 
-    public void Report(MachineWait wait)
+    public void Report(NodeWait wait)
     {
         if (wait != _wait)
         {

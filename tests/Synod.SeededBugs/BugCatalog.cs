@@ -13,7 +13,7 @@ public static class BugCatalog
         .. ChainBugs.All,
         .. FollowerBugs.All,
         .. FailoverBugs.All,
-        .. MachineBugs.All,
+        .. NodeBugs.All,
         .. KeyBugs.All,
         .. SetBugs.All,
         .. MemberBugs.All,

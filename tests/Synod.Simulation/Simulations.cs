@@ -13,10 +13,10 @@ public static class Simulations
             SimulationKind.Sets, "--sets", Simulation.RunLedger,
             "A ledger whose acceptors change."),
         new(
-            SimulationKind.Machines, "--machines", MachinesSimulation.Run,
+            SimulationKind.Machines, "--machines", NodeSimulation.Run,
             "Three machines without a ledger: first starts, texts, lost disks."),
         new(
-            SimulationKind.MachineSets, "--machine-sets", MachinesSimulation.Run,
+            SimulationKind.MachineSets, "--machine-sets", NodeSimulation.Run,
             "Three machines whose lost acceptors are replaced."),
         new(
             SimulationKind.Keys, "--keys", KeysSimulation.Run,

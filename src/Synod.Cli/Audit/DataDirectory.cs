@@ -17,19 +17,19 @@ internal sealed class DataDirectory(AuditedStore store, IAccessStore keys, int f
     public IAccessStore Keys => keys;
 
     /// <summary>The file of a directory's signing key.</summary>
-    public static string KeyOf(string path) => MachineDirectory.Describe(path)?.Key ?? Path.Combine(path, SigningKeyFile.Name);
+    public static string KeyOf(string path) => NodeDirectory.Describe(path)?.Key ?? Path.Combine(path, SigningKeyFile.Name);
 
     /// <exception cref="StoreDirectoryException">The directory has no store.</exception>
     /// <exception cref="KeyFileException">A machine's signing key cannot be read.</exception>
     public static async Task<DataDirectory> OpenAsync(string path, CancellationToken cancellationToken)
     {
-        if (MachinesReader.Open(path, KeyVaultKeys.Connect) is not { } machines)
+        if (NodeReader.Open(path, KeyVaultKeys.Connect) is not { } machines)
         {
             var single = SqliteStoreReader.Open(path);
             return new DataDirectory(AuditedStores.Of(single), single.Keys, single.Format, single);
         }
 
-        var declared = MachineDirectory.Describe(path)!.Format;
+        var declared = NodeDirectory.Describe(path)!.Format;
         var acceptors = await machines.OpenAcceptorsAsync(cancellationToken);
         var all = new AuditedStore(
             Path.GetFullPath(path), [.. acceptors.Select(one => new AuditedAcceptor(one.Location, one.Votes, one.Lost))], null, null)

@@ -115,7 +115,7 @@ internal sealed class AcceptorCommands
                 throw CliException.Usage("Name each acceptor once, and give --at once for each.");
             }
 
-            var machines = session.Keep(MachinesReader.Open(DataOf(session), KeyVaultKeys.Connect))
+            var machines = session.Keep(NodeReader.Open(DataOf(session), KeyVaultKeys.Connect))
                 ?? throw CliException.Usage($"'{DataOf(session)}' is no directory of a service with --machines. Only machines have names.");
             await machines.RenameAsync(renamed.Zip(names, (number, name) => new AcceptorPlace(number, name)), session.Cancel);
             await ShowAsync(session, machines.Acceptors);
@@ -162,7 +162,7 @@ internal sealed class AcceptorCommands
         }
 
         var data = DataOf(session);
-        return session.Keep(MachinesReader.Open(data, KeyVaultKeys.Connect)) is { } machines
+        return session.Keep(NodeReader.Open(data, KeyVaultKeys.Connect)) is { } machines
             ? machines.Acceptors
             : session.Keep(DirectoryAcceptors.OpenToRead(data));
     }

@@ -168,7 +168,7 @@ internal sealed class KeyCommands
 
     private void CheckOwner(CommandSession session)
     {
-        if (session.Get(_data) is { } data && MachineDirectory.Describe(data) is null)
+        if (session.Get(_data) is { } data && NodeDirectory.Describe(data) is null)
         {
             session.CheckOwner(new AccessFile(data).Path);
         }
@@ -196,7 +196,7 @@ internal sealed class KeyCommands
             return _tables.IsGiven(session) ? (await _tables.OpenAsync(session)).Access : null;
         }
 
-        return session.Keep(MachinesReader.Open(data, KeyVaultKeys.Connect))?.Keys
+        return session.Keep(NodeReader.Open(data, KeyVaultKeys.Connect))?.Keys
             ?? new AccessFile(data) { Acceptors = session.Keep(DirectoryAcceptors.TryOpen(data)) };
     }
 

@@ -26,7 +26,7 @@ internal static class MendCommand
                 : places.Open(session, session.Get(from));
             using var backup = place is null ? null : new BackupBlocks(place);
             var follower = backup is null ? session.ClientOf([url!]) : null;
-            if (MachineDirectory.Describe(session.Get(data)) is not null)
+            if (NodeDirectory.Describe(session.Get(data)) is not null)
             {
                 throw CliException.Usage("Machines mend their votes from each other. If a majority lacks a block, restore a backup.");
             }

@@ -117,7 +117,7 @@ internal static class RestoreCommand
         return setback.Decide(session);
     }
 
-    private static MachineLocation? MachineOf(CommandSession session, bool isReplacement, string? path, string? key, bool hasAcceptors)
+    private static NodeLocation? MachineOf(CommandSession session, bool isReplacement, string? path, string? key, bool hasAcceptors)
     {
         if (!SiloSettings.HasMachines(session.Line))
         {
@@ -162,20 +162,20 @@ internal static class RestoreCommand
             "restore", run.Heights.Values.Sum(height => (double)height),
             progress => run.WriteAsync(votes, requests, progress, cancellationToken));
 
-    private static async Task<long> ToMachineAsync(RestoreRun run, MachineLocation machine, Timeline? begun, CommandSession session)
+    private static async Task<long> ToMachineAsync(RestoreRun run, NodeLocation machine, Timeline? begun, CommandSession session)
     {
         new SigningKeyEditor(machine.Key).Know(run.Keys);
-        var (written, said) = (0L, default(MachineWait));
+        var (written, said) = (0L, default(NodeWait));
         var backup = new RestoredVotes(
             run.Hash(), run.Heights, async (votes, token) => written = await WriteAsync(session, run, [votes], requests: 1, token));
 
         // Each machine runs this command by itself, so they take the timeline's id from that of the store that they agree on.
-        var timeline = begun is null ? run.Origin.Timeline.Id : MachineDescription.NewTimeline;
-        await MachinesStore.RestoreAsync(
+        var timeline = begun is null ? run.Origin.Timeline.Id : NodeDescription.NewTimeline;
+        await NodeStore.RestoreAsync(
             machine with { Origin = run.Origin.Prefix, Timeline = timeline, Format = run.Format }, backup, Report, session.Cancel);
         return written;
 
-        void Report(MachineWait wait)
+        void Report(NodeWait wait)
         {
             if (wait != said)
             {

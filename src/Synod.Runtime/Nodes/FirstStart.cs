@@ -14,12 +14,12 @@ internal static class FirstStart
     /// <summary>Asks the machines until they show a store in use, or until all answer: the name of a new store needs every id.</summary>
     /// <returns>The machine's complete description, which the caller writes down after it has made the acceptor's file.</returns>
     /// <exception cref="MachineRefusedException">The machines were not started alike.</exception>
-    public static async Task<MachineDescription> RunAsync(
-        MachineDescription own, IMachinePeers peers, Action<MachineWait> waiting, TimeProvider time, CancellationToken cancellationToken)
+    public static async Task<NodeDescription> RunAsync(
+        NodeDescription own, INodePeers peers, Action<NodeWait> waiting, TimeProvider time, CancellationToken cancellationToken)
     {
         while (true)
         {
-            var answers = await MachineCalls.AskEachAsync(
+            var answers = await NodeCalls.AskEachAsync(
                 Enumerable.Range(1, own.Machines.Count), (number, token) => peers.At(own.Machines[number - 1]).DescribeAsync(token), time,
                 cancellationToken);
             if (JoinInUse(own, [.. answers.Select(answer => answer.Value)]) is { } joined)
@@ -29,21 +29,21 @@ internal static class FirstStart
 
             if (answers.Missing() is { Length: > 0 } missing)
             {
-                waiting(MachineWait.For("all machines, as every first start does", missing));
+                waiting(NodeWait.For("all machines, as every first start does", missing));
             }
             else if (Decide(own, [.. answers.Select(answer => answer.Value!)]) is { } complete)
             {
                 return complete;
             }
 
-            await Task.Delay(MachineCalls.Pause, time, cancellationToken);
+            await Task.Delay(NodeCalls.Pause, time, cancellationToken);
         }
     }
 
     // A new machine must not wait for the dead one that it replaces. It joins without an acceptor, which is always safe.
-    private static MachineDescription? JoinInUse(MachineDescription own, MachineDescription?[] answers)
+    private static NodeDescription? JoinInUse(NodeDescription own, NodeDescription?[] answers)
     {
-        var known = answers.OfType<MachineDescription>().Where(machine => machine.Store is not null && own.Backup is null).ToArray();
+        var known = answers.OfType<NodeDescription>().Where(machine => machine.Store is not null && own.Backup is null).ToArray();
         if (known.Where(machine => machine.Plan is not null).MaxBy(machine => machine.Plan!.Revision) is { } changed)
         {
             return Joined(own, changed, place: 0) with { Machines = changed.Machines, Plan = changed.Plan };
@@ -57,7 +57,7 @@ internal static class FirstStart
             : null;
     }
 
-    private static MachineDescription Joined(MachineDescription own, MachineDescription inUse, int place) => own with
+    private static NodeDescription Joined(NodeDescription own, NodeDescription inUse, int place) => own with
     {
         Store = inUse.Store,
         Format = inUse.Timeline is null ? own.Format : Math.Max(own.Format, StoreFormats.WithTimelines),
@@ -70,7 +70,7 @@ internal static class FirstStart
     };
 
     // Null for a machine outside the list, while the listed ones have no store.
-    private static MachineDescription? Decide(MachineDescription own, MachineDescription[] all)
+    private static NodeDescription? Decide(NodeDescription own, NodeDescription[] all)
     {
         if (all.DistinctBy(machine => machine.Id).Count() < all.Length)
         {
@@ -106,13 +106,13 @@ internal static class FirstStart
         return own with { Store = store, Place = place, HasAcceptor = true, Founders = [.. all.Select(machine => machine.Id)] };
     }
 
-    private static string NameOf(MachineDescription[] all, string? backup)
+    private static string NameOf(NodeDescription[] all, string? backup)
     {
         var ids = string.Concat(all.Select(machine => machine.Id));
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(ids + backup)).AsSpan(..16));
     }
 
-    private static void RequireAlike(MachineDescription own, MachineDescription[] all)
+    private static void RequireAlike(NodeDescription own, NodeDescription[] all)
     {
         foreach (var (i, other) in all.Index())
         {
@@ -129,5 +129,5 @@ internal static class FirstStart
         }
     }
 
-    private static string ListOf(MachineDescription machine) => string.Join(',', machine.Machines);
+    private static string ListOf(NodeDescription machine) => string.Join(',', machine.Machines);
 }

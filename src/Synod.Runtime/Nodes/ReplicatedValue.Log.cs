@@ -51,7 +51,7 @@ public sealed partial class ReplicatedValue
 
     private async Task<List<ulong>> SearchAsync(int number, ulong last, Func<string, bool> isWanted, CancellationToken cancellationToken)
     {
-        var acceptor = new AcceptorSet([store.Open(number, chain)], MachineCalls.Timeout, time) { Numbers = [number] };
+        var acceptor = new AcceptorSet([store.Open(number, chain)], NodeCalls.Timeout, time) { Numbers = [number] };
         var found = new List<ulong>();
         try
         {

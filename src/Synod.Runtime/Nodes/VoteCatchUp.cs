@@ -29,7 +29,7 @@ internal sealed class VoteCatchUp(IStoreAcceptors store, AcceptorPlan plan, int 
     /// <exception cref="StoreException">This machine's acceptor cannot be read or written.</exception>
     public async Task MendAsync(ShardKey shard, CancellationToken cancellationToken)
     {
-        var acceptors = new AcceptorSet([.. _numbers.Select(one => store.Open(one, shard))], MachineCalls.Timeout, time)
+        var acceptors = new AcceptorSet([.. _numbers.Select(one => store.Open(one, shard))], NodeCalls.Timeout, time)
         {
             Numbers = _numbers,
             YieldsAtOnce = true,

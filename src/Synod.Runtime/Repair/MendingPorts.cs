@@ -22,11 +22,11 @@ public sealed record MendingPorts(Func<IReadOnlyList<RepairedAcceptor>> Acceptor
     /// <summary>Keeps the progress of a change of the acceptors; null if nothing does.</summary>
     public ICopyNotes? CopyNotes { get; init; }
 
-    /// <inheritdoc cref="MachineNode.WhyNotVoting"/>
+    /// <inheritdoc cref="ClusterNode.WhyNotVoting"/>
     public UnavailableException? WhyNotVoting => Machine?.WhyNotVoting;
 
     /// <summary>The machine whose acceptor is mended; null for other stores. It knows all chains, and fills its own gaps.</summary>
-    internal MachineNode? Machine { get; private init; }
+    internal ClusterNode? Machine { get; private init; }
 
     /// <summary>The store whose acceptors may change; null if they do not.</summary>
     internal IStoreAcceptors? Store { get; private init; }
@@ -36,7 +36,7 @@ public sealed record MendingPorts(Func<IReadOnlyList<RepairedAcceptor>> Acceptor
         new(() => BaseOf(store, _ => true), notes, entropy, time) { Store = store };
 
     /// <summary>The ports for the acceptor of a machine that has started.</summary>
-    public static MendingPorts Of(MachineNode machine, ICheckNotes notes, IEntropy entropy, TimeProvider time) =>
+    public static MendingPorts Of(ClusterNode machine, ICheckNotes notes, IEntropy entropy, TimeProvider time) =>
         new(() => BaseOf(machine.Acceptors, number => number == machine.Description.Place), notes, entropy, time)
         {
             Machine = machine,

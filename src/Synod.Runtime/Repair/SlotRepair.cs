@@ -56,7 +56,7 @@ internal sealed class SlotRepair(
             return state.Vote is null ? RepairOutcome.Postponed : RepairOutcome.Sound;
         }
 
-        var others = MachineCalls.AcceptorsOf(shard, [.. acceptors.Select(one => one == own ? null : one.Votes)], time);
+        var others = NodeCalls.AcceptorsOf(shard, [.. acceptors.Select(one => one == own ? null : one.Votes)], time);
         try
         {
             var states = await ValueSlots.StatesAsync(others, slot, cancellationToken);

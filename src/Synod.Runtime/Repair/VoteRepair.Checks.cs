@@ -191,7 +191,7 @@ public sealed partial class VoteRepair
     /// <summary>Asks an acceptor; the default value if it does not answer. The status reports a silent acceptor separately.</summary>
     private async Task<T?> TryAsync<T>(RepairedAcceptor acceptor, Func<CancellationToken, ValueTask<T>> ask, CancellationToken stop)
     {
-        using var limit = new CancellationTokenSource(acceptor.IsOwn ? Timeout.InfiniteTimeSpan : MachineCalls.Timeout, ports.Time);
+        using var limit = new CancellationTokenSource(acceptor.IsOwn ? Timeout.InfiniteTimeSpan : NodeCalls.Timeout, ports.Time);
         using var stopping = stop.Register(limit.Cancel);
         try
         {

@@ -51,7 +51,7 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     /// <summary>The acceptors that still answer and that damage has made useless, each with its warning.</summary>
     public IReadOnlyDictionary<int, string> Lost => _lost;
 
-    /// <inheritdoc cref="MachineNode.WhyNotWhole"/>
+    /// <inheritdoc cref="ClusterNode.WhyNotWhole"/>
     public UnavailableException? WhyNotWhole => ports.Machine?.WhyNotWhole;
 
     private IEnumerable<RepairedAcceptor> Own => _acceptors.Where(acceptor => acceptor is { IsOwn: true, Votes: not null });

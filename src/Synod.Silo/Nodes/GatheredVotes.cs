@@ -9,7 +9,7 @@ namespace Synod.Silo;
 /// <param name="link">The connection.</param>
 /// <param name="store">The store's id.</param>
 /// <param name="acceptor">The acceptor's number.</param>
-internal sealed class GatheredVotes(MachineLink link, string store, int acceptor)
+internal sealed class GatheredVotes(NodeLink link, string store, int acceptor)
 {
     private const int MostRecordBytes = 32 << 10;
 
@@ -45,13 +45,13 @@ internal sealed class GatheredVotes(MachineLink link, string store, int acceptor
     {
         var request = link.Request(HttpMethod.Post, $"{store}/votes", acceptor);
         request.Version = version;
-        request.Content = new ByteArrayContent(MachineWire.Join([.. votes.SelectMany(vote => new[] { vote.Place, vote.Record })]));
+        request.Content = new ByteArrayContent(NodeWire.Join([.. votes.SelectMany(vote => new[] { vote.Place, vote.Record })]));
         using var limit = new CancellationTokenSource(Timeout);
         try
         {
             return await link.SendAsync<VoteOutcome[]>(
                 request,
-                answer => MachineWire.Split(answer.Body) is var parts && parts.Count == votes.Length
+                answer => NodeWire.Split(answer.Body) is var parts && parts.Count == votes.Length
                     ? [.. parts.Select(VoteOutcome.Read)]
                     : throw new FormatException("It has no outcome for each vote."),
                 limit.Token);

@@ -70,7 +70,7 @@ internal sealed record StoreRow(
         ["SigningKey"] = SigningKey,
         ["Complete"] = Complete ? 1L : 0L,
         ["Restoring"] = Restoring ? 1L : null,
-        ["Plan"] = Plan is null ? null : JsonSerializer.Serialize(Plan, MachineJson.Options),
+        ["Plan"] = Plan is null ? null : JsonSerializer.Serialize(Plan, NodeJson.Options),
     };
 
     /// <summary>Refuses a store whose chains may have holes.</summary>
@@ -87,7 +87,7 @@ internal sealed record StoreRow(
     {
         try
         {
-            return JsonSerializer.Deserialize<AcceptorPlan>(text, MachineJson.Options) is { IsPlausible: true } plan
+            return JsonSerializer.Deserialize<AcceptorPlan>(text, NodeJson.Options) is { IsPlausible: true } plan
                 ? plan
                 : throw new JsonException();
         }

@@ -18,7 +18,7 @@ public sealed class CheckNotesFile(SqliteShardIndex index) : ICheckNotes
         try
         {
             var text = await File.ReadAllTextAsync(_path);
-            var notes = JsonSerializer.Deserialize<Dictionary<ShardKey, CheckNote?>>(text, MachineJson.Options);
+            var notes = JsonSerializer.Deserialize<Dictionary<ShardKey, CheckNote?>>(text, NodeJson.Options);
             return (notes ?? []).Where(note => note.Value is not null).ToDictionary(note => note.Key, note => note.Value!);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
@@ -29,5 +29,5 @@ public sealed class CheckNotesFile(SqliteShardIndex index) : ICheckNotes
 
     /// <inheritdoc/>
     public ValueTask WriteAsync(IReadOnlyDictionary<ShardKey, CheckNote> notes) =>
-        NoteFile.WriteAsync(_path, JsonSerializer.Serialize(notes, MachineJson.Options) + "\n");
+        NoteFile.WriteAsync(_path, JsonSerializer.Serialize(notes, NodeJson.Options) + "\n");
 }

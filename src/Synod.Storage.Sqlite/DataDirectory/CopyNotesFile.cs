@@ -22,7 +22,7 @@ public sealed class CopyNotesFile(SqliteShardIndex index, string origin) : ICopy
         try
         {
             return (await File.ReadAllTextAsync(_path)).Split('\n', 2) is [var hash, var slots] && hash == HashOf(change, slots)
-                ? JsonSerializer.Deserialize<Dictionary<ShardKey, ulong>>(slots, MachineJson.Options)!
+                ? JsonSerializer.Deserialize<Dictionary<ShardKey, ulong>>(slots, NodeJson.Options)!
                 : [];
         }
         catch (Exception error) when (NoteFile.IsOfTheDisk(error))
@@ -34,7 +34,7 @@ public sealed class CopyNotesFile(SqliteShardIndex index, string origin) : ICopy
     /// <inheritdoc/>
     public ValueTask WriteAsync(string change, IReadOnlyDictionary<ShardKey, ulong> settled)
     {
-        var slots = JsonSerializer.Serialize(settled, MachineJson.Options) + "\n";
+        var slots = JsonSerializer.Serialize(settled, NodeJson.Options) + "\n";
         return NoteFile.WriteAsync(_path, $"{HashOf(change, slots)}\n{slots}");
     }
 

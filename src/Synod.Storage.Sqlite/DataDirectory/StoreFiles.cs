@@ -33,7 +33,7 @@ internal sealed record StoreFiles(string Root)
     /// <summary>Held by the process that has the directory of a machine open.</summary>
     public string MachineLock => Path.Combine(Root, "machine.lock");
 
-    public string MachineNotes => Path.Combine(Root, "notes.json");
+    public string NodeNotes => Path.Combine(Root, "notes.json");
 
     /// <summary>The file of an acceptor, in this directory or in the one that its place names.</summary>
     public string Acceptor(AcceptorPlace place) => (place.At.Length == 0 ? this : new StoreFiles(place.At)).Acceptor(place.Number);

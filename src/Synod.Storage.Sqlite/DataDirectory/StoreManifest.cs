@@ -79,8 +79,8 @@ internal sealed record StoreManifest
 
     /// <summary>Reads the file of one of several machines; null if it is not there, or is a single server's.</summary>
     /// <exception cref="StoreDirectoryException">It cannot be read, or this program does not understand it.</exception>
-    public static MachineDescription? ReadMachine(string path) => Read(path, (text, isOfMachine) => !isOfMachine ? null
-        : JsonSerializer.Deserialize<MachineDescription>(text, MachineJson.Options) is { } machine && MakesSense(machine) ? machine
+    public static NodeDescription? ReadMachine(string path) => Read(path, (text, isOfMachine) => !isOfMachine ? null
+        : JsonSerializer.Deserialize<NodeDescription>(text, NodeJson.Options) is { } machine && MakesSense(machine) ? machine
         : throw Senseless(path));
 
     /// <summary>Replaces the file, durably.</summary>
@@ -88,10 +88,10 @@ internal sealed record StoreManifest
 
     private static bool IsId(string text) => text.Length == 32 && text.All(char.IsAsciiHexDigitLower);
 
-    private static bool MakesSense(MachineDescription machine) =>
+    private static bool MakesSense(NodeDescription machine) =>
         IsId(machine.Id) && (machine.Store is null || IsId(machine.Store))
         && StoreOptions.Fault(machine.Machines.Count, machine.Origin) is null
-        && (machine.Timeline == MachineDescription.NewTimeline || StoreOptions.IsTimeline(machine.Timeline))
+        && (machine.Timeline == NodeDescription.NewTimeline || StoreOptions.IsTimeline(machine.Timeline))
         && machine.Place >= (machine.HasAcceptor ? 1 : 0) && machine.Plan?.IsPlausible != false;
 
     private static T? Read<T>(string path, Func<string, bool, T?> parse)

@@ -67,7 +67,7 @@ internal sealed class CheckBench(string? parent, int rounds, TimeSpan duration)
             File.Delete(NotesOf(checking));
             rows.AddRange(VersusRow.Of(load.Name, await MeasureAsync(load, plain, checking, stop)));
             var notes = JsonSerializer.Deserialize<Dictionary<string, CheckNote>>(
-                await File.ReadAllTextAsync(NotesOf(checking), stop), MachineJson.Options)!.Values;
+                await File.ReadAllTextAsync(NotesOf(checking), stop), NodeJson.Options)!.Values;
             if (notes.All(note => note.Checked >= note.Last) || notes.All(note => note.Checked == 0))
             {
                 throw new BenchmarkException("The check did not run from the first round to the last.");

@@ -4,7 +4,7 @@ using Synod.Cli;
 namespace Synod.Silo.Tests;
 
 /// <summary>Silos as the source of a follower (docs/operate/followers.md).</summary>
-[Collection(nameof(ThreeMachines))]
+[Collection(nameof(ThreeNodes))]
 [Trait("Tier", "Thorough")]
 public sealed class FollowedSiloTests
 {
@@ -45,7 +45,7 @@ public sealed class FollowedSiloTests
     public async Task Machines_that_come_back_beside_their_promoted_follower_acknowledge_nothing()
     {
         using var scratch = new Scratch();
-        await using var machines = new ThreeMachines(scratch);
+        await using var machines = new ThreeNodes(scratch);
         var url = "http://127.0.0.1:" + Ports.Free();
         int[] all = [1, 2, 3];
         await (await ServerProcess.StartAsync(scratch.Data)).DisposeAsync();

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace Synod.Silo.Tests;
 
 /// <summary>The first section of docs/operate/monitoring.md, line by line, on real processes.</summary>
-[Collection(nameof(ThreeMachines))]
+[Collection(nameof(ThreeNodes))]
 [Trait("Tier", "Thorough")]
 public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
 {
@@ -65,7 +65,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
     [Trait("Tier", "Long")]
     public async Task A_dead_machine_is_replaced_by_a_new_one_and_a_wiped_one_by_itself()
     {
-        await using var machines = new ThreeMachines(_scratch);
+        await using var machines = new ThreeNodes(_scratch);
         await machines.StartAsync(1, "Waiting for all machines");
         await machines.RecoverAsync();
         await using var payers = await Payers.StartAsync(machines.Server);

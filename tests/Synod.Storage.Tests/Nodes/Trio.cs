@@ -12,7 +12,7 @@ internal sealed class Trio : IAsyncDisposable
 
     private readonly Scratch _scratch = new();
     private readonly IPAddress[] _addresses = Loopback.Draw(4);
-    private readonly MachinesStore?[] _open = new MachinesStore?[4];
+    private readonly NodeStore?[] _open = new NodeStore?[4];
 
     public Trio() => PemCheckpointSigner.Create(Key).Dispose();
 
@@ -21,18 +21,18 @@ internal sealed class Trio : IAsyncDisposable
     public string List => string.Join(',', _addresses.Take(3).Select(address => $"{address}:{Port}"));
 
     /// <summary>All that the machines have said they wait for.</summary>
-    public Channel<MachineWait> Waits { get; } = Channel.CreateUnbounded<MachineWait>();
+    public Channel<NodeWait> Waits { get; } = Channel.CreateUnbounded<NodeWait>();
 
     /// <summary>An open machine, from 1. Number 4 is not in the list.</summary>
-    public MachinesStore this[int number] => _open[number - 1]!;
+    public NodeStore this[int number] => _open[number - 1]!;
 
     /// <summary>Gives a machine another address from its next start on.</summary>
     public void Move(int number) => _addresses[number - 1] = Loopback.Draw(1)[0];
 
     public string PathOf(string name) => _scratch[name];
 
-    public MachineLocation LocationOf(int number) =>
-        new(MachineList.Parse(List), new IPEndPoint(_addresses[number - 1], Port), _scratch[$"{number}"], Key)
+    public NodeLocation LocationOf(int number) =>
+        new(NodeList.Parse(List), new IPEndPoint(_addresses[number - 1], Port), _scratch[$"{number}"], Key)
         {
             // The deadlines of connections grow with it.
             FailoverAfter = TimeSpan.FromHours(1),
@@ -41,8 +41,8 @@ internal sealed class Trio : IAsyncDisposable
     public Task StartAsync(params int[] numbers) => Task.WhenAll(numbers.Select(
         async number => _open[number - 1] = await OpenAsync(LocationOf(number), default)));
 
-    public Task<MachinesStore> OpenAsync(MachineLocation location, CancellationToken stop) =>
-        MachinesStore.OpenAsync(location, wait => Waits.Writer.TryWrite(wait), stop);
+    public Task<NodeStore> OpenAsync(NodeLocation location, CancellationToken stop) =>
+        NodeStore.OpenAsync(location, wait => Waits.Writer.TryWrite(wait), stop);
 
     public async Task StopAsync(params int[] numbers)
     {
@@ -53,7 +53,7 @@ internal sealed class Trio : IAsyncDisposable
     }
 
     /// <summary>Starts a machine that cannot start, and stops it when it gives a cause that contains a text.</summary>
-    public async Task<MachineWait> WaitingAsync(MachineLocation location, string cause)
+    public async Task<NodeWait> WaitingAsync(NodeLocation location, string cause)
     {
         using var stop = new CancellationTokenSource();
         var opening = OpenAsync(location, stop.Token);

@@ -196,13 +196,13 @@ public sealed class DiskFailureTests : IDisposable
     [WriteAndFlush("notes.json.new")]
     public async Task A_machine_s_note_is_not_written(DiskCall call, string file)
     {
-        var description = new MachineDescription { Format = 3, Machines = ["127.0.0.1:1"], Id = Identity.StoreId, Key = "signing.key" };
-        await using var machine = MachineDirectory.OpenOrCreate(Data, description, restored: null);
+        var description = new NodeDescription { Format = 3, Machines = ["127.0.0.1:1"], Id = Identity.StoreId, Key = "signing.key" };
+        await using var machine = NodeDirectory.OpenOrCreate(Data, description, restored: null);
 
         await FailsAndThenWorksAsync<StoreException>(call, file, async () =>
         {
             await machine.DescribeAsync(description);
-            await machine.WriteNotesAsync(new MachineNotes([], new Dictionary<ShardKey, ulong>()));
+            await machine.WriteNotesAsync(new NodeNotes([], new Dictionary<ShardKey, ulong>()));
         });
     }
 

@@ -83,8 +83,8 @@ public class Machines : Silos
     public override Task InitializeAsync()
     {
         int[] ports = [FreePort(), FreePort(), FreePort()];
-        var machines = MachineList.Parse(string.Join(',', ports.Select(port => $"127.0.0.1:{port}")));
-        return StartAsync(ports.Length, [], (number, silo) => silo with { Machines = machines, MachinePort = ports[number] });
+        var machines = NodeList.Parse(string.Join(',', ports.Select(port => $"127.0.0.1:{port}")));
+        return StartAsync(ports.Length, [], (number, silo) => silo with { Machines = machines, NodePort = ports[number] });
     }
 }
 

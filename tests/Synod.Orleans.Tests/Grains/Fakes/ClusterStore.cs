@@ -67,7 +67,7 @@ internal sealed class Disks(int acceptors = 3) : ClusterStore
 }
 
 /// <summary>Three machines in this process, on real sockets and files. Silos take them in turn.</summary>
-internal sealed class MachineDisks(Scratch scratch, MachinesStore[] machines) : ClusterStore
+internal sealed class MachineDisks(Scratch scratch, NodeStore[] machines) : ClusterStore
 {
     private int _silos;
 
@@ -75,9 +75,9 @@ internal sealed class MachineDisks(Scratch scratch, MachinesStore[] machines) : 
     {
         var scratch = new Scratch();
         var own = Enumerable.Range(0, 3).Select(_ => IPEndPoint.Parse("127.0.0.1:" + Ports.Free())).ToArray();
-        var list = MachineList.Parse(string.Join<IPEndPoint>(',', own));
+        var list = NodeList.Parse(string.Join<IPEndPoint>(',', own));
         Hosting.PemCheckpointSigner.Create(scratch["signing.key"]).Dispose();
-        var opening = own.Select((address, i) => MachinesStore.OpenAsync(
+        var opening = own.Select((address, i) => NodeStore.OpenAsync(
             new(list, address, scratch[$"{i}"], scratch["signing.key"]) { FailoverAfter = TimeSpan.FromHours(1) }, _ => { }, default));
         return new MachineDisks(scratch, await Task.WhenAll(opening));
     }

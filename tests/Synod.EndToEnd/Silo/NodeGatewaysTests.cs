@@ -7,7 +7,7 @@ using Synod.Grains;
 namespace Synod.Silo.Tests;
 
 /// <summary>The gateways that <c>UseSynodMachines</c> gives to a client app.</summary>
-public sealed class MachineGatewaysTests
+public sealed class NodeGatewaysTests
 {
     [Theory]
     [InlineData("200 503 0", "1")]

@@ -5,33 +5,33 @@ namespace Synod.Runtime;
 
 /// <summary>The disk of one of several machines that keep a store together (docs/operate/cluster.md).</summary>
 /// <remarks>A write is durable when it returns. Any call may fail with a <see cref="StoreException"/>.</remarks>
-public interface IMachineDisk
+public interface INodeDisk
 {
     /// <summary>Replaces the machine's description.</summary>
-    ValueTask DescribeAsync(MachineDescription description);
+    ValueTask DescribeAsync(NodeDescription description);
 
     /// <summary>Makes the file of the described acceptor, unless it is there.</summary>
-    ValueTask CreateVotesAsync(MachineDescription description, CancellationToken cancellationToken);
+    ValueTask CreateVotesAsync(NodeDescription description, CancellationToken cancellationToken);
 
     /// <summary>Opens the file of the described acceptor, and closes that of an earlier one. A missing file is not made.</summary>
     /// <exception cref="CorruptRecordException">The file is missing or damaged.</exception>
-    ValueTask<ISlotStore> OpenVotesAsync(MachineDescription description);
+    ValueTask<ISlotStore> OpenVotesAsync(NodeDescription description);
 
     /// <summary>Deletes the files of an earlier acceptor, if it has any here.</summary>
     ValueTask DeleteVotesAsync(int acceptor) => default;
 
     /// <summary>Reads the notes; null if there are none.</summary>
-    ValueTask<MachineNotes?> ReadNotesAsync();
+    ValueTask<NodeNotes?> ReadNotesAsync();
 
     /// <summary>Replaces the notes.</summary>
-    ValueTask WriteNotesAsync(MachineNotes notes);
+    ValueTask WriteNotesAsync(NodeNotes notes);
 }
 
 /// <summary>The machines that this process can reach.</summary>
-public interface IMachinePeers
+public interface INodePeers
 {
     /// <summary>The machine at an address.</summary>
-    IMachinePeer At(string address);
+    INodePeer At(string address);
 
     /// <summary>Reads an address that a person typed, and returns it as a description has it.</summary>
     /// <exception cref="AcceptorChangeException">It is no address.</exception>
@@ -40,10 +40,10 @@ public interface IMachinePeers
 
 /// <summary>The machine at one address, which may be this one.</summary>
 /// <remarks>Any call may fail with a <see cref="StoreException"/>. A call may never return, so callers set a limit.</remarks>
-public interface IMachinePeer
+public interface INodePeer
 {
     /// <summary>Reads its description.</summary>
-    ValueTask<MachineDescription> DescribeAsync(CancellationToken cancellationToken);
+    ValueTask<NodeDescription> DescribeAsync(CancellationToken cancellationToken);
 
     /// <summary>Reads the newest record in each shard that it has heard of an acceptor.</summary>
     ValueTask<IReadOnlyDictionary<ShardKey, VoteMark>> HeardAsync(string store, int acceptor, CancellationToken cancellationToken);
@@ -61,7 +61,7 @@ public interface IMachinePeer
 /// <summary>
 /// The description of a machine: the content of its <c>synod.json</c> (docs/reference/formats.md, "Store on cluster nodes").
 /// </summary>
-public sealed record MachineDescription
+public sealed record NodeDescription
 {
     /// <summary>The <see cref="Timeline"/> that begins with this store. All machines take its id from the store's.</summary>
     public const string NewTimeline = "new";
@@ -133,5 +133,5 @@ public readonly record struct VoteMark(ulong Slot, uint Round, UInt128 Proposer,
 /// <summary>The facts about votes that a machine keeps across restarts. They may be a minute old.</summary>
 /// <param name="Heard">For each number that an acceptor has had, from 1, its newest known record in each shard.</param>
 /// <param name="Whole">For each shard, the slot up to which this machine's acceptor has every vote.</param>
-public sealed record MachineNotes(
+public sealed record NodeNotes(
     IReadOnlyList<IReadOnlyDictionary<ShardKey, VoteMark>> Heard, IReadOnlyDictionary<ShardKey, ulong> Whole);

@@ -6,18 +6,18 @@ namespace Synod.Runtime;
 /// <param name="Number">The number of the machine's acceptor, or its place in the list.</param>
 /// <param name="Value">The answer; null for none.</param>
 /// <param name="Failure">Why there is none.</param>
-internal sealed record MachineAnswer<T>(int Number, T? Value, string? Failure)
+internal sealed record NodeAnswer<T>(int Number, T? Value, string? Failure)
     where T : class;
 
 /// <summary>What a machine waits for at its start.</summary>
 /// <param name="Summary">A sentence that names machines by their places only, and may be shown to any caller.</param>
 /// <param name="Causes">Why each of them is missing, for the operator.</param>
-public sealed record MachineWait(string Summary, string Causes)
+public sealed record NodeWait(string Summary, string Causes)
 {
     /// <summary>Both, for the operator.</summary>
     public override string ToString() => $"{Summary} {Causes}".TrimEnd();
 
-    internal static MachineWait For(string purpose, IReadOnlyList<(int Number, string Why)> missing) => new(
+    internal static NodeWait For(string purpose, IReadOnlyList<(int Number, string Why)> missing) => new(
         $"Waiting for {purpose}. Missing: machine {string.Join(", ", missing.Select(one => one.Number))}.",
         string.Join(' ', missing.Select(one => one.Why)));
 }
@@ -26,7 +26,7 @@ public sealed record MachineWait(string Summary, string Causes)
 public sealed class MachineRefusedException(string message, Exception? inner = null) : Exception(message, inner);
 
 /// <summary>Calls to all machines of a store.</summary>
-internal static class MachineCalls
+internal static class NodeCalls
 {
     /// <summary>How long one machine may take for one request.</summary>
     public static readonly TimeSpan Timeout = Timeouts.Acceptor;
@@ -38,7 +38,7 @@ internal static class MachineCalls
         new([.. votes.Select(store => store is null ? null : new StoredAcceptor(chain, store))], Timeout, time) { YieldsAtOnce = true };
 
     /// <summary>Asks machines at once, and waits until each has answered or failed.</summary>
-    public static async Task<MachineAnswer<T>[]> AskEachAsync<T>(
+    public static async Task<NodeAnswer<T>[]> AskEachAsync<T>(
         IEnumerable<int> numbers, Func<int, CancellationToken, ValueTask<T>> ask, TimeProvider time, CancellationToken cancellationToken)
         where T : class
     {
@@ -48,15 +48,15 @@ internal static class MachineCalls
             using var caller = cancellationToken.Register(limit.Cancel);
             try
             {
-                return new MachineAnswer<T>(number, await ask(number, limit.Token).AsTask().WaitAsync(limit.Token), null);
+                return new NodeAnswer<T>(number, await ask(number, limit.Token).AsTask().WaitAsync(limit.Token), null);
             }
             catch (OperationCanceledException)
             {
-                return new MachineAnswer<T>(number, null, $"Machine {number} did not answer in {Timeout.TotalSeconds} s.");
+                return new NodeAnswer<T>(number, null, $"Machine {number} did not answer in {Timeout.TotalSeconds} s.");
             }
             catch (StoreException e)
             {
-                return new MachineAnswer<T>(number, null, e.Message);
+                return new NodeAnswer<T>(number, null, e.Message);
             }
         }));
         cancellationToken.ThrowIfCancellationRequested();
@@ -64,7 +64,7 @@ internal static class MachineCalls
     }
 
     /// <summary>The machines that did not answer, and why.</summary>
-    public static (int Number, string Why)[] Missing<T>(this IEnumerable<MachineAnswer<T>> answers)
+    public static (int Number, string Why)[] Missing<T>(this IEnumerable<NodeAnswer<T>> answers)
         where T : class => [.. answers.Where(answer => answer.Value is null).Select(answer => (answer.Number, answer.Failure!))];
 
     /// <summary>Makes one more attempt in a decided slot, which finds the value and offers a copy of it to every acceptor.</summary>

@@ -9,7 +9,7 @@ using Synod.Storage.Sqlite;
 namespace Synod.Silo.Tests;
 
 /// <summary>First starts, later ones, and disks that are lost or put back.</summary>
-public sealed class MachinesStoreTests
+public sealed class NodeStoreTests
 {
     [FactIf(Has.Linux)]
     [Trait("Tier", "Thorough")]
@@ -131,7 +131,7 @@ public sealed class MachinesStoreTests
 
         var second = trio.WaitingAsync(trio.LocationOf(2), "does not have this machine's signing key");
         using var stop = new CancellationTokenSource();
-        var first = MachinesStore.OpenAsync(trio.LocationOf(1) with { Key = trio.PathOf("made.key") }, _ => { }, stop.Token);
+        var first = NodeStore.OpenAsync(trio.LocationOf(1) with { Key = trio.PathOf("made.key") }, _ => { }, stop.Token);
         await second;
         await stop.CancelAsync();
 
@@ -153,7 +153,7 @@ public sealed class MachinesStoreTests
         await Task.WhenAll(starts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 
         Assert.StartsWith("The origin of the machine", refusal.Message, StringComparison.Ordinal);
-        Assert.All(Enumerable.Range(1, 3), n => Assert.Null(MachineDirectory.Describe(trio.PathOf($"{n}"))!.Store));
+        Assert.All(Enumerable.Range(1, 3), n => Assert.Null(NodeDirectory.Describe(trio.PathOf($"{n}"))!.Store));
     }
 
     [FactIf(Has.Linux)]
@@ -187,20 +187,20 @@ public sealed class MachinesStoreTests
                 Assert.True((await votes.WriteAsync(Sample.Shard, new Slot(1), Sample.Voted(1), default, token)).Written));
         var done = new TaskCompletionSource();
         var breaking = backup with { FillAsync = async (votes, token) => { await backup.FillAsync(votes, token); await done.Task; } };
-        var third = MachinesStore.RestoreAsync(trio.LocationOf(3), breaking, _ => { }, default);
+        var third = NodeStore.RestoreAsync(trio.LocationOf(3), breaking, _ => { }, default);
         var others = Task.WhenAll(
-            MachinesStore.RestoreAsync(trio.LocationOf(1), backup, _ => { }, default),
-            MachinesStore.RestoreAsync(trio.LocationOf(2), backup, _ => { }, default));
+            NodeStore.RestoreAsync(trio.LocationOf(1), backup, _ => { }, default),
+            NodeStore.RestoreAsync(trio.LocationOf(2), backup, _ => { }, default));
         await Eventually.TrueAsync(() => Task.FromResult(File.Exists(trio.PathOf("3/acceptor-3.db"))
-            && MachineDirectory.Describe(trio.PathOf("1"))?.Store is not null
-            && MachineDirectory.Describe(trio.PathOf("2"))?.Store is not null));
+            && NodeDirectory.Describe(trio.PathOf("1"))?.Store is not null
+            && NodeDirectory.Describe(trio.PathOf("2"))?.Store is not null));
         done.SetCanceled();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => third);
         await others;
 
         var refusal = await Assert.ThrowsAsync<StoreDirectoryException>(() => trio.StartAsync(3));
         await trio.StartAsync(1, 2);
-        await MachinesStore.RestoreAsync(trio.LocationOf(3), backup, _ => { }, default);
+        await NodeStore.RestoreAsync(trio.LocationOf(3), backup, _ => { }, default);
         await trio.StartAsync(3);
 
         Assert.Contains("was interrupted", refusal.Message, StringComparison.Ordinal);
@@ -213,7 +213,7 @@ public sealed class MachinesStoreTests
     {
         await using var trio = new Trio();
         await trio.StartAsync(1, 2, 3);
-        await using var reader = MachinesReader.Open(trio.PathOf("2"), null)!;
+        await using var reader = NodeReader.Open(trio.PathOf("2"), null)!;
         var access = new AccessControl(new CryptographicEntropy(), TimeProvider.System);
         await access.OpenAsync(reader.Keys, default);
         await access.CreateAsync("stays", [new Permission(Right.Read, null, null)], default);
@@ -235,7 +235,7 @@ public sealed class MachinesStoreTests
     [InlineData("a.lan, B.lan:7,[::1]", "a.lan:5081,b.lan:7,[::1]:5081")]
     [InlineData("a:443,b:80,10.0.0.3", "a:443,b:80,10.0.0.3:5081")]
     public void A_list_is_read_with_its_ports(string text, string addresses) =>
-        Assert.Equal(addresses.Split(','), MachineList.Parse(text).Addresses);
+        Assert.Equal(addresses.Split(','), NodeList.Parse(text).Addresses);
 
     [Theory]
     [InlineData("a,b,c,d", "not 4")]
@@ -246,7 +246,7 @@ public sealed class MachinesStoreTests
     [InlineData("a,b,c:0", "HOST or HOST:PORT")]
     [InlineData("a,b,c:70000", "HOST or HOST:PORT")]
     public void A_list_that_cannot_be_meant_is_refused(string text, string why) =>
-        Assert.Contains(why, Assert.Throws<FormatException>(() => MachineList.Parse(text)).Message, StringComparison.Ordinal);
+        Assert.Contains(why, Assert.Throws<FormatException>(() => NodeList.Parse(text)).Message, StringComparison.Ordinal);
 
     private static async Task<string?[]> TextsOfAsync(ISlotStore votes, ShardKey chain) =>
     [

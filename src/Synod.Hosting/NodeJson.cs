@@ -6,7 +6,7 @@ using Synod.Ledger;
 namespace Synod.Hosting;
 
 /// <summary>The JSON of machines, in their files and on their port (docs/reference/formats.md, "Store on cluster nodes").</summary>
-public static class MachineJson
+public static class NodeJson
 {
     /// <summary>The options. Unknown members are ignored, since a machine of a later version may answer.</summary>
     public static JsonSerializerOptions Options { get; } = new(JsonSerializerDefaults.Web)

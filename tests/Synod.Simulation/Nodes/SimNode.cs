@@ -14,24 +14,24 @@ namespace Synod.Simulation;
 /// <param name="checker">Watches its disk.</param>
 /// <param name="use">Uses the text of a store, in a process that has started.</param>
 [SuppressMessage("Reliability", "CA1001", Justification = "A source without a timer holds nothing to dispose of.")]
-internal sealed class SimMachine(
-    World world, Network network, IReadOnlyList<SimMachine> all, int number, TextChecker checker,
+internal sealed class SimNode(
+    World world, Network network, IReadOnlyList<SimNode> all, int number, TextChecker checker,
     Func<SimProcess, string, ReplicatedValue, Task> use)
 {
     private readonly SimRandom _random = world.Random.Fork();
     private CancellationTokenSource? _stop;
     private SimProcess? _process;
-    private MachineNode? _node;
+    private ClusterNode? _node;
     private int _starts;
 
     public int Number => number;
 
     public string Name { get; } = $"machine-{number}";
 
-    public SimMachineDisk Disk { get; private set; } = new(checker);
+    public SimNodeDisk Disk { get; private set; } = new(checker);
 
     /// <summary>An earlier state of its disk; null if none was copied.</summary>
-    public SimMachineDisk? Copy { get; set; }
+    public SimNodeDisk? Copy { get; set; }
 
     /// <summary>True if its process has finished using the text.</summary>
     public bool IsDone { get; private set; }
@@ -79,7 +79,7 @@ internal sealed class SimMachine(
 
     public void Pause(TimeSpan time) => _process?.PausedUntil = world.Now + time;
 
-    public void Replace(SimMachineDisk disk)
+    public void Replace(SimNodeDisk disk)
     {
         world.Log($"{Name} gets {(disk == Copy ? "an older copy of its disk" : "an empty disk")}");
         Crash();
@@ -92,7 +92,7 @@ internal sealed class SimMachine(
         var (disk, entropy) = (Disk.OpenIn(process, _random), new SimEntropy(_random.Fork()));
         if (Disk.Description is null)
         {
-            await disk.DescribeAsync(new MachineDescription
+            await disk.DescribeAsync(new NodeDescription
             {
                 Format = StoreFormats.WithAcceptorPlans,
                 Machines = [.. all.Select(machine => machine.Name)],
@@ -102,7 +102,7 @@ internal sealed class SimMachine(
         }
 
         var peers = new Peers(network, process, all);
-        var node = _node = new MachineNode(Disk.Description!, disk, peers, entropy, process.Time);
+        var node = _node = new ClusterNode(Disk.Description!, disk, peers, entropy, process.Time);
         await node.StartAsync(_ => { }, CancellationToken.None);
         world.Log($"{process} has store {node.Description.Store}. {node.Lost}");
         var stop = _stop = new CancellationTokenSource();
@@ -133,7 +133,7 @@ internal sealed class SimMachine(
     private bool HasJoined(AcceptorPlace place) => all.Single(one => one.Name == place.At).Disk.Description?.Store is not null;
 
     // Simulates an operator on each machine, who repeats the command until it is accepted.
-    private async Task ReplaceLostAsync(SimProcess process, MachineAcceptors acceptors)
+    private async Task ReplaceLostAsync(SimProcess process, NodeAcceptors acceptors)
     {
         while (true)
         {
@@ -152,9 +152,9 @@ internal sealed class SimMachine(
         }
     }
 
-    private sealed class Peers(Network network, SimProcess caller, IReadOnlyList<SimMachine> all) : IMachinePeers
+    private sealed class Peers(Network network, SimProcess caller, IReadOnlyList<SimNode> all) : INodePeers
     {
-        public IMachinePeer At(string address) => new Peer(network, caller, all.Single(machine => machine.Name == address));
+        public INodePeer At(string address) => new Peer(network, caller, all.Single(machine => machine.Name == address));
 
         public string ReadAddress(string typed) => typed;
     }
@@ -168,9 +168,9 @@ internal sealed class SimMachine(
     }
 
     /// <summary>A machine behind the network. One without a process refuses at once.</summary>
-    private sealed class Peer(Network network, SimProcess caller, SimMachine callee) : IMachinePeer
+    private sealed class Peer(Network network, SimProcess caller, SimNode callee) : INodePeer
     {
-        public ValueTask<MachineDescription> DescribeAsync(CancellationToken cancellationToken) =>
+        public ValueTask<NodeDescription> DescribeAsync(CancellationToken cancellationToken) =>
             CallAsync("describe", node => ValueTask.FromResult(node.Description), cancellationToken);
 
         public ValueTask<IReadOnlyDictionary<ShardKey, VoteMark>> HeardAsync(
@@ -187,7 +187,7 @@ internal sealed class SimMachine(
                 $"create {acceptor}", node => node.CreateAcceptorAsync(store, acceptor, requested, CancellationToken.None),
                 cancellationToken);
 
-        public async ValueTask<T> CallAsync<T>(string what, Func<MachineNode, ValueTask<T>> serve, CancellationToken cancellationToken)
+        public async ValueTask<T> CallAsync<T>(string what, Func<ClusterNode, ValueTask<T>> serve, CancellationToken cancellationToken)
         {
             Task<T> ServeAsync(SimProcess _) => serve(NodeOf(callee)).AsTask();
             NodeOf(callee);
@@ -195,7 +195,7 @@ internal sealed class SimMachine(
                 .WaitAsync(cancellationToken);
         }
 
-        private async ValueTask TellAsync(string what, Func<MachineNode, Task> serve, CancellationToken token) => await CallAsync(
+        private async ValueTask TellAsync(string what, Func<ClusterNode, Task> serve, CancellationToken token) => await CallAsync(
             what,
             async node =>
             {
@@ -204,7 +204,7 @@ internal sealed class SimMachine(
             },
             token);
 
-        private static MachineNode NodeOf(SimMachine machine) => machine._node ?? throw new StoreException($"{machine.Name} is down.");
+        private static ClusterNode NodeOf(SimNode machine) => machine._node ?? throw new StoreException($"{machine.Name} is down.");
     }
 
     private sealed class Votes(Peer peer, string store, int acceptor) : ISlotStore

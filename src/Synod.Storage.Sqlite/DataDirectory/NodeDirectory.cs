@@ -15,32 +15,32 @@ public sealed record RestoredVotes(
 /// The data directory of one of several machines: <c>synod.json</c>, the file of one acceptor, the notes and the index. One process at a
 /// time has it open.
 /// </summary>
-public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
+public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
 {
     private readonly StoreFiles _files;
     private readonly FileStream _held;
     private readonly RestoredVotes? _restored;
     private SqliteSlotStore? _votes;
 
-    private MachineDirectory(StoreFiles files, FileStream held, MachineDescription description, RestoredVotes? restored) =>
+    private NodeDirectory(StoreFiles files, FileStream held, NodeDescription description, RestoredVotes? restored) =>
         (_files, _held, Opened, _restored) = (files, held, description, restored);
 
     /// <summary>The directory's full path.</summary>
     public string Root => _files.Root;
 
     /// <summary>The description that was on the disk when the opening ended.</summary>
-    public MachineDescription Opened { get; }
+    public NodeDescription Opened { get; }
 
     /// <summary>Reads the description; null if the directory has none, or is that of a single server.</summary>
     /// <exception cref="StoreDirectoryException">The file cannot be read, or this program does not understand it.</exception>
-    public static MachineDescription? Describe(string path) => StoreManifest.ReadMachine(StoreFiles.In(path).Manifest);
+    public static NodeDescription? Describe(string path) => StoreManifest.ReadMachine(StoreFiles.In(path).Manifest);
 
     /// <summary>Opens a machine's directory, or claims one that is missing, empty or a single server's.</summary>
     /// <param name="path">The directory.</param>
     /// <param name="wanted">The description of a new directory. An existing one takes its addresses and its key's path.</param>
     /// <param name="restored">The backup that a new acceptor is filled with; null for none.</param>
     /// <exception cref="StoreDirectoryException">The directory cannot be used; the message is for an operator.</exception>
-    public static MachineDirectory OpenOrCreate(string path, MachineDescription wanted, RestoredVotes? restored)
+    public static NodeDirectory OpenOrCreate(string path, NodeDescription wanted, RestoredVotes? restored)
     {
         ArgumentNullException.ThrowIfNull(wanted);
         var files = StoreFiles.In(path);
@@ -52,7 +52,7 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
                 DirectoryLock.IsHeld(files.MachineLock) ? $"Another process has '{files.Root}' open. Stop it first." : null);
             var found = Describe(path);
             StoreDirectoryException.ThrowIf(found is null ? null : Difference(files.Root, found, wanted));
-            var description = found is null ? FirstMachine.Describe(files, wanted)
+            var description = found is null ? FirstNode.Describe(files, wanted)
                 : found.Store is null ? wanted with { Id = found.Id }
                 : found with { Machines = found.Plan is null ? wanted.Machines : found.Machines, Key = wanted.Key };
 
@@ -63,7 +63,7 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
                 DurableFile.WriteAllText(files.Manifest, TextOf(description));
             }
 
-            return new MachineDirectory(files, DirectoryLock.Take(files.MachineLock), description, restored);
+            return new NodeDirectory(files, DirectoryLock.Take(files.MachineLock), description, restored);
         }
         catch (Exception error) when (NoteFile.IsOfTheDisk(error))
         {
@@ -73,7 +73,7 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
 
     /// <summary>Opens the acceptor of a directory only to read it, while its machine may run.</summary>
     /// <exception cref="StoreException">The file is missing, damaged, or cannot be read.</exception>
-    public static SqliteSlotStore OpenVotesToRead(string path, MachineDescription description)
+    public static SqliteSlotStore OpenVotesToRead(string path, NodeDescription description)
     {
         ArgumentNullException.ThrowIfNull(description);
         return SqliteSlotStore.OpenToRead(StoreFiles.In(path).Acceptor(description.Place), IdentityOf(description));
@@ -89,10 +89,10 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
     public SqliteShardIndex OpenIndex(string store) => SqliteShardIndex.Open(_files.Index, store);
 
     /// <inheritdoc/>
-    public ValueTask DescribeAsync(MachineDescription description) => NoteFile.WriteAsync(_files.Manifest, TextOf(description));
+    public ValueTask DescribeAsync(NodeDescription description) => NoteFile.WriteAsync(_files.Manifest, TextOf(description));
 
     /// <inheritdoc/>
-    public async ValueTask CreateVotesAsync(MachineDescription description, CancellationToken cancellationToken)
+    public async ValueTask CreateVotesAsync(NodeDescription description, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(description);
         var (path, identity) = (_files.Acceptor(description.Place), IdentityOf(description));
@@ -108,12 +108,12 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
         {
             await using var votes = SqliteSlotStore.Open(path, identity);
             await _restored.FillAsync(votes, cancellationToken);
-            await WriteNotesAsync(new MachineNotes([], _restored.Heights));
+            await WriteNotesAsync(new NodeNotes([], _restored.Heights));
         }
     }
 
     /// <inheritdoc/>
-    public async ValueTask<ISlotStore> OpenVotesAsync(MachineDescription description)
+    public async ValueTask<ISlotStore> OpenVotesAsync(NodeDescription description)
     {
         ArgumentNullException.ThrowIfNull(description);
         var path = _files.Acceptor(description.Place);
@@ -140,11 +140,11 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    public async ValueTask<MachineNotes?> ReadNotesAsync()
+    public async ValueTask<NodeNotes?> ReadNotesAsync()
     {
         try
         {
-            return JsonSerializer.Deserialize<MachineNotes>(await File.ReadAllTextAsync(_files.MachineNotes), MachineJson.Options);
+            return JsonSerializer.Deserialize<NodeNotes>(await File.ReadAllTextAsync(_files.NodeNotes), NodeJson.Options);
         }
         catch (Exception error) when (error is FileNotFoundException or JsonException)
         {
@@ -153,13 +153,13 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
         }
         catch (Exception error) when (NoteFile.IsOfTheDisk(error))
         {
-            throw new StoreException($"'{_files.MachineNotes}' cannot be read: {error.Message}", error);
+            throw new StoreException($"'{_files.NodeNotes}' cannot be read: {error.Message}", error);
         }
     }
 
     /// <inheritdoc/>
-    public ValueTask WriteNotesAsync(MachineNotes notes) =>
-        NoteFile.WriteAsync(_files.MachineNotes, JsonSerializer.Serialize(notes, MachineJson.Options) + "\n");
+    public ValueTask WriteNotesAsync(NodeNotes notes) =>
+        NoteFile.WriteAsync(_files.NodeNotes, JsonSerializer.Serialize(notes, NodeJson.Options) + "\n");
 
     /// <summary>Waits for running operations, then closes the acceptor's file.</summary>
     public async ValueTask DisposeAsync()
@@ -168,12 +168,12 @@ public sealed class MachineDirectory : IMachineDisk, IAsyncDisposable
         await _held.DisposeAsync();
     }
 
-    private static AcceptorIdentity IdentityOf(MachineDescription machine) =>
+    private static AcceptorIdentity IdentityOf(NodeDescription machine) =>
         new(machine.Store!, machine.Place, machine.FirstCount ?? machine.Machines.Count);
 
-    private static string TextOf(MachineDescription description) => JsonSerializer.Serialize(description, MachineJson.Indented) + "\n";
+    private static string TextOf(NodeDescription description) => JsonSerializer.Serialize(description, NodeJson.Indented) + "\n";
 
-    private static string? Difference(string root, MachineDescription found, MachineDescription wanted) => found.Store is null
+    private static string? Difference(string root, NodeDescription found, NodeDescription wanted) => found.Store is null
         ? found.Backup is not null && wanted.Backup is null ? $"The restore in '{root}' was interrupted. Repeat it." : null
         : wanted.Backup is not null ? $"There is a store in '{root}' already."
         : StoreOptions.Difference(

@@ -4,7 +4,7 @@ using Synod.Cli;
 namespace Synod.Silo.Tests;
 
 /// <summary>Three processes of <c>synod serve --machines</c>, each with its own loopback address and directory.</summary>
-internal sealed class ThreeMachines(Scratch scratch, string name = "machine") : IAsyncDisposable
+internal sealed class ThreeNodes(Scratch scratch, string name = "machine") : IAsyncDisposable
 {
     private readonly IPAddress[] _addresses = Loopback.Draw(3);
     private readonly ServerProcess?[] _processes = new ServerProcess?[3];

@@ -4,7 +4,7 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <content>The rounds of a started machine: it asks how far the other acceptors are, writes that down, and mends its own votes.</content>
-public sealed partial class MachineNode
+public sealed partial class ClusterNode
 {
     private static readonly TimeSpan RoundPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan NotesPause = TimeSpan.FromMinutes(1);
@@ -45,7 +45,7 @@ public sealed partial class MachineNode
 
     private bool IsInBase => _own is not null && Plan.Acceptors.Any(place => place.Number == _description.Place);
 
-    private MachineNotes Notes => new(
+    private NodeNotes Notes => new(
         [.. Enumerable.Range(1, Plan.Highest).Select(
             number => Plan.Find(number) is not null ? Heard(number).Marks : new Dictionary<ShardKey, VoteMark>())],
         _gaps!.Whole);
@@ -89,7 +89,7 @@ public sealed partial class MachineNode
     {
         for (var written = time.GetTimestamp(); ; await Task.Delay(RoundPause, time, stop))
         {
-            var answers = await MachineCalls.AskEachAsync(Others, AskProgressAsync, time, stop);
+            var answers = await NodeCalls.AskEachAsync(Others, AskProgressAsync, time, stop);
             _silent = [.. answers.Missing().Select(machine => machine.Why)];
             _hearsAll = _silent.Length == 0;
             _hearsMajority = _silent.Length < Quorum.Majority(Plan.Acceptors.Count);
@@ -124,7 +124,7 @@ public sealed partial class MachineNode
         {
             // The marks are used one round later: by then the votes that were on their way here have arrived.
             var (areOfAll, areOfMajority) = (_hearsAll, _hearsMajority);
-            var marks = Others.SelectMany(number => Heard(number).Marks).Where(mark => mark.Key != MachineAcceptors.Plans).ToArray();
+            var marks = Others.SelectMany(number => Heard(number).Marks).Where(mark => mark.Key != NodeAcceptors.Plans).ToArray();
             await Task.Delay(RoundPause, time, stop);
             if (Plan is { Stage: not ChangeStage.Binding } plan && IsInBase)
             {

@@ -6,14 +6,14 @@ using System.Net.Sockets;
 namespace Synod.Silo;
 
 /// <summary>The addresses of the machines that have a store's acceptors, in the order of their numbers.</summary>
-public sealed class MachineList
+public sealed class NodeList
 {
     /// <summary>The port for votes of an address that names none.</summary>
     public const int DefaultPort = 5081;
 
     private readonly Uri[] _machines;
 
-    private MachineList(Uri[] machines) => _machines = machines;
+    private NodeList(Uri[] machines) => _machines = machines;
 
     /// <summary>Each address as <c>HOST:PORT</c>.</summary>
     public IReadOnlyList<string> Addresses =>
@@ -21,10 +21,10 @@ public sealed class MachineList
 
     /// <summary>Reads addresses that are separated by commas: <c>HOST</c> or <c>HOST:PORT</c>.</summary>
     /// <exception cref="FormatException">It is no such list; the message says why.</exception>
-    public static MachineList Parse(string text)
+    public static NodeList Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        var list = new MachineList([.. text.Split(',', StringSplitOptions.TrimEntries).Select(ParseOne)]);
+        var list = new NodeList([.. text.Split(',', StringSplitOptions.TrimEntries).Select(ParseOne)]);
         return list._machines.Length is var count && !StoreOptions.IsSetSize(count)
             ? throw new FormatException($"A store has 1, 3, 5 or 7 machines, not {count}: a majority of them must survive.")
             : list.Addresses.Distinct().Count() < count ? throw new FormatException("The list names a machine twice.")

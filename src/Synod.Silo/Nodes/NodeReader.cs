@@ -7,29 +7,29 @@ namespace Synod.Silo;
 /// <param name="Location">Its machine's address, or its file.</param>
 /// <param name="Votes">Its votes; null if they cannot be read.</param>
 /// <param name="Lost">Why they cannot; null if they can.</param>
-public sealed record MachineAcceptor(string Location, ISlotStore? Votes, string? Lost);
+public sealed record NodeAcceptor(string Location, ISlotStore? Votes, string? Lost);
 
 /// <summary>
 /// A store on machines, for a command on one of them. The directory's <c>synod.json</c> has the addresses and the path of the key, so the
 /// command reaches every machine that runs.
 /// </summary>
-public sealed class MachinesReader : IAsyncDisposable
+public sealed class NodeReader : IAsyncDisposable
 {
     private readonly string _path;
-    private readonly MachineDescription _description;
+    private readonly NodeDescription _description;
     private readonly PemCheckpointSigner _signer;
-    private readonly MachineLinks _links;
+    private readonly NodeLinks _links;
     private readonly List<IAsyncDisposable> _files = [];
 
-    private MachinesReader(string path, MachineDescription description, PemCheckpointSigner signer)
+    private NodeReader(string path, NodeDescription description, PemCheckpointSigner signer)
     {
         (_path, _description, _signer) = (path, description, signer);
-        _links = new MachineLinks(signer);
-        Acceptors = new MachineAcceptors(description, _links, new CryptographicEntropy(), TimeProvider.System);
+        _links = new NodeLinks(signer);
+        Acceptors = new NodeAcceptors(description, _links, new CryptographicEntropy(), TimeProvider.System);
     }
 
     /// <summary>The acceptors, with the newest plan that this directory knows. They can be changed while a majority of them runs.</summary>
-    public MachineAcceptors Acceptors { get; }
+    public NodeAcceptors Acceptors { get; }
 
     /// <summary>The keys of callers. They can be used while a majority of the machines runs.</summary>
     public IAccessStore Keys => new DecidedKeys(Acceptors.TextOf(ReplicatedValue.Keys));
@@ -39,15 +39,15 @@ public sealed class MachinesReader : IAsyncDisposable
     /// <param name="connect">Returns the signer for a key at a remote address.</param>
     /// <exception cref="StoreDirectoryException">The directory cannot be read, or has no store yet.</exception>
     /// <exception cref="KeyFileException">The signing key cannot be read.</exception>
-    public static MachinesReader? Open(string path, Func<Uri, RemoteSigning>? connect) => MachineDirectory.Describe(path) switch
+    public static NodeReader? Open(string path, Func<Uri, RemoteSigning>? connect) => NodeDirectory.Describe(path) switch
     {
         null => null,
         { Store: null } => throw new StoreDirectoryException($"'{path}' has no store yet: its first start waits for all machines."),
-        var description => new MachinesReader(path, description, SigningKeyFile.Open(description.Key, storeIsNew: false, connect)),
+        var description => new NodeReader(path, description, SigningKeyFile.Open(description.Key, storeIsNew: false, connect)),
     };
 
     /// <summary>Finds out which acceptors can be read. This directory's is read from its file if its machine is down.</summary>
-    public async Task<IReadOnlyList<MachineAcceptor>> OpenAcceptorsAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<NodeAcceptor>> OpenAcceptorsAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -63,13 +63,13 @@ public sealed class MachinesReader : IAsyncDisposable
     }
 
     /// <summary>Gives the machines of some acceptors new names, under which they must answer.</summary>
-    /// <inheritdoc cref="MachineAcceptors.RenameAsync" path="/exception"/>
+    /// <inheritdoc cref="NodeAcceptors.RenameAsync" path="/exception"/>
     public Task RenameAsync(IEnumerable<AcceptorPlace> renamed, CancellationToken cancellationToken) =>
-        new MachineRenaming(_description.Store!, Acceptors, _links).RunAsync(renamed, cancellationToken);
+        new NodeRenaming(_description.Store!, Acceptors, _links).RunAsync(renamed, cancellationToken);
 
     /// <summary>Opens this machine's index, which has the shards that it leads or follows.</summary>
     /// <exception cref="StoreException">The index cannot be read.</exception>
-    public IShardIndex OpenIndex() => Keep(MachineDirectory.OpenIndexToRead(_path, _description.Store!));
+    public IShardIndex OpenIndex() => Keep(NodeDirectory.OpenIndexToRead(_path, _description.Store!));
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -83,28 +83,28 @@ public sealed class MachinesReader : IAsyncDisposable
         _signer.Dispose();
     }
 
-    private async Task<MachineAcceptor> OpenAcceptorAsync(AcceptorPlace place, CancellationToken cancellationToken)
+    private async Task<NodeAcceptor> OpenAcceptorAsync(AcceptorPlace place, CancellationToken cancellationToken)
     {
         var (link, address, number) = (_links[place.At], place.At, place.Number);
         try
         {
             if (number == _description.Place && _description.HasAcceptor && !await AnswersAsync(link, cancellationToken))
             {
-                var file = Keep(MachineDirectory.OpenVotesToRead(_path, _description));
-                return new MachineAcceptor(file.Path, file, null);
+                var file = Keep(NodeDirectory.OpenVotesToRead(_path, _description));
+                return new NodeAcceptor(file.Path, file, null);
             }
 
             var votes = link.VotesOf(_description.Store!, number);
             await votes.ReadAsync(ShardKey.Directory, default, cancellationToken);
-            return new MachineAcceptor(address, votes, null);
+            return new NodeAcceptor(address, votes, null);
         }
         catch (StoreException e)
         {
-            return new MachineAcceptor(address, null, $"{Acceptors.Plan.NameOf(number)} cannot be read. {e.Message}");
+            return new NodeAcceptor(address, null, $"{Acceptors.Plan.NameOf(number)} cannot be read. {e.Message}");
         }
     }
 
-    private static async Task<bool> AnswersAsync(MachineLink link, CancellationToken cancellationToken)
+    private static async Task<bool> AnswersAsync(NodeLink link, CancellationToken cancellationToken)
     {
         try
         {

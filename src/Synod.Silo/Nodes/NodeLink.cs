@@ -15,11 +15,11 @@ namespace Synod.Silo;
 /// <param name="certificates">The proofs.</param>
 /// <param name="longestSilence">A connection that is silent for so long is closed.</param>
 /// <param name="own">This machine's IP address, if the link leads to this machine. It stands in while the name does not resolve.</param>
-internal sealed class MachineLink(string address, PeerCertificates certificates, TimeSpan longestSilence, IPAddress? own = null)
-    : IMachinePeer, IDisposable
+internal sealed class NodeLink(string address, PeerCertificates certificates, TimeSpan longestSilence, IPAddress? own = null)
+    : INodePeer, IDisposable
 {
     private readonly Uri _base = new($"https://{address}/");
-    private readonly ConcurrentDictionary<(string Store, int Acceptor), MachineSlotStore> _votes = [];
+    private readonly ConcurrentDictionary<(string Store, int Acceptor), NodeSlotStore> _votes = [];
 
     private readonly HttpClient _http = new(new SocketsHttpHandler
     {
@@ -27,7 +27,7 @@ internal sealed class MachineLink(string address, PeerCertificates certificates,
         UseCookies = false,
         AllowAutoRedirect = false,
         ActivityHeadersPropagator = null,
-        InitialHttp2StreamWindowSize = MachineWire.WindowBytes,
+        InitialHttp2StreamWindowSize = NodeWire.WindowBytes,
         ConnectCallback = (context, token) => NamedConnection.OpenAsync(context.DnsEndPoint, own, token),
 
         // After a long cut, TCP waits up to two minutes before it sends again, and a new connection does not.
@@ -45,14 +45,14 @@ internal sealed class MachineLink(string address, PeerCertificates certificates,
         Timeout = Timeout.InfiniteTimeSpan,
     };
 
-    public ValueTask<MachineDescription> DescribeAsync(CancellationToken cancellationToken) =>
-        AskAsync<MachineDescription>(Request(HttpMethod.Get, "machine"), cancellationToken);
+    public ValueTask<NodeDescription> DescribeAsync(CancellationToken cancellationToken) =>
+        AskAsync<NodeDescription>(Request(HttpMethod.Get, "machine"), cancellationToken);
 
     public ValueTask<IReadOnlyDictionary<ShardKey, VoteMark>> HeardAsync(string store, int acceptor, CancellationToken cancellationToken) =>
         AskAsync<IReadOnlyDictionary<ShardKey, VoteMark>>(Request(HttpMethod.Get, $"{store}/heard/{acceptor}"), cancellationToken);
 
     public ISlotStore VotesOf(string store, int acceptor) =>
-        _votes.GetOrAdd((store, acceptor), static (key, link) => new MachineSlotStore(link, key.Store, key.Acceptor), this);
+        _votes.GetOrAdd((store, acceptor), static (key, link) => new NodeSlotStore(link, key.Store, key.Acceptor), this);
 
     public ValueTask KeepPlanAsync(string store, AcceptorPlan plan, CancellationToken cancellationToken) =>
         PostAsync($"{store}/plan", plan, cancellationToken);
@@ -60,7 +60,7 @@ internal sealed class MachineLink(string address, PeerCertificates certificates,
     public ValueTask CreateAcceptorAsync(string store, int acceptor, AcceptorPlan requested, CancellationToken cancellationToken) =>
         PostAsync($"{store}/acceptor/{acceptor}", requested, cancellationToken);
 
-    /// <inheritdoc cref="MachineAcceptors.Expect"/>
+    /// <inheritdoc cref="NodeAcceptors.Expect"/>
     public ValueTask ExpectAsync(string store, AcceptorPlan renamed, CancellationToken cancellationToken) =>
         PostAsync($"{store}/names", renamed, cancellationToken);
 
@@ -92,7 +92,7 @@ internal sealed class MachineLink(string address, PeerCertificates certificates,
         };
         if (acceptor is { } number)
         {
-            request.Headers.TryAddWithoutValidation(MachineWire.AcceptorHeader, number.ToString(CultureInfo.InvariantCulture));
+            request.Headers.TryAddWithoutValidation(NodeWire.AcceptorHeader, number.ToString(CultureInfo.InvariantCulture));
         }
 
         return request;
@@ -100,7 +100,7 @@ internal sealed class MachineLink(string address, PeerCertificates certificates,
 
     /// <summary>Sends a request, disposes of it, and reads an answer of 200 or 412.</summary>
     /// <exception cref="StoreException">There is no such answer.</exception>
-    public async ValueTask<T> SendAsync<T>(HttpRequestMessage request, Func<MachineReply, T> read, CancellationToken cancellationToken)
+    public async ValueTask<T> SendAsync<T>(HttpRequestMessage request, Func<NodeReply, T> read, CancellationToken cancellationToken)
     {
         try
         {
@@ -110,7 +110,7 @@ internal sealed class MachineLink(string address, PeerCertificates certificates,
             if (response.StatusCode is HttpStatusCode.OK or HttpStatusCode.PreconditionFailed)
             {
                 var tag = response.Headers.NonValidated.TryGetValues("ETag", out var values) ? values.ToString() : null;
-                return read(new MachineReply(tag, body));
+                return read(new NodeReply(tag, body));
             }
 
             throw Failure(response.StatusCode, Encoding.UTF8.GetString(body));
@@ -139,7 +139,7 @@ internal sealed class MachineLink(string address, PeerCertificates certificates,
     public StoreException Failure(HttpStatusCode status, string sentence)
     {
         var words = $"The machine {address}: {(sentence.Length > 0 ? sentence : $"{status}.")}";
-        return status == MachineWire.Damaged ? new CorruptRecordException(words) : new StoreException(words);
+        return status == NodeWire.Damaged ? new CorruptRecordException(words) : new StoreException(words);
     }
 
     public void Dispose() => _http.Dispose();
@@ -147,16 +147,16 @@ internal sealed class MachineLink(string address, PeerCertificates certificates,
     private async ValueTask PostAsync(string path, AcceptorPlan plan, CancellationToken cancellationToken)
     {
         var request = Request(HttpMethod.Post, path);
-        request.Content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(plan, MachineJson.Options));
+        request.Content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(plan, NodeJson.Options));
         await SendAsync(request, answer => answer, cancellationToken);
     }
 
     private ValueTask<T> AskAsync<T>(HttpRequestMessage request, CancellationToken cancellationToken) => SendAsync(
-        request, answer => JsonSerializer.Deserialize<T>(answer.Body, MachineJson.Options) ?? throw new JsonException("It is null."),
+        request, answer => JsonSerializer.Deserialize<T>(answer.Body, NodeJson.Options) ?? throw new JsonException("It is null."),
         cancellationToken);
 }
 
 /// <summary>A machine's answer.</summary>
 /// <param name="Tag">Its <c>ETag</c>; null for none.</param>
 /// <param name="Body">Its body.</param>
-internal readonly record struct MachineReply(string? Tag, byte[] Body);
+internal readonly record struct NodeReply(string? Tag, byte[] Body);

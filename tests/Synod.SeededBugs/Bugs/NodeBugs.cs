@@ -3,10 +3,10 @@ using static Synod.SeededBugs.Checkers;
 namespace Synod.SeededBugs;
 
 /// <summary>Synod.Runtime: machines, their replicated values, and the gaps that an absent machine has in its votes.</summary>
-internal static class MachineBugs
+internal static class NodeBugs
 {
     private const string Text = "Synod.Runtime.ReplicatedValue";
-    private const string Node = "Synod.Runtime.MachineNode";
+    private const string Node = "Synod.Runtime.ClusterNode";
     private const string Start = "Synod.Runtime.FirstStart";
 
     public static IReadOnlyList<SeededBug> All { get; } =
@@ -44,7 +44,7 @@ internal static class MachineBugs
                 """)),
         OfMachines(
             "missed-votes-stay-missing", Progress, "A machine that comes back notices gaps only below its own votes.",
-            new("Synod.Runtime.MachineNode", "gaps.Heard(shard, mark);", "")),
+            new("Synod.Runtime.ClusterNode", "gaps.Heard(shard, mark);", "")),
         new()
         {
             Name = "named-block-without-its-hash",

@@ -3,7 +3,7 @@ using Synod.SeededBugs;
 namespace Synod.Simulation.Tests;
 
 /// <summary>Three machines under faults: first starts, a replicated value, and disks that are lost or put back.</summary>
-public class MachinesTests
+public class NodeTests
 {
     [Fact]
     public void The_first_seeds_find_nothing() => Seeds.AssertFindNothing(new RunOptions(1, SimulationKind.Machines), last: 10);

@@ -7,11 +7,11 @@ namespace Synod.Simulation;
 
 /// <summary>What a machine's disk holds. The votes of one chain are checked, those of the others only kept.</summary>
 /// <param name="checker">Sees every write of a vote.</param>
-internal sealed class SimMachineDisk(TextChecker checker)
+internal sealed class SimNodeDisk(TextChecker checker)
 {
     private readonly SortedSet<ulong> _rotten = [];
     private Dictionary<ulong, StoredSlot> _rows = [];
-    private MachineNotes? _notes;
+    private NodeNotes? _notes;
 
     // The store and the acceptor that the file was made for; null while there is no file.
     private string? _file;
@@ -19,14 +19,14 @@ internal sealed class SimMachineDisk(TextChecker checker)
     private Dictionary<(ShardKey, ulong), StoredSlot> _others = [];
     private int _writes;
 
-    public MachineDescription? Description { get; private set; }
+    public NodeDescription? Description { get; private set; }
 
     public bool IsRotten => _rotten.Count > 0;
 
     /// <summary>True if its newest record is a promise without a vote.</summary>
     public bool HasOpenPromise => _rows.Count > 0 && _rows[_rows.Keys.Max()].State.Vote is null;
 
-    public SimMachineDisk Clone() => new(checker)
+    public SimNodeDisk Clone() => new(checker)
     {
         Description = Description,
         _rows = new(_rows),
@@ -38,13 +38,13 @@ internal sealed class SimMachineDisk(TextChecker checker)
     };
 
     /// <summary>The disk as a process uses it. Time passes before and after each change, so that a crash can fall on either side.</summary>
-    public IMachineDisk OpenIn(SimProcess process, SimRandom random) => new Opened(this, process, random);
+    public INodeDisk OpenIn(SimProcess process, SimRandom random) => new Opened(this, process, random);
 
     public bool HasAllDecided() =>
         Enumerable.Range(1, (int)checker.NewestOf(_file!)).All(slot => _rows.GetValueOrDefault((ulong)slot)?.State.Vote is not null);
 
     /// <summary>True if the notes have a slot of another acceptor that a copy of its disk lacks.</summary>
-    public bool RemembersMoreThan(SimMachineDisk copy, int acceptor) =>
+    public bool RemembersMoreThan(SimNodeDisk copy, int acceptor) =>
         _notes?.Heard.ElementAtOrDefault(acceptor - 1)?.TryGetValue(ReplicatedValue.Silos, out var mark) == true
         && !copy._rows.ContainsKey(mark.Slot);
 
@@ -60,7 +60,7 @@ internal sealed class SimMachineDisk(TextChecker checker)
     /// <summary>Makes all records unreadable but the newest.</summary>
     public void RotOld() => _rotten.UnionWith(_rows.Keys.Order().SkipLast(1));
 
-    private bool Create(MachineDescription description)
+    private bool Create(NodeDescription description)
     {
         if (_file is null || _acceptor != description.Place)
         {
@@ -77,7 +77,7 @@ internal sealed class SimMachineDisk(TextChecker checker)
             return SlotWrite.Conflict;
         }
 
-        if (chain == MachineAcceptors.Plans && state.Vote is { } vote)
+        if (chain == NodeAcceptors.Plans && state.Vote is { } vote)
         {
             checker.Planned(vote.Value);
         }
@@ -105,27 +105,27 @@ internal sealed class SimMachineDisk(TextChecker checker)
         return new SlotWrite(true, version);
     }
 
-    private sealed class Opened(SimMachineDisk disk, SimProcess process, SimRandom random) : IMachineDisk, ISlotStore
+    private sealed class Opened(SimNodeDisk disk, SimProcess process, SimRandom random) : INodeDisk, ISlotStore
     {
         private readonly DamagedRecords _damaged = new();
         private readonly int _acceptor = disk._acceptor;
 
         // The file that was opened is gone once another acceptor is made.
-        private SimMachineDisk File => disk._acceptor == _acceptor ? disk : throw new StoreException("The acceptor was replaced.");
+        private SimNodeDisk File => disk._acceptor == _acceptor ? disk : throw new StoreException("The acceptor was replaced.");
 
-        public async ValueTask DescribeAsync(MachineDescription description) => await ChangeAsync(() => disk.Description = description);
+        public async ValueTask DescribeAsync(NodeDescription description) => await ChangeAsync(() => disk.Description = description);
 
-        public async ValueTask CreateVotesAsync(MachineDescription description, CancellationToken cancellationToken) =>
+        public async ValueTask CreateVotesAsync(NodeDescription description, CancellationToken cancellationToken) =>
             await ChangeAsync(() => disk.Create(description));
 
-        public ValueTask<ISlotStore> OpenVotesAsync(MachineDescription description) =>
+        public ValueTask<ISlotStore> OpenVotesAsync(NodeDescription description) =>
             (disk._file, disk._acceptor) == (description.Store, description.Place)
                 ? new(new Opened(disk, process, random))
                 : throw new CorruptRecordException("The file is missing, or another store's.");
 
-        public ValueTask<MachineNotes?> ReadNotesAsync() => new(disk._notes);
+        public ValueTask<NodeNotes?> ReadNotesAsync() => new(disk._notes);
 
-        public async ValueTask WriteNotesAsync(MachineNotes notes) => await ChangeAsync(() => disk._notes = notes);
+        public async ValueTask WriteNotesAsync(NodeNotes notes) => await ChangeAsync(() => disk._notes = notes);
 
         public ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>
             new(Read(shard, slot.Number));

@@ -18,8 +18,8 @@ namespace Synod.Runtime;
 /// <param name="time">The clock for time-outs and pauses.</param>
 [SuppressMessage(
     "Reliability", "CA1001", Justification = "A SemaphoreSlim holds nothing to dispose of unless its wait handle is used.")]
-public sealed partial class MachineNode(
-    MachineDescription description, IMachineDisk disk, IMachinePeers peers, IEntropy entropy, TimeProvider time)
+public sealed partial class ClusterNode(
+    NodeDescription description, INodeDisk disk, INodePeers peers, IEntropy entropy, TimeProvider time)
 {
     private const string Majority = "a majority of the machines";
 
@@ -28,7 +28,7 @@ public sealed partial class MachineNode(
     private readonly SemaphoreSlim _noting = new(1);
 
     // Written by the start and when an acceptor is made, read by any thread.
-    private volatile MachineDescription _description = description;
+    private volatile NodeDescription _description = description;
     private volatile VoteGaps? _gaps;
     private volatile OwnVotes? _own;
     private volatile string? _lost;
@@ -36,10 +36,10 @@ public sealed partial class MachineNode(
     private volatile bool _hasStarted;
 
     /// <summary>The description that is on the disk.</summary>
-    public MachineDescription Description => _description;
+    public NodeDescription Description => _description;
 
     /// <summary>After the start, the acceptors of the store.</summary>
-    public MachineAcceptors Acceptors => _acceptors ?? throw new StoreException("It is starting.");
+    public NodeAcceptors Acceptors => _acceptors ?? throw new StoreException("It is starting.");
 
     /// <summary>Why this machine's acceptor is lost, for an operator; null if it is not, or if it was replaced.</summary>
     public string? Lost => _acceptors?.WhyLost(_description.Place);
@@ -53,7 +53,7 @@ public sealed partial class MachineNode(
     /// <param name="cancellationToken">Ends the waiting.</param>
     /// <exception cref="MachineRefusedException">The machines were not started alike.</exception>
     /// <exception cref="StoreException">The disk fails.</exception>
-    public async Task JoinAsync(Action<MachineWait> waiting, CancellationToken cancellationToken)
+    public async Task JoinAsync(Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
         if (_description.Store is not null)
         {
@@ -75,7 +75,7 @@ public sealed partial class MachineNode(
     /// <param name="cancellationToken">Ends the waiting.</param>
     /// <exception cref="MachineRefusedException">The machines were not started alike, or the store's format is too new.</exception>
     /// <exception cref="StoreException">The disk fails.</exception>
-    public async Task StartAsync(Action<MachineWait> waiting, CancellationToken cancellationToken)
+    public async Task StartAsync(Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(waiting);
         await JoinAsync(waiting, cancellationToken);
@@ -99,28 +99,28 @@ public sealed partial class MachineNode(
     /// <summary>Waits until a majority of the acceptors votes. Machines that start together end their checks at different times.</summary>
     /// <param name="waiting">Called each time that machines are missing.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    public async Task WaitForVotersAsync(Action<MachineWait> waiting, CancellationToken cancellationToken)
+    public async Task WaitForVotersAsync(Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(waiting);
-        var check = new AcceptorCheck(Acceptors, MachineCalls.Timeout, time);
+        var check = new AcceptorCheck(Acceptors, NodeCalls.Timeout, time);
         while (await check.FindProblemAsync(cancellationToken) is not null)
         {
             var silent = (await check.ReadAsync(cancellationToken)).Acceptors.Where(one => one.Problem is not null);
-            waiting(MachineWait.For(Majority, [.. silent.Select(one => (one.Number, one.Problem!))]));
+            waiting(NodeWait.For(Majority, [.. silent.Select(one => (one.Number, one.Problem!))]));
             await TryRefreshAsync(cancellationToken);
-            await Task.Delay(MachineCalls.Pause, time, cancellationToken);
+            await Task.Delay(NodeCalls.Pause, time, cancellationToken);
         }
     }
 
     /// <summary>Waits until no other machine needs this one for its first start: each has its store, or has ended.</summary>
     /// <param name="waiting">Called each time that machines are not done.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    public async Task WaitUntilKnownAsync(Action<MachineWait> waiting, CancellationToken cancellationToken)
+    public async Task WaitUntilKnownAsync(Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(waiting);
         while (true)
         {
-            var answers = await MachineCalls.AskEachAsync(
+            var answers = await NodeCalls.AskEachAsync(
                 Others, (number, token) => PeerOf(number).DescribeAsync(token), time, cancellationToken);
             var late = answers.Where(answer => answer.Value is { Store: null }).ToArray();
             if (late.Length == 0)
@@ -128,8 +128,8 @@ public sealed partial class MachineNode(
                 return;
             }
 
-            waiting(MachineWait.For("the others to finish", [.. late.Select(answer => (answer.Number, ""))]));
-            await Task.Delay(MachineCalls.Pause, time, cancellationToken);
+            waiting(NodeWait.For("the others to finish", [.. late.Select(answer => (answer.Number, ""))]));
+            await Task.Delay(NodeCalls.Pause, time, cancellationToken);
         }
     }
 
@@ -189,7 +189,7 @@ public sealed partial class MachineNode(
     }
 
     /// <param name="change">Returns the new description; null to keep the one that it gets.</param>
-    private async Task DescribeAsync(Func<MachineDescription, MachineDescription?> change)
+    private async Task DescribeAsync(Func<NodeDescription, NodeDescription?> change)
     {
         await _describing.WaitAsync(CancellationToken.None);
         try
@@ -212,19 +212,19 @@ public sealed partial class MachineNode(
         ? _acceptors?.AddressOf(place) ?? place.At
         : throw new StoreException($"Acceptor {number} was replaced.");
 
-    private IMachinePeer PeerOf(int number) => peers.At(AddressOf(number));
+    private INodePeer PeerOf(int number) => peers.At(AddressOf(number));
 
     private static string TooNew(int format) =>
         $"The store needs format {format}; this program reads formats up to {StoreFormats.Newest}. Use a later version of Synod.";
 
     // Waits until a majority of the machines with acceptors has told the store's format, and what it heard of this acceptor.
-    private async Task AskOthersAsync(Action<MachineWait> waiting, CancellationToken cancellationToken)
+    private async Task AskOthersAsync(Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
         while (true)
         {
             var plan = Plan;
-            var answers = await MachineCalls.AskEachAsync(Others, AskOtherAsync, time, cancellationToken);
-            var known = answers.Select(answer => answer.Value).OfType<MachineDescription>().Append(_description).ToArray();
+            var answers = await NodeCalls.AskEachAsync(Others, AskOtherAsync, time, cancellationToken);
+            var known = answers.Select(answer => answer.Value).OfType<NodeDescription>().Append(_description).ToArray();
             var format = known.Max(machine => machine.Format);
             await RaiseFormatAsync(format <= StoreFormats.Newest ? format : throw new MachineRefusedException(TooNew(format)));
             var voters = plan.Newest.Count(place => known.Any(machine => machine.HasAcceptor && machine.Place == place.Number));
@@ -233,12 +233,12 @@ public sealed partial class MachineNode(
                 return;
             }
 
-            waiting(MachineWait.For(Majority, answers.Missing()));
-            await Task.Delay(MachineCalls.Pause, time, cancellationToken);
+            waiting(NodeWait.For(Majority, answers.Missing()));
+            await Task.Delay(NodeCalls.Pause, time, cancellationToken);
         }
     }
 
-    private async ValueTask<MachineDescription> AskOtherAsync(int number, CancellationToken cancellationToken)
+    private async ValueTask<NodeDescription> AskOtherAsync(int number, CancellationToken cancellationToken)
     {
         var (own, peer) = (_description, PeerOf(number));
         var other = await peer.DescribeAsync(cancellationToken);

@@ -13,27 +13,27 @@ namespace Synod.Silo.Tests;
 /// <summary>The votes of a machine keep the contract of slots through its port.</summary>
 [System.Diagnostics.CodeAnalysis.SuppressMessage("Reliability", "CA1001", Justification = "RemoveDataAsync disposes of the fields.")]
 [Trait("Tier", "Thorough")]
-public sealed class MachineSlotStoreContract : SlotStoreContract
+public sealed class NodeSlotStoreContract : SlotStoreContract
 {
     private readonly Scratch _scratch = new();
     private readonly IPEndPoint _own = IPEndPoint.Parse("127.0.0.1:" + Ports.Free());
-    private readonly List<MachineLink> _links = [];
+    private readonly List<NodeLink> _links = [];
     private PemCheckpointSigner _signer = null!;
-    private MachineDirectory _directory = null!;
-    private MachineNode _node = null!;
+    private NodeDirectory _directory = null!;
+    private ClusterNode _node = null!;
     private BareServer _port = null!;
 
     // A list of one machine, so that no other one mends the votes that the tests make up.
     public override async Task InitializeAsync()
     {
         _signer = PemCheckpointSigner.Create(_scratch["signing.key"]);
-        var description = new MachineDescription { Format = 3, Machines = [$"{_own}"], Id = new string('a', 32), Key = "signing.key" };
+        var description = new NodeDescription { Format = 3, Machines = [$"{_own}"], Id = new string('a', 32), Key = "signing.key" };
         description = description with { Store = new string('c', 32), Place = 1, HasAcceptor = true };
-        _directory = MachineDirectory.OpenOrCreate(_scratch.Data, description, null);
+        _directory = NodeDirectory.OpenOrCreate(_scratch.Data, description, null);
         await _directory.CreateVotesAsync(description, default);
-        _node = new MachineNode(description, _directory, new MachineLinks(_signer), new CryptographicEntropy(), TimeProvider.System);
-        var routes = new MachineRoutes(_node, new SignsOfLife(TimeProvider.System));
-        _port = await MachinePort.ListenAsync(_own, new PeerCertificates(_signer), routes);
+        _node = new ClusterNode(description, _directory, new NodeLinks(_signer), new CryptographicEntropy(), TimeProvider.System);
+        var routes = new NodeRoutes(_node, new SignsOfLife(TimeProvider.System));
+        _port = await NodePort.ListenAsync(_own, new PeerCertificates(_signer), routes);
         await _node.StartAsync(_ => { }, default);
     }
 
@@ -67,10 +67,10 @@ public sealed class MachineSlotStoreContract : SlotStoreContract
         byte[] damaged = [.. record[..^1], (byte)~record[^1]];
         (string Slot, byte[] Record)[] votes = [("1", record), ("2", damaged), ("x", record), ("1", record), ("3", record)];
         var request = link.Request(HttpMethod.Post, $"{store}/votes", 1);
-        request.Content = new ByteArrayContent(MachineWire.Join(
+        request.Content = new ByteArrayContent(NodeWire.Join(
             [.. votes.SelectMany(vote => new[] { Encoding.UTF8.GetBytes($"{Sample.Shard}/{vote.Slot}/"), vote.Record })]));
 
-        var outcomes = MachineWire.Split((await link.SendAsync(request, answer => answer, default)).Body).Select(VoteOutcome.Read);
+        var outcomes = NodeWire.Split((await link.SendAsync(request, answer => answer, default)).Body).Select(VoteOutcome.Read);
 
         Assert.Equal([200, 400, 400, 412, 200], outcomes.Select(outcome => (int)outcome.Status));
         Assert.Null(await link.VotesOf(store, 1).ReadAsync(Sample.Shard, new Slot(2), default));
@@ -140,9 +140,9 @@ public sealed class MachineSlotStoreContract : SlotStoreContract
     private static Task<SlotWrite> WriteAsync(ISlotStore votes) =>
         votes.WriteAsync(Sample.Shard, new Slot(1), Sample.Voted(1), SlotVersion.None, default).AsTask();
 
-    private MachineLink NewLink()
+    private NodeLink NewLink()
     {
-        _links.Add(new MachineLink($"{_own}", new PeerCertificates(_signer), TimeSpan.FromSeconds(30)));
+        _links.Add(new NodeLink($"{_own}", new PeerCertificates(_signer), TimeSpan.FromSeconds(30)));
         return _links[^1];
     }
 }

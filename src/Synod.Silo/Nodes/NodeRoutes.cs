@@ -11,7 +11,7 @@ namespace Synod.Silo;
 /// <summary>Answers the requests on the machines' port (docs/reference/formats.md, "Protocol between nodes").</summary>
 /// <param name="node">This machine.</param>
 /// <param name="signs">The signs of life that it has heard.</param>
-internal sealed class MachineRoutes(MachineNode node, SignsOfLife signs)
+internal sealed class NodeRoutes(ClusterNode node, SignsOfLife signs)
 {
     /// <summary>The longest body of a request: a record of a full block takes less than a mebibyte.</summary>
     public const int MaxBodyBytes = 4 << 20;
@@ -37,23 +37,23 @@ internal sealed class MachineRoutes(MachineNode node, SignsOfLife signs)
 
     private static HttpStatusCode? StatusOf(Exception e) => e switch
     {
-        CorruptRecordException => MachineWire.Damaged,
+        CorruptRecordException => NodeWire.Damaged,
         StoreException => HttpStatusCode.ServiceUnavailable,
         FormatException or JsonException or ArgumentOutOfRangeException => HttpStatusCode.BadRequest,
         _ => null,
     };
 
-    private static byte[] Json<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, MachineJson.Options);
+    private static byte[] Json<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, NodeJson.Options);
 
     private static T Number<T>(string? text)
         where T : IBinaryInteger<T> => T.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
             : throw new FormatException($"A number is needed where the request has '{text}'.");
 
-    private static int AcceptorOf(HttpContext http) => Number<int>(http.Request.Headers[MachineWire.AcceptorHeader]);
+    private static int AcceptorOf(HttpContext http) => Number<int>(http.Request.Headers[NodeWire.AcceptorHeader]);
 
     private static ShardKey ShardOf(string ledger, string number) =>
-        MachineJson.ShardOf(ledger, number) ?? throw new FormatException($"'{ledger}/{number}' is no shard.");
+        NodeJson.ShardOf(ledger, number) ?? throw new FormatException($"'{ledger}/{number}' is no shard.");
 
     private static async Task<byte[]> BodyOfAsync(HttpContext http)
     {
@@ -65,14 +65,14 @@ internal sealed class MachineRoutes(MachineNode node, SignsOfLife signs)
     }
 
     private static async Task<AcceptorPlan> PlanOfAsync(HttpContext http) =>
-        JsonSerializer.Deserialize<AcceptorPlan>(await BodyOfAsync(http), MachineJson.Options) is { IsPlausible: true } plan
+        JsonSerializer.Deserialize<AcceptorPlan>(await BodyOfAsync(http), NodeJson.Options) is { IsPlausible: true } plan
             ? plan
             : throw new FormatException("The body is no plan of acceptors.");
 
     private static async Task<byte[]> WriteAsync(HttpContext http, ISlotStore votes, ShardKey shard, Slot slot)
     {
         var headers = http.Request.Headers;
-        var expected = headers.IfMatch is [{ } tag] ? MachineWire.VersionOf(tag)
+        var expected = headers.IfMatch is [{ } tag] ? NodeWire.VersionOf(tag)
             : headers.IfNoneMatch == "*" ? SlotVersion.None
             : throw new FormatException("A write has If-Match, or If-None-Match: *.");
 
@@ -80,7 +80,7 @@ internal sealed class MachineRoutes(MachineNode node, SignsOfLife signs)
         var write = await votes.WriteAsync(shard, slot, SlotRecord.Decode(await BodyOfAsync(http)), expected, CancellationToken.None);
         if (write.Written)
         {
-            http.Response.Headers.ETag = MachineWire.TagOf(write.Version);
+            http.Response.Headers.ETag = NodeWire.TagOf(write.Version);
         }
         else
         {
@@ -92,8 +92,8 @@ internal sealed class MachineRoutes(MachineNode node, SignsOfLife signs)
 
     private static async Task<byte[]> WriteAllAsync(HttpContext http, ISlotStore votes)
     {
-        var outcomes = await Task.WhenAll(MachineWire.Split(await BodyOfAsync(http)).Chunk(2).Select(vote => WriteOneAsync(votes, vote)));
-        return MachineWire.Join(Array.ConvertAll(outcomes, outcome => outcome.ToBytes()));
+        var outcomes = await Task.WhenAll(NodeWire.Split(await BodyOfAsync(http)).Chunk(2).Select(vote => WriteOneAsync(votes, vote)));
+        return NodeWire.Join(Array.ConvertAll(outcomes, outcome => outcome.ToBytes()));
     }
 
     private static async Task<VoteOutcome> WriteOneAsync(ISlotStore votes, ReadOnlyMemory<byte>[] vote)
@@ -120,16 +120,16 @@ internal sealed class MachineRoutes(MachineNode node, SignsOfLife signs)
     private static async Task<byte[]> ReadAsync(HttpContext http, ISlotStore votes, ShardKey shard, Slot first)
     {
         var slots = await votes.ReadRangeAsync(shard, first, Number<int>(http.Request.Query["limit"]), http.RequestAborted);
-        return MachineWire.Join(
+        return NodeWire.Join(
             [.. slots.SelectMany(slot => new[] { Encoding.UTF8.GetBytes(slot.Version.Value!), SlotRecord.Encode(slot.State) })]);
     }
 
     private static async Task<byte[]> ReadPartsAsync(HttpContext http, ISlotStore votes, ShardKey shard)
     {
-        var wanted = JsonSerializer.Deserialize<WantedParts[]>(await BodyOfAsync(http), MachineJson.Options) is { Length: > 0 } some
+        var wanted = JsonSerializer.Deserialize<WantedParts[]>(await BodyOfAsync(http), NodeJson.Options) is { Length: > 0 } some
             ? some
             : throw new FormatException("The request names no parts.");
-        return MachineWire.Join(await votes.ReadPartsAsync(shard, [.. wanted.Select(parts => parts.ToParts())], http.RequestAborted));
+        return NodeWire.Join(await votes.ReadPartsAsync(shard, [.. wanted.Select(parts => parts.ToParts())], http.RequestAborted));
     }
 
     private async Task<byte[]> RouteAsync(HttpContext http)

@@ -7,7 +7,7 @@ namespace Synod.Silo.Tests;
 
 /// <summary>Changes of the acceptors on machines, and a single server that becomes a machine.</summary>
 [Trait("Tier", "Thorough")]
-public sealed class MachineChangeTests
+public sealed class NodeChangeTests
 {
     [FactIf(Has.Linux)]
     public async Task A_machine_that_was_away_finds_the_acceptors_although_all_were_replaced()
@@ -35,7 +35,7 @@ public sealed class MachineChangeTests
         await trio.StartAsync(4);
         await ChangeAsync(trio[1], [3], [$"{trio.LocationOf(4).Own}"]);
 
-        await using var reader = MachinesReader.Open(trio.PathOf("3"), null)!;
+        await using var reader = NodeReader.Open(trio.PathOf("3"), null)!;
         var acceptors = await reader.OpenAcceptorsAsync(default);
 
         int[] machines = [1, 2, 4];
@@ -154,8 +154,8 @@ public sealed class MachineChangeTests
         Assert.Contains("its directory has no store", refusal.Message, StringComparison.Ordinal);
     }
 
-    private static MachineLocation Alone(Trio trio) =>
-        trio.LocationOf(1) with { Machines = MachineList.Parse($"{trio.LocationOf(1).Own}") };
+    private static NodeLocation Alone(Trio trio) =>
+        trio.LocationOf(1) with { Machines = NodeList.Parse($"{trio.LocationOf(1).Own}") };
 
     [FactIf(Has.Linux)]
     public async Task After_a_change_all_machines_get_new_names_at_once_and_keep_them()
@@ -175,7 +175,7 @@ public sealed class MachineChangeTests
         // Each machine misses two others.
         var starting = trio.StartAsync(1, 2, 3);
         await trio.Waits.Reader.ReadAllAsync().Distinct().Take(3).ToArrayAsync();
-        await using var reader = MachinesReader.Open(trio.PathOf("3"), null)!;
+        await using var reader = NodeReader.Open(trio.PathOf("3"), null)!;
         AcceptorPlace[] names = [NameOf(trio, 1, 1), NameOf(trio, 3, 3), NameOf(trio, 4, 2)];
         await Assert.ThrowsAsync<AcceptorChangeException>(() => reader.RenameAsync([NameOf(trio, 4, 1)], default));
         await Assert.ThrowsAsync<StoreException>(() => reader.RenameAsync([NameOf(trio, 1, 4)], default));
@@ -202,7 +202,7 @@ public sealed class MachineChangeTests
         await trio.StartAsync(3);
         await Assert.ThrowsAsync<StoreException>(() => votes.ReadAsync(ReplicatedValue.Silos, default, default).AsTask());
 
-        await using var reader = MachinesReader.Open(trio.PathOf("3"), null)!;
+        await using var reader = NodeReader.Open(trio.PathOf("3"), null)!;
         await reader.RenameAsync([NameOf(trio, 3, 3)], default);
 
         Assert.Null(await votes.ReadAsync(ReplicatedValue.Silos, default, default));
@@ -211,7 +211,7 @@ public sealed class MachineChangeTests
 
     private static AcceptorPlace NameOf(Trio trio, int acceptor, int machine) => new(acceptor, $"{trio.LocationOf(machine).Own}");
 
-    private static async Task ChangeAsync(MachinesStore machine, int[] removed, string[] added)
+    private static async Task ChangeAsync(NodeStore machine, int[] removed, string[] added)
     {
         using var stop = new CancellationTokenSource();
         await machine.Acceptors.RequestChangeAsync(removed, added, default);

@@ -4,7 +4,7 @@ namespace Synod.Silo;
 /// <param name="store">The store's id.</param>
 /// <param name="acceptors">The acceptors, as the command reaches them.</param>
 /// <param name="links">The command's connections.</param>
-internal sealed class MachineRenaming(string store, MachineAcceptors acceptors, MachineLinks links)
+internal sealed class NodeRenaming(string store, NodeAcceptors acceptors, NodeLinks links)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
@@ -28,7 +28,7 @@ internal sealed class MachineRenaming(string store, MachineAcceptors acceptors, 
         await acceptors.RenameAsync(renamed, cancellationToken);
         await TellAllAsync(link => link.KeepPlanAsync(store, acceptors.Plan, cancellationToken));
 
-        Task TellAllAsync(Func<MachineLink, ValueTask> tell) => Task.WhenAll(expected.All.Select(async place =>
+        Task TellAllAsync(Func<NodeLink, ValueTask> tell) => Task.WhenAll(expected.All.Select(async place =>
         {
             try
             {

@@ -6,7 +6,7 @@ using Synod.Consensus;
 namespace Synod.Silo;
 
 /// <summary>The conventions that both ends of the machines' port share (docs/reference/formats.md, "Protocol between nodes").</summary>
-internal static class MachineWire
+internal static class NodeWire
 {
     /// <summary>The header that names the acceptor which a request is for.</summary>
     public const string AcceptorHeader = "Synod-Acceptor";

@@ -5,13 +5,13 @@ namespace Synod.Storage.Sqlite;
 /// <summary>
 /// Creates the first description of a machine's directory. A single server's directory becomes the only machine of its store.
 /// </summary>
-internal static class FirstMachine
+internal static class FirstNode
 {
     /// <summary>Describes a directory that has no machine's description yet. The caller holds its lock, and writes the result.</summary>
     /// <param name="files">The directory.</param>
     /// <param name="wanted">The description of an empty directory.</param>
     /// <exception cref="StoreDirectoryException">The directory cannot become that machine's.</exception>
-    public static MachineDescription Describe(StoreFiles files, MachineDescription wanted)
+    public static NodeDescription Describe(StoreFiles files, NodeDescription wanted)
     {
         if (StoreManifest.Read(files.Manifest) is not { } server)
         {
@@ -40,7 +40,7 @@ internal static class FirstMachine
         };
     }
 
-    private static string? FaultOf(StoreFiles files, StoreManifest server, MachineDescription wanted)
+    private static string? FaultOf(StoreFiles files, StoreManifest server, NodeDescription wanted)
     {
         var single = $"'{files.Root}' is the directory of a single server";
         return wanted.Backup is not null || wanted.Machines.Count > 1

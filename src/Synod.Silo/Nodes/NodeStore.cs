@@ -12,12 +12,12 @@ namespace Synod.Silo;
 /// <param name="Own">The address at which the others reach this machine, and the port on which it listens for votes.</param>
 /// <param name="Data">Its data directory.</param>
 /// <param name="Key">The file of the signing key. The first machine of the list makes it for a new store.</param>
-public sealed record MachineLocation(MachineList Machines, IPEndPoint Own, string Data, string Key)
+public sealed record NodeLocation(NodeList Machines, IPEndPoint Own, string Data, string Key)
 {
     /// <summary>The prefix of the shards' origins; null to keep the store's. A new store then derives it from its id.</summary>
     public string? Origin { get; init; }
 
-    /// <summary>For a restore, the <see cref="MachineDescription.Timeline"/>.</summary>
+    /// <summary>For a restore, the <see cref="NodeDescription.Timeline"/>.</summary>
     public string? Timeline { get; init; }
 
     /// <summary>For a restore, the format that the backup's entries need.</summary>
@@ -31,15 +31,15 @@ public sealed record MachineLocation(MachineList Machines, IPEndPoint Own, strin
 }
 
 /// <summary>A store on several machines, as one of them has it open: its directory, its port, and its connections to the others.</summary>
-public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
+public sealed class NodeStore : IStoreFormat, IAsyncDisposable
 {
     // The first format whose programs know machines. Every description has at least this one.
     private const int FirstFormat = 3;
 
     private readonly PemCheckpointSigner _signer;
-    private readonly MachineDirectory _directory;
-    private readonly MachineLinks _links;
-    private readonly MachineNode _node;
+    private readonly NodeDirectory _directory;
+    private readonly NodeLinks _links;
+    private readonly ClusterNode _node;
     private readonly string[] _dangers;
     private readonly SignsOfLife _signs = new(TimeProvider.System);
     private readonly CancellationTokenSource _stop = new();
@@ -49,29 +49,29 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
     // A majority is known to have this format.
     private volatile int _format = FirstFormat;
 
-    private MachinesStore(PemCheckpointSigner signer, MachineDirectory directory, MachineLocation location)
+    private NodeStore(PemCheckpointSigner signer, NodeDirectory directory, NodeLocation location)
     {
         (_signer, _directory) = (signer, directory);
-        _links = new MachineLinks(signer, FailoverLimit.Scale(location.FailoverAfter, seconds: 3), location);
+        _links = new NodeLinks(signer, FailoverLimit.Scale(location.FailoverAfter, seconds: 3), location);
         _dangers = [.. new[] { SigningKeyFile.Warning(directory.Opened.Key), NetworkShare.Warning(Root) }.OfType<string>()];
-        _node = new MachineNode(directory.Opened, directory, _links, new CryptographicEntropy(), TimeProvider.System);
+        _node = new ClusterNode(directory.Opened, directory, _links, new CryptographicEntropy(), TimeProvider.System);
     }
 
     /// <summary>This machine's description.</summary>
-    public MachineDescription Description => _node.Description;
+    public NodeDescription Description => _node.Description;
 
     /// <summary>The store's id.</summary>
     public string Id => Description.Store!;
 
     /// <summary>The prefix of the shards' origins.</summary>
-    public string Origin => Timeline.FromId(Description.Timeline == MachineDescription.NewTimeline ? Id[..8] : Description.Timeline)
+    public string Origin => Timeline.FromId(Description.Timeline == NodeDescription.NewTimeline ? Id[..8] : Description.Timeline)
         .PrefixOf(Description.Origin ?? StoreOptions.DefaultOrigin(Id));
 
     /// <summary>The full path of this machine's directory.</summary>
     public string Root => _directory.Root;
 
     /// <summary>The acceptors.</summary>
-    public MachineAcceptors Acceptors => _node.Acceptors;
+    public NodeAcceptors Acceptors => _node.Acceptors;
 
     /// <summary>The signing key.</summary>
     public ICheckpointSigner Signer => _signer;
@@ -79,7 +79,7 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
     /// <summary>Dangers that an operator must know of although the store works.</summary>
     public IReadOnlyList<string> Warnings => [.. Acceptors.Warnings, .. _dangers];
 
-    /// <inheritdoc cref="MachineNode.Missing"/>
+    /// <inheritdoc cref="ClusterNode.Missing"/>
     public IReadOnlyList<string> Missing => _node.Missing;
 
     /// <summary>Opens this machine's part of a store, or makes it, and waits until a majority of the acceptors votes.</summary>
@@ -90,8 +90,8 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
     /// <exception cref="StoreDirectoryException">The directory cannot be used.</exception>
     /// <exception cref="KeyFileException">The key cannot be used.</exception>
     /// <exception cref="StoreException">The disk fails.</exception>
-    public static async Task<MachinesStore> OpenAsync(
-        MachineLocation location, Action<MachineWait> waiting, CancellationToken cancellationToken)
+    public static async Task<NodeStore> OpenAsync(
+        NodeLocation location, Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
         var store = await ListenAsync(location, null);
         try
@@ -116,7 +116,7 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
     /// <param name="cancellationToken">Ends the waiting.</param>
     /// <inheritdoc cref="OpenAsync" path="/exception"/>
     public static async Task RestoreAsync(
-        MachineLocation location, RestoredVotes backup, Action<MachineWait> waiting, CancellationToken cancellationToken)
+        NodeLocation location, RestoredVotes backup, Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
         await using var store = await ListenAsync(location, backup);
         await store._node.JoinAsync(waiting, cancellationToken);
@@ -218,10 +218,10 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
         _stop.Dispose();
     }
 
-    private static async Task<MachinesStore> ListenAsync(MachineLocation location, RestoredVotes? backup)
+    private static async Task<NodeStore> ListenAsync(NodeLocation location, RestoredVotes? backup)
     {
         ArgumentNullException.ThrowIfNull(location);
-        var wanted = new MachineDescription
+        var wanted = new NodeDescription
         {
             Format = Math.Max(location.Format, location.Timeline is null ? FirstFormat : StoreFormats.WithTimelines),
             Timeline = location.Timeline,
@@ -231,13 +231,13 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
             Backup = backup?.Hash,
             Origin = StoreOptions.Fault(null, location.Origin) is { } fault ? throw new MachineRefusedException(fault) : location.Origin,
         };
-        var directory = MachineDirectory.OpenOrCreate(location.Data, wanted, backup);
-        MachinesStore? store = null;
+        var directory = NodeDirectory.OpenOrCreate(location.Data, wanted, backup);
+        NodeStore? store = null;
         try
         {
-            store = new MachinesStore(OpenKey(location, isNew: directory.Opened.Store is null), directory, location);
-            store._port = await MachinePort.ListenAsync(
-                location.Own, new PeerCertificates(store._signer), new MachineRoutes(store._node, store._signs));
+            store = new NodeStore(OpenKey(location, isNew: directory.Opened.Store is null), directory, location);
+            store._port = await NodePort.ListenAsync(
+                location.Own, new PeerCertificates(store._signer), new NodeRoutes(store._node, store._signs));
             return store;
         }
         catch
@@ -254,7 +254,7 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
         return limit;
     }
 
-    private static PemCheckpointSigner OpenKey(MachineLocation location, bool isNew) =>
+    private static PemCheckpointSigner OpenKey(NodeLocation location, bool isNew) =>
         isNew && !Path.Exists(location.Key) && !location.Machines.IsFirst(location.Own)
             ? throw new KeyFileException(
                 $"The signing key '{location.Key}' is missing. Start the first machine of the list, {location.Machines.Addresses[0]}, "
@@ -273,7 +273,7 @@ public sealed class MachinesStore : IStoreFormat, IAsyncDisposable
     }
 
     // Asks all machines, and returns when a majority has answered, or all have answered or failed.
-    private async Task<(List<T> Answers, List<string> Failures)> AskMajorityAsync<T>(Func<MachineLink, int, Task<T>> ask)
+    private async Task<(List<T> Answers, List<string> Failures)> AskMajorityAsync<T>(Func<NodeLink, int, Task<T>> ask)
     {
         var (answers, failures) = (new List<T>(), new List<string>());
         var places = Acceptors.Plan.Newest;

@@ -6,21 +6,21 @@ namespace Synod.Silo;
 /// <param name="signer">The signing key, which admits this process to their ports.</param>
 /// <param name="longestSilence">A connection that is silent for so long is closed; null for twelve seconds.</param>
 /// <param name="here">This machine; null for a command.</param>
-internal sealed class MachineLinks(PemCheckpointSigner signer, TimeSpan? longestSilence = null, MachineLocation? here = null)
-    : IMachinePeers, IDisposable
+internal sealed class NodeLinks(PemCheckpointSigner signer, TimeSpan? longestSilence = null, NodeLocation? here = null)
+    : INodePeers, IDisposable
 {
-    private readonly ConcurrentDictionary<string, Lazy<MachineLink>> _links = [];
+    private readonly ConcurrentDictionary<string, Lazy<NodeLink>> _links = [];
 
-    public MachineLink this[string address] =>
+    public NodeLink this[string address] =>
         _links.GetOrAdd(address, static (address, links) => new(() => links.Create(address)), this).Value;
 
-    public IMachinePeer At(string address) => this[address];
+    public INodePeer At(string address) => this[address];
 
     public string ReadAddress(string typed)
     {
         try
         {
-            return MachineList.Parse(typed).Addresses is [var only] ? only : throw new FormatException("Each machine has its own --at.");
+            return NodeList.Parse(typed).Addresses is [var only] ? only : throw new FormatException("Each machine has its own --at.");
         }
         catch (FormatException e)
         {
@@ -30,7 +30,7 @@ internal sealed class MachineLinks(PemCheckpointSigner signer, TimeSpan? longest
 
     public void Dispose() => _links.Values.ToList().ForEach(link => link.Value.Dispose());
 
-    private MachineLink Create(string address) => new(
+    private NodeLink Create(string address) => new(
         address, new PeerCertificates(signer), longestSilence ?? Timeouts.MachineSilence,
         here?.Machines.NamedLikeThisHost(here.Own.Port) == address ? here.Own.Address : null);
 }

@@ -3,9 +3,9 @@ using Synod.Orleans;
 namespace Synod.Silo;
 
 /// <summary>Votes on the disks of several machines, and an index on this one's.</summary>
-internal sealed class MachinesSiloStore(MachinesStore machines, Storage.Sqlite.SqliteShardIndex index) : SiloStore
+internal sealed class NodeSiloStore(NodeStore machines, Storage.Sqlite.SqliteShardIndex index) : SiloStore
 {
-    public MachinesStore Machines => machines;
+    public NodeStore Machines => machines;
 
     public override string Id => machines.Id;
 
@@ -31,14 +31,14 @@ internal sealed class MachinesSiloStore(MachinesStore machines, Storage.Sqlite.S
 
     protected override IEnumerable<string> AcceptorDirectories => [machines.Root];
 
-    /// <inheritdoc cref="MachinesStore.OpenAsync"/>
-    public static async Task<MachinesSiloStore> OpenAsync(
-        MachineLocation location, Action<MachineWait> waiting, CancellationToken cancellationToken)
+    /// <inheritdoc cref="NodeStore.OpenAsync"/>
+    public static async Task<NodeSiloStore> OpenAsync(
+        NodeLocation location, Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
-        var machines = await MachinesStore.OpenAsync(location, waiting, cancellationToken);
+        var machines = await NodeStore.OpenAsync(location, waiting, cancellationToken);
         try
         {
-            return new MachinesSiloStore(machines, machines.OpenIndex());
+            return new NodeSiloStore(machines, machines.OpenIndex());
         }
         catch
         {

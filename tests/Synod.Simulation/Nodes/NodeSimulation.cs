@@ -6,7 +6,7 @@ namespace Synod.Simulation;
 /// One run of three machines without a ledger: their first start, a replicated value, and the mending of votes. At any step a machine may
 /// crash, lose its disk, get an older copy of it back, or have a record rot.
 /// </summary>
-internal sealed class MachinesSimulation
+internal sealed class NodeSimulation
 {
     private const int Count = 3;
     private const int UsersOfAMachine = 2;
@@ -21,7 +21,7 @@ internal sealed class MachinesSimulation
     private readonly Network _network;
     private readonly FaultMix _faults;
     private readonly TextChecker _checker = new(Count);
-    private readonly SimMachine[] _machines;
+    private readonly SimNode[] _machines;
 
     // How many disks may still be lost, how many were, and whether the losses were so many or so early that a majority may be gone.
     private int _lossesLeft;
@@ -30,7 +30,7 @@ internal sealed class MachinesSimulation
     private bool _isHealed;
     private int _answers;
 
-    private MachinesSimulation(RunOptions options)
+    private NodeSimulation(RunOptions options)
     {
         _world = new World(options.Seed, options.KeepTranscript);
         _random = _world.Random.Fork();
@@ -38,17 +38,17 @@ internal sealed class MachinesSimulation
         _faults = options.ChangesSets ? _faults with { Rot = 0, LostStores = Math.Min(_faults.LostStores, 1) } : _faults;
         _network = new Network(_world) { Faults = _faults };
         _lossesLeft = _faults.LostStores;
-        _machines = new SimMachine[Count];
+        _machines = new SimNode[Count];
         for (var i = 0; i < Count; i++)
         {
-            _machines[i] = new SimMachine(_world, _network, _machines, i + 1, _checker, UseAsync) { ReplacesLost = options.ChangesSets };
+            _machines[i] = new SimNode(_world, _network, _machines, i + 1, _checker, UseAsync) { ReplacesLost = options.ChangesSets };
         }
     }
 
     /// <summary>Runs a seed.</summary>
     public static RunResult Run(RunOptions options)
     {
-        var run = new MachinesSimulation(options);
+        var run = new NodeSimulation(options);
         run.RunPhases();
         for (var round = 0; options.ChangesSets && !run._mayBeStuck && round < 2; round++)
         {
@@ -108,7 +108,7 @@ internal sealed class MachinesSimulation
     {
         Require(() => _machines.All(machine => machine.IsWhole), "A lost acceptor is not replaced.");
         (_isHealed, _network.Faults, _lossesLeft) = (false, _faults, 0);
-        _random.Pick(_machines).Replace(new SimMachineDisk(_checker));
+        _random.Pick(_machines).Replace(new SimNodeDisk(_checker));
         StrikeAndHeal();
         Require(() => _machines.All(machine => machine.IsWhole && machine.IsDone), "A lost acceptor is not replaced.");
         Require(() => _machines.All(machine => machine.Disk.HasAllDecided()), "A new acceptor lacks a vote.");
@@ -134,7 +134,7 @@ internal sealed class MachinesSimulation
     }
 
     // Scripted, because random faults rarely rot a record while another acceptor has a vote for a losing text in the same slot.
-    private void RotBesideALostVote(SimMachine machine, SimMachine loser, SimMachine writer)
+    private void RotBesideALostVote(SimNode machine, SimNode loser, SimNode writer)
     {
         RotAndMend(machine, () => { });
         if (machine.IsLost)
@@ -166,7 +166,7 @@ internal sealed class MachinesSimulation
     }
 
     // A process without notes begins the weekly check at once. It finds its acceptor lost if the newest record is rotten.
-    private void RotAndMend(SimMachine machine, Action meanwhile)
+    private void RotAndMend(SimNode machine, Action meanwhile)
     {
         machine.Disk.RotOld();
         machine.Crash();
@@ -177,7 +177,7 @@ internal sealed class MachinesSimulation
     }
 
     // The machine misses the newest vote, so no later vote reveals the gap.
-    private void MissTheLastVote(SimMachine machine, SimMachine writer)
+    private void MissTheLastVote(SimNode machine, SimNode writer)
     {
         Array.ForEach(_machines, other => _network.Cut(other.Name, machine.Name));
         ReplaceWithoutTheThird(writer);
@@ -187,13 +187,13 @@ internal sealed class MachinesSimulation
         _network.MendAll();
     }
 
-    private void ReplaceWithoutTheThird(SimMachine writer)
+    private void ReplaceWithoutTheThird(SimNode writer)
     {
         writer.Crash();
         Require(() => writer.IsDone, "Two machines of three cannot replace the text.");
     }
 
-    private void Strike(SimMachine machine)
+    private void Strike(SimNode machine)
     {
         switch (_random.Below(8))
         {
@@ -215,7 +215,7 @@ internal sealed class MachinesSimulation
             case 4 when _lossesLeft > 0:
                 _lossesLeft--;
                 _mayBeStuck |= ++_losses > 1 || _machines.Any(one => one.Disk.Description is not { HasAcceptor: true });
-                machine.Replace(new SimMachineDisk(_checker));
+                machine.Replace(new SimNodeDisk(_checker));
                 break;
             case 5 or 6 when _faults.LostStores == 1 && _lossesLeft == 1:
                 PutBackOrCopy(machine);
@@ -228,7 +228,7 @@ internal sealed class MachinesSimulation
 
     // Only the notes of the other machines can expose an old copy of a disk. So the copy is put back only after both have noted a newer
     // vote of this machine.
-    private void PutBackOrCopy(SimMachine machine)
+    private void PutBackOrCopy(SimNode machine)
     {
         if (machine.Copy is not { } copy)
         {

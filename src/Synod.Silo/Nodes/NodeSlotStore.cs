@@ -11,7 +11,7 @@ namespace Synod.Silo;
 /// <param name="link">The connection.</param>
 /// <param name="store">The store's id.</param>
 /// <param name="acceptor">The acceptor's number.</param>
-internal sealed class MachineSlotStore(MachineLink link, string store, int acceptor) : ISlotStore
+internal sealed class NodeSlotStore(NodeLink link, string store, int acceptor) : ISlotStore
 {
     private readonly GatheredVotes _gathered = new(link, store, acceptor);
 
@@ -21,7 +21,7 @@ internal sealed class MachineSlotStore(MachineLink link, string store, int accep
     public ValueTask<IReadOnlyList<StoredSlot>> ReadRangeAsync(
         ShardKey shard, Slot first, int limit, CancellationToken cancellationToken) => link.SendAsync<IReadOnlyList<StoredSlot>>(
         link.Request(HttpMethod.Get, $"{store}/{shard}/{first}?limit={limit}", acceptor),
-        answer => [.. MachineWire.Split(answer.Body).Chunk(2).Select(pair => new StoredSlot(
+        answer => [.. NodeWire.Split(answer.Body).Chunk(2).Select(pair => new StoredSlot(
             SlotRecord.Decode(pair[^1]), new SlotVersion(Encoding.UTF8.GetString(pair[0].Span))))],
         cancellationToken);
 
@@ -29,9 +29,9 @@ internal sealed class MachineSlotStore(MachineLink link, string store, int accep
         ShardKey shard, IReadOnlyList<ValueParts> parts, CancellationToken cancellationToken)
     {
         var request = link.Request(HttpMethod.Post, $"{store}/{shard}/parts", acceptor);
-        request.Content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(parts.Select(WantedParts.Of), MachineJson.Options));
+        request.Content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(parts.Select(WantedParts.Of), NodeJson.Options));
         return link.SendAsync<IReadOnlyList<byte[]>>(
-            request, answer => MachineWire.Split(answer.Body).ConvertAll(part => part.ToArray()), cancellationToken);
+            request, answer => NodeWire.Split(answer.Body).ConvertAll(part => part.ToArray()), cancellationToken);
     }
 
     public ValueTask<SlotWrite> WriteAsync(
@@ -44,11 +44,11 @@ internal sealed class MachineSlotStore(MachineLink link, string store, int accep
         }
 
         var request = link.Request(HttpMethod.Put, $"{store}/{shard}/{slot}", acceptor);
-        var (condition, tag) = expected == SlotVersion.None ? ("If-None-Match", "*") : ("If-Match", MachineWire.TagOf(expected));
+        var (condition, tag) = expected == SlotVersion.None ? ("If-None-Match", "*") : ("If-Match", NodeWire.TagOf(expected));
         request.Headers.TryAddWithoutValidation(condition, tag);
         request.Content = new ByteArrayContent(record);
         return link.SendAsync(
-            request, answer => answer.Tag is { } written ? new SlotWrite(true, MachineWire.VersionOf(written)) : SlotWrite.Conflict,
+            request, answer => answer.Tag is { } written ? new SlotWrite(true, NodeWire.VersionOf(written)) : SlotWrite.Conflict,
             cancellationToken);
     }
 

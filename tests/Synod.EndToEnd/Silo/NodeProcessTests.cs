@@ -6,15 +6,15 @@ using Synod.Hosting;
 namespace Synod.Silo.Tests;
 
 /// <summary>Machines as operators run them: processes that share nothing but a signing key.</summary>
-[Collection(nameof(ThreeMachines))]
+[Collection(nameof(ThreeNodes))]
 [Trait("Tier", "Thorough")]
-public sealed class MachinesProcessTests
+public sealed class NodeProcessTests
 {
     [FactIf(Has.Linux)]
     public async Task Machines_that_are_killed_frozen_and_wiped_under_load_lose_no_payment()
     {
         using var scratch = new Scratch();
-        await using var machines = new ThreeMachines(scratch);
+        await using var machines = new ThreeNodes(scratch);
         await machines.StartAsync(1, "Waiting for all machines");
         using var http = new HttpClient { BaseAddress = new Uri(machines.UrlOf(1)) };
         using var waiting = await http.GetAsync("/health/ready");
@@ -54,7 +54,7 @@ public sealed class MachinesProcessTests
     public async Task Ten_flipped_bytes_in_old_blocks_are_mended_and_told_without_a_restart()
     {
         using var scratch = new Scratch();
-        await using var machines = new ThreeMachines(scratch);
+        await using var machines = new ThreeNodes(scratch);
         await machines.StartAsync(1, "Waiting for all machines");
         await machines.RecoverAsync();
         await RunAsync(machines, "ledger create bank");
@@ -83,7 +83,7 @@ public sealed class MachinesProcessTests
     public async Task A_single_server_becomes_three_machines_whose_directories_each_stand_for_the_whole_store()
     {
         using var scratch = new Scratch();
-        await using var machines = new ThreeMachines(scratch);
+        await using var machines = new ThreeNodes(scratch);
         await using (var server = await ServerProcess.StartAsync(scratch.Data))
         {
             await BankImport.CreateLedgerAsync(server.Url);
@@ -139,7 +139,7 @@ public sealed class MachinesProcessTests
     private static int PaidBy(ServerProcess app) => int.Parse(app.Output.Split("Paid ")[^1].Split('\n')[0], CultureInfo.InvariantCulture);
 
     // One payment over HTTP, and some through a gateway.
-    private static async Task PayAsync(ThreeMachines machines, ServerProcess app, string id)
+    private static async Task PayAsync(ThreeNodes machines, ServerProcess app, string id)
     {
         await RunAsync(machines, $"transfer --debit world --credit till --amount 0.01 --id {id} --ledger bank --timeout 200");
         for (var goal = PaidBy(app) + 3; PaidBy(app) < goal;)
@@ -148,7 +148,7 @@ public sealed class MachinesProcessTests
         }
     }
 
-    private static Task<CliRun> RunAsync(ThreeMachines machines, string line) => Ok([.. line.Split(' '), "--server", machines.Server]);
+    private static Task<CliRun> RunAsync(ThreeNodes machines, string line) => Ok([.. line.Split(' '), "--server", machines.Server]);
 
     private static async Task<CliRun> Ok(string[] arguments)
     {

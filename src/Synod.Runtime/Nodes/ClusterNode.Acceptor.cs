@@ -3,7 +3,7 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <content>This machine's acceptor, and its part in a change of the acceptors.</content>
-public sealed partial class MachineNode
+public sealed partial class ClusterNode
 {
     private readonly SemaphoreSlim _creating = new(1);
 
@@ -76,7 +76,7 @@ public sealed partial class MachineNode
         // The other machines that get a new acceptor are asked at the same time, and give up theirs too.
         var others = requested.Incoming.Where(place => place.Number != number).Select(place => place.At);
         AcceptorPlace[] ending = [.. plan.Acceptors.Where(place => place.Number == own || others.Contains(place.At))];
-        var rest = await new QuorumCheck(Acceptors, [.. plan.Acceptors.Except(ending)], MachineCalls.Timeout, time)
+        var rest = await new QuorumCheck(Acceptors, [.. plan.Acceptors.Except(ending)], NodeCalls.Timeout, time)
             .FindProblemsAsync(cancellationToken);
         return rest.Count(problem => problem is null) >= Quorum.Majority(plan.Acceptors.Count) ? null
             : ending.Length > 1 ? $"Without the acceptors {AcceptorPlan.NumbersOf(ending)} no majority would be left. Replace one by one."
@@ -146,7 +146,7 @@ public sealed partial class MachineNode
             var watched = new WatchedVotes(() => votes, (shard, slot, state) =>
             {
                 heard.Add(shard, VoteMark.Of(slot, state));
-                if (state.Vote is not null && shard != MachineAcceptors.Plans)
+                if (state.Vote is not null && shard != NodeAcceptors.Plans)
                 {
                     gaps.Voted(shard, slot.Number);
                     Voted?.Invoke(shard, slot.Number, state.Vote.Value);
@@ -167,8 +167,8 @@ public sealed partial class MachineNode
     private sealed record OwnVotes(int Number, ISlotStore Votes);
 
     /// <summary>The acceptors as this machine reaches them: its own without the network, and the others with a note of each vote.</summary>
-    private sealed class OwnAcceptors(MachineNode node, IMachinePeers peers, IEntropy entropy, TimeProvider time)
-        : MachineAcceptors(node._description, peers, entropy, time)
+    private sealed class OwnAcceptors(ClusterNode node, INodePeers peers, IEntropy entropy, TimeProvider time)
+        : NodeAcceptors(node._description, peers, entropy, time)
     {
         public override ISlotStore? VotesOf(int number) => number == node._description.Place ? node.OwnOf(number)
             : base.VotesOf(number) is { } votes

@@ -12,7 +12,7 @@ namespace Synod.Runtime;
 /// <param name="peers">The other machines.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for time-outs and pauses.</param>
-public class MachineAcceptors(MachineDescription description, IMachinePeers peers, IEntropy entropy, TimeProvider time)
+public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntropy entropy, TimeProvider time)
     : StoreAcceptors(description.Store!, description.Acceptors)
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
@@ -194,7 +194,7 @@ public class MachineAcceptors(MachineDescription description, IMachinePeers peer
     }
 
     private AcceptorSet SetAfter(AcceptorPlan plan) =>
-        new([.. plan.Newest.Select(place => Open(place.Number, Plans))], MachineCalls.Timeout, time)
+        new([.. plan.Newest.Select(place => Open(place.Number, Plans))], NodeCalls.Timeout, time)
         {
             Numbers = [.. plan.Newest.Select(place => place.Number)],
             YieldsAtOnce = true,
@@ -203,7 +203,7 @@ public class MachineAcceptors(MachineDescription description, IMachinePeers peer
     private async Task AskForNewerAsync(AcceptorPlan known, CancellationToken cancellationToken)
     {
         string[] addresses = [.. known.All.Select(AddressOf).Union(description.Machines)];
-        var answers = await MachineCalls.AskEachAsync(
+        var answers = await NodeCalls.AskEachAsync(
             Enumerable.Range(1, addresses.Length), (number, token) => peers.At(addresses[number - 1]).DescribeAsync(token), time,
             cancellationToken);
         foreach (var other in answers.Select(answer => answer.Value).Where(other => other?.Store == _store))
@@ -221,10 +221,10 @@ public class MachineAcceptors(MachineDescription description, IMachinePeers peer
         }
     }
 
-    private Task<MachineAnswer<AcceptorPlace>[]> AskEachAsync(
-        IReadOnlyList<AcceptorPlace> places, Func<IMachinePeer, int, CancellationToken, ValueTask> ask,
+    private Task<NodeAnswer<AcceptorPlace>[]> AskEachAsync(
+        IReadOnlyList<AcceptorPlace> places, Func<INodePeer, int, CancellationToken, ValueTask> ask,
         CancellationToken cancellationToken) =>
-        MachineCalls.AskEachAsync<AcceptorPlace>(
+        NodeCalls.AskEachAsync<AcceptorPlace>(
             places.Select(place => place.Number),
             async (number, token) =>
             {

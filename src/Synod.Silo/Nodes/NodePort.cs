@@ -8,13 +8,13 @@ using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 namespace Synod.Silo;
 
 /// <summary>The port on which a machine offers its votes. It admits only peers that have the signing key.</summary>
-internal static class MachinePort
+internal static class NodePort
 {
     // Every shard may have a vote and a read under way, and all share one connection.
     private const int MaxStreams = 4_096;
 
     /// <exception cref="MachineRefusedException">The port cannot be listened on.</exception>
-    public static async Task<BareServer> ListenAsync(IPEndPoint own, PeerCertificates certificates, MachineRoutes routes)
+    public static async Task<BareServer> ListenAsync(IPEndPoint own, PeerCertificates certificates, NodeRoutes routes)
     {
         var tls = new TlsHandshakeCallbackOptions
         {
@@ -52,11 +52,11 @@ internal static class MachinePort
     private static void Configure(KestrelServerOptions kestrel, IPEndPoint own, TlsHandshakeCallbackOptions tls)
     {
         kestrel.AddServerHeader = false;
-        kestrel.Limits.MaxRequestBodySize = MachineRoutes.MaxBodyBytes;
+        kestrel.Limits.MaxRequestBodySize = NodeRoutes.MaxBodyBytes;
         var http2 = kestrel.Limits.Http2;
-        (http2.InitialStreamWindowSize, http2.InitialConnectionWindowSize) = (MachineWire.WindowBytes, 4 * MachineWire.WindowBytes);
+        (http2.InitialStreamWindowSize, http2.InitialConnectionWindowSize) = (NodeWire.WindowBytes, 4 * NodeWire.WindowBytes);
         http2.MaxStreamsPerConnection = MaxStreams;
-        kestrel.Listen(MachineList.ListeningAddress(own.Address), own.Port, listen =>
+        kestrel.Listen(NodeList.ListeningAddress(own.Address), own.Port, listen =>
         {
             listen.Protocols = HttpProtocols.Http1AndHttp2;
             listen.UseHttps(tls);
