@@ -12,7 +12,7 @@ internal static class AuditedStores
     public static AuditedStore Of(SqliteStoreReader store) => new(
         store.Root,
         [.. store.Acceptors.Select(a => new AuditedAcceptor(a.Path, a.Store, a.Lost))],
-        store.Index is { } index ? new IndexWitness(index) : null,
+        store.Index is { } index ? new IndexReference(index) : null,
         store.IndexLost)
     {
         Set = store.Set,
@@ -22,7 +22,7 @@ internal static class AuditedStores
     public static AuditedStore Of(AzureTablesStore store) => new(
         store.Place,
         [.. store.Acceptors.Select(a => new AuditedAcceptor($"{a.Endpoint}, acceptor {a.Number}", a.Store, a.Lost))],
-        new TablesWitness(store.Checkpoints),
+        new TablesReference(store.Checkpoints),
         null)
     {
         Set = new AcceptorSetId(store.Sets.Store, store.Sets.Plan.Set),
@@ -46,7 +46,7 @@ internal static class AuditedStores
 }
 
 /// <summary>The checkpoints that are kept in tables, read a thousand at a time.</summary>
-internal sealed class TablesWitness(StoredCheckpoints checkpoints) : IWitness
+internal sealed class TablesReference(StoredCheckpoints checkpoints) : IAuditReference
 {
     private ShardKey? _shard;
     private IAsyncEnumerator<string>? _notes;

@@ -38,7 +38,7 @@ internal sealed class DataDirectory(AuditedStore store, IAccessStore keys, int f
         };
         try
         {
-            return new DataDirectory(all with { Witness = new IndexWitness(machines.OpenIndex()) }, machines.Keys, declared, machines);
+            return new DataDirectory(all with { Witness = new IndexReference(machines.OpenIndex()) }, machines.Keys, declared, machines);
         }
         catch (StoreException e)
         {

@@ -155,7 +155,7 @@ internal sealed class StoreAudit(AuditedStore store, AuditSession session, Cance
         || session.AddCheckpoint(shard, note);
 
     // The auditor is pure and cannot await, so this blocks its thread, which has no other work.
-    private List<Hash256>? LeafHashes(IWitness witness, ShardKey shard, ulong first, int count)
+    private List<Hash256>? LeafHashes(IAuditReference witness, ShardKey shard, ulong first, int count)
     {
         var hashes = new List<Hash256>(count);
         for (var at = first; at < first + (ulong)count;)

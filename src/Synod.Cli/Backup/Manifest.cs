@@ -24,7 +24,7 @@ internal sealed record Manifest(
 
     /// <summary>Reads a place's manifest with its entity tag; null if the place has no backup.</summary>
     /// <exception cref="CliException">It is damaged, lost or of a later format.</exception>
-    public static (Manifest Manifest, string Tag)? Read(IPlace place)
+    public static (Manifest Manifest, string Tag)? Read(IObjectStore place)
     {
         var found = place.Read(Name);
         if (found is null && !place.List(ObjectName.Prefix).Any(one => one.IsCurrent && ObjectName.Parse(one.Name) is not null))
@@ -97,9 +97,9 @@ internal sealed record ListedObject(string Name, ulong First, ulong Last, ulong 
     public static string HashOf(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 
     /// <summary>Downloads it; null if it is missing or damaged.</summary>
-    public byte[]? ReadFrom(IPlace place) => place.Read(Name) is var (bytes, _) && HashOf(bytes) == Sha256 ? bytes : null;
+    public byte[]? ReadFrom(IObjectStore place) => place.Read(Name) is var (bytes, _) && HashOf(bytes) == Sha256 ? bytes : null;
 
-    public CliException DamageIn(IPlace place) => new(
+    public CliException DamageIn(IObjectStore place) => new(
         ExitCode.VerificationFailed,
         $"'{Name}' in '{place.Location}' is missing or damaged: back up to a new place, or restore the blocks before it with --cut.");
 }

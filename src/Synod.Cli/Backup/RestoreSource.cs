@@ -11,7 +11,7 @@ internal sealed class RestoreSource : IDisposable
     /// <param name="place">The backup.</param>
     /// <param name="ledgers">The ledgers to read; empty for all.</param>
     /// <param name="salvage">See <see cref="SegmentReader"/>.</param>
-    public RestoreSource(IPlace place, IReadOnlyList<LedgerName> ledgers, Action<string>? salvage)
+    public RestoreSource(IObjectStore place, IReadOnlyList<LedgerName> ledgers, Action<string>? salvage)
     {
         Segments = SegmentWriter.IsSegmented(place) ? new SegmentReader(place, salvage) : null;
         Folder = new BackupFolder(Segments is null ? place.Location : Directory.CreateTempSubdirectory("synod-restore-").FullName);
@@ -53,7 +53,7 @@ internal sealed class RestoreSource : IDisposable
         }
     }
 
-    private void Download(IPlace place, IReadOnlyList<LedgerName> ledgers, Action<string>? salvage)
+    private void Download(IObjectStore place, IReadOnlyList<LedgerName> ledgers, Action<string>? salvage)
     {
         Download(ShardKey.Directory);
         var listed = Folder.Replay(ShardKey.Directory).Ledgers.Values;

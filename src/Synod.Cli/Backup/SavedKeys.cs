@@ -15,7 +15,7 @@ internal sealed class SavedKeys(IAccessStore store, bool isAsked, TimeProvider c
 
     /// <summary>Reads the keys of a backup, while later runs may replace them; null if it has none.</summary>
     /// <exception cref="CliException">They are damaged.</exception>
-    public static AccessKeys? Read(IPlace place)
+    public static AccessKeys? Read(IObjectStore place)
     {
         for (var failed = default(ListedObject); Manifest.Read(place)?.Manifest.Access is { } listed; failed = listed)
         {

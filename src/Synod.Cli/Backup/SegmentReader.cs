@@ -5,7 +5,7 @@ namespace Synod.Cli;
 /// <summary>Reads one commit of a segmented backup, while later runs may merge and sweep its segments.</summary>
 internal sealed class SegmentReader
 {
-    private readonly IPlace _place;
+    private readonly IObjectStore _place;
     private readonly Action<string>? _salvage;
     private readonly Dictionary<ShardKey, ListedChain> _chains;
     private readonly Dictionary<ShardKey, byte[]?> _inDoubt;
@@ -14,7 +14,7 @@ internal sealed class SegmentReader
 
     /// <param name="place">The backup.</param>
     /// <param name="salvage">Gets a warning for damage, and a chain then ends before it; null to throw instead.</param>
-    public SegmentReader(IPlace place, Action<string>? salvage = null)
+    public SegmentReader(IObjectStore place, Action<string>? salvage = null)
     {
         (_place, _salvage) = (place, salvage);
         try
@@ -89,7 +89,7 @@ internal sealed class SegmentReader
         .Where(state => Download(state) is null && !IsReplaced(state)).Select(state => state.Name);
 
     // Segments may overlap. Higher generations come first, since they have more erasures applied.
-    private static Manifest Rebuild(IPlace place)
+    private static Manifest Rebuild(IObjectStore place)
     {
         var found = place.List(ObjectName.Prefix).Where(one => one.IsCurrent).Select(one => (one.Name, Parts: ObjectName.Parse(one.Name)!))
             .Where(one => one.Parts is { Kind: ObjectName.Blocks }).OrderByDescending(one => one.Parts.Generation);

@@ -28,7 +28,7 @@ internal sealed class SegmentWriter : IBackupTarget
     private BackupRun? _run;
 
     /// <summary>Checks a place, and reads or creates its manifest.</summary>
-    public SegmentWriter(IPlace place, TimeProvider clock)
+    public SegmentWriter(IObjectStore place, TimeProvider clock)
     {
         (Place, _clock, _committedAt) = (place, clock, clock.GetTimestamp());
         Probe();
@@ -36,7 +36,7 @@ internal sealed class SegmentWriter : IBackupTarget
         _chains = _manifest.Chains.ToDictionary(chain => chain.Key);
     }
 
-    public IPlace Place { get; }
+    public IObjectStore Place { get; }
 
     /// <summary>Limits a segment, and so the cost of an erasure.</summary>
     public int SegmentBytes { get; init; } = 8 << 20;
@@ -55,7 +55,7 @@ internal sealed class SegmentWriter : IBackupTarget
     private long NextGeneration => _manifest.Generation + 1;
 
     /// <summary>False for a folder that is new, or has one file for each shard.</summary>
-    public static bool IsSegmented(IPlace place) => place is not FolderPlace
+    public static bool IsSegmented(IObjectStore place) => place is not FolderObjectStore
         || (File.Exists(Path.Combine(place.Location, Manifest.Name)) && Directory.Exists(Path.Combine(place.Location, ObjectName.Prefix)))
         || (new FileInfo(Path.Combine(place.Location, MarkerName)) is { Exists: true } file && file.Length == Marker.Length
             && File.ReadAllBytes(file.FullName).SequenceEqual(Marker));

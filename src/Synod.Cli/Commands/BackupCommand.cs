@@ -10,13 +10,13 @@ namespace Synod.Cli;
 internal sealed class BackupCommand
 {
     private readonly TablesOption _tables = new();
-    private readonly PlaceOptions _places = new();
+    private readonly ObjectStoreOptions _places = new();
 
     private readonly Option<string> _data = Parsed.Option(
         "--data", "DIR", "The data directory to back up. Its server may be running.", Parsed.Path);
 
     private readonly Option<string> _place = Parsed.Option(
-        "-o", "PLACE", $"Required. The backup: {PlaceOptions.Forms}. Only new blocks are copied.", PlaceOptions.Parse);
+        "-o", "PLACE", $"Required. The backup: {ObjectStoreOptions.Forms}. Only new blocks are copied.", ObjectStoreOptions.Parse);
 
     private readonly Option<string> _withKey = Parsed.Option(
         "--with-key", "FILE", "Copy the signing key too, encrypted with the passphrase in this file.", Parsed.Path);
@@ -67,7 +67,7 @@ internal sealed class BackupCommand
     private static async Task<BackupRun> ToFilesAsync(
         CommandSession session, AuditedStore store, BackupFolder folder, Func<BackupRun, string?>? key, ProgressBar progress)
     {
-        await using var held = FolderPlace.TryLock(folder.Root)
+        await using var held = FolderObjectStore.TryLock(folder.Root)
             ?? throw new CliException(ExitCode.Unavailable, $"Another backup is writing to '{folder.Root}'.");
         await FolderFork.RefuseAsync(folder, store, session.Cancel);
         var run = new BackupRun(store, folder, session.Cancel) { Progress = progress };
@@ -114,7 +114,7 @@ internal sealed class BackupCommand
         return notErased is null ? ExitCode.Ok : ExitCode.Unavailable;
     }
 
-    private async Task<ExitCode> RepeatAsync(CommandSession session, IPlace place, TimeSpan pause)
+    private async Task<ExitCode> RepeatAsync(CommandSession session, IObjectStore place, TimeSpan pause)
     {
         while (true)
         {
@@ -132,7 +132,7 @@ internal sealed class BackupCommand
     }
 
     // Each run opens the store anew, since its acceptors may have changed.
-    private async Task<ExitCode> RunAsync(CommandSession session, IPlace place)
+    private async Task<ExitCode> RunAsync(CommandSession session, IObjectStore place)
     {
         await using var directory = session.Get(_data) is { } path ? await DataDirectory.OpenAsync(path, session.Cancel) : null;
         var inTables = directory is null ? await _tables.OpenAsync(session) : null;
@@ -168,7 +168,7 @@ internal sealed class BackupCommand
     }
 
     // A restored copy has the original's chains until its first start, but its own key. That key must not replace the original's.
-    private string? KeyToSave(CommandSession session, IPlace place, string passphrase, BackupRun run)
+    private string? KeyToSave(CommandSession session, IObjectStore place, string passphrase, BackupRun run)
     {
         var file = session.Get(_key) ?? DataDirectory.KeyOf(session.Get(_data));
         var encrypted = EncryptedSigningKey.Encrypt(file, OriginalKey.ReadPassphrase(passphrase));
@@ -193,9 +193,9 @@ internal sealed class BackupCommand
     }
 
     // An existing folder keeps its layout, so that an earlier version can go on with it.
-    private bool UsesSegments(CommandSession session, IPlace place, int format)
+    private bool UsesSegments(CommandSession session, IObjectStore place, int format)
     {
-        var hasFiles = place is FolderPlace && new BackupFolder(place.Location).Shards.Count > 0;
+        var hasFiles = place is FolderObjectStore && new BackupFolder(place.Location).Shards.Count > 0;
         if (SegmentWriter.IsSegmented(place))
         {
             return true;

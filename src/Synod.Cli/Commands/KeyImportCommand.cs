@@ -12,12 +12,12 @@ internal static class KeyImportCommand
 
     public static Command Build(CommonOptions options)
     {
-        var from = Parsed.Argument("PLACE", $"A backup that was made with --with-access: {PlaceOptions.Forms}.", PlaceOptions.Parse);
+        var from = Parsed.Argument("PLACE", $"A backup that was made with --with-access: {ObjectStoreOptions.Forms}.", ObjectStoreOptions.Parse);
         var accept = new Option<bool>("--accept-revocations-lost")
         {
             Description = "Required. Accept that keys which were revoked after the backup work again.",
         };
-        var places = new PlaceOptions();
+        var places = new ObjectStoreOptions();
         var command = new Command("import", "Add the API keys of a backup. Known keys and names in use are skipped.")
         {
             from, accept, places.S3Endpoint, places.Blobs,

@@ -13,8 +13,8 @@ internal static class MendCommand
         var data = Parsed.Required(
             "--data", "DIR", "The data directory to repair. Its server or read replica may be running.", Parsed.Path);
         var from = Parsed.Required(
-            "--from", "PLACE|URL", "A backup's folder or bucket, or the URL of a read replica or of its source.", PlaceOptions.Parse);
-        var places = new PlaceOptions();
+            "--from", "PLACE|URL", "A backup's folder or bucket, or the URL of a read replica or of its source.", ObjectStoreOptions.Parse);
+        var places = new ObjectStoreOptions();
         var command = new Command("mend", "Repair the damaged blocks of a data directory from a backup or a read replica.")
         {
             data, from, places.S3Endpoint, places.Blobs, options.ApiKey, options.Timeout,
@@ -61,7 +61,7 @@ internal static class MendCommand
         private (ShardKey Shard, IEnumerator<FoundBlock> Blocks)? _open;
         private ulong _height;
 
-        public BackupBlocks(IPlace place)
+        public BackupBlocks(IObjectStore place)
         {
             var folder = new BackupFolder(place.Location);
             _read = SegmentWriter.IsSegmented(place) ? new SegmentReader(place).Read

@@ -5,9 +5,9 @@ internal static class VerifyBackupCommand
 {
     public static Command Build(CommonOptions options)
     {
-        var from = Parsed.Argument("PLACE", $"The backup: {PlaceOptions.Forms}.", PlaceOptions.Parse);
+        var from = Parsed.Argument("PLACE", $"The backup: {ObjectStoreOptions.Forms}.", ObjectStoreOptions.Parse);
         var keys = KeyOption.Create(false, "Require the chains to name these verifier keys, or the keys in a file.");
-        var places = new PlaceOptions();
+        var places = new ObjectStoreOptions();
         var command = new Command("verify", "Read and audit a whole backup, as a restore does.")
         {
             from, places.S3Endpoint, places.Blobs, keys,

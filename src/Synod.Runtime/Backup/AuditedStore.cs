@@ -8,7 +8,7 @@ namespace Synod.Runtime;
 /// <param name="Witness">The checkpoints and hashes stored beside the votes; null if they cannot be read.</param>
 /// <param name="WitnessLost">Why the witness cannot be read; null if it can.</param>
 internal sealed record AuditedStore(
-    string Location, IReadOnlyList<AuditedAcceptor> Acceptors, IWitness? Witness, string? WitnessLost)
+    string Location, IReadOnlyList<AuditedAcceptor> Acceptors, IAuditReference? Witness, string? WitnessLost)
 {
     /// <summary>The id of this set of acceptors.</summary>
     public required AcceptorSetId Set { get; init; }
@@ -23,7 +23,7 @@ internal sealed record AuditedAcceptor(string Location, ISlotStore? Votes, strin
 /// <summary>
 /// Checkpoints and hashes that were stored apart from the votes while a chain grew. The audit checks the blocks against them.
 /// </summary>
-internal interface IWitness
+internal interface IAuditReference
 {
     /// <summary>The height of the newest block that it knows; 0 for none.</summary>
     ValueTask<ulong> HeightAsync(ShardKey shard, CancellationToken cancellationToken);
@@ -36,7 +36,7 @@ internal interface IWitness
 }
 
 /// <summary>The index beside the votes: a checkpoint for each block, and the tiles.</summary>
-internal sealed class IndexWitness(IShardIndex index) : IWitness
+internal sealed class IndexReference(IShardIndex index) : IAuditReference
 {
     private const int RowsAtOnce = 256;
 

@@ -21,7 +21,7 @@ internal sealed class ChosenChain(
 {
     private readonly AcceptorScan[] _acceptors = Scan(store, shard, find, cancellationToken);
     private readonly int _majority = Quorum.Majority(store.Acceptors.Count);
-    private IWitness? _witness = store.Witness;
+    private IAuditReference? _witness = store.Witness;
 
     /// <summary>Set after the last block was read: why further blocks are missing. Null if none are known to be missing.</summary>
     public AuditFault? Fault { get; private set; }
@@ -199,7 +199,7 @@ internal sealed class ChosenChain(
     }
 
     // The witness is derived data: if it fails, the votes are read without it.
-    private async ValueTask<T?> AskWitnessAsync<T>(Func<IWitness, ValueTask<T>> ask)
+    private async ValueTask<T?> AskWitnessAsync<T>(Func<IAuditReference, ValueTask<T>> ask)
     {
         try
         {

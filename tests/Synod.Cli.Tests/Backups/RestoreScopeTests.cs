@@ -243,7 +243,7 @@ public sealed class RestoreScopeTests : BackedUpBank
         await DoAsync(Restore + " --until 2026-03-01T10:42:00", ExitCode.Usage, "A time is like");
         await DoAsync($"{Replace} --until {Now}", ExitCode.Usage, "needs --after-loss");
         await DoAsync(Replace + " --ledger bank", ExitCode.Usage, "makes a copy");
-        await using var held = FolderPlace.TryLock(Folder);
+        await using var held = FolderObjectStore.TryLock(Folder);
         await DoAsync(BackUp, ExitCode.Unavailable, "Another backup");
     }
 }

@@ -77,12 +77,12 @@ public sealed class SegmentProtocolTests(ITestOutputHelper output) : BackedUpBan
     [Fact]
     public void A_place_that_ignores_conditions_is_refused() => Assert.Equal(
         ExitCode.Refused,
-        Assert.Throws<CliException>(() => new SegmentWriter(new MemoryPlace { IgnoresConditions = true }, TimeProvider.System)).Code);
+        Assert.Throws<CliException>(() => new SegmentWriter(new MemoryObjectStore { IgnoresConditions = true }, TimeProvider.System)).Code);
 
     [Fact]
     public async Task A_block_in_doubt_is_kept_until_it_is_chosen()
     {
-        var (votes, behind, place) = (Ledgers(1), Ledgers(1), new MemoryPlace());
+        var (votes, behind, place) = (Ledgers(1), Ledgers(1), new MemoryObjectStore());
         var shard = new ShardState(new ShardKey(LedgerName.Parse("l0"), 0));
         Open(new MemorySlotStore(), shard);
         Add(votes, shard, draft => draft.ChangeAcceptors(new AcceptorSetId(7, 2), [1]));
@@ -95,7 +95,7 @@ public sealed class SegmentProtocolTests(ITestOutputHelper output) : BackedUpBan
     [Fact]
     public async Task Idle_ledgers_cost_no_requests()
     {
-        var (store, place) = (StoreOf(Ledgers(1000)), new MemoryPlace());
+        var (store, place) = (StoreOf(Ledgers(1000)), new MemoryObjectStore());
         await RunAsync(store, place, segmentBytes: 8 << 20);
         place = place.Copy();
 
@@ -111,7 +111,7 @@ public sealed class SegmentProtocolTests(ITestOutputHelper output) : BackedUpBan
     [InlineData(500)]
     public async Task Ten_payments_cost_the_same_upload_at_any_size(int history)
     {
-        var place = new MemoryPlace();
+        var place = new MemoryObjectStore();
         foreach (var count in new[] { history, 10 })
         {
             await PayAsync(count);
@@ -151,7 +151,7 @@ public sealed class SegmentProtocolTests(ITestOutputHelper output) : BackedUpBan
         Assert.True(votes.Write(shard.Key, new Slot(shard.Height), record, SlotVersion.None).Written);
     }
 
-    private static long Verify(MemoryPlace place)
+    private static long Verify(MemoryObjectStore place)
     {
         using var source = new RestoreSource(place, [], null);
         using var scratch = new ScratchFiles(Path.GetTempPath(), "", default);
@@ -160,10 +160,10 @@ public sealed class SegmentProtocolTests(ITestOutputHelper output) : BackedUpBan
         return audit.Entries;
     }
 
-    private static long RunBeside(AuditedStore store, MemoryPlace place) => Task.Run(() => RunAsync(store, place)).Result.Entries;
+    private static long RunBeside(AuditedStore store, MemoryObjectStore place) => Task.Run(() => RunAsync(store, place)).Result.Entries;
 
     private static async Task<BackupReport> RunAsync(
-        AuditedStore store, MemoryPlace place, int commitBytes = 1 << 30, int segmentBytes = 2500)
+        AuditedStore store, MemoryObjectStore place, int commitBytes = 1 << 30, int segmentBytes = 2500)
     {
         var writer = new SegmentWriter(place, TimeProvider.System) { SegmentBytes = segmentBytes, CommitBytes = commitBytes };
         var (run, swept) = await writer.BackUpAsync(store, Now, default);
@@ -171,15 +171,15 @@ public sealed class SegmentProtocolTests(ITestOutputHelper output) : BackedUpBan
         return run.Report with { NotErased = swept!.NotErased };
     }
 
-    private async Task<BackupReport> RunAsync(MemoryPlace place)
+    private async Task<BackupReport> RunAsync(MemoryObjectStore place)
     {
         await using var data = await DataDirectory.OpenAsync(Data, default);
         return await RunAsync(data.Store, place);
     }
 
-    private async Task<(MemoryPlace Place, long Entries)> BackUpAndGoOnAsync()
+    private async Task<(MemoryObjectStore Place, long Entries)> BackUpAndGoOnAsync()
     {
-        var place = new MemoryPlace();
+        var place = new MemoryObjectStore();
         var report = await RunAsync(place);
         Assert.True(place.Holds(Secret));
         await DoAsync("erase account a0");

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Synod.Cli.Tests;
 
 /// <summary>Backups to real servers.</summary>
-public sealed class PlaceTests : IDisposable
+public sealed class ObjectStoreTests : IDisposable
 {
     private const string OpenAda = "account open ada --asset EUR/2 --metadata name=Lovelace";
 
@@ -31,7 +31,7 @@ public sealed class PlaceTests : IDisposable
     [InlineData("azure")]
     public async Task A_place_takes_backups_and_erasures_and_gives_the_store_back(string kind)
     {
-        await using var place = await PlaceServer.StartAsync(kind);
+        await using var place = await ObjectStoreServer.StartAsync(kind);
         await using var server = await RunningServer.StartAsync(_files["data"]);
         await server.OpenBankAsync();
         await File.WriteAllTextAsync(_files["pass"], "passphrase");
@@ -54,7 +54,7 @@ public sealed class PlaceTests : IDisposable
         Assert.Equal(Assert.Single(writes, one => one is not null), objects.Read("race")?.Tag);
         if (kind != "folder")
         {
-            await FailsAsync(place.RunAsync(backUp, secret: "AAAA" + PlaceServer.Secret), "denies access");
+            await FailsAsync(place.RunAsync(backUp, secret: "AAAA" + ObjectStoreServer.Secret), "denies access");
             await FailsAsync(place.RunAsync(backUp.Replace("//books", "//gone", StringComparison.Ordinal)), "does not exist");
             await place.StopAsync();
             await FailsAsync(place.RunAsync(backUp), "cannot be reached");
@@ -68,7 +68,7 @@ public sealed class PlaceTests : IDisposable
     [InlineData("azure")]
     public async Task A_continuous_backup_outlasts_kills_and_a_rival(string kind)
     {
-        await using var place = await PlaceServer.StartAsync(kind);
+        await using var place = await ObjectStoreServer.StartAsync(kind);
         await using var server = await RunningServer.StartAsync(_files["data"]);
         await using var payers = await Payers.StartAsync(server.Url, shards: 4, clients: 1);
         using var objects = place.Open();
@@ -126,6 +126,6 @@ public sealed class PlaceTests : IDisposable
     {
         var run = await running;
         Assert.True(run.Code == ExitCode.Unavailable && run.Error.Contains(words, StringComparison.Ordinal), run.ToString());
-        Assert.DoesNotContain(PlaceServer.Secret, Assert.Single(run.Error.Trim().Split('\n')), StringComparison.Ordinal);
+        Assert.DoesNotContain(ObjectStoreServer.Secret, Assert.Single(run.Error.Trim().Split('\n')), StringComparison.Ordinal);
     }
 }

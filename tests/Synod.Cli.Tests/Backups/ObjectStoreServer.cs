@@ -7,7 +7,7 @@ using Synod.Azurite;
 namespace Synod.Cli.Tests;
 
 /// <summary>A folder, or a bucket of SeaweedFS or Azurite on loopback. All clients get an explicit endpoint and credentials.</summary>
-internal sealed class PlaceServer : IAsyncDisposable
+internal sealed class ObjectStoreServer : IAsyncDisposable
 {
     public const string Secret = "c2VjcmV0LW9mLXRlc3Rz";
 
@@ -16,7 +16,7 @@ internal sealed class PlaceServer : IAsyncDisposable
     private readonly string _kind;
     private ServerProcess? _process;
 
-    private PlaceServer(string kind) => _kind = kind;
+    private ObjectStoreServer(string kind) => _kind = kind;
 
     /// <summary>The place and its options on a command line.</summary>
     public string Arguments => _kind switch
@@ -28,10 +28,10 @@ internal sealed class PlaceServer : IAsyncDisposable
 
     private string Url => $"http://127.0.0.1:{_port}";
 
-    public static async Task<PlaceServer> StartAsync(string kind)
+    public static async Task<ObjectStoreServer> StartAsync(string kind)
     {
         Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
-        var server = new PlaceServer(kind);
+        var server = new ObjectStoreServer(kind);
         try
         {
             await (kind == "folder" ? Task.CompletedTask : kind == "azure" ? server.StartAzuriteAsync() : server.StartSeaweedAsync());
@@ -65,11 +65,11 @@ internal sealed class PlaceServer : IAsyncDisposable
         return ServerProcess.Start(start);
     }
 
-    public IPlace Open() => _kind switch
+    public IObjectStore Open() => _kind switch
     {
-        "folder" => new FolderPlace(Arguments, default),
-        "azure" => new BlobPlace(BucketAddress.Parse(Arguments), Variables()["SYNOD_BLOBS"], default),
-        _ => new S3Place(BucketAddress.Parse("s3://books/a/b"), new Uri(Url), name => Variables().GetValueOrDefault(name), default),
+        "folder" => new FolderObjectStore(Arguments, default),
+        "azure" => new BlobObjectStore(BucketAddress.Parse(Arguments), Variables()["SYNOD_BLOBS"], default),
+        _ => new S3ObjectStore(BucketAddress.Parse("s3://books/a/b"), new Uri(Url), name => Variables().GetValueOrDefault(name), default),
     };
 
     /// <summary>True if an object has a text. There must be no old versions, which could hide it.</summary>

@@ -6,7 +6,7 @@ using Azure.Storage.Blobs.Models;
 namespace Synod.Cli;
 
 /// <summary>Objects in a container of Azure Blob Storage.</summary>
-internal sealed class BlobPlace(BucketAddress address, string connection, CancellationToken cancellationToken) : IPlace
+internal sealed class BlobObjectStore(BucketAddress address, string connection, CancellationToken cancellationToken) : IObjectStore
 {
     private readonly BlobContainerClient _container = Connect(connection.Trim()).GetBlobContainerClient(address.Bucket);
 

@@ -4,7 +4,7 @@ using Synod.Hosting;
 namespace Synod.Cli;
 
 /// <summary>Objects as files. A write compares and renames under a file lock.</summary>
-internal sealed class FolderPlace(string root, CancellationToken cancellationToken) : IPlace
+internal sealed class FolderObjectStore(string root, CancellationToken cancellationToken) : IObjectStore
 {
     private const int LockAttempts = 6000;
     private const int LockPauseMs = 10;

@@ -3,7 +3,7 @@ using System.CommandLine;
 namespace Synod.Cli;
 
 /// <summary>The options that say how a backup's bucket is reached.</summary>
-internal sealed class PlaceOptions
+internal sealed class ObjectStoreOptions
 {
     public const string Forms = "a folder, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX";
 
@@ -18,7 +18,7 @@ internal sealed class PlaceOptions
     public static string Parse(string text) => IsAddress(text) ? text : Parsed.Path(text);
 
     /// <summary>Opens a place; nothing is sent yet.</summary>
-    public IPlace Open(CommandSession session, string text)
+    public IObjectStore Open(CommandSession session, string text)
     {
         var address = IsAddress(text) ? BucketAddress.Parse(text) : null;
         if ((session.Has(S3Endpoint) && address?.Scheme != "s3") || (session.Has(Blobs) && address?.Scheme != "azure"))
@@ -26,9 +26,9 @@ internal sealed class PlaceOptions
             throw CliException.Usage("--s3-endpoint is for a backup at s3://, and --blobs for one at azure://.");
         }
 
-        return address is null ? new FolderPlace(text, session.Cancel)
-            : address.Scheme == "s3" ? new S3Place(address, EndpointOf(session.Get(S3Endpoint)), session.Host.Environment, session.Cancel)
-            : new BlobPlace(address, session.Get(Blobs) ?? session.Host.Environment("SYNOD_BLOBS") ?? "", session.Cancel);
+        return address is null ? new FolderObjectStore(text, session.Cancel)
+            : address.Scheme == "s3" ? new S3ObjectStore(address, EndpointOf(session.Get(S3Endpoint)), session.Host.Environment, session.Cancel)
+            : new BlobObjectStore(address, session.Get(Blobs) ?? session.Host.Environment("SYNOD_BLOBS") ?? "", session.Cancel);
     }
 
     private static bool IsAddress(string text) => text.Contains("://", StringComparison.Ordinal);

@@ -1,7 +1,7 @@
 namespace Synod.Cli.Tests;
 
 /// <summary>A versioned bucket in memory, which counts its traffic and lets a test act before and after each request.</summary>
-internal sealed class MemoryPlace : IPlace
+internal sealed class MemoryObjectStore : IObjectStore
 {
     private int _writes;
 
@@ -17,7 +17,7 @@ internal sealed class MemoryPlace : IPlace
 
     public (int Requests, long Up, long Down) Traffic { get; private set; }
 
-    public MemoryPlace Copy() => new() { Versions = [.. Versions], _writes = _writes };
+    public MemoryObjectStore Copy() => new() { Versions = [.. Versions], _writes = _writes };
 
     public bool Holds(ReadOnlySpan<byte> text) => Versions.SelectMany(one => one.Bytes).ToArray().AsSpan().IndexOf(text) >= 0;
 

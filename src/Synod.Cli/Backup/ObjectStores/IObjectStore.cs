@@ -2,7 +2,7 @@ namespace Synod.Cli;
 
 /// <summary>Named objects in a folder or a bucket. A write is atomic, and durable when it returns.</summary>
 /// <remarks>A failure is a <see cref="CliException"/> with <see cref="ExitCode.Unavailable"/>, and may have taken effect.</remarks>
-internal interface IPlace : IDisposable
+internal interface IObjectStore : IDisposable
 {
     /// <summary>The address for messages. It has no secret.</summary>
     string Location { get; }
