@@ -24,7 +24,7 @@ public static class GatewayServices
         services.AddSingleton<BodyLimits>();
         services.AddSingleton<AnswerTurns>();
         services.AddSingleton<RequestLimits>();
-        services.AddSingleton<ReaderPlaces>();
+        services.AddSingleton<ReaderPermits>();
         services.TryAddSingleton(new AccessControl(entropy: null, TimeProvider.System));
         services.AddHostedService<WebhookService>();
         services.AddSingleton<GatewayMediator>();

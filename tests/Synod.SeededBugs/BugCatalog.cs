@@ -22,7 +22,7 @@ public static class BugCatalog
         .. CrossShardBugs.All,
         .. StepBugs.All,
         .. RegisterBugs.All,
-        .. GatheringBugs.All,
+        .. CallBatcherBugs.All,
         .. SumBugs.All,
         .. BookkeepingBugs.All,
         .. RuleBugs.All,

@@ -12,7 +12,7 @@ internal static class HeadEndpoints
     {
         var parts = GatewayParts.From(routes.ServiceProvider);
         var read = new PlainRead<ShardHeads>("read-heads", null, (ledgers, token) => ledgers.ReadHeadsAsync(token));
-        var heads = new SharedQuestion<ShardHeads>(() => parts.Mediator.Send(read), parts.Time);
+        var heads = new CachedCall<ShardHeads>(() => parts.Mediator.Send(read), parts.Time);
         routes.MapGet("/v1/heads", (GatewayCall call) => ReadAsync(heads, call)).Produces<HeadList>().Document(new()
         {
             Id = "ListHeads",
@@ -23,7 +23,7 @@ internal static class HeadEndpoints
         });
     }
 
-    private static async Task<IResult> ReadAsync(SharedQuestion<ShardHeads> heads, GatewayCall call)
+    private static async Task<IResult> ReadAsync(CachedCall<ShardHeads> heads, GatewayCall call)
     {
         var since = call.Query.Time("since");
         call.Errors.ThrowIfAny();

@@ -111,7 +111,7 @@ internal static class StatusEndpoints
         var tokens = http.RequestServices.GetService<ITokenVerifier>()?.Trouble;
         var danger = OpenDoor.Danger(access, server.Features.Get<IServerAddressesFeature>()?.Addresses ?? []);
         var (backup, unread) = noted is null ? default : await noted;
-        var readers = http.RequestServices.GetRequiredService<ReaderPlaces>().Warning;
+        var readers = http.RequestServices.GetRequiredService<ReaderPermits>().Warning;
         string?[] warnings = [danger, access.Trouble, tokens, readers, .. status.Warnings, unread];
         return Answers.Json(Details.Of(status, await here, [.. warnings.OfType<string>()]) with
         {

@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Http;
 
 namespace Synod.Gateway;
 
-/// <summary>Holds requests of the API to the <see cref="RequestLimits"/> or the <see cref="ReaderPlaces"/>.</summary>
-internal sealed class ConcurrencyMiddleware(RequestDelegate next, RequestLimits limits, ReaderPlaces readers)
+/// <summary>Holds requests of the API to the <see cref="RequestLimits"/> or the <see cref="ReaderPermits"/>.</summary>
+internal sealed class ConcurrencyMiddleware(RequestDelegate next, RequestLimits limits, ReaderPermits readers)
 {
     public Task InvokeAsync(HttpContext httpContext)
     {

@@ -15,7 +15,7 @@ internal sealed class RequestLimits(GatewayOptions options, AccessControl access
     public ConcurrencyLimiter Reading { get; } = LimiterOf(MostReads(options), options.MaxQueuedRequests);
 
     /// <summary>Lets a few requests of each key or token pass the queues, which other callers may keep full with slow requests.</summary>
-    public HeldPlaces Reserve { get; } = new(pool: 0, reserve: options.MaxConcurrentRequests);
+    public PermitPool Reserve { get; } = new(pool: 0, reserve: options.MaxConcurrentRequests);
 
     /// <summary>The refusal of a request that finds a queue full.</summary>
     public Problem TooMany { get; } = new(

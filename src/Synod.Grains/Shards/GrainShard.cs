@@ -21,9 +21,9 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
     private IShardGrain Grain => field ??= grains.GetGrain<IShardGrain>(_name);
 
     // Questions go apart from commands, whose message waits for a block. A race may make a second gathering, which is harmless.
-    private Gathering<ShardCall, CallOutcome> Commands => field ??= new(CallAllAsync, Time);
+    private CallBatcher<ShardCall, CallOutcome> Commands => field ??= new(CallAllAsync, Time);
 
-    private Gathering<ShardCall, CallOutcome> Questions => field ??= new(
+    private CallBatcher<ShardCall, CallOutcome> Questions => field ??= new(
         calls =>
         {
             _confirmed.Send();
@@ -37,7 +37,7 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken) =>
         Sender.SubmitAsync(commands, validity, cancellationToken);
 
-    public ValueTask<IdClaim> ClaimAsync(IdsAndHomes ids, CancellationToken cancellationToken) => ids.Homes.Length <= Gathering.Few
+    public ValueTask<IdClaim> ClaimAsync(IdsAndHomes ids, CancellationToken cancellationToken) => ids.Homes.Length <= CallBatcher.Few
         ? GatherAsync<IdClaim>(new ClaimCall(ids), cancellationToken)
         : AskAsync(shard => shard.ClaimAsync(ids, cancellationToken), cancellationToken);
 
@@ -65,7 +65,7 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
         AskAsync(shard => shard.FindTransactionAsync(id, consistency, cancellationToken), cancellationToken);
 
     public ValueTask<IReadOnlyList<TransactionId>> KnownAmongAsync(
-        IReadOnlyList<TransactionId> ids, ulong height, CancellationToken cancellationToken) => ids.Count <= Gathering.Few
+        IReadOnlyList<TransactionId> ids, ulong height, CancellationToken cancellationToken) => ids.Count <= CallBatcher.Few
         ? GatherAsync<IReadOnlyList<TransactionId>>(new LookCall([.. ids], height), cancellationToken)
         : AskAsync(shard => shard.KnownAmongAsync(ids, height, cancellationToken), cancellationToken);
 
@@ -127,7 +127,7 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
     }
 
     // A malformed command may have no serialized form, and would fail its whole message.
-    private static bool MayShareMessage(IReadOnlyList<Command> commands) => commands.Count is > 0 and <= Gathering.Few
+    private static bool MayShareMessage(IReadOnlyList<Command> commands) => commands.Count is > 0 and <= CallBatcher.Few
         && (commands is TransactionBatch or StepBatch || commands.All(command => CommandSyntax.Problem(command) is null));
 
     private async Task<CallOutcome[]> CallAllAsync(ShardCall[] calls) => (await CallAsync(shard => shard.CallAllAsync(calls))).Value;

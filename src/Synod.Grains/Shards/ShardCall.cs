@@ -3,7 +3,7 @@ using System.Runtime.ExceptionServices;
 
 namespace Synod.Grains;
 
-/// <summary>One caller's call of a shard, in a message of many (<see cref="Gathering"/>).</summary>
+/// <summary>One caller's call of a shard, in a message of many (<see cref="CallBatcher"/>).</summary>
 [GenerateSerializer, Immutable, Alias("synod.ShardCall")]
 internal abstract record ShardCall
 {

@@ -8,7 +8,7 @@ internal sealed class ClusterLag
     private readonly ShardLocations _places;
     private readonly SiloShards _shards;
     private readonly StartupLag _startup = new(ClusterPorts.SiloTime);
-    private readonly SharedQuestion<(ShardLag? Any, ShardLag? OfStartup)> _lag;
+    private readonly CachedCall<(ShardLag? Any, ShardLag? OfStartup)> _lag;
 
     public ClusterLag(ClusterReport cluster, ShardLocations places, SiloShards shards)
     {

@@ -8,12 +8,12 @@ internal sealed class ClusterWrites
     private readonly ShardLocations _places;
     private readonly SiloShards _shards;
     private readonly TimeProvider _time;
-    private readonly SharedQuestion<UnavailableException?> _question;
+    private readonly CachedCall<UnavailableException?> _question;
 
     public ClusterWrites(IGrainFactory grains, LedgerSilos silos, ShardLocations places, SiloShards shards, ClusterPorts ports)
     {
         (_grains, _silos, _places, _shards, _time) = (grains, silos, places, shards, ports.Time);
-        _question = new SharedQuestion<UnavailableException?>(FindProblemAsync, _time);
+        _question = new CachedCall<UnavailableException?>(FindProblemAsync, _time);
     }
 
     /// <summary>Why no ledger takes writes; null if one does, or may.</summary>

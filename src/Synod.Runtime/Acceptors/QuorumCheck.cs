@@ -7,13 +7,13 @@ namespace Synod.Runtime;
 /// </summary>
 /// <remarks>
 /// An acceptor has the votes of all shards, so reading one small vote checks it for all of them. Each acceptor is asked through a
-/// <see cref="SharedQuestion{T}"/>, so that a hanging disk does not block a thread for every check.
+/// <see cref="CachedCall{T}"/>, so that a hanging disk does not block a thread for every check.
 /// </remarks>
 public sealed class QuorumCheck
 {
     private static readonly Slot First = new(1);
 
-    private readonly (int Number, SharedQuestion<StoreException?> Question)[] _acceptors;
+    private readonly (int Number, CachedCall<StoreException?> Question)[] _acceptors;
     private readonly TimeSpan _timeout;
     private readonly TimeProvider _time;
 
@@ -36,7 +36,7 @@ public sealed class QuorumCheck
     {
         (_timeout, _time) = (timeout, time);
         _acceptors = [.. acceptors.Select(
-            one => (one.Number, new SharedQuestion<StoreException?>(() => ReadAsync(one.Number, one.Acceptor, timeout, time), time)))];
+            one => (one.Number, new CachedCall<StoreException?>(() => ReadAsync(one.Number, one.Acceptor, timeout, time), time)))];
     }
 
     /// <summary>Null if a majority answers; otherwise why it does not.</summary>
@@ -73,7 +73,7 @@ public sealed class QuorumCheck
     private List<Task<StoreException?>> AskAll(CancellationToken cancellationToken) =>
         [.. _acceptors.Select(one => AskAsync(one.Number, one.Question, cancellationToken))];
 
-    private async Task<StoreException?> AskAsync(int number, SharedQuestion<StoreException?> question, CancellationToken cancellationToken)
+    private async Task<StoreException?> AskAsync(int number, CachedCall<StoreException?> question, CancellationToken cancellationToken)
     {
         var (answer, start) = question.Ask();
         var left = _timeout - _time.GetElapsedTime(start);

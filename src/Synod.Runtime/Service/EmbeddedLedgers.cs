@@ -30,7 +30,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     private readonly FormatGate _format;
     private readonly VoteRepair? _mending;
     private readonly Fencing? _succession;
-    private readonly SharedQuestion<UnavailableException?> _leadership;
+    private readonly CachedCall<UnavailableException?> _leadership;
     private readonly UnavailableException _starting = new(UnavailableReason.Starting, "The server is starting.");
     private volatile UnavailableException? _unavailable;
     private Task _mends = Task.CompletedTask;
@@ -47,7 +47,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         _format = new FormatGate(ports.Format, ports.Time);
         _directory = NewShard(ShardKey.Directory, new ShardLayout(1));
         _quorum = new AcceptorCheck(ports.Store, options.AcceptorTimeout, ports.Time, number => _mending?.Lost.GetValueOrDefault(number));
-        _leadership = new SharedQuestion<UnavailableException?>(ConfirmLeadershipAsync, ports.Time);
+        _leadership = new CachedCall<UnavailableException?>(ConfirmLeadershipAsync, ports.Time);
         _mending = ports.Mending is { } mending ? new VoteRepair(mending, () => Shards, logs.CreateLogger<VoteRepair>()) : null;
         _succession = ports.Followers is not { } probe ? null : new Fencing(
             ports.OriginPrefix, probe, () => LedHere.Prepend(_directory), () => [], _ => Task.FromResult<LedgerService>(this),

@@ -13,7 +13,7 @@ namespace Synod.Silo;
 /// <param name="acceptor">The acceptor's number.</param>
 internal sealed class NodeSlotStore(NodeLink link, string store, int acceptor) : ISlotStore
 {
-    private readonly GatheredVotes _gathered = new(link, store, acceptor);
+    private readonly VoteBatcher _gathered = new(link, store, acceptor);
 
     public async ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>
         await ReadRangeAsync(shard, slot, 1, cancellationToken) is [var only] ? only : null;
@@ -38,7 +38,7 @@ internal sealed class NodeSlotStore(NodeLink link, string store, int acceptor) :
         ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken)
     {
         var record = SlotRecord.Encode(state);
-        if (GatheredVotes.Takes(shard, record))
+        if (VoteBatcher.Takes(shard, record))
         {
             return _gathered.WriteAsync(shard, slot, record, expected, cancellationToken);
         }

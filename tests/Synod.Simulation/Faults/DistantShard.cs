@@ -6,7 +6,7 @@ using Synod.Runtime;
 namespace Synod.Simulation;
 
 /// <summary>
-/// A shard as the front of a silo sees it. Commands go through a <see cref="CommandSender"/> and a <see cref="Gathering"/>, and a message
+/// A shard as the front of a silo sees it. Commands go through a <see cref="CommandSender"/> and a <see cref="CallBatcher"/>, and a message
 /// may be given up as lost or unknown although it has arrived or arrives later. Looks at ids are gathered too. They and the first step of
 /// sums may be delayed. Other questions go straight to the shard.
 /// </summary>
@@ -53,10 +53,10 @@ public class DistantShard : DispatchProxy
 
         public Shard Shard => shard;
 
-        public Gathering<(IReadOnlyList<TransactionId> Ids, ulong Height), IReadOnlyList<TransactionId>> Looks =>
+        public CallBatcher<(IReadOnlyList<TransactionId> Ids, ulong Height), IReadOnlyList<TransactionId>> Looks =>
             field ??= new(LookAsync, process.Time);
 
-        private Gathering<(IReadOnlyList<Command> Commands, Validity Validity, AuthorId Author), IReadOnlyList<CommandResult>> Copies =>
+        private CallBatcher<(IReadOnlyList<Command> Commands, Validity Validity, AuthorId Author), IReadOnlyList<CommandResult>> Copies =>
             field ??= new(SendMessageAsync, process.Time);
 
         private CommandSender Sender => field ??= new CommandSender(shard, SendAsync, options, process.Time);

@@ -5,7 +5,7 @@ namespace Synod.Runtime;
 /// <param name="Decided">How many of them it decides.</param>
 internal sealed record FindStepFacts(TransactionBatch Transfers, int Decided) : ShardQuestion<StepFacts>
 {
-    public override bool IsSmall => Transfers.Count <= Gathering.Few;
+    public override bool IsSmall => Transfers.Count <= CallBatcher.Few;
 
     internal override async ValueTask<StepFacts> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {

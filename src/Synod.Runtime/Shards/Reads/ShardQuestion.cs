@@ -14,7 +14,7 @@ public abstract record ShardQuestion
     /// <summary>True if the answer may need many blocks. A silo then ends it after <see cref="ShardOptions.ReadTimeout"/>.</summary>
     public virtual bool ReadsHistory => false;
 
-    /// <summary>True if question and answer are small and quick, so that it may share a message (<see cref="Gathering"/>).</summary>
+    /// <summary>True if question and answer are small and quick, so that it may share a message (<see cref="CallBatcher"/>).</summary>
     public virtual bool IsSmall => false;
 }
 

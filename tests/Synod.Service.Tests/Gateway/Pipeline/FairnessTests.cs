@@ -46,7 +46,7 @@ public sealed class FairnessTests : IAsyncLifetime
     [Fact]
     public void The_reserve_of_readers_admits_callers_with_few_places_until_it_is_full_too()
     {
-        var places = new ReaderPlaces(new GatewayOptions { MaxEventReaders = 75 }, _time, NullLogger<ReaderPlaces>.Instance);
+        var places = new ReaderPermits(new GatewayOptions { MaxEventReaders = 75 }, _time, NullLogger<ReaderPermits>.Instance);
         Assert.Null(places.Warning);
 
         Assert.Equal((75, 8, 64, 3, 0), (TakeAll("loud"), TakeAll("quiet"), TakeAll("follower", true), TakeAll("late"), TakeAll("last")));
@@ -121,7 +121,7 @@ public sealed class FairnessTests : IAsyncLifetime
 
         Task[] loud = [.. Enumerable.Range(0, 50).Select(_ => Send("loud", method))];
 
-        Assert.Equal(places + HeldPlaces.Few, running);
+        Assert.Equal(places + PermitPool.Few, running);
         Assert.All(Enumerable.Range(0, 50), _ => Assert.True(Send("quiet", "GET").IsCompletedSuccessfully));
         slow.SetResult();
         await Task.WhenAll(loud);

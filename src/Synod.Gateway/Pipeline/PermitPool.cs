@@ -1,7 +1,7 @@
 namespace Synod.Gateway;
 
 /// <summary>Counts places by caller: a pool that any caller may fill, and then a reserve for callers who hold only a few.</summary>
-internal sealed class HeldPlaces(int pool, int reserve)
+internal sealed class PermitPool(int pool, int reserve)
 {
     /// <summary>The places that a caller can get beside a full pool.</summary>
     public const int Few = 8;

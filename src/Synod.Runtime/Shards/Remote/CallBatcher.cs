@@ -1,7 +1,7 @@
 namespace Synod.Runtime;
 
 /// <summary>The limits of gathered calls.</summary>
-public static class Gathering
+public static class CallBatcher
 {
     /// <summary>The most commands or ids of a call that is gathered. A larger one is worth a message of its own.</summary>
     public const int Few = 16;
@@ -20,7 +20,7 @@ public static class Gathering
 /// <param name="send">Sends a message, and returns an answer for each call. Its exception goes to all callers.</param>
 /// <param name="time">The clock.</param>
 /// <param name="mostCalls">The most calls of a message.</param>
-public sealed class Gathering<TCall, TAnswer>(Func<TCall[], Task<TAnswer[]>> send, TimeProvider time, int mostCalls = Gathering.MostCalls)
+public sealed class CallBatcher<TCall, TAnswer>(Func<TCall[], Task<TAnswer[]>> send, TimeProvider time, int mostCalls = CallBatcher.MostCalls)
 {
     private readonly Lock _lock = new();
 
@@ -57,7 +57,7 @@ public sealed class Gathering<TCall, TAnswer>(Func<TCall[], Task<TAnswer[]>> sen
         {
             try
             {
-                await SendAsync(message).WaitAsync(Gathering.Patience, time);
+                await SendAsync(message).WaitAsync(CallBatcher.Patience, time);
             }
             catch (TimeoutException)
             {

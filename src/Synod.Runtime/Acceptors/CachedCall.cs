@@ -5,7 +5,7 @@ namespace Synod.Runtime;
 /// </summary>
 /// <param name="ask">Runs the query.</param>
 /// <param name="time">The clock that measures the second.</param>
-public sealed class SharedQuestion<T>(Func<Task<T>> ask, TimeProvider time)
+public sealed class CachedCall<T>(Func<Task<T>> ask, TimeProvider time)
 {
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(1);
 

@@ -9,7 +9,7 @@ namespace Synod.Silo;
 /// <param name="link">The connection.</param>
 /// <param name="store">The store's id.</param>
 /// <param name="acceptor">The acceptor's number.</param>
-internal sealed class GatheredVotes(NodeLink link, string store, int acceptor)
+internal sealed class VoteBatcher(NodeLink link, string store, int acceptor)
 {
     private const int MostRecordBytes = 32 << 10;
 
@@ -18,7 +18,7 @@ internal sealed class GatheredVotes(NodeLink link, string store, int acceptor)
 
     private static readonly TimeSpan Timeout = Timeouts.Acceptor;
 
-    private Gathering<(byte[] Place, byte[] Record), VoteOutcome> Requests => field ??= new(SendAsync, TimeProvider.System, MostVotes);
+    private CallBatcher<(byte[] Place, byte[] Record), VoteOutcome> Requests => field ??= new(SendAsync, TimeProvider.System, MostVotes);
 
     private VoteConnection Connection => field ??= new(() => PostAsync([], HttpVersion.Version11).AsTask(), TimeProvider.System);
 

@@ -3,9 +3,9 @@ using static Synod.SeededBugs.Checkers;
 namespace Synod.SeededBugs;
 
 /// <summary>Calls that share a message (docs/internals/orleans.md, "Call batching").</summary>
-internal static class GatheringBugs
+internal static class CallBatcherBugs
 {
-    private const string Gathering = "Synod.Runtime.Gathering";
+    private const string CallBatcher = "Synod.Runtime.CallBatcher";
     private const string Answer = "message[i].Answer.TrySetResult(answers[i]);";
 
     public static IReadOnlyList<SeededBug> All { get; } =
@@ -16,7 +16,7 @@ internal static class GatheringBugs
             Checker = AcknowledgedOnce,
             MaxSeeds = 200,
             Harm = "A call that was made while a message was under way gets an answer of that message.",
-            Edits = [new(Gathering, Answer, Answer + " if (_waiting.TryDequeue(out var later)) later.Answer.TrySetResult(answers[i]);")],
+            Edits = [new(CallBatcher, Answer, Answer + " if (_waiting.TryDequeue(out var later)) later.Answer.TrySetResult(answers[i]);")],
         },
         new()
         {
@@ -24,7 +24,7 @@ internal static class GatheringBugs
             Checker = AcknowledgedOnce,
             MaxSeeds = 200,
             Harm = "The callers of a message get their answers in the reverse order.",
-            Edits = [new(Gathering, Answer, "message[i].Answer.TrySetResult(answers[^(i + 1)]);")],
+            Edits = [new(CallBatcher, Answer, "message[i].Answer.TrySetResult(answers[^(i + 1)]);")],
         },
         new()
         {
@@ -35,7 +35,7 @@ internal static class GatheringBugs
             Edits =
             [
                 new(
-                    Gathering, "message.ForEach(waiting => waiting.Answer.TrySetException(e));",
+                    CallBatcher, "message.ForEach(waiting => waiting.Answer.TrySetException(e));",
                     "message[0].Answer.TrySetException(e); message[1..].ForEach(_waiting.Enqueue);"),
             ],
         },

@@ -3,9 +3,9 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Gateway;
 
 /// <summary>The places of requests that wait for events, blocks or witnesses, with their warning and their metric.</summary>
-internal sealed class ReaderPlaces(GatewayOptions options, TimeProvider time, ILogger<ReaderPlaces> log)
+internal sealed class ReaderPermits(GatewayOptions options, TimeProvider time, ILogger<ReaderPermits> log)
 {
-    private readonly HeldPlaces _places = new(options.MaxEventReaders, reserve: options.MaxEventReaders);
+    private readonly PermitPool _places = new(options.MaxEventReaders, reserve: options.MaxEventReaders);
     private readonly string _full = $"All {options.MaxEventReaders} places for waiting readers are taken (--max-readers).";
     private long _loggedMinute;
 

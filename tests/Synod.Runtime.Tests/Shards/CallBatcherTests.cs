@@ -5,15 +5,15 @@ namespace Synod.Runtime.Tests;
 /// <summary>
 /// Calls that share messages (docs/internals/orleans.md, "Call batching"). Each call is answered with its letter in upper case.
 /// </summary>
-public class GatheringTests
+public class CallBatcherTests
 {
     private static readonly AsyncLocal<string> Caller = new();
 
     private readonly ManualTime _time = new();
     private readonly Channel<Message> _sent = Channel.CreateUnbounded<Message>();
-    private readonly Gathering<char, char> _gathering;
+    private readonly CallBatcher<char, char> _gathering;
 
-    public GatheringTests() => _gathering = new Gathering<char, char>(SendAsync, _time, mostCalls: 3);
+    public CallBatcherTests() => _gathering = new CallBatcher<char, char>(SendAsync, _time, mostCalls: 3);
 
     [Fact]
     public async Task Calls_that_wait_share_the_next_messages_and_each_gets_its_own_answer()
@@ -82,7 +82,7 @@ public class GatheringTests
         var slow = await NextAsync();
         var later = CallAsync("b");
 
-        await _time.AdvanceAsync(Gathering.Patience);
+        await _time.AdvanceAsync(CallBatcher.Patience);
 
         Assert.Equal("b", (await NextAsync()).Answer());
         Assert.Equal("B", await later);
