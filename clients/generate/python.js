@@ -20,7 +20,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Literal, TypedDict
 
-from ._wire import Amount, When
+from ._values import Amount, When
 
 ${exported(['Amount', 'When', ...classes.map(model => model.name)])}
 

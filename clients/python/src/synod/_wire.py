@@ -6,16 +6,11 @@ from collections.abc import Callable, Mapping
 from dataclasses import fields, is_dataclass
 from datetime import UTC, date, datetime
 from functools import cache
-from typing import Annotated, Any, TypeAlias, TypeVar, cast, get_args, get_origin
+from typing import Any, TypeAlias, TypeVar, cast, get_args, get_origin
 from urllib.parse import quote, urlencode
 
+from ._values import Amount
 from .errors import ProtocolError
-
-Amount: TypeAlias = Annotated[int, "amount"]
-"""A whole number of minor units."""
-
-When: TypeAlias = datetime | date | str
-"""A moment with a time zone, or the beginning of a day, month, quarter or year of the ledger, such as `2026-Q1`."""
 
 T = TypeVar("T")
 _Convert: TypeAlias = Callable[[Any], Any]

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Literal, TypedDict
 
-from ._wire import Amount, When
+from ._values import Amount, When
 
 __all__ = [
     "Account",
