@@ -61,8 +61,8 @@ public sealed partial class LeaderStandby(
         return await _open.Ledgers.StartAsync(cancellationToken);
     }
 
-    /// <summary>Asks the followers, starts serving the open ledgers, and watches the other processes from now on.</summary>
-    /// <exception cref="UnavailableException">A follower was promoted in this service's place, or a ledger does not answer.</exception>
+    /// <summary>Asks the read replicas, starts serving the open ledgers, and watches the other processes from now on.</summary>
+    /// <exception cref="UnavailableException">A read replica was promoted in this service's place, or a ledger does not answer.</exception>
     public async Task ServeAsync(CancellationToken cancellationToken)
     {
         await WatchFollowersAsync(cancellationToken);
@@ -167,7 +167,7 @@ public sealed partial class LeaderStandby(
         }
         catch (UnavailableException e) when (e.Reason == UnavailableReason.Standby)
         {
-            // A newer process has taken over during the start. This process asks the followers when it leads again.
+            // A newer process has taken over during the start. This process asks the read replicas when it leads again.
         }
     }
 

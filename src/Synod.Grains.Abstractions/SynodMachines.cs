@@ -6,29 +6,29 @@ using Orleans.Messaging;
 
 namespace Synod.Grains;
 
-/// <summary>One machine of <c>synod serve --machines</c>, as a client app reaches it.</summary>
+/// <summary>One node of <c>synod serve --machines</c>, as a client app reaches it.</summary>
 /// <param name="Api">The address of its HTTP API, such as <c>http://a.lan:5080</c>.</param>
 /// <param name="GatewayPort">Its port for client apps, on the same host.</param>
 public sealed record SynodMachine(Uri Api, int GatewayPort = 30000);
 
-/// <summary>Connects a client app to a ledger on several machines.</summary>
+/// <summary>Connects a client app to a ledger on several nodes.</summary>
 public static class SynodMachines
 {
-    /// <summary>Uses the gateways, on port 30000, of those machines that are ready.</summary>
+    /// <summary>Uses the gateways, on port 30000, of those nodes that are ready.</summary>
     /// <param name="client">The client.</param>
-    /// <param name="addresses">The address of each machine's HTTP API, such as <c>http://a.lan:5080</c>.</param>
+    /// <param name="addresses">The address of each node's HTTP API, such as <c>http://a.lan:5080</c>.</param>
     /// <exception cref="ArgumentException">There is no address, or one is no URL.</exception>
     public static IClientBuilder UseSynodMachines(this IClientBuilder client, params string[] addresses) => client.UseSynodMachines(
         [.. addresses.Select(address => new SynodMachine(new Uri(address, UriKind.RelativeOrAbsolute)))]);
 
     /// <summary>
-    /// Uses the gateways of those machines whose <c>/health/ready</c> is 200, asked every second. With a fixed list of gateways, a client
+    /// Uses the gateways of those nodes whose <c>/health/ready</c> is 200, asked every second. With a fixed list of gateways, a client
     /// never leaves one that stands still. It also sets the ids of cluster and service to <c>synod</c>.
     /// </summary>
     /// <param name="client">The client.</param>
-    /// <param name="machines">The machines.</param>
-    /// <param name="transport">Asks the machines, for certificates that this machine does not trust; null for the default.</param>
-    /// <exception cref="ArgumentException">There is no machine, or an address is no URL.</exception>
+    /// <param name="machines">The nodes.</param>
+    /// <param name="transport">Asks the nodes, for certificates that this machine does not trust; null for the default.</param>
+    /// <exception cref="ArgumentException">There is no node, or an address is no URL.</exception>
     public static IClientBuilder UseSynodMachines(
         this IClientBuilder client, IReadOnlyList<SynodMachine> machines, HttpMessageHandler? transport = null)
     {
@@ -47,7 +47,7 @@ public static class SynodMachines
     }
 }
 
-/// <summary>The gateways of the machines that are ready.</summary>
+/// <summary>The gateways of the nodes that are ready.</summary>
 internal sealed class ReadyGateways(IReadOnlyList<SynodMachine> machines, HttpMessageHandler? transport) : IGatewayListProvider, IDisposable
 {
     public static readonly TimeSpan Period = TimeSpan.FromSeconds(1);

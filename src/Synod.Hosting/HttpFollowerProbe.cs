@@ -4,13 +4,13 @@ using Synod.Runtime;
 
 namespace Synod.Hosting;
 
-/// <summary>Asks the routes that a follower or a service answers without a key.</summary>
+/// <summary>Asks the routes that a read replica or a service answers without a key.</summary>
 /// <param name="timeout">How long a request may take; null for the three seconds of a process that serves.</param>
 public sealed class HttpFollowerProbe(TimeSpan? timeout = null) : IFollowerProbe
 {
     private const int LongestAnswer = 1 << 20;
 
-    // No redirects: any reader can name an address. Lazy, since most stores have no followers.
+    // No redirects: any reader can name an address. Lazy, since most stores have no read replicas.
     private static readonly Lazy<HttpClient> Http = new(() => new HttpClient(
         new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, PooledConnectionLifetime = TimeSpan.FromMinutes(1) })
     {

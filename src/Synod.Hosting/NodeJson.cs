@@ -5,10 +5,10 @@ using Synod.Ledger;
 
 namespace Synod.Hosting;
 
-/// <summary>The JSON of machines, in their files and on their port (docs/reference/formats.md, "Store on cluster nodes").</summary>
+/// <summary>The JSON of nodes, in their files and on their port (docs/reference/formats.md, "Store on cluster nodes").</summary>
 public static class NodeJson
 {
-    /// <summary>The options. Unknown members are ignored, since a machine of a later version may answer.</summary>
+    /// <summary>The options. Unknown members are ignored, since a node of a later version may answer.</summary>
     public static JsonSerializerOptions Options { get; } = new(JsonSerializerDefaults.Web)
     {
         RespectRequiredConstructorParameters = true,

@@ -35,7 +35,7 @@ public abstract class Store : IAsyncDisposable
     /// <summary>Keeps the newest checkpoints beside the votes; null for a store that keeps none.</summary>
     public virtual ICheckpointLog? Checkpoints => null;
 
-    /// <summary>The ports for mending the votes; null for a store that is not mended.</summary>
+    /// <summary>The ports for repairing the votes; null for a store that is not repaired.</summary>
     public virtual MendingPorts? Mending => null;
 
     /// <summary>Warnings about the store, for operators. They are logged at the start, and read for each report of the status.</summary>

@@ -7,7 +7,9 @@ using Synod.Runtime;
 
 namespace Synod.Server.Shared;
 
-/// <summary>The routes of a follower that cosigns. C2SP tlog-witness defines them, so they need no key and answer in plain text.</summary>
+/// <summary>
+/// The routes of a read replica that cosigns. C2SP tlog-witness defines them, so they need no key and answer in plain text.
+/// </summary>
 internal static class WitnessEndpoints
 {
     public const string Prefix = "/witness";

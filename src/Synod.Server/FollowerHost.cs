@@ -2,7 +2,7 @@ using Synod.Proofs;
 
 namespace Synod.Server;
 
-/// <summary>A follower on a data directory, with its connections to the sources.</summary>
+/// <summary>A read replica on a data directory, with its connections to the sources.</summary>
 internal sealed class FollowerHost : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
@@ -49,7 +49,7 @@ internal sealed class FollowerHost : IAsyncDisposable
     /// <summary>Opens or creates the directory, and reads the copy.</summary>
     /// <param name="options">The options.</param>
     /// <param name="addresses">Where this process listens.</param>
-    /// <param name="log">The follower's log.</param>
+    /// <param name="log">The read replica's log.</param>
     /// <exception cref="ServerStartException">The options contradict each other, or the file of trusted keys cannot be used.</exception>
     /// <exception cref="StoreDirectoryException">The directory cannot be used.</exception>
     /// <exception cref="UnavailableException">The copy cannot be read.</exception>

@@ -8,10 +8,10 @@ using Synod.Ledger;
 
 namespace Synod.Server;
 
-/// <summary>A follower's source, over the HTTP API.</summary>
+/// <summary>A read replica's source, over the HTTP API.</summary>
 /// <param name="http">The client, without a time-out of its own.</param>
 /// <param name="source">The source's address and key.</param>
-/// <param name="own">Where the follower listens; null if that is no http address.</param>
+/// <param name="own">Where the read replica listens; null if that is no http address.</param>
 internal sealed class HttpBlockSource(HttpClient http, FollowedService source, string? own) : IBlockSource
 {
     // A full page, its last block, and room for the checkpoints.
@@ -65,7 +65,7 @@ internal sealed class HttpBlockSource(HttpClient http, FollowedService source, s
         return status == HttpStatusCode.OK ? body : throw new SourceException(Describe(status, body));
     }
 
-    // A source's rate limit only slows the follower down. As a failure it would have all ledgers compared, with still more requests.
+    // A source's rate limit only slows the read replica down. As a failure it would have all ledgers compared, with still more requests.
     private async Task<(HttpStatusCode Status, byte[] Body)> SendAsync(
         string path, TimeSpan wait, int longest, CancellationToken cancellationToken)
     {

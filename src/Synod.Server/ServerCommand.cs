@@ -98,8 +98,8 @@ public static class ServerCommand
         if (options.Stores.Count == 0 && !options.IsFollower)
         {
             // The thread that polls the sockets also reads them. Kestrel dispatches to the pool anyway, so this saves each request one
-            // thread switch. One such thread is enough. Not with Azure tables or in a follower: the continuations of the answers that they
-            // get would run on that thread too.
+            // thread switch. One such thread is enough. Not with Azure tables or in a read replica: the continuations of the answers that
+            // they get would run on that thread too.
             SetUnlessSet("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
             SetUnlessSet("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT", "1");
         }
@@ -116,7 +116,7 @@ public static class ServerCommand
         }
     }
 
-    // Each service has a key of its own: another person's follower must not get the key of the original.
+    // Each service has a key of its own: another person's read replica must not get the key of the original.
     private static FollowedService ReadFollowed(string text, int index, Func<string, string?> environment)
     {
         if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url is not { Scheme: "http" or "https", UserInfo: "", Query: "" })

@@ -27,17 +27,17 @@ public sealed record ServerOptions(string? Data, string Urls, int? Acceptors = n
     /// <summary>The file of trusted keys, with <see cref="Follows"/>.</summary>
     public string? Trust { get; init; }
 
-    /// <summary>The name under which a follower cosigns checkpoints; null to be no witness.</summary>
+    /// <summary>The name under which a read replica cosigns checkpoints; null to be no witness.</summary>
     public string? Cosign { get; init; }
 
-    /// <summary>True if a follower keeps and serves its copies of ledgers that the source has purged.</summary>
+    /// <summary>True if a read replica keeps and serves its copies of ledgers that the source has purged.</summary>
     public bool KeepsDeleted { get; init; }
 
     /// <inheritdoc/>
     public override bool IsFollower => Follows.Count > 0;
 }
 
-/// <summary>A service that a follower copies or compares.</summary>
+/// <summary>A service that a read replica copies or compares.</summary>
 /// <param name="Url">Its address.</param>
 /// <param name="KeyVariable">The environment variable that has its key, for messages.</param>
 /// <param name="Key">A key of that service that may read all ledgers; null if it needs none.</param>

@@ -6,7 +6,7 @@ namespace Synod.Silo;
 
 /// <summary>
 /// Orleans' list of silos as a <see cref="ReplicatedValue"/>: all rows are one text, whose version is that of the table. So a silo that
-/// reaches no majority of the machines can declare no other silo dead.
+/// reaches no majority of the nodes can declare no other silo dead.
 /// </summary>
 /// <remarks>
 /// Without a majority a call waits instead of failing. Orleans backs off for up to a minute after failures, and would be slow to notice
@@ -15,7 +15,7 @@ namespace Synod.Silo;
 /// <param name="text">The text.</param>
 /// <param name="exchangeSignsOfLife">Reports the given silo, if any, as alive. Returns the age of each silo's last sign of life.</param>
 /// <param name="here">This silo.</param>
-/// <param name="directory">The id of this machine's directory, with which the names of its silos end.</param>
+/// <param name="directory">The id of this node's directory, with which the names of its silos end.</param>
 /// <param name="orleans">The options that Orleans uses.</param>
 /// <param name="clock">The clock that Orleans compares the rows' times with.</param>
 /// <param name="leaving">Cancelled when this silo leaves. From then on no call waits: the others notice by their probes.</param>
@@ -62,7 +62,7 @@ internal sealed class DecidedMembership(
     public Task<bool> UpdateRow(MembershipEntry entry, string etag, TableVersion tableVersion) =>
         WriteAsync(Row.Of(entry), tableVersion, isNew: false);
 
-    // A sign of life does not change the table's version, so it needs no consensus: the machines keep it in memory.
+    // A sign of life does not change the table's version, so it needs no consensus: the nodes keep it in memory.
     public Task UpdateIAmAlive(MembershipEntry entry) => exchangeSignsOfLife(entry.SiloAddress.ToParsableString());
 
     private static string TagOf(TextVersion table) => table.Number.ToString(CultureInfo.InvariantCulture);

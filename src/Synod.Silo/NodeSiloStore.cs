@@ -2,7 +2,7 @@ using Synod.Orleans;
 
 namespace Synod.Silo;
 
-/// <summary>Votes on the disks of several machines, and an index on this one's.</summary>
+/// <summary>Votes on the disks of several nodes, and an index on this one's.</summary>
 internal sealed class NodeSiloStore(NodeStore machines, Storage.Sqlite.SqliteShardIndex index) : SiloStore
 {
     public NodeStore Machines => machines;

@@ -3,15 +3,15 @@ using System.Net;
 namespace Synod.Silo;
 
 /// <summary>The options of the command line, or of the environment.</summary>
-/// <param name="Stores">Connections to table services, one for all acceptors or one for each; none with machines.</param>
+/// <param name="Stores">Connections to table services, one for all acceptors or one for each; none with nodes.</param>
 /// <param name="Key">The file of the signing key.</param>
 /// <param name="Urls">Where the gateway listens.</param>
 public sealed record SiloOptions(IReadOnlyList<string> Stores, string Key, string Urls) : ServiceOptions
 {
-    /// <summary>The machines whose disks have the votes, instead of <see cref="Stores"/>; null for none.</summary>
+    /// <summary>The nodes whose disks have the votes, instead of <see cref="Stores"/>; null for none.</summary>
     public NodeList? Machines { get; init; }
 
-    /// <summary>The port on which this machine listens for votes; null for the one that all of <see cref="Machines"/> have.</summary>
+    /// <summary>The port on which this node listens for votes; null for the one that all of <see cref="Machines"/> have.</summary>
     public int? NodePort { get; init; }
 
     /// <summary>How many acceptors a new store gets; null for one. An existing store keeps its number.</summary>
@@ -23,7 +23,7 @@ public sealed record SiloOptions(IReadOnlyList<string> Stores, string Key, strin
     /// <summary>The service id of a new store, which client apps name too; null for <c>synod</c>. An existing store keeps its id.</summary>
     public string? ServiceId { get; init; }
 
-    /// <summary>The directory of the index; null for a scratch place. With machines it has votes too, and null is <c>./data</c>.</summary>
+    /// <summary>The directory of the index; null for a scratch place. With nodes it has votes too, and null is <c>./data</c>.</summary>
     public string? Data { get; init; }
 
     /// <summary>True to keep other processes out of <see cref="Data"/>, which may then be on an NFS share.</summary>

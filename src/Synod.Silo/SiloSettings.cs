@@ -83,10 +83,10 @@ public static class SiloSettings
         SiloTls, GatewayTls, IsAlone, FailoverAfter, ExclusiveIndex, .. Service.All,
     ];
 
-    /// <summary>The options that say which machine of a store this is.</summary>
+    /// <summary>The options that say which node of a store this is.</summary>
     public static IReadOnlyList<Option> OfMachine { get; } = [Machines, NodePort, Advertise];
 
-    /// <summary>The options that a silo on machines has beyond those of a single server.</summary>
+    /// <summary>The options that a silo on nodes has beyond those of a single server.</summary>
     public static IReadOnlyList<Option> BeyondServer { get; } = [.. OfMachine, SiloPort, GatewayPort, FailoverAfter];
 
     /// <summary>The environment variable of an option.</summary>
@@ -120,7 +120,7 @@ public static class SiloSettings
         return ReadBeyondServer(parsed, Service.Read(parsed, options));
     }
 
-    /// <summary>True if the command line or the environment names machines.</summary>
+    /// <summary>True if the command line or the environment names nodes.</summary>
     public static bool HasMachines(ParseResult parsed)
     {
         ArgumentNullException.ThrowIfNull(parsed);

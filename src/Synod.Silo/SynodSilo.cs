@@ -7,7 +7,7 @@ using Synod.Storage.Sqlite;
 
 namespace Synod.Silo;
 
-/// <summary>One silo: votes in Azure tables or on machines, an index on disk, the grains and the gateway, put together.</summary>
+/// <summary>One silo: votes in Azure tables or on nodes, an index on disk, the grains and the gateway, put together.</summary>
 /// <remarks>
 /// The gateway is an application of its own and starts first. All checks come before the silo joins the cluster, since it would take the
 /// place of one that runs at the same address. While the silo reads its shards, the gateway reports its progress.
@@ -16,7 +16,7 @@ public sealed class SynodSilo : IAsyncDisposable
 {
     private const string Name = "synod-silo";
 
-    // A flush of this machine's votes blocks a thread. The pool adds one only after half a second, which is the time of a failover.
+    // A flush of this node's votes blocks a thread. The pool adds one only after half a second, which is the time of a failover.
     private const int LeastThreadsOfMachine = 8;
 
     // The share of a stop that open requests may take. The rest is for the shards, and for leaving the cluster.
@@ -109,9 +109,9 @@ public sealed class SynodSilo : IAsyncDisposable
         }
     }
 
-    /// <summary>The machine that options with <see cref="SiloOptions.Machines"/> stand for.</summary>
+    /// <summary>The node that options with <see cref="SiloOptions.Machines"/> stand for.</summary>
     /// <exception cref="SiloStartException">The options contradict each other.</exception>
-    /// <exception cref="MachineRefusedException">This machine's address or port cannot be derived.</exception>
+    /// <exception cref="MachineRefusedException">This node's address or port cannot be derived.</exception>
     public static NodeLocation LocationOf(SiloOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);

@@ -26,7 +26,7 @@ internal sealed class UnlikeSilos(
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(0.5);
 
-    // On machines a sign of life is an age, so two readings of the same one differ a little.
+    // On nodes a sign of life is an age, so two readings of the same one differ a little.
     private static readonly TimeSpan Inexact = TimeSpan.FromSeconds(3);
 
     /// <inheritdoc/>
@@ -79,7 +79,7 @@ internal sealed partial record SiloName(SiloVersion Version, bool HasTls)
 {
     /// <summary>A new name for a silo of this program.</summary>
     /// <param name="hasTls">True if it speaks TLS with other silos.</param>
-    /// <param name="directory">The id of its machine's directory, with which the name ends; null for random digits.</param>
+    /// <param name="directory">The id of its node's directory, with which the name ends; null for random digits.</param>
     public static string New(bool hasTls, string? directory) => string.Create(
         CultureInfo.InvariantCulture,
         $"synod-{SiloProtocol.Version}-{(hasTls ? "tls-" : "")}{ProcessStatus.OwnVersion}-{directory ?? Guid.NewGuid().ToString("N")}");

@@ -3,7 +3,7 @@ using Synod.Gateway;
 namespace Synod.Silo;
 
 /// <summary>
-/// Stands in for the HTTP API while a machine waits for the others, which may take as long as an operator does. It is live, answers all
+/// Stands in for the HTTP API while a node waits for the others, which may take as long as an operator does. It is live, answers all
 /// other requests with 503 <c>starting</c>, and prints each new cause once.
 /// </summary>
 internal sealed class WaitingGateway(TextWriter output)

@@ -3,7 +3,7 @@ namespace Synod.Silo;
 /// <summary>The log of Orleans' watchdog, without its warning that the "participant check thread has not completed".</summary>
 /// <remarks>
 /// The watchdog starts the thread that reads the time of the last check before it sets that time. If the thread is quicker, it reports
-/// the machine's uptime as a stall. A filter cannot drop this message alone: the warning of a real pause has the same category, level and
+/// the node's uptime as a stall. A filter cannot drop this message alone: the warning of a real pause has the same category, level and
 /// event number.
 /// </remarks>
 internal static class WatchdogLog

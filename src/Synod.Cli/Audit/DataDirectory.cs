@@ -6,7 +6,7 @@ using Synod.Storage.Sqlite;
 
 namespace Synod.Cli;
 
-/// <summary>A data directory's store, open for reading. For a machine's directory it is the store of all machines.</summary>
+/// <summary>A data directory's store, open for reading. For a node's directory it is the store of all nodes.</summary>
 internal sealed class DataDirectory(AuditedStore store, IAccessStore keys, int format, IAsyncDisposable reader) : IAsyncDisposable
 {
     public AuditedStore Store => store;
@@ -20,7 +20,7 @@ internal sealed class DataDirectory(AuditedStore store, IAccessStore keys, int f
     public static string KeyOf(string path) => NodeDirectory.Describe(path)?.Key ?? Path.Combine(path, SigningKeyFile.Name);
 
     /// <exception cref="StoreDirectoryException">The directory has no store.</exception>
-    /// <exception cref="KeyFileException">A machine's signing key cannot be read.</exception>
+    /// <exception cref="KeyFileException">A node's signing key cannot be read.</exception>
     public static async Task<DataDirectory> OpenAsync(string path, CancellationToken cancellationToken)
     {
         if (NodeReader.Open(path, KeyVaultKeys.Connect) is not { } machines)

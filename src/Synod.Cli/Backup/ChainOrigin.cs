@@ -2,7 +2,7 @@ using Synod.Proofs;
 
 namespace Synod.Cli;
 
-/// <summary>The origin under which the chains of a backup or a follower go on.</summary>
+/// <summary>The origin under which the chains of a backup or a read replica go on.</summary>
 /// <param name="Prefix">The prefix that their store was created with.</param>
 /// <param name="Timeline">The timeline.</param>
 internal readonly record struct ChainOrigin(string Prefix, Timeline Timeline)

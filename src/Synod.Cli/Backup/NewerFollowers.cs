@@ -4,7 +4,7 @@ using Synod.Runtime;
 
 namespace Synod.Cli;
 
-/// <summary>Asks the followers that a backup has noted whether they have later blocks.</summary>
+/// <summary>Asks the read replicas that a backup has noted whether they have later blocks.</summary>
 /// <param name="backup">The backup, audited.</param>
 /// <param name="signer">The key that signs its list of ledgers.</param>
 /// <param name="clock">The clock.</param>
@@ -13,7 +13,9 @@ internal sealed class NewerFollowers(RestoreRun backup, ICheckpointSigner signer
     /// <summary>The probe of a command, which asks only once and has more time than a start.</summary>
     public static HttpFollowerProbe Probe { get; } = new(Timeouts.CommandFollowerProbe);
 
-    /// <summary>A sentence about each follower that has later blocks or may have them, and whether the backup's keys prove it.</summary>
+    /// <summary>
+    /// A sentence about each read replica that has later blocks or may have them, and whether the backup's keys prove it.
+    /// </summary>
     public async Task<(string Text, bool IsProved)[]> FindAsync(CancellationToken cancellationToken) =>
     [
         .. (await Task.WhenAll(backup.Followers.Select(noted => AskAsync(noted.Key, noted, cancellationToken)))).OfType<(string, bool)>(),

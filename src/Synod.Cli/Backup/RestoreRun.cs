@@ -32,7 +32,7 @@ internal sealed class RestoreRun(BackupFolder folder)
     /// <summary>The blocks that change a signing key or begin a timeline.</summary>
     public IReadOnlyList<BlockHeader> SignerChanges => _signerChanges;
 
-    /// <summary>The addresses of followers, each with the ledgers that have noted it.</summary>
+    /// <summary>The addresses of read replicas, each with the ledgers that have noted it.</summary>
     public ILookup<string, LedgerName> Followers => _followers.ToLookup(one => one.Address, one => one.Ledger);
 
     /// <summary>The time of the newest block.</summary>
@@ -58,7 +58,7 @@ internal sealed class RestoreRun(BackupFolder folder)
     /// <summary>The shards with a step of a deletion that the list of ledgers lacks, each with its last height before that.</summary>
     public IReadOnlyDictionary<ShardKey, ulong> AheadOfList => _aheadOfList;
 
-    /// <summary>Adds the followers that the backup named before it was cut.</summary>
+    /// <summary>Adds the read replicas that the backup named before it was cut.</summary>
     public void AddFollowersOf(RestoreRun whole) => _followers.UnionWith(whole._followers);
 
     /// <summary>SHA-256 of all blocks that a restore writes, in hex.</summary>

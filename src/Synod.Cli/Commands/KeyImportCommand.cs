@@ -12,7 +12,8 @@ internal static class KeyImportCommand
 
     public static Command Build(CommonOptions options)
     {
-        var from = Parsed.Argument("PLACE", $"A backup that was made with --with-access: {ObjectStoreOptions.Forms}.", ObjectStoreOptions.Parse);
+        var from = Parsed.Argument(
+            "PLACE", $"A backup that was made with --with-access: {ObjectStoreOptions.Forms}.", ObjectStoreOptions.Parse);
         var accept = new Option<bool>("--accept-revocations-lost")
         {
             Description = "Required. Accept that keys which were revoked after the backup work again.",

@@ -5,7 +5,7 @@ using Synod.Storage.Sqlite;
 
 namespace Synod.Cli;
 
-/// <summary><c>synod mend</c>: damaged blocks of a data directory, from a backup or a follower.</summary>
+/// <summary><c>synod mend</c>: damaged blocks of a data directory, from a backup or a read replica.</summary>
 internal static class MendCommand
 {
     public static Command Build(CommonOptions options)

@@ -8,9 +8,9 @@ using Synod.Storage.Sqlite;
 namespace Synod.Cli;
 
 /// <summary>
-/// <c>synod promote</c>: makes a follower's directory a server's (docs/operate/followers.md). The follower's own key becomes the signing
-/// key, and the first start names it in every chain, in an entry that the original's key signs. A copy of a server's directory keeps its
-/// key.
+/// <c>synod promote</c>: makes a read replica's directory a server's (docs/operate/followers.md). The read replica's own key becomes the
+/// signing key, and the first start names it in every chain, in an entry that the original's key signs. A copy of a server's directory
+/// keeps its key.
 /// </summary>
 internal static class PromoteCommand
 {
@@ -172,7 +172,7 @@ internal static class PromoteCommand
     }
 }
 
-/// <summary>Where the chains of a promoted follower end.</summary>
+/// <summary>Where the chains of a promoted read replica end.</summary>
 internal sealed record PromotionReport(IReadOnlyList<PromotedShard> Shards);
 
 internal sealed record PromotedShard(string Ledger, int Shard, ulong Height, string? Timestamp);

@@ -82,7 +82,7 @@ internal static class RestoreCommand
         });
     }
 
-    /// <summary>Asks the followers, and returns the timeline that a replacement begins; null if it stays in the backup's.</summary>
+    /// <summary>Asks the read replicas, and returns the timeline that a replacement begins; null if it stays in the backup's.</summary>
     private static async Task<Timeline?> DecideAsync(
         CommandSession session, SetbackOptions setback, BackupAudit audit, OriginalKey original)
     {
@@ -169,7 +169,7 @@ internal static class RestoreCommand
         var backup = new RestoredVotes(
             run.Hash(), run.Heights, async (votes, token) => written = await WriteAsync(session, run, [votes], requests: 1, token));
 
-        // Each machine runs this command by itself, so they take the timeline's id from that of the store that they agree on.
+        // Each node runs this command by itself, so they take the timeline's id from that of the store that they agree on.
         var timeline = begun is null ? run.Origin.Timeline.Id : NodeDescription.NewTimeline;
         await NodeStore.RestoreAsync(
             machine with { Origin = run.Origin.Prefix, Timeline = timeline, Format = run.Format }, backup, Report, session.Cancel);

@@ -5,7 +5,8 @@ namespace Synod.Cli;
 /// <summary>The options that say which backup a restore reads, and how much of it.</summary>
 internal sealed class RestoreScope
 {
-    private readonly Argument<string> _place = Parsed.Argument("PLACE", $"The backup: {ObjectStoreOptions.Forms}.", ObjectStoreOptions.Parse);
+    private readonly Argument<string> _place =
+        Parsed.Argument("PLACE", $"The backup: {ObjectStoreOptions.Forms}.", ObjectStoreOptions.Parse);
     private readonly ObjectStoreOptions _places = new();
 
     private readonly Option<bool> _cut = new("--cut")

@@ -63,7 +63,7 @@ internal static class StatusCommand
         }
     }
 
-    // 2 if it does not answer, 1 if a follower or its clock is off, else 0.
+    // 2 if it does not answer, 1 if a read replica or its clock is off, else 0.
     private static int TroubleOf(ShardDetails shard) =>
         shard.Status != Ready ? 2 : shard.SecondsAhead != 0 || shard.Followers.Any(follower => follower.Behind > 0) ? 1 : 0;
 

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Synod.Cli;
 
-/// <summary>The file of <c>--report</c>: every refused line as a line of JSON, with its text, so that it can be mended.</summary>
+/// <summary>The file of <c>--report</c>: every refused line as a line of JSON, with its text, so that it can be corrected.</summary>
 internal sealed class RefusalReport(OutputFile file) : IDisposable
 {
     // Flushed line by line: a pipe's reader sees each refusal at once, and an import that stops has nothing left to write.

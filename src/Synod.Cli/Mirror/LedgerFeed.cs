@@ -53,7 +53,7 @@ internal sealed class LedgerFeed
 
     private void ReadTo(LedgerDetails ledger)
     {
-        // Without a timeline, a shorter chain may be that of a follower that is behind.
+        // Without a timeline, a shorter chain may be that of a read replica that is behind.
         if (ledger.Timelines is not null && !_shards.Zip(ledger.Heads).All(shard => shard.First.Mirrored.IsOf(shard.Second)))
         {
             throw MirroredShard.OtherChain();

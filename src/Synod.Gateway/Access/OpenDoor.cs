@@ -3,7 +3,7 @@ namespace Synod.Gateway;
 /// <summary>Warns the operator of a service without access control that others can reach.</summary>
 public static class OpenDoor
 {
-    /// <summary>A warning if the service has no keys and other machines can reach it; otherwise null.</summary>
+    /// <summary>A warning if the service has no keys and other nodes can reach it; otherwise null.</summary>
     public static string? Warning(AccessControl access, IEnumerable<string> addresses) =>
         Danger(access, addresses) is { } danger ? "Warning: " + danger : null;
 

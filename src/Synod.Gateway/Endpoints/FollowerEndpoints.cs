@@ -6,10 +6,10 @@ using Synod.Proofs;
 
 namespace Synod.Gateway;
 
-/// <summary>The routes for followers (docs/operate/followers.md).</summary>
+/// <summary>The routes for read replicas (docs/operate/followers.md).</summary>
 public static class FollowerEndpoints
 {
-    /// <summary>The header in which a follower says where it listens.</summary>
+    /// <summary>The header in which a read replica says where it listens.</summary>
     public const string AddressHeader = "Synod-Follower";
 
     /// <summary>The path at which a service shows all callers the signed changes of its key.</summary>
@@ -37,7 +37,8 @@ public static class FollowerEndpoints
             Problems = [ProblemType.LedgerNotFound, ProblemType.ShardNotFound],
         });
 
-    // They need no key: the caller is a service that a follower may have replaced, or its restore, and has no key for that follower.
+    // They need no key: the caller is a service that a read replica may have replaced, or its restore, and has no key for that read
+    // replica.
     internal static void MapSuccession(IEndpointRouteBuilder routes)
     {
         routes.MapGet(KeyChangesPath, KeyChangesAsync).Produces<string>(200, "text/plain").Document(new()
@@ -128,7 +129,7 @@ public static class FollowerEndpoints
         }
     }
 
-    /// <summary>The scheme, host and port at which the caller listens; null if it is no follower.</summary>
+    /// <summary>The scheme, host and port at which the caller listens; null if it is no read replica.</summary>
     private static string? AddressOf(GatewayCall call)
     {
         if ((string?)call.Http.Request.Headers[AddressHeader] is not { } text)

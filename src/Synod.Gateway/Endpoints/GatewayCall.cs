@@ -50,7 +50,7 @@ internal sealed class GatewayCall : LedgerCall
     {
         Errors.ThrowIfAny();
 
-        // A follower refuses even a command that seems to change nothing, since its copy may be stale.
+        // A read replica refuses even a command that seems to change nothing, since its copy may be stale.
         if (Options.IsFollower && request is LedgerCommand or AcceptClockCommand or ProveMonth { MayState: true })
         {
             throw Shard.OnlyFollows;

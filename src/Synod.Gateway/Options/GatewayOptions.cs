@@ -34,7 +34,7 @@ public sealed record GatewayOptions
     /// <summary>True to map the routes that delete ledgers in a guest too. The application must keep them from its tenants.</summary>
     public bool MapsDeletion { get; init; }
 
-    /// <summary>True in a follower: reads are local, and a read that asks for <c>strong</c> consistency is refused.</summary>
+    /// <summary>True in a read replica: reads are local, and a read that asks for <c>strong</c> consistency is refused.</summary>
     public bool IsFollower { get; init; }
 
     /// <summary>False to serve no console: <c>/</c> then has a few links, for callers with a key.</summary>

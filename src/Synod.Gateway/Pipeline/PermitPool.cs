@@ -6,7 +6,7 @@ internal sealed class PermitPool(int pool, int reserve)
     /// <summary>The places that a caller can get beside a full pool.</summary>
     public const int Few = 8;
 
-    /// <summary>The same for a caller who may read all ledgers, such as a follower.</summary>
+    /// <summary>The same for a caller who may read all ledgers, such as a read replica.</summary>
     public const int FewOfAllLedgers = 64;
 
     private readonly Lock _lock = new();

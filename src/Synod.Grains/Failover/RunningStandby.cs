@@ -1,6 +1,6 @@
 namespace Synod.Grains;
 
-/// <summary>A running follower.</summary>
+/// <summary>A running standby.</summary>
 internal sealed class RunningStandby : IAsyncDisposable
 {
     // A leader's push and its vote travel apart, so the push may be some blocks ahead.
@@ -12,18 +12,18 @@ internal sealed class RunningStandby : IAsyncDisposable
     // The height of the last vote of this silo's acceptor; 0 for none.
     private ulong _voted;
 
-    public RunningStandby(ShardStandby follower, SemaphoreSlim replays)
+    public RunningStandby(ShardStandby standby, SemaphoreSlim replays)
     {
-        Follower = follower;
+        Standby = standby;
         FirstRead = Task.Run(() => ReadFirstAsync(replays));
         _running = Task.Run(async () =>
         {
             await FirstRead;
-            await follower.RunAsync(_stop.Token);
+            await standby.RunAsync(_stop.Token);
         });
     }
 
-    public ShardStandby Follower { get; }
+    public ShardStandby Standby { get; }
 
     /// <summary>Completes when the first read of the chain has reached its end, or has failed.</summary>
     public Task FirstRead { get; }
@@ -32,17 +32,17 @@ internal sealed class RunningStandby : IAsyncDisposable
     public void HearAcceptor(ulong height, ReadOnlyMemory<byte> block)
     {
         Volatile.Write(ref _voted, height);
-        Follower.Hear(height, block);
+        Standby.Hear(height, block);
     }
 
     /// <summary>Takes a block that the leader has pushed; true if this silo's acceptor gets the blocks too.</summary>
     public bool HearLeader(ulong height, ReadOnlyMemory<byte> block)
     {
-        Follower.Hear(height, block);
+        Standby.Hear(height, block);
         return Volatile.Read(ref _voted) is > 0 and var voted && voted + MostAhead >= height;
     }
 
-    /// <summary>Ends the reading. The follower keeps what it has read.</summary>
+    /// <summary>Ends the reading. The standby keeps what it has read.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
@@ -53,7 +53,7 @@ internal sealed class RunningStandby : IAsyncDisposable
     public async Task EndAsync()
     {
         await DisposeAsync();
-        await Follower.EndAsync();
+        await Standby.EndAsync();
     }
 
     private async Task ReadFirstAsync(SemaphoreSlim replays)
@@ -61,11 +61,11 @@ internal sealed class RunningStandby : IAsyncDisposable
         await replays.WaitAsync(CancellationToken.None);
         try
         {
-            await Follower.CatchUpAsync(_stop.Token);
+            await Standby.CatchUpAsync(_stop.Token);
         }
         catch (Exception)
         {
-            // The follower's loop retries, and logs the cause.
+            // The standby's loop retries, and logs the cause.
         }
         finally
         {

@@ -8,13 +8,13 @@ namespace Synod.Grains;
 [Alias("synod.IFollowerGrain")]
 internal interface IStandbyGrain : IGrainWithStringKey
 {
-    /// <summary>Receives a block that the shard's leader proposes, so that the follower need not read it from the acceptors.</summary>
-    /// <returns>True if the follower gets the blocks from its own acceptor, and needs no more of them.</returns>
+    /// <summary>Receives a block that the shard's leader proposes, so that the standby need not read it from the acceptors.</summary>
+    /// <returns>True if the standby gets the blocks from its own acceptor, and needs no more of them.</returns>
     [Alias("hear")]
     Task<bool> HearAsync(ulong height, [Immutable] ReadOnlyMemory<byte> block);
 }
 
-/// <summary>Passes the leader's blocks to the shard's follower. <see cref="ComputedDirectory"/> places it on the follower's silo.</summary>
+/// <summary>Passes the leader's blocks to the shard's standby. <see cref="ComputedDirectory"/> places it on the standby's silo.</summary>
 [GrainType(GrainTypes.Standby)]
 [GrainDirectory(ComputedDirectory.Name)]
 [Reentrant]
@@ -25,14 +25,14 @@ internal sealed class StandbyGrain(SiloShards silo) : Grain, IStandbyGrain
 }
 
 /// <summary>
-/// Pushes each proposed block to the shard's follower while an acceptor votes on it. A slow or absent follower reads the missed blocks from
+/// Pushes each proposed block to the shard's standby while an acceptor votes on it. A slow or absent standby reads the missed blocks from
 /// the acceptors.
 /// </summary>
-internal sealed class FeedingAcceptor(IAcceptor acceptor, StandbyFeed teller) : IAcceptor
+internal sealed class FeedingAcceptor(IAcceptor acceptor, StandbyFeed feed) : IAcceptor
 {
     public ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken)
     {
-        teller.Tell(request);
+        feed.Tell(request);
         return acceptor.AskAsync(request, cancellationToken);
     }
 
@@ -45,13 +45,13 @@ internal sealed class FeedingAcceptor(IAcceptor acceptor, StandbyFeed teller) : 
     public ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) => acceptor.DestroyReplacedAsync(cancellationToken);
 }
 
-/// <summary>Pushes each proposed block to the shard's follower once, however many acceptors are asked.</summary>
+/// <summary>Pushes each proposed block to the shard's standby once, however many acceptors are asked.</summary>
 internal sealed class StandbyFeed(IGrainFactory grains, ShardLocations places, ShardKey shard)
 {
     // Further calls would only queue up, each holding its block in memory.
     private const int MaxUnderWay = 4;
 
-    // A follower that needs no pushes gets another one after this time, since its acceptor may have fallen out.
+    // A standby that needs no pushes gets another one after this time, since its acceptor may have fallen out.
     private static readonly TimeSpan Respite = TimeSpan.FromSeconds(1);
 
     private readonly string _key = shard.ToString();
@@ -83,7 +83,7 @@ internal sealed class StandbyFeed(IGrainFactory grains, ShardLocations places, S
         }
         catch (Exception)
         {
-            // This may fail without harm: the follower reads the block from the acceptors.
+            // This may fail without harm: the standby reads the block from the acceptors.
         }
         finally
         {

@@ -7,7 +7,7 @@ namespace Synod.Grains;
 
 /// <summary>
 /// A grain directory that computes locations, and neither stores them nor asks other silos. A slot is on the silo of the shard that calls
-/// it, and a front on that of its caller. A shard and its follower are where <see cref="ShardLocations"/> puts them.
+/// it, and a front on that of its caller. A shard and its standby are where <see cref="ShardLocations"/> puts them.
 /// </summary>
 /// <remarks>
 /// <para>

@@ -7,7 +7,7 @@ namespace Synod.Grains;
 
 /// <summary>
 /// Which silos a shard belongs to: rendezvous hashing (Thaler and Ravishankar 1998) over the active ones that have the ledger. The first
-/// that is not demoted leads it, and the first two hold it. When a silo goes, only its own shards move, each to its follower.
+/// that is not demoted leads it, and the first two hold it. When a silo goes, only its own shards move, each to its standby.
 /// </summary>
 /// <remarks>
 /// Every silo computes it from its own view of the cluster. Two views differ for moments; then a shard has two leaders, which slows it down

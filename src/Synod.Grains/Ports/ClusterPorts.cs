@@ -24,7 +24,7 @@ public sealed record ClusterPorts(
     /// <summary>Where the newest checkpoints are kept beside the votes; null for nowhere.</summary>
     public ICheckpointLog? Checkpoints { get; init; }
 
-    /// <summary>Asks the followers; null for a store that has none.</summary>
+    /// <summary>Asks the read replicas; null for a store that has none.</summary>
     public IFollowerProbe? Followers { get; init; }
 
     /// <summary>The witnesses; null for a service that has none.</summary>
@@ -36,7 +36,7 @@ public sealed record ClusterPorts(
     /// <summary>The store's declared format; null for a store that declares none.</summary>
     public IStoreFormat? Format { get; init; }
 
-    /// <summary>The ports for mending the votes; null for a store that is not mended.</summary>
+    /// <summary>The ports for repairing the votes; null for a store that is not repaired.</summary>
     public MendingPorts? Mending { get; init; }
 
     /// <summary>Has a listener told of the votes of this silo's own acceptor, if it has one.</summary>

@@ -7,7 +7,7 @@ internal abstract class SiloLoop : ILifecycleParticipant<ISiloLifecycle>, IDispo
     private Task _running = Task.CompletedTask;
 
     /// <summary>
-    /// The stage at which it starts: by default one before the shards are read. Reading them may need a mended record, or acceptors added
+    /// The stage at which it starts: by default one before the shards are read. Reading them may need a repaired record, or acceptors added
     /// since the silo started.
     /// </summary>
     protected virtual int Stage => ServiceLifecycleStage.ApplicationServices - 1;

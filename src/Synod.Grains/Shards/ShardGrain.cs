@@ -58,7 +58,7 @@ internal sealed partial class ShardGrain(
 
         var (shards, together) = info.Layout;
         _taken = key;
-        var follower = await silo.TakeAsync(key, GrainContext);
+        var standby = await silo.TakeAsync(key, GrainContext);
         _shard = new Shard(
             key,
             new ShardIdentity(shards, new ShardOrigin(ports.OriginPrefix, key).ToString())
@@ -76,7 +76,7 @@ internal sealed partial class ShardGrain(
             },
             options,
             logs.CreateLogger<Shard>(),
-            follower);
+            standby);
         _loop = _shard.RunAsync(_end.Token);
         if (shards > 1)
         {
@@ -146,8 +146,8 @@ internal sealed partial class ShardGrain(
 
     private AcceptorView Acceptors(ShardKey key)
     {
-        var teller = new StandbyFeed(GrainFactory, places, key);
-        return new AcceptorView(ports.Acceptors, (number, _) => Open(number) is { } one ? new FeedingAcceptor(one, teller) : null);
+        var feed = new StandbyFeed(GrainFactory, places, key);
+        return new AcceptorView(ports.Acceptors, (number, _) => Open(number) is { } one ? new FeedingAcceptor(one, feed) : null);
 
         IAcceptor? Open(int number) => ports.Acceptors.VotesOf(number) is not { } votes ? null
             : ports.SlotStorages.ContainsKey(number) ? new GrainAcceptor(GrainFactory, key, number, votes, _log)

@@ -71,7 +71,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
             return new ShardsHealth(
                 led.Select(shard => shard.Failure).FirstOrDefault(why => why is not null),
                 led.Select(shard => shard.TurnTime).DefaultIfEmpty().Max(),
-                FollowedHere.All(follower => !follower.IsBehind) && !led.Any(shard => IsElsewhere(shard.Key)));
+                FollowedHere.All(standby => !standby.IsBehind) && !led.Any(shard => IsElsewhere(shard.Key)));
         }
     }
 
@@ -82,7 +82,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     public int Known => _ledgers.Values.Where(ledger => !ledger.IsDeleted).Sum(ledger => ledger.Shards);
 
     /// <summary>The deletions in this silo's copy of the directory; null while it has none.</summary>
-    public IReadOnlyDictionary<LedgerName, LedgerDeletion>? Deletions => FindFollowed(ShardKey.Directory)?.Follower.Deletions
+    public IReadOnlyDictionary<LedgerName, LedgerDeletion>? Deletions => FindFollowed(ShardKey.Directory)?.Standby.Deletions
         ?? Held<Led?>(() => [_led.GetValueOrDefault(ShardKey.Directory)])[0]?.Shard?.Deletions;
 
     /// <summary>A ledger; null if this silo has not read of it yet.</summary>
@@ -97,15 +97,15 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         }
     }
 
-    /// <summary>Ends the leaders and followers of a deleted ledger, for good.</summary>
+    /// <summary>Ends the leaders and standbys of a deleted ledger, for good.</summary>
     public async Task CloseAsync(LedgerName ledger)
     {
         RunningStandby[] followed;
         lock (_lock)
         {
             _closed.Add(ledger);
-            followed = [.. _followed.Values.Where(one => one.Follower.Key.Ledger == ledger)];
-            Array.ForEach(followed, one => _followed.Remove(one.Follower.Key));
+            followed = [.. _followed.Values.Where(one => one.Standby.Key.Ledger == ledger)];
+            Array.ForEach(followed, one => _followed.Remove(one.Standby.Key));
         }
 
         await Task.WhenAll(followed.Select(one => one.EndAsync()));
@@ -121,12 +121,12 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         }
     }
 
-    /// <summary>Passes a leader's block to the shard's follower, if it is followed here.</summary>
-    /// <returns>True if the follower gets the blocks from this silo's acceptor anyway.</returns>
+    /// <summary>Passes a leader's block to the shard's standby, if it is followed here.</summary>
+    /// <returns>True if the standby gets the blocks from this silo's acceptor anyway.</returns>
     public bool Hear(ShardKey shard, ulong height, ReadOnlyMemory<byte> block) => FindFollowed(shard)?.HearLeader(height, block) == true;
 
     /// <summary>Stops following a shard that this silo is about to lead.</summary>
-    /// <returns>Its follower, for the leader to start from; null if there was none.</returns>
+    /// <returns>Its standby, for the leader to start from; null if there was none.</returns>
     public async Task<ShardStandby?> TakeAsync(ShardKey key, IGrainContext leader)
     {
         RunningStandby? followed;
@@ -142,7 +142,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         }
 
         await followed.DisposeAsync();
-        return followed.Follower;
+        return followed.Standby;
     }
 
     /// <summary>Registers the running leader of a shard that was taken.</summary>
@@ -219,8 +219,8 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         {
             cancellationToken.ThrowIfCancellationRequested();
             var late = all.Where(followed => !followed.FirstRead.IsCompleted).Select(followed => followed.Follower).ToArray();
-            var words = string.Join(", ", late.Take(4).Select(follower => string.Create(
-                CultureInfo.InvariantCulture, $"{follower.Key} is at block {follower.Height}")));
+            var words = string.Join(", ", late.Take(4).Select(standby => string.Create(
+                CultureInfo.InvariantCulture, $"{standby.Key} is at block {standby.Height}")));
             _readiness.Starting($"The silo reads {late.Length} of {all.Length} shards before it joins: {words}.");
             LogReading(late.Length, all.Length, words);
         }
@@ -336,17 +336,17 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     // Every silo follows or leads the directory's shard, so it knows each ledger's number of shards without asking.
     private async Task ReadLedgersAsync()
     {
-        ShardStandby? follower;
+        ShardStandby? standby;
         Shard? leader;
         lock (_lock)
         {
-            follower = _followed.GetValueOrDefault(ShardKey.Directory)?.Follower;
+            standby = _followed.GetValueOrDefault(ShardKey.Directory)?.Standby;
             leader = _led.GetValueOrDefault(ShardKey.Directory)?.Shard;
         }
 
         try
         {
-            var ledgers = follower?.Ledgers ?? (leader is null ? [] : await leader.LedgersAsync(CancellationToken.None));
+            var ledgers = standby?.Ledgers ?? (leader is null ? [] : await leader.LedgersAsync(CancellationToken.None));
             if (ChangesIn(ledgers) > ChangesIn(_ledgers.Values))
             {
                 _ledgers = ledgers.ToDictionary(ledger => ledger.Name);
@@ -357,7 +357,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
             // The list is read again.
         }
 
-        // A new follower of the directory has an older list at first.
+        // A new standby of the directory has an older list at first.
         static int ChangesIn(IEnumerable<LedgerInfo> ledgers) => ledgers.Sum(ledger => 1 + (ledger.Deletion?.Step ?? 0));
     }
 

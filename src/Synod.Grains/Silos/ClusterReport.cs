@@ -109,13 +109,13 @@ internal sealed class SiloGrain(SiloReport report, SiloShards shards, SiloHeartb
 
 /// <summary>The report of this silo for load balancers and operators.</summary>
 internal sealed class SiloReport(
-    SiloShards shards, SiloReadiness readiness, SiloRepair mending, SiloHeartbeats heartbeats, ShardLocations places, ClusterPorts ports,
+    SiloShards shards, SiloReadiness readiness, SiloRepair repair, SiloHeartbeats heartbeats, ShardLocations places, ClusterPorts ports,
     SiloFencing fencing, SiloDeletions deletions, ShardOptions options)
     : IDisposable
 {
     private readonly TroubleGauge _gauge = new(() => TroublesOf(ports, mending, shards, fencing, deletions));
     private readonly AcceptorCheck _quorum = new(
-        ports.Acceptors, options.AcceptorTimeout, ports.Time, number => mending.Mending?.Lost.GetValueOrDefault(number));
+        ports.Acceptors, options.AcceptorTimeout, ports.Time, number => repair.Votes?.Lost.GetValueOrDefault(number));
 
     /// <summary>Warnings about the silo's storage and about demoted silos, for operators.</summary>
     public IReadOnlyList<string> Warnings =>
@@ -142,28 +142,28 @@ internal sealed class SiloReport(
     public async ValueTask<UnavailableException?> FindGapAsync(CancellationToken cancellationToken) =>
         (heartbeats.Warnings.FirstOrDefault() ?? await FindSilentAcceptorAsync(cancellationToken)) is { } gap
             ? new UnavailableException(UnavailableReason.NoQuorum, gap)
-            : mending.Mending?.WhyNotWhole;
+            : repair.Votes?.WhyNotWhole;
 
     public async ValueTask<ProcessStatus> ReadAsync(CancellationToken cancellationToken) =>
         new(places.Here.Endpoint.ToString(), await CheckAsync(cancellationToken))
         {
             Copies = await _quorum.ReadAsync(cancellationToken),
             Warnings = Warnings,
-            Mending = mending.Mending?.Summaries ?? [],
+            Mending = repair.Votes?.Summaries ?? [],
             Witnessed = Shard.SummarizeWitnesses(shards.LedHere),
             Disk = ports.Index.Disk,
             Led = shards.LedStatus,
-            Followed = [.. shards.FollowedHere.Select(follower => (follower.Key, follower.Height))],
+            Followed = [.. shards.FollowedHere.Select(standby => (standby.Key, standby.Height))],
         };
 
     public void Dispose() => _gauge.Dispose();
 
     private static IReadOnlyList<Trouble> TroublesOf(
-        ClusterPorts ports, SiloRepair mending, SiloShards shards, SiloFencing fencing, SiloDeletions deletions) =>
+        ClusterPorts ports, SiloRepair repair, SiloShards shards, SiloFencing fencing, SiloDeletions deletions) =>
     [
         .. ProcessTroubles.Of(
-            ports.Acceptors, mending.Mending,
-            [.. shards.LedHere.SelectMany(shard => shard.Troubles), .. shards.FollowedHere.SelectMany(follower => follower.Troubles)]),
+            ports.Acceptors, repair.Votes,
+            [.. shards.LedHere.SelectMany(shard => shard.Troubles), .. shards.FollowedHere.SelectMany(standby => standby.Troubles)]),
         .. fencing.Fencing?.Troubles ?? [],
         .. deletions.Troubles,
     ];

@@ -17,7 +17,7 @@ internal sealed record ShardLag(ShardKey Shard, string Silo, ulong Height, ulong
 
     /// <summary>Finds the lags in the reports of all silos.</summary>
     /// <param name="reports">The reports.</param>
-    /// <param name="holdersOf">The addresses of a shard's leader and of its follower.</param>
+    /// <param name="holdersOf">The addresses of a shard's leader and of its standby.</param>
     public static ShardLag[] In(IReadOnlyList<ProcessStatus> reports, Func<ShardKey, IEnumerable<string>> holdersOf) =>
     [
         .. from report in reports

@@ -23,15 +23,15 @@ internal sealed class SiloFencing : SiloLoop
             : null;
     }
 
-    /// <summary>Null for a store that has no followers.</summary>
+    /// <summary>Null for a store that has no read replicas.</summary>
     public Fencing? Fencing { get; }
 
     public UnavailableException? Fence => Fencing?.Fence;
 
-    // After the shards are read, since they name the followers.
+    // After the shards are read, since they name the read replicas.
     protected override int Stage => ServiceLifecycleStage.ApplicationServices + 1;
 
-    // The silo asks before it joins, so that no shard moves to a silo that has to wait for a silent follower.
+    // The silo asks before it joins, so that no shard moves to a silo that has to wait for a silent read replica.
     protected override Task Started => Task.WhenAny(Fencing?.Asked ?? Task.CompletedTask, _needsCluster.Task);
 
     /// <summary>Why this silo's shards must not take a command; null if they may.</summary>

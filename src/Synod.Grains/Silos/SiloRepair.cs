@@ -5,8 +5,8 @@ namespace Synod.Grains;
 /// <summary>Runs the <see cref="Runtime.VoteRepair"/> of a silo's store.</summary>
 internal sealed class SiloRepair(ClusterPorts ports, SiloShards shards, ILogger<VoteRepair> log) : SiloLoop
 {
-    /// <summary>Null for a store that is not mended.</summary>
-    public VoteRepair? Mending { get; } = ports.Mending is { } mending ? new(mending, () => shards.LedHere, log) : null;
+    /// <summary>Null for a store that is not repaired.</summary>
+    public VoteRepair? Votes { get; } = ports.Mending is { } mending ? new(mending, () => shards.LedHere, log) : null;
 
-    protected override Task RunAsync(CancellationToken stop) => Mending?.RunAsync(stop) ?? Task.CompletedTask;
+    protected override Task RunAsync(CancellationToken stop) => Votes?.RunAsync(stop) ?? Task.CompletedTask;
 }

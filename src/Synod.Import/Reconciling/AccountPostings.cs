@@ -73,7 +73,7 @@ internal sealed class AccountPostings(ILedgerLines source, ImportLedger ledger, 
             var found = await source.FindAsync(batch.Select(line => line.Id));
             foreach (var line in batch)
             {
-                // A follower may have one shard's leg before it has the transaction.
+                // A read replica may have one shard's leg before it has the transaction.
                 Add(found.GetValueOrDefault(line.Id) ?? new(line.Id, [], "", Metadata.None, null), line.EffectiveAt, line.Debit);
             }
 

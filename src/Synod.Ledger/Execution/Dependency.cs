@@ -2,7 +2,7 @@ namespace Synod.Ledger;
 
 /// <summary>
 /// An entry's requirement on another shard. Copies of a ledger's chains are a consistent cut if they meet all dependencies of their entries
-/// (docs/internals/cross-shard.md, "Consistent cuts"). Follower, backup, restore and audit take the rule from here.
+/// (docs/internals/cross-shard.md, "Consistent cuts"). Read replica, backup, restore and audit take the rule from here.
 /// </summary>
 /// <param name="Entry">The position of the dependent entry in its block, from 0.</param>
 /// <param name="Shard">The number of the other shard.</param>

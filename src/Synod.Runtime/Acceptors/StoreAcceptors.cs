@@ -37,7 +37,7 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
     /// <summary>Why the change that this process carries out does not go on; null if it does.</summary>
     internal string? Trouble { get; set; }
 
-    /// <summary>The last slot of the key log that this process has read, up to which the votes are mended; 0 for none.</summary>
+    /// <summary>The last slot of the key log that this process has read, up to which the votes are repaired; 0 for none.</summary>
     internal ulong KeyLogEnd { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>How long an acceptor may take to answer before a change, or once it is retired.</summary>

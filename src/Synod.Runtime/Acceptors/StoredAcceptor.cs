@@ -123,7 +123,7 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
     private sealed record Remembered(Slot Slot, StoredSlot Stored);
 }
 
-/// <summary>A read-only acceptor, which reads the votes from their store. Followers use only these.</summary>
+/// <summary>A read-only acceptor, which reads the votes from their store. Read replicas use only these.</summary>
 /// <param name="shard">The shard.</param>
 /// <param name="votes">The acceptor's votes.</param>
 public sealed class VoteReader(ShardKey shard, ISlotStore votes) : IAcceptor

@@ -82,7 +82,7 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
             }
             catch (StoreException) when (_usesLog)
             {
-                // The host must start, to vote and to mend. The next refresh reports the failure.
+                // The host must start, to vote and to repair. The next refresh reports the failure.
             }
 
             return _store = store;

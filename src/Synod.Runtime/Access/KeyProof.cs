@@ -5,8 +5,8 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Proves to a follower that its caller has a signing key of the store (docs/reference/formats.md, "Read replicas"). A restore has that
-/// key, and no key of the follower's callers. A proof is good for the checkpoints of one ledger, for an hour.
+/// Proves to a read replica that its caller has a signing key of the store (docs/reference/formats.md, "Read replicas"). A restore has that
+/// key, and no key of the read replica's callers. A proof is good for the checkpoints of one ledger, for an hour.
 /// </summary>
 public static class KeyProof
 {

@@ -26,7 +26,7 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
         BlockDraft draft, IReadOnlyDictionary<TransactionId, TransactionPlace>? lookUp, ReadOnlyMemory<byte>? next,
         CancellationToken cancellationToken)
     {
-        // Followers and members cannot sign again, so they keep every checkpoint.
+        // Read replicas and members cannot sign again, so they keep every checkpoint.
         var (header, isOptional) = (draft.Block.Header, decisionOf is null && KeptCheckpoints.IsOptional(draft));
         var row = new BlockRow(
             header.Height, header.Hash(), draft.FirstIndex, draft.EntryCount, header.Timestamp,

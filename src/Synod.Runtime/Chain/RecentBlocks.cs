@@ -1,8 +1,8 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The newest blocks with their checkpoints, kept while a follower is near the tip. Reading each back from the index and an acceptor would
-/// cost a good part of making it. A shard without a follower keeps none.
+/// The newest blocks with their checkpoints, kept while a read replica is near the tip. Reading each back from the index and an acceptor
+/// would cost a good part of making it. A shard without a read replica keeps none.
 /// </summary>
 internal sealed class RecentBlocks
 {
@@ -31,7 +31,7 @@ internal sealed class RecentBlocks
         }
     }
 
-    /// <summary>Keeps the next block, if a follower may ask for it soon.</summary>
+    /// <summary>Keeps the next block, if a read replica may ask for it soon.</summary>
     /// <param name="block">The block.</param>
     /// <param name="checkpoint">Its checkpoint.</param>
     /// <param name="erasures">The <see cref="Erasures"/> when the block was applied.</param>

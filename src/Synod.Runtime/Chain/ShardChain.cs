@@ -113,10 +113,10 @@ internal sealed class ShardChain(
         return state.Height;
     }
 
-    /// <summary>Continues from the state that a follower has read, if its newest block is among the votes.</summary>
+    /// <summary>Continues from the state that a standby has read, if its newest block is among the votes.</summary>
     /// <returns>The height that it starts from.</returns>
     /// <exception cref="CorruptRecordException">
-    /// The block is not among the votes: votes were lost, or the follower read another chain.
+    /// The block is not among the votes: votes were lost, or the standby read another chain.
     /// </exception>
     public async ValueTask<ulong> TakeOverAsync(CancellationToken cancellationToken)
     {

@@ -26,7 +26,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     /// <summary>The damage that reads of the shard have found.</summary>
     public FoundDamage Damage { get; } = new(shard);
 
-    /// <summary>The newest blocks that were appended, for followers.</summary>
+    /// <summary>The newest blocks that were appended, for read replicas.</summary>
     public RecentBlocks Recent { get; } = new();
 
     /// <summary>Appends a block in the background, after the earlier ones.</summary>

@@ -8,7 +8,7 @@ namespace Synod.Runtime;
 /// </summary>
 /// <remarks>
 /// <para>
-/// A follower is started once and stopped once. Its chain then passes to the <see cref="Shard"/> that is made from it, or is dropped. It
+/// A standby is started once and stopped once. Its chain then passes to the <see cref="Shard"/> that is made from it, or is dropped. It
 /// stops between two blocks, so the chain is consistent.
 /// </para>
 /// <para>
@@ -16,7 +16,7 @@ namespace Synod.Runtime;
 /// next one names it, since no leader proposes a block before its predecessor is chosen.
 /// </para>
 /// <para>
-/// The follower may be behind. So the next leader still runs leader recovery, and first checks that the follower's newest block is among
+/// The standby may be behind. So the next leader still runs leader recovery, and first checks that the standby's newest block is among
 /// the votes.
 /// </para>
 /// </remarks>
@@ -26,7 +26,7 @@ public sealed class ShardStandby
     private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
 
-    // For a follower that has every block that it heard of. The next one wakes it.
+    // For a standby that has every block that it heard of. The next one wakes it.
     private static readonly TimeSpan Rest = TimeSpan.FromMinutes(1);
 
     /// <summary>The most blocks that wait to be executed. Missing ones are read from the acceptors.</summary>
@@ -49,7 +49,7 @@ public sealed class ShardStandby
     private volatile StrongBox<long>? _caughtUp;
     private volatile bool _hasEnded;
 
-    /// <summary>A follower that has read nothing yet.</summary>
+    /// <summary>A standby that has read nothing yet.</summary>
     public ShardStandby(ShardKey key, ShardPorts ports, ShardOptions options, ILogger log)
     {
         ArgumentNullException.ThrowIfNull(ports);
@@ -87,7 +87,7 @@ public sealed class ShardStandby
     {
         lock (_lock)
         {
-            // Mending and erasures write the votes of old blocks.
+            // Repairs and erasures write the votes of old blocks.
             if (_heard.Count < MaxHeard && height >= _awaited)
             {
                 _heard[height] = block;
@@ -134,7 +134,7 @@ public sealed class ShardStandby
         return Height > before;
     }
 
-    /// <summary>The follower's work that fails now.</summary>
+    /// <summary>The standby's work that fails now.</summary>
     public IEnumerable<Trouble> Troubles =>
         [.. Trouble.Of(BackgroundWork.Following, _trouble), .. Trouble.Of(BackgroundWork.Snapshots, Chain.SnapshotTrouble)];
 
@@ -149,7 +149,7 @@ public sealed class ShardStandby
                 pause = await CatchUpAsync(stop) ? ShortestPause : Longer(pause);
                 if (_caughtUp is null || pause > ShortestPause)
                 {
-                    // Appends trail: only later blocks would show that one has failed, and the follower would seem current until then.
+                    // Appends trail: only later blocks would show that one has failed, and the standby would seem current until then.
                     await Chain.Index.DrainAsync();
                 }
 
@@ -169,7 +169,7 @@ public sealed class ShardStandby
             }
             catch (Exception e)
             {
-                // The follower's chain is abandoned. The next leader loads its own, and finds the same fault if it is permanent.
+                // The standby's chain is abandoned. The next leader loads its own, and finds the same fault if it is permanent.
                 _hasEnded = true;
                 _trouble = $"{Key} is not followed any more, so taking it over would be slow. {e.Message}";
                 _log.LogError(e, "{Shard} is not followed any more: {Reason}", Key, e.Message);
@@ -180,7 +180,7 @@ public sealed class ShardStandby
         }
     }
 
-    /// <summary>Finishes running work, and saves a snapshot for the next start. For a follower that does not become a leader.</summary>
+    /// <summary>Finishes running work, and saves a snapshot for the next start. For a standby that does not become a leader.</summary>
     public async Task EndAsync()
     {
         if (IsSound)
@@ -273,7 +273,7 @@ public sealed class ShardStandby
         }
         catch (Exception e) when (e is TimeoutException or OperationCanceledException)
         {
-            // No block was pushed, or the follower is stopping.
+            // No block was pushed, or the standby is stopping.
         }
 
         if (_isResting)

@@ -66,7 +66,7 @@ public sealed partial class LedgerShards
             return new LedgerView(info, heads);
         }
 
-        // A shard may have missed a timeline that was set back at once, or a follower may not have copied its beginning yet.
+        // A shard may have missed a timeline that was set back at once, or a read replica may not have copied its beginning yet.
         var ofShards = await AskEachAsync(new ListSetbacks(), cancellationToken);
         var setbacks = ofShards.SelectMany(own => own).OrderBy(one => one.Began).DistinctBy(one => one.Timeline).Select(first => first with
         {

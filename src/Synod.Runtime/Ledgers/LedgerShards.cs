@@ -33,7 +33,7 @@ public sealed partial class LedgerShards(
     /// <summary>Admits one long statement at a time, since each takes up to 64 MiB while it is built.</summary>
     internal SemaphoreSlim LongStatements { get; } = new(1);
 
-    /// <summary>Admits one change of the noted followers at a time.</summary>
+    /// <summary>Admits one change of the noted read replicas at a time.</summary>
     internal SemaphoreSlim NotingFollower { get; } = new(1);
 
     /// <summary>The shard that an account is on.</summary>

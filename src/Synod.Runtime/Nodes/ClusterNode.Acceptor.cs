@@ -2,12 +2,12 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <content>This machine's acceptor, and its part in a change of the acceptors.</content>
+/// <content>This node's acceptor, and its part in a change of the acceptors.</content>
 public sealed partial class ClusterNode
 {
     private readonly SemaphoreSlim _creating = new(1);
 
-    /// <summary>Called after this machine's acceptor has stored a vote.</summary>
+    /// <summary>Called after this node's acceptor has stored a vote.</summary>
     public VoteListener? Voted { get; set; }
 
     /// <summary>Takes a decided plan into the description, and deletes the earlier acceptors that it has retired.</summary>
@@ -20,9 +20,9 @@ public sealed partial class ClusterNode
     }
 
     /// <summary>
-    /// Makes an empty acceptor for a requested plan that is not decided yet. The one that this machine had votes no more.
+    /// Makes an empty acceptor for a requested plan that is not decided yet. The one that this node had votes no more.
     /// </summary>
-    /// <exception cref="StoreException">The number was used, the store needs this machine's acceptor, or the disk fails.</exception>
+    /// <exception cref="StoreException">The number was used, the store needs this node's acceptor, or the disk fails.</exception>
     public async Task CreateAcceptorAsync(string store, int number, AcceptorPlan requested, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(requested);
@@ -73,7 +73,7 @@ public sealed partial class ClusterNode
             return $"It has acceptor {own} already.";
         }
 
-        // The other machines that get a new acceptor are asked at the same time, and give up theirs too.
+        // The other nodes that get a new acceptor are asked at the same time, and give up theirs too.
         var others = requested.Incoming.Where(place => place.Number != number).Select(place => place.At);
         AcceptorPlace[] ending = [.. plan.Acceptors.Where(place => place.Number == own || others.Contains(place.At))];
         var rest = await new QuorumCheck(Acceptors, [.. plan.Acceptors.Except(ending)], NodeCalls.Timeout, time)
@@ -100,7 +100,7 @@ public sealed partial class ClusterNode
     {
         await DescribeAsync(own => Plan.Revision > own.Acceptors.Revision ? own with { Plan = Plan } : null);
 
-        // The port serves only the machine's newest acceptor, so no erasure would reach an earlier one.
+        // The port serves only the node's newest acceptor, so no erasure would reach an earlier one.
         await _describing.WaitAsync(CancellationToken.None);
         try
         {
@@ -115,7 +115,7 @@ public sealed partial class ClusterNode
         }
     }
 
-    // A full disk must not stop a machine that can still serve. After a restart it reads the plan again.
+    // A full disk must not stop a node that can still serve. After a restart it reads the plan again.
     private async Task TryFollowPlanAsync()
     {
         try
@@ -138,7 +138,7 @@ public sealed partial class ClusterNode
                 : throw new CorruptRecordException("This directory is new, and the other machines are in use.");
             if (await heard.FindForgottenAsync(votes, cancellationToken) is { } forgotten)
             {
-                // Saves the other machines' marks locally, so that the acceptor stays lost even if those machines forget them.
+                // Saves the other nodes' marks locally, so that the acceptor stays lost even if those nodes forget them.
                 await TryWriteNotesAsync();
                 throw new CorruptRecordException(forgotten);
             }
@@ -166,7 +166,7 @@ public sealed partial class ClusterNode
     // One object, so that no thread sees a new acceptor under the number of the one before.
     private sealed record OwnVotes(int Number, ISlotStore Votes);
 
-    /// <summary>The acceptors as this machine reaches them: its own without the network, and the others with a note of each vote.</summary>
+    /// <summary>The acceptors as this node reaches them: its own without the network, and the others with a note of each vote.</summary>
     private sealed class OwnAcceptors(ClusterNode node, INodePeers peers, IEntropy entropy, TimeProvider time)
         : NodeAcceptors(node._description, peers, entropy, time)
     {

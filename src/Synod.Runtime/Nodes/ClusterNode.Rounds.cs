@@ -3,7 +3,7 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <content>The rounds of a started machine: it asks how far the other acceptors are, writes that down, and mends its own votes.</content>
+/// <content>The rounds of a started node: it asks how far the other acceptors are, writes that down, and repairs its own votes.</content>
 public sealed partial class ClusterNode
 {
     private static readonly TimeSpan RoundPause = TimeSpan.FromSeconds(2);
@@ -22,13 +22,13 @@ public sealed partial class ClusterNode
 
     private long _fetched;
 
-    /// <summary>What the last round found missing, for operators: other machines, and votes of this one.</summary>
+    /// <summary>What the last round found missing, for operators: other nodes, and votes of this one.</summary>
     public IReadOnlyList<string> Missing => [.. _silent, .. new[] { MissingVotes, _notesFailure }.OfType<string>()];
 
-    /// <summary>Why this machine's acceptor may lack votes; null if the newest round left none missing, or if it has no acceptor.</summary>
+    /// <summary>Why this node's acceptor may lack votes; null if the newest round left none missing, or if it has no acceptor.</summary>
     public UnavailableException? WhyNotWhole => IsInBase ? _notWhole : null;
 
-    /// <summary>Why this machine has no acceptor with the votes that it missed before its start; null if it has one.</summary>
+    /// <summary>Why this node has no acceptor with the votes that it missed before its start; null if it has one.</summary>
     public UnavailableException? WhyNotVoting => !IsInBase ? new(UnavailableReason.NoQuorum, Lost ?? "This machine has no acceptor.")
         : _hasCaughtUp ? null
         : new(UnavailableReason.Starting, MissingVotes ?? "The machine has not compared its votes with those of a majority yet.");
@@ -36,10 +36,10 @@ public sealed partial class ClusterNode
     /// <summary>The failures of the rounds, for operators; null for each kind that does not fail.</summary>
     internal string?[] Failures => [_mendingFailure is null ? null : MissingVotes, _notesFailure, _defect];
 
-    /// <summary>How many missing votes this machine has fetched since its start.</summary>
+    /// <summary>How many missing votes this node has fetched since its start.</summary>
     internal long Fetched => Interlocked.Read(ref _fetched);
 
-    /// <summary>For each chain, a slot up to which all are decided, and this machine's acceptor has voted.</summary>
+    /// <summary>For each chain, a slot up to which all are decided, and this node's acceptor has voted.</summary>
     internal IReadOnlyDictionary<ShardKey, ulong> Decided =>
         _gaps!.Whole.Where(chain => chain.Value > 0).ToDictionary(chain => chain.Key, chain => chain.Value - 1);
 
@@ -84,7 +84,7 @@ public sealed partial class ClusterNode
         }
     }
 
-    // A leader writes its own machine's votes without the network, so the other machines learn of them only by asking.
+    // A leader writes its own node's votes without the network, so the other nodes learn of them only by asking.
     private async Task KeepAskingAsync(CancellationToken stop)
     {
         for (var written = time.GetTimestamp(); ; await Task.Delay(RoundPause, time, stop))
@@ -94,7 +94,7 @@ public sealed partial class ClusterNode
             _hearsAll = _silent.Length == 0;
             _hearsMajority = _silent.Length < Quorum.Majority(Plan.Acceptors.Count);
 
-            // A machine that does not answer may have been replaced.
+            // A node that does not answer may have been replaced.
             if (_silent.Length > 0)
             {
                 await TryRefreshAsync(stop);
@@ -113,7 +113,7 @@ public sealed partial class ClusterNode
         var (peer, store) = (PeerOf(number), _description.Store!);
         Heard(number).Add(await peer.HeardAsync(store, number, cancellationToken));
 
-        // Slot 0 never has a record. The read fails if the machine answers and its acceptor is lost.
+        // Slot 0 never has a record. The read fails if the node answers and its acceptor is lost.
         await peer.VotesOf(store, number).ReadAsync(ShardKey.Directory, default, cancellationToken);
         return Heard(number);
     }
@@ -139,7 +139,7 @@ public sealed partial class ClusterNode
         }
     }
 
-    /// <returns>Why a shard was not mended; null if all were.</returns>
+    /// <returns>Why a shard was not repaired; null if all were.</returns>
     private async Task<string?> MendAsync(AcceptorPlan plan, KeyValuePair<ShardKey, VoteMark>[] marks, CancellationToken stop)
     {
         var gaps = _gaps!;
@@ -180,7 +180,7 @@ public sealed partial class ClusterNode
         }
     }
 
-    // A full disk must not stop a machine that can still serve.
+    // A full disk must not stop a node that can still serve.
     private async Task TryWriteNotesAsync()
     {
         try

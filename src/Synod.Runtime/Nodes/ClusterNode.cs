@@ -5,15 +5,15 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// One of several machines that keep a store together: its start, and its answers to the others (docs/operate/cluster.md).
+/// One of several nodes that keep a store together: its start, and its answers to the others (docs/operate/cluster.md).
 /// </summary>
 /// <remarks>
-/// The host writes the description down, creates this, offers its answers to the other machines, and only then starts it: machines that
+/// The host writes the description down, creates this, offers its answers to the other nodes, and only then starts it: nodes that
 /// start together wait for each other's answers.
 /// </remarks>
 /// <param name="description">The description that is on the disk.</param>
 /// <param name="disk">The disk.</param>
-/// <param name="peers">The machines.</param>
+/// <param name="peers">The nodes.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for time-outs and pauses.</param>
 [SuppressMessage(
@@ -41,7 +41,7 @@ public sealed partial class ClusterNode(
     /// <summary>After the start, the acceptors of the store.</summary>
     public NodeAcceptors Acceptors => _acceptors ?? throw new StoreException("It is starting.");
 
-    /// <summary>Why this machine's acceptor is lost, for an operator; null if it is not, or if it was replaced.</summary>
+    /// <summary>Why this node's acceptor is lost, for an operator; null if it is not, or if it was replaced.</summary>
     public string? Lost => _acceptors?.WhyLost(_description.Place);
 
     private AcceptorPlan Plan => _acceptors?.Plan ?? _description.Acceptors;
@@ -49,9 +49,9 @@ public sealed partial class ClusterNode(
     private IEnumerable<int> Others => Plan.All.Select(place => place.Number).Where(number => number != _description.Place);
 
     /// <summary>Completes the first start, unless that is done: finds the store, and makes the acceptor's file.</summary>
-    /// <param name="waiting">Called each time that machines are missing.</param>
+    /// <param name="waiting">Called each time that nodes are missing.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="MachineRefusedException">The machines were not started alike.</exception>
+    /// <exception cref="MachineRefusedException">The nodes were not started alike.</exception>
     /// <exception cref="StoreException">The disk fails.</exception>
     public async Task JoinAsync(Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
@@ -70,10 +70,10 @@ public sealed partial class ClusterNode(
         _description = complete;
     }
 
-    /// <summary>Joins, checks that this machine's acceptor has forgotten nothing, and lets it vote.</summary>
-    /// <param name="waiting">Called each time that machines are missing.</param>
+    /// <summary>Joins, checks that this node's acceptor has forgotten nothing, and lets it vote.</summary>
+    /// <param name="waiting">Called each time that nodes are missing.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="MachineRefusedException">The machines were not started alike, or the store's format is too new.</exception>
+    /// <exception cref="MachineRefusedException">The nodes were not started alike, or the store's format is too new.</exception>
     /// <exception cref="StoreException">The disk fails.</exception>
     public async Task StartAsync(Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
@@ -96,8 +96,8 @@ public sealed partial class ClusterNode(
         _hasStarted = true;
     }
 
-    /// <summary>Waits until a majority of the acceptors votes. Machines that start together end their checks at different times.</summary>
-    /// <param name="waiting">Called each time that machines are missing.</param>
+    /// <summary>Waits until a majority of the acceptors votes. Nodes that start together end their checks at different times.</summary>
+    /// <param name="waiting">Called each time that nodes are missing.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     public async Task WaitForVotersAsync(Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
@@ -112,8 +112,8 @@ public sealed partial class ClusterNode(
         }
     }
 
-    /// <summary>Waits until no other machine needs this one for its first start: each has its store, or has ended.</summary>
-    /// <param name="waiting">Called each time that machines are not done.</param>
+    /// <summary>Waits until no other node needs this one for its first start: each has its store, or has ended.</summary>
+    /// <param name="waiting">Called each time that nodes are not done.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     public async Task WaitUntilKnownAsync(Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
@@ -133,7 +133,7 @@ public sealed partial class ClusterNode(
         }
     }
 
-    /// <summary>This machine's votes, for a request of another machine.</summary>
+    /// <summary>This node's votes, for a request of another node.</summary>
     /// <exception cref="StoreException">The request names another store or acceptor, or the acceptor does not vote.</exception>
     public ISlotStore VotesFor(string store, int acceptor)
     {
@@ -141,7 +141,7 @@ public sealed partial class ClusterNode(
         return OwnOf(acceptor) ?? throw new StoreException(_lost ?? "It is starting, and does not vote yet.");
     }
 
-    /// <summary>The newest record in each shard that this machine has heard of an acceptor.</summary>
+    /// <summary>The newest record in each shard that this node has heard of an acceptor.</summary>
     /// <exception cref="StoreException">The request names another store, or no acceptor.</exception>
     public IReadOnlyDictionary<ShardKey, VoteMark> HeardOf(string store, int acceptor)
     {
@@ -152,7 +152,7 @@ public sealed partial class ClusterNode(
             : throw new StoreException($"The store has no acceptor {acceptor}.");
     }
 
-    /// <summary>Checks that this is the machine of an acceptor, so that no machine is counted twice.</summary>
+    /// <summary>Checks that this is the node of an acceptor, so that no node is counted twice.</summary>
     /// <exception cref="StoreException">It is another one.</exception>
     public void RequirePlace(string store, int place)
     {
@@ -166,7 +166,7 @@ public sealed partial class ClusterNode(
         }
     }
 
-    /// <summary>Checks that this is a machine of a store.</summary>
+    /// <summary>Checks that this is a node of a store.</summary>
     /// <exception cref="StoreException">It has another store, or none yet.</exception>
     public void RequireStore(string store)
     {
@@ -176,7 +176,7 @@ public sealed partial class ClusterNode(
         }
     }
 
-    /// <summary>Durably raises the format in this machine's description.</summary>
+    /// <summary>Durably raises the format in this node's description.</summary>
     /// <exception cref="StoreException">This program does not know the format, or the disk fails.</exception>
     public async Task RaiseFormatAsync(int format)
     {
@@ -217,7 +217,7 @@ public sealed partial class ClusterNode(
     private static string TooNew(int format) =>
         $"The store needs format {format}; this program reads formats up to {StoreFormats.Newest}. Use a later version of Synod.";
 
-    // Waits until a majority of the machines with acceptors has told the store's format, and what it heard of this acceptor.
+    // Waits until a majority of the nodes with acceptors has told the store's format, and what it heard of this acceptor.
     private async Task AskOthersAsync(Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
         while (true)

@@ -4,16 +4,16 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>Finds the store of a machine that has none yet, and its place in the list.</summary>
+/// <summary>Finds the store of a node that has none yet, and its place in the list.</summary>
 /// <remarks>
 /// An acceptor that came back empty under its number would vote again, and two blocks could be chosen in one slot. So a store is named
 /// after the ids of its directories. An emptied directory has a new id, and belongs to another store, whatever was interrupted.
 /// </remarks>
 internal static class FirstStart
 {
-    /// <summary>Asks the machines until they show a store in use, or until all answer: the name of a new store needs every id.</summary>
-    /// <returns>The machine's complete description, which the caller writes down after it has made the acceptor's file.</returns>
-    /// <exception cref="MachineRefusedException">The machines were not started alike.</exception>
+    /// <summary>Asks the nodes until they show a store in use, or until all answer: the name of a new store needs every id.</summary>
+    /// <returns>The node's complete description, which the caller writes down after it has made the acceptor's file.</returns>
+    /// <exception cref="MachineRefusedException">The nodes were not started alike.</exception>
     public static async Task<NodeDescription> RunAsync(
         NodeDescription own, INodePeers peers, Action<NodeWait> waiting, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -40,7 +40,7 @@ internal static class FirstStart
         }
     }
 
-    // A new machine must not wait for the dead one that it replaces. It joins without an acceptor, which is always safe.
+    // A new node must not wait for the dead one that it replaces. It joins without an acceptor, which is always safe.
     private static NodeDescription? JoinInUse(NodeDescription own, NodeDescription?[] answers)
     {
         var known = answers.OfType<NodeDescription>().Where(machine => machine.Store is not null && own.Backup is null).ToArray();
@@ -69,7 +69,7 @@ internal static class FirstStart
         Place = place,
     };
 
-    // Null for a machine outside the list, while the listed ones have no store.
+    // Null for a node outside the list, while the listed ones have no store.
     private static NodeDescription? Decide(NodeDescription own, NodeDescription[] all)
     {
         if (all.DistinctBy(machine => machine.Id).Count() < all.Length)
@@ -94,7 +94,7 @@ internal static class FirstStart
             return null;
         }
 
-        // This machine may have lost its disk, while its store still exists on machines that joined later.
+        // This node may have lost its disk, while its store still exists on nodes that joined later.
         if (all.Length == 1)
         {
             throw new MachineRefusedException(

@@ -2,7 +2,7 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>The newest record of one acceptor in each shard, as far as this machine knows. Any thread may use it.</summary>
+/// <summary>The newest record of one acceptor in each shard, as far as this node knows. Any thread may use it.</summary>
 internal sealed class HeardVotes
 {
     private readonly Lock _lock = new();
@@ -59,7 +59,7 @@ internal sealed class HeardVotes
 }
 
 /// <summary>An acceptor's votes, with a notice of each record that is written.</summary>
-/// <param name="votes">Finds the votes for each call, since their machine may get a new name.</param>
+/// <param name="votes">Finds the votes for each call, since their node may get a new name.</param>
 /// <param name="written">Called when a record is durable.</param>
 internal sealed class WatchedVotes(Func<ISlotStore> votes, Action<ShardKey, Slot, SlotState> written) : ISlotStore
 {

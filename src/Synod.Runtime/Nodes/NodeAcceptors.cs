@@ -3,13 +3,13 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>The acceptors of a store on machines, as any process reaches them. The acceptors decide the plan themselves.</summary>
+/// <summary>The acceptors of a store on nodes, as any process reaches them. The acceptors decide the plan themselves.</summary>
 /// <remarks>
 /// Revision n is slot n of a chain of its own, decided by the newest set of revision n - 1. Its slots are never settled. Instead each
-/// machine keeps the newest plan in its description, and a reader whose set is gone takes a newer plan from there.
+/// node keeps the newest plan in its description, and a reader whose set is gone takes a newer plan from there.
 /// </remarks>
-/// <param name="description">The description of a machine that has its store.</param>
-/// <param name="peers">The other machines.</param>
+/// <param name="description">The description of a node that has its store.</param>
+/// <param name="peers">The other nodes.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for time-outs and pauses.</param>
 public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntropy entropy, TimeProvider time)
@@ -76,7 +76,7 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
     {
         await RefreshAsync(cancellationToken);
 
-        // Revision 0 is this machine's own list, which those of the others need not equal.
+        // Revision 0 is this node's own list, which those of the others need not equal.
         if (Plan is var plan && (plan.Revision == 0 || renamed.Except(plan.All).Any()))
         {
             await ReplaceAsync(
@@ -85,7 +85,7 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
         }
     }
 
-    /// <summary>Takes a plan that another machine knows to be decided.</summary>
+    /// <summary>Takes a plan that another node knows to be decided.</summary>
     public ValueTask LearnAsync(AcceptorPlan plan) => AdoptAsync(plan);
 
     /// <summary>The address at which an acceptor of the plan is asked.</summary>
@@ -181,12 +181,12 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
 
         if (machine.Place != retired.Number)
         {
-            // When this returns, the machine has deleted its earlier acceptors.
+            // When this returns, the node has deleted its earlier acceptors.
             await peer.KeepPlanAsync(_store, Plan, limit.Token).AsTask().WaitAsync(limit.Token);
             return false;
         }
 
-        // Slot 0 never has a record. The read fails if the machine answers and its acceptor is lost.
+        // Slot 0 never has a record. The read fails if the node answers and its acceptor is lost.
         var votes = peer.VotesOf(_store, retired.Number);
         await votes.ReadAsync(ShardKey.Directory, default, limit.Token).AsTask().WaitAsync(limit.Token);
         await (erase?.Invoke(votes) ?? Task.CompletedTask);

@@ -2,15 +2,15 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>The answer of one machine, or why there is none.</summary>
-/// <param name="Number">The number of the machine's acceptor, or its place in the list.</param>
+/// <summary>The answer of one node, or why there is none.</summary>
+/// <param name="Number">The number of the node's acceptor, or its place in the list.</param>
 /// <param name="Value">The answer; null for none.</param>
 /// <param name="Failure">Why there is none.</param>
 internal sealed record NodeAnswer<T>(int Number, T? Value, string? Failure)
     where T : class;
 
-/// <summary>What a machine waits for at its start.</summary>
-/// <param name="Summary">A sentence that names machines by their places only, and may be shown to any caller.</param>
+/// <summary>What a node waits for at its start.</summary>
+/// <param name="Summary">A sentence that names nodes by their places only, and may be shown to any caller.</param>
 /// <param name="Causes">Why each of them is missing, for the operator.</param>
 public sealed record NodeWait(string Summary, string Causes)
 {
@@ -22,13 +22,13 @@ public sealed record NodeWait(string Summary, string Causes)
         string.Join(' ', missing.Select(one => one.Why)));
 }
 
-/// <summary>This machine cannot start as it was asked to. The message is for an operator and says what to do.</summary>
+/// <summary>This node cannot start as it was asked to. The message is for an operator and says what to do.</summary>
 public sealed class MachineRefusedException(string message, Exception? inner = null) : Exception(message, inner);
 
-/// <summary>Calls to all machines of a store.</summary>
+/// <summary>Calls to all nodes of a store.</summary>
 internal static class NodeCalls
 {
-    /// <summary>How long one machine may take for one request.</summary>
+    /// <summary>How long one node may take for one request.</summary>
     public static readonly TimeSpan Timeout = Timeouts.Acceptor;
 
     /// <summary>The pause of a start before it asks again.</summary>
@@ -37,7 +37,7 @@ internal static class NodeCalls
     public static AcceptorSet AcceptorsOf(ShardKey chain, IReadOnlyList<ISlotStore?> votes, TimeProvider time) =>
         new([.. votes.Select(store => store is null ? null : new StoredAcceptor(chain, store))], Timeout, time) { YieldsAtOnce = true };
 
-    /// <summary>Asks machines at once, and waits until each has answered or failed.</summary>
+    /// <summary>Asks nodes at once, and waits until each has answered or failed.</summary>
     public static async Task<NodeAnswer<T>[]> AskEachAsync<T>(
         IEnumerable<int> numbers, Func<int, CancellationToken, ValueTask<T>> ask, TimeProvider time, CancellationToken cancellationToken)
         where T : class
@@ -63,7 +63,7 @@ internal static class NodeCalls
         return answers;
     }
 
-    /// <summary>The machines that did not answer, and why.</summary>
+    /// <summary>The nodes that did not answer, and why.</summary>
     public static (int Number, string Why)[] Missing<T>(this IEnumerable<NodeAnswer<T>> answers)
         where T : class => [.. answers.Where(answer => answer.Value is null).Select(answer => (answer.Number, answer.Failure!))];
 

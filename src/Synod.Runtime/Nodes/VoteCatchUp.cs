@@ -2,13 +2,13 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>Gives this machine's acceptor the votes that it missed, so that blocks from its absence do not stay on two disks.</summary>
+/// <summary>Gives this node's acceptor the votes that it missed, so that blocks from its absence do not stay on two disks.</summary>
 /// <remarks>
 /// A vote of another acceptor shows that a proposer sent that request. The mender delivers the request once more, which Paxos allows at any
 /// time. In a decided slot, the vote on the highest ballot of a majority is for the chosen block.
 /// </remarks>
 /// <param name="store">The acceptors.</param>
-/// <param name="plan">A plan whose base set has this machine's acceptor.</param>
+/// <param name="plan">A plan whose base set has this node's acceptor.</param>
 /// <param name="number">The number of that acceptor.</param>
 /// <param name="gaps">Its gaps.</param>
 /// <param name="entropy">Randomness.</param>
@@ -24,9 +24,9 @@ internal sealed class VoteCatchUp(IStoreAcceptors store, AcceptorPlan plan, int 
     /// <summary>How many votes it has given the acceptor.</summary>
     public long Fetched => Interlocked.Read(ref _fetched);
 
-    /// <summary>Mends the gaps of a shard, until none is left, or a slot is open, or another proposer is in the way.</summary>
+    /// <summary>Repairs the gaps of a shard, until none is left, or a slot is open, or another proposer is in the way.</summary>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
-    /// <exception cref="StoreException">This machine's acceptor cannot be read or written.</exception>
+    /// <exception cref="StoreException">This node's acceptor cannot be read or written.</exception>
     public async Task MendAsync(ShardKey shard, CancellationToken cancellationToken)
     {
         var acceptors = new AcceptorSet([.. _numbers.Select(one => store.Open(one, shard))], NodeCalls.Timeout, time)
@@ -88,7 +88,7 @@ internal sealed class VoteCatchUp(IStoreAcceptors store, AcceptorPlan plan, int 
             return false;
         }
 
-        // The acceptor has promised a higher ballot. That happens to a leader's own acceptor while its machine is cut off.
+        // The acceptor has promised a higher ballot. That happens to a leader's own acceptor while its node is cut off.
         var proposer = new SlotProposer(slot, Shard.DrawProposerId(entropy), acceptors.Count);
         proposer.Observe(state.Promised);
         return Count((await acceptors.ProposeAgainAsync(proposer, value => value, cancellationToken))?.GetValueOrDefault(number));

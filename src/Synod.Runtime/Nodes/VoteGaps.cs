@@ -6,7 +6,7 @@ namespace Synod.Runtime;
 internal readonly record struct VoteGap(ulong First, ulong Last);
 
 /// <summary>
-/// The gaps in the votes of this machine's acceptor. They are noticed as votes are written, so that finding them reads nothing. Any thread
+/// The gaps in the votes of this node's acceptor. They are noticed as votes are written, so that finding them reads nothing. Any thread
 /// may use it.
 /// </summary>
 /// <param name="whole">For each shard, the slot up to which the acceptor is known to have every vote.</param>

@@ -5,7 +5,7 @@ namespace Synod.Runtime;
 
 /// <summary>An acceptor of a store.</summary>
 /// <param name="Number">Its number, from 1. No other acceptor of the store ever has it.</param>
-/// <param name="At">Its directory, machine or table service; empty for the one that the store was opened with.</param>
+/// <param name="At">Its directory, node or table service; empty for the one that the store was opened with.</param>
 public sealed record AcceptorPlace(int Number, string At);
 
 /// <summary>How far a change of the acceptors has come.</summary>

@@ -4,8 +4,8 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A follower's votes with a write buffer, so that the blocks of a catch-up share their flushes. Reads find the buffered blocks. A crash
-/// loses them, and the follower fetches them again.
+/// A read replica's votes with a write buffer, so that the blocks of a catch-up share their flushes. Reads find the buffered blocks. A
+/// crash loses them, and the read replica fetches them again.
 /// </summary>
 /// <remarks>
 /// The blocks of all shards become durable in the order in which they were added, and before any later write. So the store is always a

@@ -2,7 +2,7 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>The ports of a follower (docs/operate/followers.md): all that it asks of its host.</summary>
+/// <summary>The ports of a read replica (docs/operate/followers.md): all that it asks of its host.</summary>
 /// <param name="Sources">The services that it copies and compares, the preferred one first.</param>
 /// <param name="Votes">Its only acceptor, which may be <see cref="BufferedVotes"/>. No other process may add blocks to it.</param>
 /// <param name="Index">Its look-ups on disk.</param>
@@ -26,7 +26,7 @@ public sealed record FollowerPorts(
     /// <summary>The store's declared format; null for a store that declares none.</summary>
     public IStoreFormat? Format { get; init; }
 
-    /// <summary>The name under which it cosigns, and its notes; null for a follower that is no witness.</summary>
+    /// <summary>The name under which it cosigns, and its notes; null for a read replica that is no witness.</summary>
     public (string Name, ICosignedNotes Notes)? Witness { get; init; }
 
     /// <summary>True to keep and serve its copies of deleted ledgers. A witness always does.</summary>
@@ -39,7 +39,7 @@ public sealed record FollowerPorts(
     public Func<IReadOnlyList<string>> PassingWarnings { get; init; } = () => [];
 }
 
-/// <summary>A service that a follower reads: the original, or another follower. None of its answers is trusted.</summary>
+/// <summary>A service that a read replica reads: the original, or another read replica. None of its answers is trusted.</summary>
 public interface IBlockSource
 {
     /// <summary>Its address, for operators and in evidence.</summary>
@@ -76,7 +76,7 @@ public sealed record ShardHeights(Timestamp Now, IReadOnlyDictionary<ShardKey, u
 /// <summary>A source cannot be used now. That is no proof of a lie. The message is a sentence for an operator.</summary>
 public sealed class SourceException(string message, Exception? inner = null) : Exception(message, inner);
 
-/// <summary>The durable notes of a follower, beside its votes.</summary>
+/// <summary>The durable notes of a read replica, beside its votes.</summary>
 public interface IFollowerNotes
 {
     /// <summary>The evidence that was kept, by this process or an earlier one.</summary>
@@ -95,10 +95,10 @@ public interface IFollowerNotes
     ValueTask KeepCheckpointsAsync(ShardKey shard, IReadOnlyList<string> checkpoints);
 }
 
-/// <summary>The durable notes of a follower that is a witness.</summary>
+/// <summary>The durable notes of a read replica that is a witness.</summary>
 public interface ICosignedNotes
 {
-    /// <summary>The checkpoint of a shard that the follower has cosigned last; null for none.</summary>
+    /// <summary>The checkpoint of a shard that the read replica has cosigned last; null for none.</summary>
     /// <exception cref="StoreException">It cannot be read.</exception>
     ValueTask<SignedNote?> ReadCosignedAsync(ShardKey shard);
 
@@ -107,7 +107,7 @@ public interface ICosignedNotes
     ValueTask KeepCosignedAsync(ShardKey shard, SignedNote checkpoint);
 }
 
-/// <summary>Evidence that a source has lied, or has another history than a follower's copy.</summary>
+/// <summary>Evidence that a source has lied, or has another history than a read replica's copy.</summary>
 /// <param name="Source">The source's address.</param>
 /// <param name="Shard">The shard, such as <c>bank/0</c>.</param>
 /// <param name="Fault">What does not fit, in sentences.</param>

@@ -2,7 +2,7 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// Keeps the newest signed checkpoint of each shard beside its votes. An auditor may have only the votes, since the index, which has one
-/// for every block, may be on another machine.
+/// for every block, may be on another node.
 /// </summary>
 public interface ICheckpointLog
 {

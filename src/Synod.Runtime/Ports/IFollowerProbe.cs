@@ -3,7 +3,7 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Asks the process at a follower's address what it is (docs/operate/timelines.md, "Fencing"). None of its answers is trusted.
+/// Asks the process at a read replica's address what it is (docs/operate/timelines.md, "Fencing"). None of its answers is trusted.
 /// </summary>
 public interface IFollowerProbe
 {
@@ -11,7 +11,7 @@ public interface IFollowerProbe
     Task<FollowerAnswer> AskAsync(string address, CancellationToken cancellationToken);
 }
 
-/// <summary>The answer from a follower's address.</summary>
+/// <summary>The answer from a read replica's address.</summary>
 /// <param name="Address">The address.</param>
 /// <param name="Role">What the process says that it is; null if it does not answer, or is of an older version.</param>
 /// <param name="KeyChanges">The signed changes of the key of its list of ledgers; null if it does not answer.</param>

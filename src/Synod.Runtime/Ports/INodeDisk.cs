@@ -3,11 +3,11 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>The disk of one of several machines that keep a store together (docs/operate/cluster.md).</summary>
+/// <summary>The disk of one of several nodes that keep a store together (docs/operate/cluster.md).</summary>
 /// <remarks>A write is durable when it returns. Any call may fail with a <see cref="StoreException"/>.</remarks>
 public interface INodeDisk
 {
-    /// <summary>Replaces the machine's description.</summary>
+    /// <summary>Replaces the node's description.</summary>
     ValueTask DescribeAsync(NodeDescription description);
 
     /// <summary>Makes the file of the described acceptor, unless it is there.</summary>
@@ -27,10 +27,10 @@ public interface INodeDisk
     ValueTask WriteNotesAsync(NodeNotes notes);
 }
 
-/// <summary>The machines that this process can reach.</summary>
+/// <summary>The nodes that this process can reach.</summary>
 public interface INodePeers
 {
-    /// <summary>The machine at an address.</summary>
+    /// <summary>The node at an address.</summary>
     INodePeer At(string address);
 
     /// <summary>Reads an address that a person typed, and returns it as a description has it.</summary>
@@ -38,7 +38,7 @@ public interface INodePeers
     string ReadAddress(string typed);
 }
 
-/// <summary>The machine at one address, which may be this one.</summary>
+/// <summary>The node at one address, which may be this one.</summary>
 /// <remarks>Any call may fail with a <see cref="StoreException"/>. A call may never return, so callers set a limit.</remarks>
 public interface INodePeer
 {
@@ -59,23 +59,23 @@ public interface INodePeer
 }
 
 /// <summary>
-/// The description of a machine: the content of its <c>synod.json</c> (docs/reference/formats.md, "Store on cluster nodes").
+/// The description of a node: the content of its <c>synod.json</c> (docs/reference/formats.md, "Store on cluster nodes").
 /// </summary>
 public sealed record NodeDescription
 {
-    /// <summary>The <see cref="Timeline"/> that begins with this store. All machines take its id from the store's.</summary>
+    /// <summary>The <see cref="Timeline"/> that begins with this store. All nodes take its id from the store's.</summary>
     public const string NewTimeline = "new";
 
     /// <summary>The format that the store's entries need: see <see cref="StoreFormats"/>.</summary>
     public required int Format { get; init; }
 
-    /// <summary>The addresses of the machines that had the first acceptors, in the order of their numbers.</summary>
+    /// <summary>The addresses of the nodes that had the first acceptors, in the order of their numbers.</summary>
     public required IReadOnlyList<string> Machines { get; init; }
 
     /// <summary>16 random bytes, in hex. They name this directory: an emptied one gets new ones.</summary>
     public required string Id { get; init; }
 
-    /// <summary>The path of the signing key on this machine.</summary>
+    /// <summary>The path of the signing key on this node.</summary>
     public required string Key { get; init; }
 
     /// <summary>The hash of the backup that the store began with, in hex; null if it began empty.</summary>
@@ -91,7 +91,7 @@ public sealed record NodeDescription
     /// <summary>The store's id, 32 hex digits; null until the first start is complete.</summary>
     public string? Store { get; init; }
 
-    /// <summary>The number of the machine's acceptor, at first its place in the list; 0 if it has none, or no store yet.</summary>
+    /// <summary>The number of the node's acceptor, at first its place in the list; 0 if it has none, or no store yet.</summary>
     public int Place { get; init; }
 
     /// <summary>True if the acceptor of its place was made in this directory.</summary>
@@ -103,7 +103,7 @@ public sealed record NodeDescription
     /// <summary>How many acceptors the store began with, if it began as a single server's. Its files name that number.</summary>
     public int? FirstCount { get; init; }
 
-    /// <summary>The newest plan that this machine knows to be decided; null while the acceptors are those of the list.</summary>
+    /// <summary>The newest plan that this node knows to be decided; null while the acceptors are those of the list.</summary>
     public AcceptorPlan? Plan { get; init; }
 
     /// <summary><see cref="Plan"/>, or the one that the list stands for.</summary>
@@ -130,8 +130,8 @@ public readonly record struct VoteMark(ulong Slot, uint Round, UInt128 Proposer,
         (Slot, Round, Proposer, HasVoted).CompareTo((other.Slot, other.Round, other.Proposer, other.HasVoted)) < 0;
 }
 
-/// <summary>The facts about votes that a machine keeps across restarts. They may be a minute old.</summary>
+/// <summary>The facts about votes that a node keeps across restarts. They may be a minute old.</summary>
 /// <param name="Heard">For each number that an acceptor has had, from 1, its newest known record in each shard.</param>
-/// <param name="Whole">For each shard, the slot up to which this machine's acceptor has every vote.</param>
+/// <param name="Whole">For each shard, the slot up to which this node's acceptor has every vote.</param>
 public sealed record NodeNotes(
     IReadOnlyList<IReadOnlyDictionary<ShardKey, VoteMark>> Heard, IReadOnlyDictionary<ShardKey, ulong> Whole);

@@ -79,7 +79,7 @@ public interface ISlotStore
     async ValueTask<int> CountAsync(ShardKey shard, Slot first, int limit, CancellationToken cancellationToken) =>
         (await VoteDigests.ReadSoundAsync(this, shard, first, limit, cancellationToken)).Count;
 
-    /// <summary>The <see cref="VoteDigests"/> of a span of slots. A store on another machine has them computed there.</summary>
+    /// <summary>The <see cref="VoteDigests"/> of a span of slots. A store on another node has them computed there.</summary>
     /// <exception cref="StoreException">The store cannot be read now.</exception>
     ValueTask<byte[]> DigestsAsync(ShardKey shard, Slot first, int span, CancellationToken cancellationToken) =>
         VoteDigests.ReadAsync(this, shard, first, span, cancellationToken);

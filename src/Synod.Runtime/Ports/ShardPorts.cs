@@ -63,7 +63,7 @@ public sealed record ShardPorts(
     /// <summary>The cache of blocks. A host gives all its shards the same one.</summary>
     public BlockCache Cache { get; init; } = new();
 
-    /// <summary>In a follower, finds the source's signature of a block's checkpoint by its height; otherwise null.</summary>
+    /// <summary>In a read replica, finds the source's signature of a block's checkpoint by its height; otherwise null.</summary>
     internal Func<ulong, byte[]?>? CopiedSignature { get; init; }
 }
 
@@ -85,7 +85,7 @@ public interface IStoreFormat
     /// <exception cref="StoreException">The store cannot be read now.</exception>
     ValueTask<int> ReadAsync(CancellationToken cancellationToken);
 
-    /// <summary>The machines with acceptors that do not confirm that they read a format. Other stores have none.</summary>
+    /// <summary>The nodes with acceptors that do not confirm that they read a format. Other stores have none.</summary>
     ValueTask<IReadOnlyList<string>> FindOlderMachinesAsync(int format, CancellationToken cancellationToken) => new([]);
 }
 

@@ -2,14 +2,14 @@ namespace Synod.Runtime;
 
 /// <summary>The deadlines that turn a slow answer into a failure. Pauses and timers that start a recovery are not among them.</summary>
 /// <remarks>
-/// Synod's integration tests lift them for their whole process, so that no result depends on the machine's speed. The switch is in a
+/// Synod's integration tests lift them for their whole process, so that no result depends on the node's speed. The switch is in a
 /// program's runtime configuration, which child processes do not inherit.
 /// </remarks>
 public static class Timeouts
 {
     private static readonly bool AreLifted = AppContext.TryGetSwitch("Synod.Tests.LiftTimeouts", out var isOn) && isOn;
 
-    /// <summary>One request to an acceptor, or to the machine that has it.</summary>
+    /// <summary>One request to an acceptor, or to the node that has it.</summary>
     public static TimeSpan Acceptor => Seconds(5);
 
     /// <summary>A command, or a read that needs a leader.</summary>
@@ -24,13 +24,13 @@ public static class Timeouts
     /// <summary>The wait for the lock of a data directory.</summary>
     public static TimeSpan DirectoryLock => Seconds(10);
 
-    /// <summary>An exchange of signs of life. They only delay a joining silo, so a slow machine is not waited for.</summary>
+    /// <summary>An exchange of signs of life. They only delay a joining silo, so a slow node is not waited for.</summary>
     public static TimeSpan SignOfLife => Seconds(1);
 
-    /// <summary>The TLS handshake on a machine's port for votes.</summary>
+    /// <summary>The TLS handshake on a node's port for votes.</summary>
     public static TimeSpan MachineHandshake => Seconds(10);
 
-    /// <summary>Silence on a command's connection to a machine. A silo derives its own limit from <see cref="FailoverLimit"/>.</summary>
+    /// <summary>Silence on a command's connection to a node. A silo derives its own limit from <see cref="FailoverLimit"/>.</summary>
     public static TimeSpan MachineSilence => Seconds(12);
 
     /// <summary>A pause after which a silo is not ready. Shorter than the time that others may take to declare it dead.</summary>
@@ -39,22 +39,22 @@ public static class Timeouts
     /// <summary>Another silo's part of a health check. Shorter than a load balancer's time-out.</summary>
     public static TimeSpan SiloReport => Seconds(0.5);
 
-    /// <summary>A client app's probe. A machine that is ready answers within <see cref="SiloReport"/>.</summary>
+    /// <summary>A client app's probe. A node that is ready answers within <see cref="SiloReport"/>.</summary>
     public static TimeSpan MachineProbe => Seconds(1);
 
     /// <summary>Reading the note of the last backup. The status must answer while a storage hangs.</summary>
     public static TimeSpan BackupNote => Seconds(5);
 
-    /// <summary>A server's question to a follower.</summary>
+    /// <summary>A server's question to a read replica.</summary>
     public static TimeSpan FollowerProbe => Seconds(3);
 
-    /// <summary>A command's question to a follower, which is asked only once.</summary>
+    /// <summary>A command's question to a read replica, which is asked only once.</summary>
     public static TimeSpan CommandFollowerProbe => Seconds(10);
 
-    /// <summary>A follower's attempt to connect to its source.</summary>
+    /// <summary>A read replica's attempt to connect to its source.</summary>
     public static TimeSpan SourceConnect => Seconds(5);
 
-    /// <summary>The source's answer, beyond the time that the follower asks it to wait.</summary>
+    /// <summary>The source's answer, beyond the time that the read replica asks it to wait.</summary>
     public static TimeSpan SourceAnswer => Seconds(30);
 
     /// <summary>A request to a witness, on either side.</summary>

@@ -6,7 +6,7 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// SHA-256 over the values of each sixteenth of a span of slots, by which two acceptors compare their votes without sending them
-/// (docs/reference/formats.md, "Protocol between nodes"). Ballots are left out, since equal blocks on different ballots need no mending.
+/// (docs/reference/formats.md, "Protocol between nodes"). Ballots are left out, since equal blocks on different ballots need no repair.
 /// </summary>
 public static class VoteDigests
 {

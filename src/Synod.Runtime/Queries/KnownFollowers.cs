@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Synod.Runtime;
 
-/// <summary>The followers that a ledger has noted, by address.</summary>
+/// <summary>The read replicas that a ledger has noted, by address.</summary>
 /// <param name="OnlyRecent">True for only those that were seen in the last month.</param>
 public sealed record ListFollowers(bool OnlyRecent = false) : ILedgerQuestion<IReadOnlyList<KnownFollower>>
 {
@@ -20,13 +20,13 @@ public sealed record ListFollowers(bool OnlyRecent = false) : ILedgerQuestion<IR
 }
 
 /// <summary>
-/// Notes a follower in a setting of the ledger, at most once a day; false if it cannot be noted now. The chain is the one place that all
-/// kinds of stores and all their processes share.
+/// Notes a read replica in a setting of the ledger, at most once a day; false if it cannot be noted now. The chain is the one place that
+/// all kinds of stores and all their processes share.
 /// </summary>
-/// <param name="Address">Where the follower listens, without blanks.</param>
+/// <param name="Address">Where the read replica listens, without blanks.</param>
 public sealed record NoteFollower(string Address) : ILedgerQuestion<bool>
 {
-    /// <summary>How many places each caller has. So no caller can crowd out another one's follower.</summary>
+    /// <summary>How many places each caller has. So no caller can crowd out another one's read replica.</summary>
     public const int Most = 32;
 
     /// <summary>How many addresses a caller may replace in a day. It bounds the entries that a mere reader can cause.</summary>
@@ -61,7 +61,7 @@ public sealed record NoteFollower(string Address) : ILedgerQuestion<bool>
         }
     }
 
-    /// <summary>The changes that note the follower: none if it is noted for today, and null if there is no room.</summary>
+    /// <summary>The changes that note the read replica: none if it is noted for today, and null if there is no room.</summary>
     private async Task<Command[]?> PlanAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         var settings = await ledger.Shards[0].SettingsAsync(cancellationToken);

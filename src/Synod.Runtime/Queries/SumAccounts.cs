@@ -5,7 +5,7 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// The sums of the posted totals of accounts. Each transaction counts on all shards or on none, so that the balances of all accounts come
-/// to zero. The sums are those of one instant during the call, except as of a time or on a follower (docs/internals/cross-shard.md,
+/// to zero. The sums are those of one instant during the call, except as of a time or on a read replica (docs/internals/cross-shard.md,
 /// "Sums"). A future date is refused, unless it belongs to a period.
 /// </summary>
 /// <param name="Filter">Which accounts, and which of their postings.</param>
@@ -83,7 +83,7 @@ public sealed record SumAccounts(SumFilter Filter) : ShardQuestion<ShardSums>, I
             return (await ledger.AskEachAsync(this, cancellationToken), null);
         }
 
-        // A follower can neither confirm nor pause the shards that it copies.
+        // A read replica can neither confirm nor pause the shards that it copies.
         if (ledger.Shards[0] is Shard { Role: CopyRole })
         {
             var before = Array.ConvertAll(await ledger.Across.HeadsAsync(cancellationToken), head => head.Entries);

@@ -9,17 +9,18 @@ internal sealed class AcceptorFindings(int number)
 {
     private const string Replace = "Replace it with 'synod acceptors replace'.";
 
-    // The damaged records that are not mended, each with the outcome of its last try. The queue has the same ones, in the order of retries.
+    // The damaged records that are not repaired, each with the outcome of its last try. The queue has the same ones, in the order of
+    // retries.
     private readonly Dictionary<(ShardKey Shard, Slot Slot), RepairOutcome> _unmended = [];
     private readonly Queue<(ShardKey Shard, Slot Slot)> _retries = [];
 
-    // Filters duplicates: a read that began before a record was mended may report the damage afterwards, with the same version.
+    // Filters duplicates: a read that began before a record was repaired may report the damage afterwards, with the same version.
     private readonly HashSet<DamagedRecord> _met = [];
     private long _missing;
     private long _damaged;
     private long _outvoted;
 
-    /// <summary>Damage that no write of a record mends, in sentences; null if none was met.</summary>
+    /// <summary>Damage that no write of a record repairs, in sentences; null if none was met.</summary>
     public string? Loss { get; set; }
 
     /// <summary>True if its damage keeps it from deciding new blocks.</summary>
@@ -93,7 +94,7 @@ internal sealed class AcceptorFindings(int number)
     }
 
     /// <summary>The counts, as in <c>acceptor 2: 6,469 votes missing, 10 damaged, mended</c>; null if nothing was found.</summary>
-    /// <param name="fetched">Missing votes that the acceptor's machine has fetched by itself.</param>
+    /// <param name="fetched">Missing votes that the acceptor's node has fetched by itself.</param>
     public string? Summary(long fetched)
     {
         (long Count, string Fault)[] all = [(_missing + fetched, "missing"), (_damaged, "damaged"), (_outvoted, "outdated")];

@@ -1,19 +1,19 @@
 namespace Synod.Runtime;
 
-/// <summary>An acceptor of a store, for mending.</summary>
+/// <summary>An acceptor of a store, for repair.</summary>
 /// <param name="Number">Its number.</param>
 /// <param name="Votes">Its votes; null if it is lost.</param>
-/// <param name="IsOwn">False if it is on another machine, which checks and mends it.</param>
+/// <param name="IsOwn">False if it is on another node, which checks and repairs it.</param>
 public sealed record RepairedAcceptor(int Number, ISlotStore? Votes, bool IsOwn = true);
 
 /// <summary>The ports that <see cref="VoteRepair"/> needs from its host.</summary>
 /// <param name="Acceptors">
 /// Returns the acceptors that the store has now. It must return none while a majority of them may lack a chosen block, as during a change
-/// of the set. Mending pauses then.
+/// of the set. Repair pauses then.
 /// </param>
 /// <param name="Notes">Keeps the progress of the weekly check.</param>
 /// <param name="Entropy">Randomness.</param>
-/// <param name="Time">The machine's clock.</param>
+/// <param name="Time">The node's clock.</param>
 public sealed record MendingPorts(Func<IReadOnlyList<RepairedAcceptor>> Acceptors, ICheckNotes Notes, IEntropy Entropy, TimeProvider Time)
 {
     /// <summary>False for a store in which reading costs money. Its weekly check looks for gaps only.</summary>
@@ -25,7 +25,7 @@ public sealed record MendingPorts(Func<IReadOnlyList<RepairedAcceptor>> Acceptor
     /// <inheritdoc cref="ClusterNode.WhyNotVoting"/>
     public UnavailableException? WhyNotVoting => Machine?.WhyNotVoting;
 
-    /// <summary>The machine whose acceptor is mended; null for other stores. It knows all chains, and fills its own gaps.</summary>
+    /// <summary>The node whose acceptor is repaired; null for other stores. It knows all chains, and fills its own gaps.</summary>
     internal ClusterNode? Machine { get; private init; }
 
     /// <summary>The store whose acceptors may change; null if they do not.</summary>
@@ -35,7 +35,7 @@ public sealed record MendingPorts(Func<IReadOnlyList<RepairedAcceptor>> Acceptor
     public static MendingPorts Of(StoreAcceptors store, ICheckNotes notes, IEntropy entropy, TimeProvider time) =>
         new(() => BaseOf(store, _ => true), notes, entropy, time) { Store = store };
 
-    /// <summary>The ports for the acceptor of a machine that has started.</summary>
+    /// <summary>The ports for the acceptor of a node that has started.</summary>
     public static MendingPorts Of(ClusterNode machine, ICheckNotes notes, IEntropy entropy, TimeProvider time) =>
         new(() => BaseOf(machine.Acceptors, number => number == machine.Description.Place), notes, entropy, time)
         {

@@ -26,12 +26,12 @@ internal sealed class RepairFromCopy(
 {
     private readonly List<string> _faults = [];
 
-    /// <summary>Why shards were not mended.</summary>
+    /// <summary>Why shards were not repaired.</summary>
     public IReadOnlyList<string> Faults => _faults;
 
     public RepairReport Report { get; private set; } = new(0, 0);
 
-    /// <summary>Mends all shards.</summary>
+    /// <summary>Repairs all shards.</summary>
     public async Task RunAsync()
     {
         var directory = await MendAsync(ShardKey.Directory);
@@ -79,7 +79,7 @@ internal sealed class RepairFromCopy(
         }
         catch (Exception e) when (e is FormatException or BlockRefusedException)
         {
-            // No record of this shard is mended: the later blocks were not executed, and may record erasures.
+            // No record of this shard is repaired: the later blocks were not executed, and may record erasures.
             _faults.Add($"{shard}, block {state.Height + 1}: {e.Message}");
             return state;
         }

@@ -2,10 +2,10 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>The outcome of mending one slot of one acceptor.</summary>
+/// <summary>The outcome of repairing one slot of one acceptor.</summary>
 internal enum RepairOutcome
 {
-    /// <summary>The record needs no mending.</summary>
+    /// <summary>The record needs no repair.</summary>
     Sound,
 
     /// <summary>The acceptor had no vote, and has the block now.</summary>
@@ -31,17 +31,17 @@ internal enum RepairOutcome
 /// Its vote may be for a block that lost, which a second copy would make look chosen.
 /// </remarks>
 /// <param name="acceptors">All acceptors of the store.</param>
-/// <param name="own">The one that is mended. It is not lost.</param>
+/// <param name="own">The one that is repaired. It is not lost.</param>
 /// <param name="haveDecidedAll">False if another set of acceptors may have decided a slot by now.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for time-outs.</param>
 internal sealed class SlotRepair(
-    IReadOnlyList<RepairedAcceptor> acceptors, RepairedAcceptor own, Func<CancellationToken, ValueTask<bool>> haveDecidedAll, IEntropy entropy,
-    TimeProvider time)
+    IReadOnlyList<RepairedAcceptor> acceptors, RepairedAcceptor own, Func<CancellationToken, ValueTask<bool>> haveDecidedAll,
+    IEntropy entropy, TimeProvider time)
 {
     private readonly ISlotStore _votes = own.Votes!;
 
-    /// <summary>Mends a slot, if it needs that.</summary>
+    /// <summary>Repairs a slot, if it needs that.</summary>
     /// <param name="shard">The shard.</param>
     /// <param name="slot">The slot.</param>
     /// <param name="isDecided">True if the caller knows that a block is chosen there.</param>

@@ -213,7 +213,7 @@ public sealed partial class VoteRepair
 
     private void Note(ShardKey shard, CheckNote note) => (_notes[shard], _areNotesWritten) = (note, false);
 
-    // A full disk must not stop the mending of other acceptors.
+    // A full disk must not stop the repair of other acceptors.
     private async Task TryWriteNotesAsync()
     {
         try

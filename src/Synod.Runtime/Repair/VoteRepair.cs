@@ -8,8 +8,8 @@ namespace Synod.Runtime;
 /// (docs/operate/repair.md).
 /// </summary>
 /// <remarks>
-/// One loop works in short rounds. Each mends the damage that reads have met, and takes some steps of the search for gaps or of the weekly
-/// check. The pause after a round keeps the reading below <see cref="BytesPerSecond"/>.
+/// One loop works in short rounds. Each repairs the damage that reads have met, and takes some steps of the search for gaps or of the
+/// weekly check. The pause after a round keeps the reading below <see cref="BytesPerSecond"/>.
 /// </remarks>
 /// <param name="ports">The ports.</param>
 /// <param name="led">Returns the shards that the process leads.</param>
@@ -45,7 +45,7 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     /// <summary>The damage that needs an operator, with advice.</summary>
     public IReadOnlyList<string> Warnings => _warnings;
 
-    /// <summary><see cref="Warnings"/>, and the failures of the mending and of the weekly check themselves.</summary>
+    /// <summary><see cref="Warnings"/>, and the failures of the repair and of the weekly check themselves.</summary>
     public IReadOnlyList<Trouble> Troubles => [.. Trouble.Of(BackgroundWork.Mending, _warnings), .. _failures];
 
     /// <summary>The acceptors that still answer and that damage has made useless, each with its warning.</summary>
@@ -93,7 +93,7 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
         }
     }
 
-    // The directory's leader also mends the key log, which has no leader.
+    // The directory's leader also repairs the key log, which has no leader.
     private Dictionary<ShardKey, ulong> HeightsOfLed()
     {
         var heights = led().Where(shard => shard.IsRecovered).ToDictionary(shard => shard.Key, shard => shard.Read(state => state.Height));
@@ -165,7 +165,8 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
         {
             var tries = await Task.WhenAll(some.Select(place => TryMendAsync(mender, place.Shard, place.Slot, stop)));
 
-            // The mender's own reads have found damage too. It is noted before the outcomes, so that a mended record is not counted again.
+            // The repair's own reads have found damage too. It is noted before the outcomes, so that a repaired record is not counted
+            // again.
             findings.AddDamaged(own.Votes!.TakeDamaged());
             foreach (var ((shard, slot), (outcome, loss)) in some.Zip(tries))
             {

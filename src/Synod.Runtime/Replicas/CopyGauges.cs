@@ -2,12 +2,12 @@ using System.Diagnostics.Metrics;
 
 namespace Synod.Runtime;
 
-/// <summary>The gauges of a follower, under the name <see cref="ShardTracing.Name"/>.</summary>
+/// <summary>The gauges of a read replica, under the name <see cref="ShardTracing.Name"/>.</summary>
 public sealed class CopyGauges : IDisposable
 {
     private readonly Meter _meter = new(ShardTracing.Name);
 
-    /// <summary>Reports on a follower until it is disposed of.</summary>
+    /// <summary>Reports on a read replica until it is disposed of.</summary>
     public CopyGauges(Follower follower)
     {
         Add("synod.copy.height", "{block}", "The newest block of the copy.", chain => chain.Shard.Read(state => state.Height));

@@ -2,7 +2,7 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>A follower's votes of a ledger whose tombstone it has verified. It reads a few slots of each shard, and no chain.</summary>
+/// <summary>A read replica's votes of a ledger whose tombstone it has verified. It reads a few slots of each shard, and no chain.</summary>
 internal sealed class DeletedCopy(LedgerDeletion deletion, FollowerPorts ports)
 {
     private IEnumerable<BlockHeader> Ends => deletion.Ends.Select(end => end.Header);

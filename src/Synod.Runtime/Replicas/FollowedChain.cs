@@ -193,7 +193,7 @@ internal sealed partial class FollowedChain
         }
     }
 
-    // The index is not flushed, and a follower cannot sign again. So the checkpoints are durable before their blocks are.
+    // The index is not flushed, and a read replica cannot sign again. So the checkpoints are durable before their blocks are.
     private async ValueTask KeepCheckpointsAsync(List<VerifiedBlock> run)
     {
         await Chain.Index.DrainAsync();

@@ -18,7 +18,9 @@ public sealed partial class Follower
     /// <summary>The deleted ledgers whose copies it still has.</summary>
     public IReadOnlyList<LedgerName> KeptDeleted => [.. _kept.Keys.OrderBy(name => name.Value, StringComparer.Ordinal)];
 
-    /// <summary>For a promotion: purges all copies of deleted ledgers, even those that are evidence. The follower must not run.</summary>
+    /// <summary>
+    /// For a promotion: purges all copies of deleted ledgers, even those that are evidence. The read replica must not run.
+    /// </summary>
     /// <exception cref="StoreException">Some may be left.</exception>
     public async Task PurgeKeptAsync()
     {

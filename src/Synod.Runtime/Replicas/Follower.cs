@@ -20,7 +20,7 @@ public sealed partial class Follower : LedgerService
     private readonly ILogger _log;
     private readonly ConcurrentDictionary<LedgerName, FollowedLedger> _ledgers = new();
 
-    /// <summary>A follower that has read nothing yet.</summary>
+    /// <summary>A read replica that has read nothing yet.</summary>
     /// <param name="ports">Its ports.</param>
     /// <param name="trusted">The keys that it trusts.</param>
     /// <param name="options">The time-outs.</param>
@@ -209,7 +209,7 @@ public sealed partial class Follower : LedgerService
     private FollowedLedger Open(LedgerInfo info) => _ledgers.GetOrAdd(info.Name, _ => _make(info));
 }
 
-/// <summary>The end of a follower's copy of a shard.</summary>
+/// <summary>The end of a read replica's copy of a shard.</summary>
 /// <param name="Shard">The shard.</param>
 /// <param name="Height">Its newest block; 0 for none.</param>
 /// <param name="Timestamp">That block's time.</param>

@@ -3,7 +3,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
 
-/// <summary>The sources of a follower. One that has lied about any ledger is dropped for all, as long as the evidence is kept.</summary>
+/// <summary>
+/// The sources of a read replica. One that has lied about any ledger is dropped for all, as long as the evidence is kept.
+/// </summary>
 internal sealed class FollowerSources(FollowerPorts ports, ILogger log)
 {
     private readonly Dictionary<IBlockSource, CancellationTokenSource> _dropped =
@@ -23,7 +25,7 @@ internal sealed class FollowerSources(FollowerPorts ports, ILogger log)
 
     public SourceWatch WatchOf(IBlockSource source) => _watches[source];
 
-    /// <summary>Polls the heads of each source until it is dropped, or the follower stops.</summary>
+    /// <summary>Polls the heads of each source until it is dropped, or the read replica stops.</summary>
     public Task WatchAsync(CancellationToken stop) => Task.WhenAll(Usable.Select(async source =>
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, Dropped(source));

@@ -3,8 +3,8 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The keys whose checkpoints a follower believes. One key signs all ledgers of a store, so a key that is trusted for one shard is trusted
-/// for all, including those of ledgers that are created later.
+/// The keys whose checkpoints a read replica believes. One key signs all ledgers of a store, so a key that is trusted for one shard is
+/// trusted for all, including those of ledgers that are created later.
 /// </summary>
 /// <param name="file">The file of trusted keys.</param>
 /// <param name="directory">Returns the copy of the list of ledgers.</param>

@@ -7,8 +7,8 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A follower as a witness of C2SP tlog-witness (docs/operate/witnesses.md). It cosigns only trees that are in its copy, so its cosignature
-/// also says that it has executed and stored every entry.
+/// A read replica as a witness of C2SP tlog-witness (docs/operate/witnesses.md). It cosigns only trees that are in its copy, so its
+/// cosignature also says that it has executed and stored every entry.
 /// </summary>
 public sealed class FollowerWitness
 {

@@ -4,7 +4,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Polls the heads of one source for a follower of many shards, and wakes those that have grown (docs/operate/followers.md, "Many
+/// Polls the heads of one source for a read replica of many shards, and wakes those that have grown (docs/operate/followers.md, "Many
 /// ledgers"). Heads only decide when a shard is fetched, so a false one can delay a block, and nothing else.
 /// </summary>
 [SuppressMessage("Reliability", "CA1001", Justification = "No wait handle of the semaphore is used.")]
@@ -48,7 +48,7 @@ internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // The follower ends, or the source was dropped.
+            // The read replica ends, or the source was dropped.
         }
     }
 

@@ -8,7 +8,7 @@ namespace Synod.Runtime;
 /// <param name="Checkpoint">The signed note; empty if only a later block's checkpoint covers it.</param>
 public readonly record struct SignedBlock(ReadOnlyMemory<byte> Bytes, string Checkpoint);
 
-/// <summary>Consecutive blocks as a follower gets them (docs/reference/formats.md, "Page of blocks").</summary>
+/// <summary>Consecutive blocks as a read replica gets them (docs/reference/formats.md, "Page of blocks").</summary>
 public static class BlockPage
 {
     /// <summary>The most blocks of a page.</summary>

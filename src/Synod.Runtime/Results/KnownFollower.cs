@@ -4,12 +4,12 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>A follower that has told a ledger where it listens.</summary>
+/// <summary>A read replica that has told a ledger where it listens.</summary>
 /// <param name="Address">Its address.</param>
 /// <param name="Seen">The last day, in UTC, on which it has asked for blocks.</param>
 public sealed record KnownFollower(string Address, DateOnly Seen)
 {
-    /// <summary>The most followers that a ledger notes.</summary>
+    /// <summary>The most read replicas that a ledger notes.</summary>
     public const int MostOfLedger = 256;
 
     private const string Folder = "followers/";
@@ -24,7 +24,7 @@ public sealed record KnownFollower(string Address, DateOnly Seen)
     internal string SettingOf(AuthorId caller) => Folder + (caller == AuthorId.None ? "" : $"{caller}/")
         + Convert.ToHexStringLower(Hash256.Of(Encoding.UTF8.GetBytes(Address)).ToArray().AsSpan(0, 8));
 
-    /// <summary>The followers among a ledger's settings (docs/reference/formats.md, "Read replicas").</summary>
+    /// <summary>The read replicas among a ledger's settings (docs/reference/formats.md, "Read replicas").</summary>
     public static IEnumerable<(KnownFollower Follower, Setting Setting)> In(IEnumerable<Setting> settings)
     {
         foreach (var setting in settings.Where(setting => setting.Name.StartsWith(Folder, StringComparison.Ordinal)))

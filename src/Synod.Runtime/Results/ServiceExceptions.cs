@@ -33,7 +33,7 @@ public enum UnavailableReason
     /// <summary>The command's turn came after its time. Its sender tries again, unless a part of the batch was executed.</summary>
     TooLate,
 
-    /// <summary>This process is a follower: it writes nothing, and cannot tell whether its copy is current.</summary>
+    /// <summary>This process is a read replica: it writes nothing, and cannot tell whether its copy is current.</summary>
     Follower,
 
     /// <summary>Too few witnesses have cosigned an entry in time.</summary>

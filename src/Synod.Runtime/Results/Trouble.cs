@@ -24,7 +24,7 @@ public enum BackgroundWork
     /// <summary>Resolving the holds of transactions across shards.</summary>
     Holds,
 
-    /// <summary>Copying blocks: a follower from its sources, or a silo of the shards that it stands by for.</summary>
+    /// <summary>Copying blocks: a read replica from its sources, or a silo of the shards that it stands by for.</summary>
     Following,
 
     /// <summary>Staying connected to the other members of a consortium.</summary>
@@ -36,10 +36,10 @@ public enum BackgroundWork
     /// <summary>Fetching the keys of the provider of tokens.</summary>
     Tokens,
 
-    /// <summary>Asking the followers whether another store has taken this one's place.</summary>
+    /// <summary>Asking the read replicas whether another store has taken this one's place.</summary>
     Fencing,
 
-    /// <summary>Collecting cosignatures, or giving them as a follower.</summary>
+    /// <summary>Collecting cosignatures, or giving them as a read replica.</summary>
     Witnesses,
 
     /// <summary>Completing the deletion of a ledger, and purging it.</summary>

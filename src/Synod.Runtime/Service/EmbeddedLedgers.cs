@@ -28,8 +28,8 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     private readonly Shard _directory;
     private readonly AcceptorCheck _quorum;
     private readonly FormatGate _format;
-    private readonly VoteRepair? _mending;
-    private readonly Fencing? _succession;
+    private readonly VoteRepair? _repair;
+    private readonly Fencing? _fencing;
     private readonly CachedCall<UnavailableException?> _leadership;
     private readonly UnavailableException _starting = new(UnavailableReason.Starting, "The server is starting.");
     private volatile UnavailableException? _unavailable;
@@ -46,17 +46,17 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         _unavailable = _starting;
         _format = new FormatGate(ports.Format, ports.Time);
         _directory = NewShard(ShardKey.Directory, new ShardLayout(1));
-        _quorum = new AcceptorCheck(ports.Store, options.AcceptorTimeout, ports.Time, number => _mending?.Lost.GetValueOrDefault(number));
+        _quorum = new AcceptorCheck(ports.Store, options.AcceptorTimeout, ports.Time, number => _repair?.Lost.GetValueOrDefault(number));
         _leadership = new CachedCall<UnavailableException?>(ConfirmLeadershipAsync, ports.Time);
-        _mending = ports.Mending is { } mending ? new VoteRepair(mending, () => Shards, logs.CreateLogger<VoteRepair>()) : null;
-        _succession = ports.Followers is not { } probe ? null : new Fencing(
+        _repair = ports.Mending is { } mending ? new VoteRepair(mending, () => Shards, logs.CreateLogger<VoteRepair>()) : null;
+        _fencing = ports.Followers is not { } probe ? null : new Fencing(
             ports.OriginPrefix, probe, () => LedHere.Prepend(_directory), () => [], _ => Task.FromResult<LedgerService>(this),
             logs.CreateLogger<Fencing>());
     }
 
     /// <inheritdoc/>
     public override UnavailableException? Unavailable =>
-        _succession?.Fence
+        _fencing?.Fence
         ?? _unavailable
         ?? Shards.Select(shard => shard.Unavailable).FirstOrDefault(ConcernsAll)
         ?? LedShard.WhyNoWrites(Shards.Select(shard => shard.Status));
@@ -75,15 +75,15 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     /// <inheritdoc/>
     public override IReadOnlyList<Trouble> Troubles =>
     [
-        .. ProcessTroubles.Of(_ports.Store, _mending, Shards.SelectMany(shard => shard.Troubles)),
-        .. Trouble.Of(BackgroundWork.Members, Lies), .. _succession?.Troubles ?? [], .. DeletionTroubles,
+        .. ProcessTroubles.Of(_ports.Store, _repair, Shards.SelectMany(shard => shard.Troubles)),
+        .. Trouble.Of(BackgroundWork.Members, Lies), .. _fencing?.Troubles ?? [], .. DeletionTroubles,
     ];
 
     /// <inheritdoc/>
-    public override ServiceRole? Role => _succession?.Role;
+    public override ServiceRole? Role => _fencing?.Role;
 
     /// <inheritdoc/>
-    public override IReadOnlyList<FollowerAnswer> Followers => _succession?.Followers ?? [];
+    public override IReadOnlyList<FollowerAnswer> Followers => _fencing?.Followers ?? [];
 
     /// <inheritdoc/>
     public override Timeline TimelineOf(LedgerName ledger) =>
@@ -103,7 +103,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         {
             Copies = await _quorum.ReadAsync(cancellationToken),
             Warnings = Warnings,
-            Mending = _mending?.Summaries ?? [],
+            Mending = _repair?.Summaries ?? [],
             Witnessed = Shard.SummarizeWitnesses(Shards),
             Disk = _ports.Index.Disk,
             Led = [.. Shards.Select(shard => shard.Status)],
@@ -152,8 +152,8 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     /// <exception cref="UnavailableException">A shard has a fault that needs an operator.</exception>
     public async Task<IReadOnlyList<KeyValuePair<ShardKey, ShardRecovery>>> StartAsync(CancellationToken cancellationToken)
     {
-        // Before the shards: a recovery may need the records that are mended, and a plan that another process has written.
-        _mends = _mending?.RunAsync(_drained.Token) ?? Task.CompletedTask;
+        // Before the shards: a recovery may need the records that are repaired, and a plan that another process has written.
+        _mends = _repair?.RunAsync(_drained.Token) ?? Task.CompletedTask;
         _loops.Enqueue(KeepAcceptorsAsync(
             _ports.Store, _ports.Mending?.CopyNotes, _ports.Format, _options, _ports.Entropy, _ports.Time, _logs.CreateLogger<Shard>(),
             _draining.Token));
@@ -180,15 +180,15 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         return recovered;
     }
 
-    /// <summary>Asks the followers once. A host does so after the start, and before it lets the first command in.</summary>
+    /// <summary>Asks the read replicas once. A host does so after the start, and before it lets the first command in.</summary>
     /// <exception cref="UnavailableException">Another store has taken this one's place, or the list of ledgers does not answer.</exception>
     public async Task AskFollowersAsync(CancellationToken cancellationToken)
     {
-        await (_succession?.AskAsync(cancellationToken) ?? Task.CompletedTask);
+        await (_fencing?.AskAsync(cancellationToken) ?? Task.CompletedTask);
         ThrowIfUnavailable();
     }
 
-    /// <summary>Goes on asking the followers, until the ledgers end or are fenced.</summary>
+    /// <summary>Goes on asking the read replicas, until the ledgers end or are fenced.</summary>
     /// <param name="time">The clock of the pauses.</param>
     /// <param name="fenced">Gets the reason, after the ledgers have saved it.</param>
     public void WatchFollowers(TimeProvider time, Action<UnavailableException> fenced)
@@ -197,8 +197,8 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
 
         async Task WatchAsync()
         {
-            await (_succession?.RunAsync(time, _draining.Token) ?? Task.CompletedTask);
-            if (_succession?.Fence is { } fence)
+            await (_fencing?.RunAsync(time, _draining.Token) ?? Task.CompletedTask);
+            if (_fencing?.Fence is { } fence)
             {
                 fenced(fence);
             }
@@ -288,7 +288,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     /// <inheritdoc/>
     protected override void ThrowIfUnavailable()
     {
-        if ((_succession?.Fence ?? _unavailable) is { } unavailable)
+        if ((_fencing?.Fence ?? _unavailable) is { } unavailable)
         {
             throw new UnavailableException(unavailable.Reason, unavailable.Message, unavailable);
         }

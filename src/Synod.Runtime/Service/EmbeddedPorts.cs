@@ -35,10 +35,10 @@ public sealed record EmbeddedPorts(
     /// <summary>The store's declared format; null for a store that declares none.</summary>
     public IStoreFormat? Format { get; init; }
 
-    /// <summary>The ports for mending the votes; null for a store that is not mended.</summary>
+    /// <summary>The ports for repairing the votes; null for a store that is not repaired.</summary>
     public MendingPorts? Mending { get; init; }
 
-    /// <summary>Asks the followers; null for a store that has none.</summary>
+    /// <summary>Asks the read replicas; null for a store that has none.</summary>
     public IFollowerProbe? Followers { get; init; }
 
     /// <summary>The witnesses; null for a service that has none.</summary>

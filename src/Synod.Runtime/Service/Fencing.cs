@@ -4,15 +4,15 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Finds out whether another store has taken this one's place, by asking the followers that its ledgers have noted, and then fences this
-/// process (docs/operate/timelines.md, "Fencing").
+/// Finds out whether another store has taken this one's place, by asking the read replicas that its ledgers have noted, and then fences
+/// this process (docs/operate/timelines.md, "Fencing").
 /// </summary>
 /// <remarks>
-/// A round reads this process's memory, and needs the other shards only to confirm a suspicion. So a silo asks before it joins. A follower
-/// is noted in every ledger, so the ledgers that a process holds stand for all.
+/// A round reads this process's memory, and needs the other shards only to confirm a suspicion. So a silo asks before it joins. A read
+/// replica is noted in every ledger, so the ledgers that a process holds stand for all.
 /// </remarks>
 /// <param name="origin">The prefix of the store's origins.</param>
-/// <param name="probe">Asks the followers.</param>
+/// <param name="probe">Asks the read replicas.</param>
 /// <param name="led">The shards that this process leads now.</param>
 /// <param name="followed">The shards that it stands by for.</param>
 /// <param name="reachAsync">Returns the store's ledgers, as soon as this process can reach them.</param>
@@ -21,7 +21,7 @@ public sealed class Fencing(
     string origin, IFollowerProbe probe, Func<IEnumerable<Shard>> led, Func<IEnumerable<ShardStandby>> followed,
     Func<CancellationToken, Task<LedgerService>> reachAsync, ILogger log)
 {
-    /// <summary>The setting of each ledger that keeps the signed note, so that later starts are fenced without any follower.</summary>
+    /// <summary>The setting of each ledger that keeps the signed note, so that later starts are fenced without any read replica.</summary>
     public const string SettingName = "replaced";
 
     private const string WayOut = "To go on with this store all the same, begin a timeline: 'synod promote --data DIR --after-loss' for "
@@ -29,7 +29,7 @@ public sealed class Fencing(
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
-    // A new follower, a note that another process has saved, and a round that has failed do not wait for the period.
+    // A new read replica, a note that another process has saved, and a round that has failed do not wait for the period.
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
     private readonly string _directory = new ShardOrigin(origin, ShardKey.Directory).ToString();
@@ -81,7 +81,7 @@ public sealed class Fencing(
         }
     }
 
-    /// <summary>One round. A follower that does not answer counts as not promoted.</summary>
+    /// <summary>One round. A read replica that does not answer counts as not promoted.</summary>
     /// <exception cref="UnavailableException">A shard that the round needs does not answer.</exception>
     public async Task AskAsync(CancellationToken cancellationToken)
     {
@@ -129,7 +129,7 @@ public sealed class Fencing(
             return;
         }
 
-        // The follower may have copied a change that this service has made itself, and that this process has not read yet.
+        // The read replica may have copied a change that this service has made itself, and that this process has not read yet.
         var service = await reachAsync(cancellationToken);
         var key = await service.ConfirmKeyAsync(cancellationToken);
         if (answers.FirstOrDefault(answer => FindNote(answer, key) is not null) is { } successor)
@@ -161,7 +161,7 @@ public sealed class Fencing(
             + "Use that service: whatever this one signed from now on would be refused.",
     };
 
-    // A promoted follower finds its own address among the noted ones.
+    // A promoted read replica finds its own address among the noted ones.
     private void Report(FollowerAnswer[] answers, ChainSummary[] ledgers)
     {
         var own = answers.Any(answer => answer.Role is { IsFollower: false }) ? Role : null;
@@ -224,7 +224,7 @@ public sealed class Fencing(
             .Select(known => known.Follower.Address).Distinct().Order(StringComparer.Ordinal),
     ];
 
-    // Only a change that the key itself has signed counts, so no follower can stop the service without that key.
+    // Only a change that the key itself has signed counts, so no read replica can stop the service without that key.
     private static SignedNote? FindNote(FollowerAnswer answer, VerifierKey key) => TrustedKeys.FindChange(key, answer.KeyChanges ?? "");
 }
 

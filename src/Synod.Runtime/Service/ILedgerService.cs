@@ -30,7 +30,7 @@ public partial interface ILedgerService
     ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) => new(Unavailable);
 
     /// <summary>
-    /// As <see cref="CheckAsync"/>. A silo also reports a demoted silo, a silent acceptor, missing votes and a shard's follower that
+    /// As <see cref="CheckAsync"/>. A silo also reports a demoted silo, a silent acceptor, missing votes and a shard's standby that
     /// is behind: no silo should be stopped then.
     /// </summary>
     ValueTask<UnavailableException?> CheckWholeAsync(CancellationToken cancellationToken) => CheckAsync(cancellationToken);
@@ -38,7 +38,7 @@ public partial interface ILedgerService
     /// <summary>Why this machine has no acceptor with the votes that it missed before its start; null also if it is no machine.</summary>
     UnavailableException? WhyNotVoting => null;
 
-    /// <summary>As <see cref="CheckAsync"/> and <see cref="WhyNotVoting"/>. A new silo also waits for the shards' followers.</summary>
+    /// <summary>As <see cref="CheckAsync"/> and <see cref="WhyNotVoting"/>. A new silo also waits for the shards' standbys.</summary>
     async ValueTask<UnavailableException?> CheckVotingAsync(CancellationToken cancellationToken) =>
         await CheckAsync(cancellationToken) ?? WhyNotVoting;
 
@@ -61,10 +61,10 @@ public partial interface ILedgerService
     /// <summary>What this process tells every caller about itself; null until it has read the list of ledgers.</summary>
     ServiceRole? Role => null;
 
-    /// <summary>The last answers of the followers that the ledgers have noted.</summary>
+    /// <summary>The last answers of the read replicas that the ledgers have noted.</summary>
     IReadOnlyList<FollowerAnswer> Followers => [];
 
-    /// <summary>For a follower, false while it has no source to copy some ledger from; null for a service.</summary>
+    /// <summary>For a read replica, false while it has no source to copy some ledger from; null for a service.</summary>
     bool? IsFollowing => null;
 
     /// <summary>The timeline in which this process reads a ledger now.</summary>

@@ -182,7 +182,7 @@ public sealed class LedgerDeletions
         return ledger;
     }
 
-    // A follower is noted in every ledger. So the oldest one that is left stands in for a deleted one.
+    // A read replica is noted in every ledger. So the oldest one that is left stands in for a deleted one.
     private async Task<string[]> FollowersAsync(IReadOnlyList<LedgerInfo> all, LedgerName name, CancellationToken cancellationToken)
     {
         var noting = all.Where(one => one is { Members: null, IsDeleted: false }).MinBy(one => (one.Name != name, one.CreatedAt));
@@ -216,6 +216,6 @@ public sealed class LedgerDeletions
 /// <param name="Deletion">The deletion.</param>
 /// <param name="MissingAcceptors">During the purge: the numbers of the acceptors that are not done, or do not answer.</param>
 /// <param name="RetiredAcceptors">During the purge: a sentence about each retired acceptor that is out of reach.</param>
-/// <param name="Followers">The addresses of the known followers. Each purges its own copy, or keeps it.</param>
+/// <param name="Followers">The addresses of the known read replicas. Each purges its own copy, or keeps it.</param>
 public sealed record DeletionStatus(
     LedgerDeletion Deletion, IReadOnlyList<int> MissingAcceptors, IReadOnlyList<string> RetiredAcceptors, IReadOnlyList<string> Followers);

@@ -15,7 +15,7 @@ public abstract partial class LedgerService
     /// <summary>The deletions that this process fails to complete now.</summary>
     public IReadOnlyList<Trouble> DeletionTroubles => ProcessTroubles.Of(null, null, _keeper?.Troubles ?? []);
 
-    /// <summary>The ports for deletions; null for a follower.</summary>
+    /// <summary>The ports for deletions; null for a read replica.</summary>
     protected virtual DeletionPorts? DeletionPorts => null;
 
     /// <summary>Drops this process's data of deleted ledgers. While it leads the directory, it also completes their deletions.</summary>

@@ -5,7 +5,7 @@ public static class ProcessTroubles
 {
     /// <summary>The troubles of a process that has a store open.</summary>
     /// <param name="store">The store's acceptors; null if they cannot change.</param>
-    /// <param name="mending">Its mending; null for none.</param>
+    /// <param name="mending">Its repair; null for none.</param>
     /// <param name="ofShards">The shards' troubles. Only the first of each kind is kept: a full disk would cause thousands.</param>
     public static IReadOnlyList<Trouble> Of(IStoreAcceptors? store, VoteRepair? mending, IEnumerable<Trouble> ofShards) =>
     [

@@ -32,7 +32,7 @@ public sealed partial class Shard : IShard, ILeadership
     {
     }
 
-    /// <summary>A shard that continues from the chain of a stopped follower.</summary>
+    /// <summary>A shard that continues from the chain of a stopped standby.</summary>
     public Shard(
         ShardKey key, ShardIdentity identity, ShardPorts ports, ShardOptions options, ILogger log, ShardStandby? follower)
     {
@@ -66,7 +66,7 @@ public sealed partial class Shard : IShard, ILeadership
             : new PaxosRole(this, parts, proposer, pauses);
     }
 
-    /// <summary>The refusal of everything that a follower cannot do.</summary>
+    /// <summary>The refusal of everything that a read replica cannot do.</summary>
     public static UnavailableException OnlyFollows => new(
         UnavailableReason.Follower, "This is a follower. It answers reads from its copy, which may be behind: ask the service it follows.");
 
@@ -104,7 +104,7 @@ public sealed partial class Shard : IShard, ILeadership
     /// <summary>How the shard gets its blocks.</summary>
     internal IShardRole Role { get; }
 
-    /// <summary>The chain. Outside the loop only a follower writes it, and only that of a copy.</summary>
+    /// <summary>The chain. Outside the loop only a read replica writes it, and only that of a copy.</summary>
     internal ShardChain Chain => _chain;
 
     /// <summary>How many commands are not answered yet.</summary>

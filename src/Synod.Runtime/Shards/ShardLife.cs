@@ -80,7 +80,7 @@ internal sealed class ShardLife(
         }
     }
 
-    /// <summary>Loads the newest snapshot, or takes over a warm chain from a stopped follower, unless that is done.</summary>
+    /// <summary>Loads the newest snapshot, or takes over a warm chain from a stopped standby, unless that is done.</summary>
     public async ValueTask LoadAsync(CancellationToken cancellationToken) =>
         _snapshotHeight ??= isWarm ? await chain.TakeOverAsync(cancellationToken) : await chain.LoadAsync(cancellationToken);
 

@@ -17,7 +17,7 @@ public sealed class BareServer : IAsyncDisposable
     /// <param name="configure">Says where to listen, by Kestrel's options.</param>
     /// <param name="answer">Answers a request.</param>
     /// <exception cref="IOException">An address is in use.</exception>
-    /// <exception cref="System.Net.Sockets.SocketException">An address is not this machine's.</exception>
+    /// <exception cref="System.Net.Sockets.SocketException">An address is not this node's.</exception>
     public static async Task<BareServer> StartAsync(Action<IWebHostBuilder> configure, RequestDelegate answer)
     {
         ArgumentNullException.ThrowIfNull(configure);

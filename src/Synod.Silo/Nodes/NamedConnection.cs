@@ -5,7 +5,7 @@ namespace Synod.Silo;
 
 /// <summary>A TCP connection to a host name, which is closed when the name stands for other addresses.</summary>
 /// <remarks>
-/// An outdated record may lead to another machine of the store, which has got that address. It has the same key and keeps answering, so no
+/// An outdated record may lead to another node of the store, which has got that address. It has the same key and keeps answering, so no
 /// time-out would ever end the connection.
 /// </remarks>
 internal static class NamedConnection
@@ -38,7 +38,7 @@ internal static class NamedConnection
         }
     }
 
-    // A name that does not resolve closes nothing: an outage of DNS must not cut the machines off from each other.
+    // A name that does not resolve closes nothing: an outage of DNS must not cut the nodes off from each other.
     private static async Task CloseWhenMovedAsync(Socket socket, string host, IPAddress[] addresses)
     {
         using var timer = new PeriodicTimer(LookUpPause);

@@ -10,11 +10,11 @@ using Synod.Ledger;
 
 namespace Synod.Silo;
 
-/// <summary>The connection to the port of one machine: HTTP over TLS, on which both ends prove that they have the signing key.</summary>
-/// <param name="address">The machine, as <c>HOST:PORT</c>.</param>
+/// <summary>The connection to the port of one node: HTTP over TLS, on which both ends prove that they have the signing key.</summary>
+/// <param name="address">The node, as <c>HOST:PORT</c>.</param>
 /// <param name="certificates">The proofs.</param>
 /// <param name="longestSilence">A connection that is silent for so long is closed.</param>
-/// <param name="own">This machine's IP address, if the link leads to this machine. It stands in while the name does not resolve.</param>
+/// <param name="own">This node's IP address, if the link leads to this node. It stands in while the name does not resolve.</param>
 internal sealed class NodeLink(string address, PeerCertificates certificates, TimeSpan longestSilence, IPAddress? own = null)
     : INodePeer, IDisposable
 {
@@ -75,11 +75,11 @@ internal sealed class NodeLink(string address, PeerCertificates certificates, Ti
                 : Request(HttpMethod.Post, $"{store}/alive/{Uri.EscapeDataString(silo)}"),
             cancellationToken);
 
-    /// <summary>The newest format that the machine's program reads. Programs before format 5 fail the request.</summary>
+    /// <summary>The newest format that the node's program reads. Programs before format 5 fail the request.</summary>
     public ValueTask<int> NewestFormatAsync(string store, int place, CancellationToken cancellationToken) =>
         AskAsync<int>(Request(HttpMethod.Get, $"{store}/format", place), cancellationToken);
 
-    /// <summary>Makes the machine at a place of the list raise its format.</summary>
+    /// <summary>Makes the node at a place of the list raise its format.</summary>
     public async ValueTask RaiseFormatAsync(string store, int place, int format, CancellationToken cancellationToken) =>
         await SendAsync(Request(HttpMethod.Post, $"{store}/format/{format}", place), answer => answer, cancellationToken);
 
@@ -156,7 +156,7 @@ internal sealed class NodeLink(string address, PeerCertificates certificates, Ti
         cancellationToken);
 }
 
-/// <summary>A machine's answer.</summary>
+/// <summary>A node's answer.</summary>
 /// <param name="Tag">Its <c>ETag</c>; null for none.</param>
 /// <param name="Body">Its body.</param>
 internal readonly record struct NodeReply(string? Tag, byte[] Body);

@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 
 namespace Synod.Silo;
 
-/// <summary>The connections to all machines that were asked so far.</summary>
+/// <summary>The connections to all nodes that were asked so far.</summary>
 /// <param name="signer">The signing key, which admits this process to their ports.</param>
 /// <param name="longestSilence">A connection that is silent for so long is closed; null for twelve seconds.</param>
-/// <param name="here">This machine; null for a command.</param>
+/// <param name="here">This node; null for a command.</param>
 internal sealed class NodeLinks(PemCheckpointSigner signer, TimeSpan? longestSilence = null, NodeLocation? here = null)
     : INodePeers, IDisposable
 {

@@ -5,7 +5,7 @@ using System.Net.Sockets;
 
 namespace Synod.Silo;
 
-/// <summary>The addresses of the machines that have a store's acceptors, in the order of their numbers.</summary>
+/// <summary>The addresses of the nodes that have a store's acceptors, in the order of their numbers.</summary>
 public sealed class NodeList
 {
     /// <summary>The port for votes of an address that names none.</summary>
@@ -31,8 +31,8 @@ public sealed class NodeList
             : list;
     }
 
-    /// <summary>The address and the port for votes of this machine.</summary>
-    /// <param name="address">The address, if the operator named it; null for the one from which this machine reaches the others.</param>
+    /// <summary>The address and the port for votes of this node.</summary>
+    /// <param name="address">The address, if the operator named it; null for the one from which this node reaches the others.</param>
     /// <param name="port">The port, if the operator named it; null for the one that all addresses of the list have.</param>
     /// <exception cref="MachineRefusedException">Either cannot be derived.</exception>
     public IPEndPoint FindOwn(IPAddress? address, int? port)
@@ -41,7 +41,7 @@ public sealed class NodeList
             ? same
             : throw new MachineRefusedException("The machines have different ports. Say with --machine-port which one is this machine's.");
 
-        // A machine's own name may stand for a loopback address, as on Debian.
+        // A node's own name may stand for a loopback address, as on Debian.
         address ??= _machines.SelectMany(Resolve).Select(SourceFor).OfType<IPAddress>().OrderBy(IPAddress.IsLoopback).FirstOrDefault()
             ?? (NamedLikeThisHost(port.Value) is null ? null : OnlyAddressOfThisHost())
             ?? throw new MachineRefusedException(
@@ -50,7 +50,7 @@ public sealed class NodeList
         return new IPEndPoint(address, port.Value);
     }
 
-    /// <summary>True if the first address is this machine's, as far as names and ports tell.</summary>
+    /// <summary>True if the first address is this node's, as far as names and ports tell.</summary>
     public bool IsFirst(IPEndPoint own)
     {
         ArgumentNullException.ThrowIfNull(own);
@@ -68,7 +68,7 @@ public sealed class NodeList
             && (_machines[i].Host + ".").StartsWith(name, StringComparison.OrdinalIgnoreCase)).ToArray() is [var only] ? only : null;
     }
 
-    /// <summary>Where a machine with this address listens: on all interfaces, unless it is a loopback address.</summary>
+    /// <summary>Where a node with this address listens: on all interfaces, unless it is a loopback address.</summary>
     public static IPAddress ListeningAddress(IPAddress own)
     {
         ArgumentNullException.ThrowIfNull(own);
@@ -90,7 +90,7 @@ public sealed class NodeList
         }
         catch (Exception e) when (e is SocketException or ArgumentException)
         {
-            // The start later reports this machine as one that does not answer.
+            // The start later reports this node as one that does not answer.
             return [];
         }
     }

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
 namespace Synod.Silo;
 
-/// <summary>The port on which a machine offers its votes. It admits only peers that have the signing key.</summary>
+/// <summary>The port on which a node offers its votes. It admits only peers that have the signing key.</summary>
 internal static class NodePort
 {
     // Every shard may have a vote and a read under way, and all share one connection.
@@ -25,7 +25,7 @@ internal static class NodePort
                 ClientCertificateRequired = true,
                 RemoteCertificateValidationCallback = (_, certificate, _, _) => certificates.IsOfPeer(certificate),
 
-                // A stranger's certificate must not make this machine fetch anything.
+                // A stranger's certificate must not make this node fetch anything.
                 CertificateChainPolicy = new()
                 {
                     DisableCertificateDownloads = true,

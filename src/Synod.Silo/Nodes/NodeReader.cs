@@ -3,15 +3,15 @@ using Synod.Storage.Sqlite;
 
 namespace Synod.Silo;
 
-/// <summary>One acceptor of a store on machines.</summary>
-/// <param name="Location">Its machine's address, or its file.</param>
+/// <summary>One acceptor of a store on nodes.</summary>
+/// <param name="Location">Its node's address, or its file.</param>
 /// <param name="Votes">Its votes; null if they cannot be read.</param>
 /// <param name="Lost">Why they cannot; null if they can.</param>
 public sealed record NodeAcceptor(string Location, ISlotStore? Votes, string? Lost);
 
 /// <summary>
-/// A store on machines, for a command on one of them. The directory's <c>synod.json</c> has the addresses and the path of the key, so the
-/// command reaches every machine that runs.
+/// A store on nodes, for a command on one of them. The directory's <c>synod.json</c> has the addresses and the path of the key, so the
+/// command reaches every node that runs.
 /// </summary>
 public sealed class NodeReader : IAsyncDisposable
 {
@@ -31,10 +31,10 @@ public sealed class NodeReader : IAsyncDisposable
     /// <summary>The acceptors, with the newest plan that this directory knows. They can be changed while a majority of them runs.</summary>
     public NodeAcceptors Acceptors { get; }
 
-    /// <summary>The keys of callers. They can be used while a majority of the machines runs.</summary>
+    /// <summary>The keys of callers. They can be used while a majority of the nodes runs.</summary>
     public IAccessStore Keys => new DecidedKeys(Acceptors.TextOf(ReplicatedValue.Keys));
 
-    /// <summary>Opens the store that a directory belongs to; null if it is not the directory of a machine.</summary>
+    /// <summary>Opens the store that a directory belongs to; null if it is not the directory of a node.</summary>
     /// <param name="path">The directory.</param>
     /// <param name="connect">Returns the signer for a key at a remote address.</param>
     /// <exception cref="StoreDirectoryException">The directory cannot be read, or has no store yet.</exception>
@@ -46,28 +46,28 @@ public sealed class NodeReader : IAsyncDisposable
         var description => new NodeReader(path, description, SigningKeyFile.Open(description.Key, storeIsNew: false, connect)),
     };
 
-    /// <summary>Finds out which acceptors can be read. This directory's is read from its file if its machine is down.</summary>
+    /// <summary>Finds out which acceptors can be read. This directory's is read from its file if its node is down.</summary>
     public async Task<IReadOnlyList<NodeAcceptor>> OpenAcceptorsAsync(CancellationToken cancellationToken)
     {
         try
         {
-            // The plan in this directory may be stale: it is updated late, and not at all while its machine is down.
+            // The plan in this directory may be stale: it is updated late, and not at all while its node is down.
             await Acceptors.RefreshAsync(cancellationToken);
         }
         catch (NoQuorumException)
         {
-            // A store without a majority must still be readable. The refresh has taken the newest plan of the machines that answer.
+            // A store without a majority must still be readable. The refresh has taken the newest plan of the nodes that answer.
         }
 
         return await Task.WhenAll(Acceptors.Plan.Acceptors.Select(place => OpenAcceptorAsync(place, cancellationToken)));
     }
 
-    /// <summary>Gives the machines of some acceptors new names, under which they must answer.</summary>
+    /// <summary>Gives the nodes of some acceptors new names, under which they must answer.</summary>
     /// <inheritdoc cref="NodeAcceptors.RenameAsync" path="/exception"/>
     public Task RenameAsync(IEnumerable<AcceptorPlace> renamed, CancellationToken cancellationToken) =>
         new NodeRenaming(_description.Store!, Acceptors, _links).RunAsync(renamed, cancellationToken);
 
-    /// <summary>Opens this machine's index, which has the shards that it leads or follows.</summary>
+    /// <summary>Opens this node's index, which has the shards that it leads or follows.</summary>
     /// <exception cref="StoreException">The index cannot be read.</exception>
     public IShardIndex OpenIndex() => Keep(NodeDirectory.OpenIndexToRead(_path, _description.Store!));
 

@@ -1,6 +1,6 @@
 namespace Synod.Silo;
 
-/// <summary>Gives machines new names in the plan, although no two of them may reach each other under the old ones.</summary>
+/// <summary>Gives nodes new names in the plan, although no two of them may reach each other under the old ones.</summary>
 /// <param name="store">The store's id.</param>
 /// <param name="acceptors">The acceptors, as the command reaches them.</param>
 /// <param name="links">The command's connections.</param>
@@ -9,7 +9,7 @@ internal sealed class NodeRenaming(string store, NodeAcceptors acceptors, NodeLi
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Checks the names, tells them to the machines, and has the acceptors decide them. It can be repeated.</summary>
+    /// <summary>Checks the names, tells them to the nodes, and has the acceptors decide them. It can be repeated.</summary>
     public async Task RunAsync(IEnumerable<AcceptorPlace> typed, CancellationToken cancellationToken)
     {
         AcceptorPlace[] renamed = [.. typed.Select(place => place with { At = links.ReadAddress(place.At) })];
@@ -36,12 +36,12 @@ internal sealed class NodeRenaming(string store, NodeAcceptors acceptors, NodeLi
             }
             catch (StoreException) when (!renamed.Contains(place))
             {
-                // The command lists this machine as lost. A repeat tells it when it is back.
+                // The command lists this node as lost. A repeat tells it when it is back.
             }
         }));
     }
 
-    // A starting machine votes only after it has found a majority.
+    // A starting node votes only after it has found a majority.
     private async Task WaitForVotersAsync(CancellationToken cancellationToken)
     {
         var (time, check) = (TimeProvider.System, new AcceptorCheck(acceptors, Patience, TimeProvider.System));

@@ -8,8 +8,8 @@ using Synod.Ledger;
 
 namespace Synod.Silo;
 
-/// <summary>Answers the requests on the machines' port (docs/reference/formats.md, "Protocol between nodes").</summary>
-/// <param name="node">This machine.</param>
+/// <summary>Answers the requests on the nodes' port (docs/reference/formats.md, "Protocol between nodes").</summary>
+/// <param name="node">This node.</param>
 /// <param name="signs">The signs of life that it has heard.</param>
 internal sealed class NodeRoutes(ClusterNode node, SignsOfLife signs)
 {
@@ -76,7 +76,7 @@ internal sealed class NodeRoutes(ClusterNode node, SignsOfLife signs)
             : headers.IfNoneMatch == "*" ? SlotVersion.None
             : throw new FormatException("A write has If-Match, or If-None-Match: *.");
 
-        // Not cancelled with its request: a late vote is still one less to mend.
+        // Not cancelled with its request: a late vote is still one less to fetch.
         var write = await votes.WriteAsync(shard, slot, SlotRecord.Decode(await BodyOfAsync(http)), expected, CancellationToken.None);
         if (write.Written)
         {

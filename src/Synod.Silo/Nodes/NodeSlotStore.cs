@@ -6,7 +6,7 @@ using Synod.Ledger;
 namespace Synod.Silo;
 
 /// <summary>
-/// The votes on another machine. The acceptor's rules run in this process, and conditional writes keep that safe, as on tables.
+/// The votes on another node. The acceptor's rules run in this process, and conditional writes keep that safe, as on tables.
 /// </summary>
 /// <param name="link">The connection.</param>
 /// <param name="store">The store's id.</param>

@@ -7,11 +7,11 @@ using Synod.Storage.Sqlite;
 
 namespace Synod.Silo;
 
-/// <summary>The location of one machine of a store.</summary>
-/// <param name="Machines">The machines that have the acceptors.</param>
-/// <param name="Own">The address at which the others reach this machine, and the port on which it listens for votes.</param>
+/// <summary>The location of one node of a store.</summary>
+/// <param name="Machines">The nodes that have the acceptors.</param>
+/// <param name="Own">The address at which the others reach this node, and the port on which it listens for votes.</param>
 /// <param name="Data">Its data directory.</param>
-/// <param name="Key">The file of the signing key. The first machine of the list makes it for a new store.</param>
+/// <param name="Key">The file of the signing key. The first node of the list makes it for a new store.</param>
 public sealed record NodeLocation(NodeList Machines, IPEndPoint Own, string Data, string Key)
 {
     /// <summary>The prefix of the shards' origins; null to keep the store's. A new store then derives it from its id.</summary>
@@ -30,10 +30,10 @@ public sealed record NodeLocation(NodeList Machines, IPEndPoint Own, string Data
     public TimeSpan FailoverAfter { get; init; } = FailoverLimit.Default;
 }
 
-/// <summary>A store on several machines, as one of them has it open: its directory, its port, and its connections to the others.</summary>
+/// <summary>A store on several nodes, as one of them has it open: its directory, its port, and its connections to the others.</summary>
 public sealed class NodeStore : IStoreFormat, IAsyncDisposable
 {
-    // The first format whose programs know machines. Every description has at least this one.
+    // The first format whose programs know nodes. Every description has at least this one.
     private const int FirstFormat = 3;
 
     private readonly PemCheckpointSigner _signer;
@@ -57,7 +57,7 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
         _node = new ClusterNode(directory.Opened, directory, _links, new CryptographicEntropy(), TimeProvider.System);
     }
 
-    /// <summary>This machine's description.</summary>
+    /// <summary>This node's description.</summary>
     public NodeDescription Description => _node.Description;
 
     /// <summary>The store's id.</summary>
@@ -67,7 +67,7 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
     public string Origin => Timeline.FromId(Description.Timeline == NodeDescription.NewTimeline ? Id[..8] : Description.Timeline)
         .PrefixOf(Description.Origin ?? StoreOptions.DefaultOrigin(Id));
 
-    /// <summary>The full path of this machine's directory.</summary>
+    /// <summary>The full path of this node's directory.</summary>
     public string Root => _directory.Root;
 
     /// <summary>The acceptors.</summary>
@@ -82,11 +82,11 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
     /// <inheritdoc cref="ClusterNode.Missing"/>
     public IReadOnlyList<string> Missing => _node.Missing;
 
-    /// <summary>Opens this machine's part of a store, or makes it, and waits until a majority of the acceptors votes.</summary>
-    /// <param name="location">The machine.</param>
-    /// <param name="waiting">Called each time that machines are missing.</param>
+    /// <summary>Opens this node's part of a store, or makes it, and waits until a majority of the acceptors votes.</summary>
+    /// <param name="location">The node.</param>
+    /// <param name="waiting">Called each time that nodes are missing.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="MachineRefusedException">The machines were not started alike, or the port cannot be used.</exception>
+    /// <exception cref="MachineRefusedException">The nodes were not started alike, or the port cannot be used.</exception>
     /// <exception cref="StoreDirectoryException">The directory cannot be used.</exception>
     /// <exception cref="KeyFileException">The key cannot be used.</exception>
     /// <exception cref="StoreException">The disk fails.</exception>
@@ -109,10 +109,10 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
         }
     }
 
-    /// <summary>Makes the first start of a store that begins with a backup. It ends when the other machines no longer need it.</summary>
-    /// <param name="location">The machine.</param>
-    /// <param name="backup">The backup, the same on all machines.</param>
-    /// <param name="waiting">Called each time that machines are missing.</param>
+    /// <summary>Makes the first start of a store that begins with a backup. It ends when the other nodes no longer need it.</summary>
+    /// <param name="location">The node.</param>
+    /// <param name="backup">The backup, the same on all nodes.</param>
+    /// <param name="waiting">Called each time that nodes are missing.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     /// <inheritdoc cref="OpenAsync" path="/exception"/>
     public static async Task RestoreAsync(
@@ -123,19 +123,19 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
         await store._node.WaitUntilKnownAsync(waiting, cancellationToken);
     }
 
-    /// <summary>Opens this machine's index. The caller disposes of it.</summary>
+    /// <summary>Opens this node's index. The caller disposes of it.</summary>
     /// <exception cref="StoreException">The index cannot be used.</exception>
     public SqliteShardIndex OpenIndex() => _directory.OpenIndex(Id);
 
-    /// <summary>The ports for mending this machine's votes.</summary>
-    /// <param name="index">This machine's index.</param>
+    /// <summary>The ports for repairing this node's votes.</summary>
+    /// <param name="index">This node's index.</param>
     public MendingPorts Mending(SqliteShardIndex index) =>
         MendingPorts.Of(_node, new CheckNotesFile(index), new CryptographicEntropy(), TimeProvider.System) with
         {
             CopyNotes = new CopyNotesFile(index, Origin),
         };
 
-    /// <summary>Has a listener told of the votes of this machine's acceptor.</summary>
+    /// <summary>Has a listener told of the votes of this node's acceptor.</summary>
     public void ListenToVotes(VoteListener listener) => _node.Voted += listener;
 
     /// <inheritdoc/>
@@ -192,7 +192,7 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
         return [.. places.Where((_, i) => !reads[i]).Select(place => $"machine {place.At}")];
     }
 
-    /// <summary>Reports a silo as alive to all machines, and reads from a majority the age of each silo's last sign of life.</summary>
+    /// <summary>Reports a silo as alive to all nodes, and reads from a majority the age of each silo's last sign of life.</summary>
     /// <param name="silo">The silo; null to tell of none.</param>
     public async Task<IReadOnlyDictionary<string, TimeSpan>> ExchangeSignsOfLifeAsync(string? silo)
     {
@@ -261,7 +261,7 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
                 + "which makes it, and copy it from there. Or make it beforehand with 'synod signing-key create'.")
             : SigningKeyFile.Open(location.Key, isNew, location.Connect);
 
-    // If this machine was a single server, its callers' keys become version 1 of the replicated value, before any caller is answered.
+    // If this node was a single server, its callers' keys become version 1 of the replicated value, before any caller is answered.
     private async Task TakeOverKeysAsync(CancellationToken cancellationToken)
     {
         var file = new AccessFile(Root);
@@ -272,7 +272,7 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
         }
     }
 
-    // Asks all machines, and returns when a majority has answered, or all have answered or failed.
+    // Asks all nodes, and returns when a majority has answered, or all have answered or failed.
     private async Task<(List<T> Answers, List<string> Failures)> AskMajorityAsync<T>(Func<NodeLink, int, Task<T>> ask)
     {
         var (answers, failures) = (new List<T>(), new List<string>());

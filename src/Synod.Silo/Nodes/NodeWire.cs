@@ -5,7 +5,7 @@ using Synod.Consensus;
 
 namespace Synod.Silo;
 
-/// <summary>The conventions that both ends of the machines' port share (docs/reference/formats.md, "Protocol between nodes").</summary>
+/// <summary>The conventions that both ends of the nodes' port share (docs/reference/formats.md, "Protocol between nodes").</summary>
 internal static class NodeWire
 {
     /// <summary>The header that names the acceptor which a request is for.</summary>

@@ -23,7 +23,7 @@ internal sealed class VoteBatcher(NodeLink link, string store, int acceptor)
     private VoteConnection Connection => field ??= new(() => PostAsync([], HttpVersion.Version11).AsTask(), TimeProvider.System);
 
     /// <summary>
-    /// True if a record may share a request. The values that machines decide go alone: a machine of another version knows that request,
+    /// True if a record may share a request. The values that nodes decide go alone: a node of another version knows that request,
     /// and learns from them that it does not fit.
     /// </summary>
     public static bool Takes(ShardKey shard, byte[] record) => record.Length <= MostRecordBytes && shard.Ledger != LedgerName.Directory;

@@ -8,7 +8,7 @@ namespace Synod.Silo;
 /// </summary>
 /// <remarks>
 /// A probe opens the HTTP/1.1 connection, and votes use it only while it is idle and has answered lately. So they wait for no handshake or
-/// DNS, and a machine of an earlier version, which fails the probe, gets them over HTTP/2.
+/// DNS, and a node of an earlier version, which fails the probe, gets them over HTTP/2.
 /// </remarks>
 /// <param name="probe">Sends any request over HTTP/1.1.</param>
 /// <param name="time">The clock.</param>
@@ -53,7 +53,7 @@ internal sealed class VoteConnection(Func<Task> probe, TimeProvider time)
         }
         catch (StoreException)
         {
-            // The votes stay on HTTP/2, and report a machine that does not answer.
+            // The votes stay on HTTP/2, and report a node that does not answer.
         }
     }
 }

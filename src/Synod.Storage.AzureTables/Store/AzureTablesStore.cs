@@ -52,7 +52,7 @@ public sealed record AzureTablesStore(
     /// <summary>Dangers that an operator must know of although the store works: lost acceptors.</summary>
     public IEnumerable<string> Warnings => Sets.Warnings;
 
-    /// <summary>The ports for mending its votes. Only gaps are looked for, since reading all records costs money.</summary>
+    /// <summary>The ports for repairing its votes. Only gaps are looked for, since reading all records costs money.</summary>
     /// <param name="notes">Keeps the progress of the search.</param>
     public MendingPorts Mending(ICheckNotes notes) =>
         MendingPorts.Of(Sets, notes, new CryptographicEntropy(), TimeProvider.System) with { ChecksRecords = false };

@@ -5,7 +5,7 @@ namespace Synod.Storage.Sqlite;
 
 /// <summary>
 /// Notices that a data directory was copied: <c>synod.files</c> says when the acceptors' files were created, and those of a copy were
-/// created later. A rename, or use from another mount, machine or container, leaves that time unchanged.
+/// created later. A rename, or use from another mount, node or container, leaves that time unchanged.
 /// </summary>
 internal static class CopyCheck
 {

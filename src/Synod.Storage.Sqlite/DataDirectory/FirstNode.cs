@@ -3,14 +3,14 @@ using Synod.Hosting;
 namespace Synod.Storage.Sqlite;
 
 /// <summary>
-/// Creates the first description of a machine's directory. A single server's directory becomes the only machine of its store.
+/// Creates the first description of a node's directory. A single server's directory becomes the only node of its store.
 /// </summary>
 internal static class FirstNode
 {
-    /// <summary>Describes a directory that has no machine's description yet. The caller holds its lock, and writes the result.</summary>
+    /// <summary>Describes a directory that has no node's description yet. The caller holds its lock, and writes the result.</summary>
     /// <param name="files">The directory.</param>
     /// <param name="wanted">The description of an empty directory.</param>
-    /// <exception cref="StoreDirectoryException">The directory cannot become that machine's.</exception>
+    /// <exception cref="StoreDirectoryException">The directory cannot become that node's.</exception>
     public static NodeDescription Describe(StoreFiles files, NodeDescription wanted)
     {
         if (StoreManifest.Read(files.Manifest) is not { } server)

@@ -7,7 +7,7 @@ using Synod.Proofs;
 namespace Synod.Storage.Sqlite;
 
 /// <summary>
-/// The data directory of a follower (docs/reference/formats.md, "Read replicas"): a store of one acceptor, and the folder
+/// The data directory of a read replica (docs/reference/formats.md, "Read replicas"): a store of one acceptor, and the folder
 /// <c>synod.follower</c>. As long as that folder is there, no server opens the store. One process at a time has the directory open.
 /// </summary>
 public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDisposable
@@ -60,17 +60,17 @@ public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDi
 
     private string EvidenceFolder => Path.Combine(Store.Root, "evidence");
 
-    /// <summary>True if a directory is a follower's.</summary>
+    /// <summary>True if a directory is a read replica's.</summary>
     public static bool IsAt(string path) => Directory.Exists(Path.Combine(path, FolderName));
 
-    /// <summary>Opens a follower's directory, or makes one that is missing or empty.</summary>
+    /// <summary>Opens a read replica's directory, or makes one that is missing or empty.</summary>
     /// <exception cref="StoreDirectoryException">It cannot be used, is a server's, or is open in another process.</exception>
     public static async Task<FollowerDirectory> OpenOrCreateAsync(string path, TimeProvider clock)
     {
         var store = SqliteStoreDirectory.OpenAnyOrCreate(path, acceptors: null, origin: null, clock);
         try
         {
-            // A store without votes may be a follower's whose creation was interrupted.
+            // A store without votes may be a read replica's whose creation was interrupted.
             StoreDirectoryException.ThrowIf(
                 IsAt(path) || (store.Acceptors is [{ Store: { } votes }] && !votes.HasSlots())
                     ? null
@@ -89,7 +89,7 @@ public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDi
         }
     }
 
-    /// <summary>The ports of a follower on this directory.</summary>
+    /// <summary>The ports of a read replica on this directory.</summary>
     public FollowerPorts PortsFor(IReadOnlyList<IBlockSource> sources, TimeProvider time) =>
         new(sources, _votes, Store.Index, this, Store.Signer, new CryptographicEntropy(), time)
         {
@@ -107,14 +107,14 @@ public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDi
     public ValueTask KeepDeletedAsync() =>
         NoteFile.WriteAsync(KeepDeletedFile, "This replica keeps its copies of deleted ledgers.\n", makesFolder: true);
 
-    /// <summary>The sources of the follower's last start.</summary>
+    /// <summary>The sources of the read replica's last start.</summary>
     /// <exception cref="IOException">They cannot be read.</exception>
     public IReadOnlyList<string> ReadSources() => File.Exists(SourcesFile) ? File.ReadAllLines(SourcesFile) : [];
 
     /// <summary>Makes this a server's directory, whose checkpoints go on under the original's name.</summary>
     /// <param name="origin">The original's prefix of origins, without a timeline.</param>
     /// <param name="timeline">The timeline in which it goes on.</param>
-    /// <exception cref="IOException">The directory cannot be written. It is still a follower's.</exception>
+    /// <exception cref="IOException">The directory cannot be written. It is still a read replica's.</exception>
     public void Promote(string origin, Timeline timeline)
     {
         var files = StoreFiles.In(Store.Root);

@@ -5,14 +5,14 @@ using Synod.Ledger;
 namespace Synod.Storage.Sqlite;
 
 /// <summary>The votes from a backup, which the first start writes into a new acceptor before that acceptor takes part.</summary>
-/// <param name="Hash">Identifies the backup, in hex. All machines must restore the same one.</param>
+/// <param name="Hash">Identifies the backup, in hex. All nodes must restore the same one.</param>
 /// <param name="Heights">The height of each shard in it.</param>
 /// <param name="FillAsync">Writes its blocks.</param>
 public sealed record RestoredVotes(
     string Hash, IReadOnlyDictionary<ShardKey, ulong> Heights, Func<ISlotStore, CancellationToken, Task> FillAsync);
 
 /// <summary>
-/// The data directory of one of several machines: <c>synod.json</c>, the file of one acceptor, the notes and the index. One process at a
+/// The data directory of one of several nodes: <c>synod.json</c>, the file of one acceptor, the notes and the index. One process at a
 /// time has it open.
 /// </summary>
 public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
@@ -35,7 +35,7 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
     /// <exception cref="StoreDirectoryException">The file cannot be read, or this program does not understand it.</exception>
     public static NodeDescription? Describe(string path) => StoreManifest.ReadMachine(StoreFiles.In(path).Manifest);
 
-    /// <summary>Opens a machine's directory, or claims one that is missing, empty or a single server's.</summary>
+    /// <summary>Opens a node's directory, or claims one that is missing, empty or a single server's.</summary>
     /// <param name="path">The directory.</param>
     /// <param name="wanted">The description of a new directory. An existing one takes its addresses and its key's path.</param>
     /// <param name="restored">The backup that a new acceptor is filled with; null for none.</param>
@@ -56,7 +56,7 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
                 : found.Store is null ? wanted with { Id = found.Id }
                 : found with { Machines = found.Plan is null ? wanted.Machines : found.Machines, Key = wanted.Key };
 
-            // The id is made durable before it is sent to any other machine. An unchanged file is not rewritten, so that a machine with a
+            // The id is made durable before it is sent to any other node. An unchanged file is not rewritten, so that a node with a
             // full disk can still start.
             if (found is null || TextOf(found) != TextOf(description))
             {
@@ -71,7 +71,7 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
         }
     }
 
-    /// <summary>Opens the acceptor of a directory only to read it, while its machine may run.</summary>
+    /// <summary>Opens the acceptor of a directory only to read it, while its node may run.</summary>
     /// <exception cref="StoreException">The file is missing, damaged, or cannot be read.</exception>
     public static SqliteSlotStore OpenVotesToRead(string path, NodeDescription description)
     {
@@ -79,7 +79,7 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
         return SqliteSlotStore.OpenToRead(StoreFiles.In(path).Acceptor(description.Place), IdentityOf(description));
     }
 
-    /// <summary>Opens the index of a directory only to read it, while its machine may run.</summary>
+    /// <summary>Opens the index of a directory only to read it, while its node may run.</summary>
     /// <exception cref="StoreException">The index is missing, damaged, or cannot be read.</exception>
     public static SqliteShardIndex OpenIndexToRead(string path, string store) =>
         SqliteShardIndex.OpenToRead(StoreFiles.In(path).Index, store);
@@ -148,7 +148,7 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
         }
         catch (Exception error) when (error is FileNotFoundException or JsonException)
         {
-            // Lost notes do no harm: the other machines send the information again, and all votes are checked for gaps.
+            // Lost notes do no harm: the other nodes send the information again, and all votes are checked for gaps.
             return null;
         }
         catch (Exception error) when (NoteFile.IsOfTheDisk(error))

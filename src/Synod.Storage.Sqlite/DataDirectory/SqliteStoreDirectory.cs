@@ -78,7 +78,7 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
     /// </summary>
     public IReadOnlyList<string> Warnings => [.. Sets.Warnings, .. _warnings];
 
-    /// <summary>The ports for mending its votes.</summary>
+    /// <summary>The ports for repairing its votes.</summary>
     /// <param name="index">The index of the process, if that is not the directory's.</param>
     public MendingPorts Mending(SqliteShardIndex? index = null) =>
         MendingPorts.Of(Sets, new CheckNotesFile(index ?? Index), new CryptographicEntropy(), TimeProvider.System) with
@@ -100,7 +100,7 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
             ? throw new StoreDirectoryException($"'{path}' is a follower's directory. Serve it with --follow, or see synod promote.")
             : OpenAnyOrCreate(path, acceptors, origin, clock, key);
 
-    /// <summary>The same for a directory that may be a follower's, whose chains the caller must not extend.</summary>
+    /// <summary>The same for a directory that may be a read replica's, whose chains the caller must not extend.</summary>
     public static SqliteStoreDirectory OpenAnyOrCreate(string path, int? acceptors, string? origin, TimeProvider clock, string? key = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);

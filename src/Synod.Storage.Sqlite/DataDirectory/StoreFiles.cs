@@ -30,7 +30,7 @@ internal sealed record StoreFiles(string Root)
     /// <summary>Names the silos that serve the directory together (<see cref="SiloLock.Group"/>).</summary>
     public string SiloGroup => Path.Combine(Root, "silos.id");
 
-    /// <summary>Held by the process that has the directory of a machine open.</summary>
+    /// <summary>Held by the process that has the directory of a node open.</summary>
     public string MachineLock => Path.Combine(Root, "machine.lock");
 
     public string NodeNotes => Path.Combine(Root, "notes.json");

@@ -68,7 +68,7 @@ internal sealed record StoreManifest
         Read(files.Manifest) ?? throw new StoreDirectoryException($"'{files.Root}' is no data directory: it has no synod.json.");
 
     /// <summary>Reads the file; null if it is not there.</summary>
-    /// <exception cref="StoreDirectoryException">It cannot be read or understood, or is of a machine or an unfinished restore.</exception>
+    /// <exception cref="StoreDirectoryException">It cannot be read or understood, or is of a node or an unfinished restore.</exception>
     public static StoreManifest? Read(string path) => Read(path, (text, isOfMachine) => isOfMachine
         ? throw new StoreDirectoryException(
             $"'{Path.GetDirectoryName(path)}' is the directory of one of several machines. Serve it with --machines.")
@@ -77,7 +77,7 @@ internal sealed record StoreManifest
             $"The restore to '{Path.GetDirectoryName(path)}' has not finished. If it was interrupted, empty the directory and repeat it.")
         : manifest);
 
-    /// <summary>Reads the file of one of several machines; null if it is not there, or is a single server's.</summary>
+    /// <summary>Reads the file of one of several nodes; null if it is not there, or is a single server's.</summary>
     /// <exception cref="StoreDirectoryException">It cannot be read, or this program does not understand it.</exception>
     public static NodeDescription? ReadMachine(string path) => Read(path, (text, isOfMachine) => !isOfMachine ? null
         : JsonSerializer.Deserialize<NodeDescription>(text, NodeJson.Options) is { } machine && MakesSense(machine) ? machine

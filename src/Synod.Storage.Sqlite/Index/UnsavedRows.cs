@@ -18,7 +18,7 @@ internal sealed class UnsavedRows(AbortFilter? filter)
     private readonly HashSet<ulong> _optionalCheckpoints = [];
     private readonly Dictionary<TransactionId, ulong> _aborts = [];
 
-    // Only a catch-up has unsigned blocks. No client waits for its writes, and each costs a follower a flush of its votes.
+    // Only a catch-up has unsigned blocks. No client waits for its writes, and each costs a read replica a flush of its votes.
     private bool _isCatchUp;
 
     /// <summary>True if the rows should be written to the tables.</summary>

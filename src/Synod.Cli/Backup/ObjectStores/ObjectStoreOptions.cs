@@ -27,7 +27,8 @@ internal sealed class ObjectStoreOptions
         }
 
         return address is null ? new FolderObjectStore(text, session.Cancel)
-            : address.Scheme == "s3" ? new S3ObjectStore(address, EndpointOf(session.Get(S3Endpoint)), session.Host.Environment, session.Cancel)
+            : address.Scheme == "s3"
+                ? new S3ObjectStore(address, EndpointOf(session.Get(S3Endpoint)), session.Host.Environment, session.Cancel)
             : new BlobObjectStore(address, session.Get(Blobs) ?? session.Host.Environment("SYNOD_BLOBS") ?? "", session.Cancel);
     }
 

@@ -6,7 +6,8 @@ using Amazon.S3.Model;
 namespace Synod.Cli;
 
 /// <summary>Objects in a bucket of Amazon S3, or of a server with its API.</summary>
-internal sealed class S3ObjectStore(BucketAddress address, Uri? endpoint, Func<string, string?> environment, CancellationToken cancellationToken)
+internal sealed class S3ObjectStore(
+    BucketAddress address, Uri? endpoint, Func<string, string?> environment, CancellationToken cancellationToken)
     : IObjectStore
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(10);

@@ -3,7 +3,7 @@ namespace Synod.Runtime;
 /// <content>Checkpoints: the stored ones, and the others signed on demand (<see cref="KeptCheckpoints"/>).</content>
 internal sealed partial class ShardReads
 {
-    // A follower that is this close to the tip gets every checkpoint, so it has one for its newest block at all times.
+    // A read replica that is this close to the tip gets every checkpoint, so it has one for its newest block at all times.
     internal const ulong SignedForFollowers = 1_024;
 
     // With a remote key each signature is a round trip.
@@ -23,7 +23,7 @@ internal sealed partial class ShardReads
             ? (await SignAsync(row, cancellationToken) ?? await CoveringAsync(row, cancellationToken)).Checkpoint
             : throw new NotYetException($"Shard {Key.Number} has no block {height}.");
 
-    /// <summary>A follower's page of the blocks from a height up to the newest. It ends with a signed block if it has one.</summary>
+    /// <summary>A read replica's page of the blocks from a height up to the newest. It ends with a signed block if it has one.</summary>
     public async ValueTask<List<SignedBlock>> ReadPageAsync(ulong from, ulong newest, CancellationToken cancellationToken)
     {
         var isOld = from < newest && newest - from >= SignedForFollowers;
@@ -50,7 +50,7 @@ internal sealed partial class ShardReads
         }
         catch (StoreException)
         {
-            // The key's vault is away, or has disabled a former key. The stored checkpoints are enough for a follower.
+            // The key's vault is away, or has disabled a former key. The stored checkpoints are enough for a read replica.
         }
 
         return page.FindLastIndex(block => block.Checkpoint.Length > 0) is >= 0 and var last ? page[..(last + 1)] : page;
@@ -114,7 +114,7 @@ internal sealed partial class ShardReads
         await _chain.Index.BlockOfEntryAsync(Key, _chain.Read(s => s.Signers.Newest!.Position), cancellationToken)
             ?? throw new CorruptRecordException($"The index of {Key} lacks the block that names its key.");
 
-    // It may be unsigned in a follower that is catching up, and in a consortium ledger: block 1, or that of a restored copy.
+    // It may be unsigned in a read replica that is catching up, and in a consortium ledger: block 1, or that of a restored copy.
     private async ValueTask<BlockRow> SignedNewestAsync(CancellationToken cancellationToken)
     {
         var row = await _chain.Index.BlockAsync(Key, _chain.Read(s => s.Height), cancellationToken)

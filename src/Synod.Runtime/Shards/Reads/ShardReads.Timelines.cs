@@ -18,7 +18,7 @@ internal sealed partial class ShardReads
             return null;
         }
 
-        // A follower may not have reached the reader's timeline yet.
+        // A read replica may not have reached the reader's timeline yet.
         var end = signers.EndOf(known.Timeline);
         return _leadership.Role is CopyRole && known.Entries > size && end == 0 ? null : PositionAfter(end < known.Entries ? end : 0);
     }

@@ -7,7 +7,7 @@ namespace Synod.Runtime;
 internal sealed partial class ShardReads
 {
     /// <summary>The shard's Ed25519 key for each signing key, the present one first. They leave room in a note for all witnesses.</summary>
-    /// <exception cref="UnavailableException">This is a follower, which lacks the signing keys.</exception>
+    /// <exception cref="UnavailableException">This is a read replica, which lacks the signing keys.</exception>
     public IEnumerable<LogSigner> LogSigners()
     {
         var origin = _leadership.Role is CopyRole ? throw Shard.OnlyFollows : Read(state => state.Signers.Newest!.Origin);
@@ -28,7 +28,7 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>The receipt of a chosen entry, with a quorum of cosignatures; null if the shard has no witnesses.</summary>
-    /// <exception cref="UnavailableException">No quorum comes in time, or this is a follower.</exception>
+    /// <exception cref="UnavailableException">No quorum comes in time, or this is a read replica.</exception>
     public async ValueTask<string?> WitnessedReceiptAsync(ulong entry, CancellationToken cancellationToken) =>
         _leadership.Role is CopyRole ? throw Shard.OnlyFollows
         : _leadership.Role.Witnesses is { } witnesses && await witnesses.CoverAsync(entry, cancellationToken) is { } round

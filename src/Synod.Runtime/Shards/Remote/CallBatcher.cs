@@ -20,7 +20,8 @@ public static class CallBatcher
 /// <param name="send">Sends a message, and returns an answer for each call. Its exception goes to all callers.</param>
 /// <param name="time">The clock.</param>
 /// <param name="mostCalls">The most calls of a message.</param>
-public sealed class CallBatcher<TCall, TAnswer>(Func<TCall[], Task<TAnswer[]>> send, TimeProvider time, int mostCalls = CallBatcher.MostCalls)
+public sealed class CallBatcher<TCall, TAnswer>(
+    Func<TCall[], Task<TAnswer[]>> send, TimeProvider time, int mostCalls = CallBatcher.MostCalls)
 {
     private readonly Lock _lock = new();
 

@@ -3,12 +3,12 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A follower's copy of a shard (docs/operate/followers.md). It has no loop: the follower writes the votes and the chain, and the shard
-/// answers reads from them, however old they are.
+/// A read replica's copy of a shard (docs/operate/followers.md). It has no loop: the read replica writes the votes and the chain, and the
+/// shard answers reads from them, however old they are.
 /// </summary>
 internal sealed class CopyRole(Shard shard, ShardParts parts) : IShardRole
 {
-    /// <summary>The role of a follower's shard.</summary>
+    /// <summary>The role of a read replica's shard.</summary>
     public static CopyRole Of(Shard shard) => (CopyRole)shard.Role;
 
     public Task RunAsync(CancellationToken cancellationToken) => throw new InvalidOperationException("A follower's copy has no loop.");

@@ -4,7 +4,7 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// How a shard gets its blocks: as a leader (<see cref="PaxosRole"/>), as a member of a consortium (<see cref="MemberRole"/>), or as a
-/// follower's copy (<see cref="CopyRole"/>). A shard has one role for life. Any thread may call a role while its loop runs.
+/// read replica's copy (<see cref="CopyRole"/>). A shard has one role for life. Any thread may call a role while its loop runs.
 /// </summary>
 internal interface IShardRole
 {

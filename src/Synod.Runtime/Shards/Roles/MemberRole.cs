@@ -60,7 +60,7 @@ internal sealed class MemberRole : IShardRole
         : [];
 
     /// <summary>The role of a consortium ledger's shard.</summary>
-    /// <exception cref="RefusedException">The shard is a follower's copy.</exception>
+    /// <exception cref="RefusedException">The shard is a read replica's copy.</exception>
     public static MemberRole Of(Shard shard) => shard.Role as MemberRole ?? throw ListChange.Conflict(WhyOnlyReads(shard.Key));
 
     public async Task RunAsync(CancellationToken cancellationToken)
