@@ -60,7 +60,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     public LedShard[] LedStatus => [.. LedHere.Select(shard => shard.Status)];
 
     /// <summary>The shards that are followed here.</summary>
-    public IReadOnlyList<ShardStandby> FollowedHere => Held(() => _followed.Values.Select(followed => followed.Follower));
+    public IReadOnlyList<ShardStandby> FollowedHere => Held(() => _followed.Values.Select(followed => followed.Standby));
 
     /// <summary>The state of the shards, for the <see cref="FailoverRule"/>.</summary>
     public ShardsHealth Health
@@ -218,7 +218,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         while (await Task.WhenAny(reads, Task.Delay(ReportPeriod, ClusterPorts.SiloTime, cancellationToken)) != reads)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var late = all.Where(followed => !followed.FirstRead.IsCompleted).Select(followed => followed.Follower).ToArray();
+            var late = all.Where(followed => !followed.FirstRead.IsCompleted).Select(followed => followed.Standby).ToArray();
             var words = string.Join(", ", late.Take(4).Select(standby => string.Create(
                 CultureInfo.InvariantCulture, $"{standby.Key} is at block {standby.Height}")));
             _readiness.Starting($"The silo reads {late.Length} of {all.Length} shards before it joins: {words}.");

@@ -113,7 +113,7 @@ internal sealed class SiloReport(
     SiloFencing fencing, SiloDeletions deletions, ShardOptions options)
     : IDisposable
 {
-    private readonly TroubleGauge _gauge = new(() => TroublesOf(ports, mending, shards, fencing, deletions));
+    private readonly TroubleGauge _gauge = new(() => TroublesOf(ports, repair, shards, fencing, deletions));
     private readonly AcceptorCheck _quorum = new(
         ports.Acceptors, options.AcceptorTimeout, ports.Time, number => repair.Votes?.Lost.GetValueOrDefault(number));
 
@@ -127,7 +127,7 @@ internal sealed class SiloReport(
     ];
 
     /// <summary>The silo's work in the background that fails now.</summary>
-    public IReadOnlyList<Trouble> Troubles => TroublesOf(ports, mending, shards, fencing, deletions);
+    public IReadOnlyList<Trouble> Troubles => TroublesOf(ports, repair, shards, fencing, deletions);
 
     /// <summary>Why the silo does not answer requests; null if it does.</summary>
     public async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
