@@ -79,7 +79,7 @@ internal sealed class CheckBench(string? parent, int rounds, TimeSpan duration)
 
     private async Task FillAsync(BenchDirectory directory, LoadPlan history, CancellationToken stop)
     {
-        var needed = Mending.BytesPerSecond * ((2 * (WarmUp + rounds) * duration) + Margin).TotalSeconds / Acceptors;
+        var needed = VoteRepair.BytesPerSecond * ((2 * (WarmUp + rounds) * duration) + Margin).TotalSeconds / Acceptors;
         var values = new DirectoryInfo(Path.Combine(directory.Root, "data", "acceptor-1"));
         using var http = new HttpClient();
         await using var server = await StartAsync(directory, stop);
@@ -89,8 +89,8 @@ internal sealed class CheckBench(string? parent, int rounds, TimeSpan duration)
         for (var cost = 0L; cost < needed; values.Refresh())
         {
             await session.SendAsync(long.MaxValue, TimeSpan.FromSeconds(0.5), stop);
-            cost = (await BenchFollower.CountBlocksAsync(http, server.Address.Url, stop) * Mending.RecordCost)
-                + (values.Exists ? values.EnumerateFiles().Sum(file => file.Length) * Mending.ComparedCost : 0);
+            cost = (await BenchFollower.CountBlocksAsync(http, server.Address.Url, stop) * VoteRepair.RecordCost)
+                + (values.Exists ? values.EnumerateFiles().Sum(file => file.Length) * VoteRepair.ComparedCost : 0);
         }
 
         await server.StopAsync();

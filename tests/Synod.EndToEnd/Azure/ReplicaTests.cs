@@ -56,7 +56,7 @@ public sealed class ReplicaTests
         var options = new SiloOptions([closed.Tables], "signing.key", "http://127.0.0.1:0") { HasExclusiveIndex = true };
         Assert.StartsWith("--exclusive-index needs --data", await RefusalOfAsync(options), StringComparison.Ordinal);
 
-        options = options with { Stores = [], Machines = Storage.Machines.NodeList.Parse(new Uri(closed.Url).Authority) };
+        options = options with { Stores = [], Machines = Synod.Silo.NodeList.Parse(new Uri(closed.Url).Authority) };
         Assert.StartsWith("--exclusive-index does not go with --machines", await RefusalOfAsync(options), StringComparison.Ordinal);
 
         static async Task<string> RefusalOfAsync(SiloOptions options) =>
