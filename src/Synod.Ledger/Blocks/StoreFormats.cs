@@ -10,7 +10,7 @@ public static class StoreFormats
     public const int First = 1;
 
     /// <summary>The newest format that this program reads.</summary>
-    public const int Newest = 5;
+    public const int Newest = 6;
 
     /// <summary>The first format whose programs know that the acceptors of a store can change.</summary>
     public const int WithAcceptorPlans = 3;
@@ -26,6 +26,15 @@ public static class StoreFormats
 
     /// <summary>The first format whose programs know that a ledger can be deleted.</summary>
     public const int WithDeletion = 5;
+
+    /// <summary>The first format whose programs write the alarms that sleeping ledgers need.</summary>
+    public const int WithSleeping = 6;
+
+    /// <summary>The first format whose programs know that an API key can expire.</summary>
+    public const int WithExpiringKeys = 6;
+
+    /// <summary>The first format whose programs know that a credit can expire.</summary>
+    public const int WithExpiringCredits = 6;
 
     private const int Second = 2;
     private const int Third = 3;
