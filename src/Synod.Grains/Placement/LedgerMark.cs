@@ -20,8 +20,9 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
     // A version that names no format reads at most this one.
     private const int UnnamedFormat = 4;
 
-    // The last protocol version without a mark. In its silos the shard grain has the type UnmarkedShards.
+    // The last protocol version without a mark. In its silos the shard grain has this class, and the type UnmarkedShards.
     private const int UnmarkedProtocol = 2;
+    private const string UnmarkedClass = "Synod.Grains.ShardGrain";
     private static readonly GrainType UnmarkedShards = GrainType.Create("shard");
     private static readonly GrainType Shards = GrainType.Create(GrainTypes.Shard);
 
@@ -37,7 +38,7 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
         }
 
         var unmarked = manifest.Grains.GetValueOrDefault(UnmarkedShards)?.Properties;
-        return unmarked?.GetValueOrDefault(WellKnownGrainTypeProperties.FullTypeName) == typeof(ShardGrain).FullName
+        return unmarked?.GetValueOrDefault(WellKnownGrainTypeProperties.FullTypeName) == UnmarkedClass
             ? new LedgerMark(new SiloVersion(UnmarkedProtocol, null), null, UnnamedFormat)
             : null;
     }
