@@ -52,8 +52,9 @@ internal sealed partial class SiloHeartbeats : SiloLoop
     /// <summary>Answers another silo's heartbeat.</summary>
     public Heartbeat Answer(Heartbeat beat)
     {
+        _ports.Clock.Note(beat.NewestBlock);
         Change(rule => rule.Adopt(beat.List));
-        return Read(rule => rule.Beat(Time.GetUtcNow()));
+        return Read(BeatOf);
     }
 
     protected override async Task RunAsync(CancellationToken stop)
@@ -91,6 +92,8 @@ internal sealed partial class SiloHeartbeats : SiloLoop
         }
     }
 
+    private Heartbeat BeatOf(FailoverRule rule) => rule.Beat(Time.GetUtcNow()) with { NewestBlock = _ports.Clock.NewestBlock };
+
     private void Tick(TimeSpan sinceLast)
     {
         string[] others = [.. _silos.Active.Where(silo => !silo.Equals(_silos.Here)).Select(silo => silo.ToParsableString())];
@@ -123,7 +126,7 @@ internal sealed partial class SiloHeartbeats : SiloLoop
     private void Apply(bool isBeatDue)
     {
         // A new list is sent before any call that follows it.
-        var beat = _rule.Beat(Time.GetUtcNow());
+        var beat = BeatOf(_rule);
         if (isBeatDue || !ReferenceEquals(_applied, beat.List))
         {
             Array.ForEach(_others, silo => _ = SendAsync(silo, beat, timeout: 4 * _rule.Limit * _tick));
@@ -156,6 +159,7 @@ internal sealed partial class SiloHeartbeats : SiloLoop
         if (call.IsCompletedSuccessfully)
         {
             var answer = await call;
+            _ports.Clock.Note(answer.NewestBlock);
             Change(rule => rule.Answered(silo, answer, Time.GetElapsedTime(start), Time.GetUtcNow()));
         }
         else if (!late.IsCancellationRequested)
@@ -175,16 +179,20 @@ internal sealed partial class SiloHeartbeats : SiloLoop
 }
 
 [GenerateSerializer, Alias("synod.Heartbeat")]
-internal readonly record struct HeartbeatSurrogate(long Version, string[] Silos, string[] Reasons, bool CanTakeOver, DateTimeOffset Clock);
+internal readonly record struct HeartbeatSurrogate(
+    long Version, string[] Silos, string[] Reasons, bool CanTakeOver, DateTimeOffset Clock, Timestamp NewestBlock);
 
 [RegisterConverter]
 internal sealed class HeartbeatConverter : IConverter<Heartbeat, HeartbeatSurrogate>
 {
     public Heartbeat ConvertFromSurrogate(in HeartbeatSurrogate surrogate) => new(
         new Demotions(surrogate.Version, [.. surrogate.Silos.Zip(surrogate.Reasons, (silo, reason) => new Demotion(silo, reason))]),
-        surrogate.CanTakeOver, surrogate.Clock);
+        surrogate.CanTakeOver, surrogate.Clock)
+    {
+        NewestBlock = surrogate.NewestBlock,
+    };
 
     public HeartbeatSurrogate ConvertToSurrogate(in Heartbeat value) => new(
         value.List.Version, [.. value.List.Silos.Select(one => one.Silo)], [.. value.List.Silos.Select(one => one.Reason)],
-        value.CanTakeOver, value.Clock);
+        value.CanTakeOver, value.Clock, value.NewestBlock);
 }

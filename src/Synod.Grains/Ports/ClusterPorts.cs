@@ -54,6 +54,9 @@ public sealed record ClusterPorts(
     /// <summary>The cache of blocks that all shards share.</summary>
     internal BlockCache Cache { get; } = new();
 
+    /// <summary>The time of the silo, which all shards and standbys share.</summary>
+    internal ProcessClock Clock { get; } = new(Time);
+
     /// <summary>Times the waits for other silos: they come and go in real time, also where a test has stopped the ledger's clock.</summary>
     internal static TimeProvider SiloTime => TimeProvider.System;
 }

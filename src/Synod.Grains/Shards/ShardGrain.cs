@@ -69,6 +69,7 @@ internal sealed partial class ShardGrain(
             new ShardPorts(Acceptors(key), ports.Index, ports.Signer, ports.Entropy, ports.Time)
             {
                 Cache = ports.Cache,
+                Clock = ports.Clock,
                 Format = ports.Format,
                 FirstSet = info.FirstSet,
                 Deletion = info.Deletion,

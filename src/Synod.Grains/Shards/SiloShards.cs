@@ -371,6 +371,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
                     _ports.Acceptors, (number, _) => _ports.Acceptors.VotesOf(number) is { } votes ? new VoteReader(key, votes) : null);
                 var ports = new ShardPorts(readers, _ports.Index, _ports.Signer, _ports.Entropy, _ports.Time)
                 {
+                    Clock = _ports.Clock,
                     FirstSet = Find(key.Ledger)?.FirstSet ?? default,
                 };
                 _followed[key] = new RunningStandby(new ShardStandby(key, ports, _options, _logs.CreateLogger<ShardStandby>()), _replays);

@@ -4,7 +4,11 @@ namespace Synod.Runtime;
 /// <param name="List">The newest list that the sender knows.</param>
 /// <param name="CanTakeOver">True if the sender is well, and is not starved.</param>
 /// <param name="Clock">The sender's time of day.</param>
-public sealed record Heartbeat(Demotions List, bool CanTakeOver, DateTimeOffset Clock);
+public sealed record Heartbeat(Demotions List, bool CanTakeOver, DateTimeOffset Clock)
+{
+    /// <summary>The sender's <see cref="ProcessClock.NewestBlock"/>. The receiver may hold only shards that have long been quiet.</summary>
+    public Timestamp NewestBlock { get; init; }
+}
 
 /// <summary>A silo that leads no shard for now.</summary>
 /// <param name="Silo">Its address.</param>

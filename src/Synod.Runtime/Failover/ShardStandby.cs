@@ -33,6 +33,7 @@ public sealed class ShardStandby
     private const int MaxHeard = 16;
 
     private readonly TimeProvider _time;
+    private readonly ProcessClock _clock;
     private readonly ILogger _log;
     private readonly Lock _lock = new();
 
@@ -56,6 +57,7 @@ public sealed class ShardStandby
         ArgumentNullException.ThrowIfNull(options);
         Key = key;
         _time = ports.Time;
+        _clock = ports.Clock;
         _log = log;
         Chain = new ShardChain(key, new ShardAcceptors(key, ports, options), ports.Index, ports.Signer, options, ports.Time, log);
     }
@@ -131,6 +133,7 @@ public sealed class ShardStandby
             throw;
         }
 
+        _clock.Note(Chain.Read(state => state.HeadTimestamp));
         return Height > before;
     }
 

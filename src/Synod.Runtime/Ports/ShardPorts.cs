@@ -63,6 +63,9 @@ public sealed record ShardPorts(
     /// <summary>The cache of blocks. A host gives all its shards the same one.</summary>
     public BlockCache Cache { get; init; } = new();
 
+    /// <summary>The time of the process. A host gives all its shards and standbys the same one.</summary>
+    public ProcessClock Clock { get; init; } = new(Time);
+
     /// <summary>In a read replica, finds the source's signature of a block's checkpoint by its height; otherwise null.</summary>
     internal Func<ulong, byte[]?>? CopiedSignature { get; init; }
 }

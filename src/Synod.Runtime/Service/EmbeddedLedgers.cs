@@ -14,6 +14,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
 {
     private readonly EmbeddedPorts _ports;
     private readonly BlockCache _cache = new();
+    private readonly ProcessClock _clock;
     private readonly ShardOptions _options;
     private readonly ILoggerFactory _logs;
     private readonly CancellationTokenSource _crash = new();
@@ -41,6 +42,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         ArgumentNullException.ThrowIfNull(ports);
         ArgumentNullException.ThrowIfNull(options);
         _ports = ports;
+        _clock = new ProcessClock(ports.Time);
         _options = options;
         _logs = logs;
         _unavailable = _starting;
@@ -168,6 +170,9 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         foreach (var shard in Shards)
         {
             recovered.Add(new(shard.Key, await shard.Recovered.WaitAsync(cancellationToken)));
+
+            // A leader has done so already, but not the shard of a consortium.
+            _clock.Note(shard.Read(state => state.HeadTimestamp));
         }
 
         // Marks the service as available, unless a drain has begun in the meantime.
@@ -345,6 +350,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         new ShardPorts(_ports.Store, _ports.Index, _ports.Signer, _ports.Entropy, _ports.Time)
         {
             Cache = _cache,
+            Clock = _clock,
             FirstSet = firstSet,
             Deletion = deletion,
             Format = _ports.Format,

@@ -142,8 +142,12 @@ public abstract partial class LedgerService : ILedgerService
         // Opening waits for a ledger that is being created. Its shards would refuse, and fail the request for all ledgers.
         var ledgers = await Directory.LedgersAsync(cancellationToken);
         var opened = await Task.WhenAll(ledgers.Where(one => !one.IsDeleted).Select(OpenAsync)).WaitAsync(cancellationToken);
-        var shards = opened.SelectMany(ledger => ledger.Shards).Prepend(Directory);
-        return (await Task.WhenAll(shards.Select(shard => shard.AcceptClockAsync(cancellationToken).AsTask()))).Max();
+        var shards = opened.SelectMany(ledger => ledger.Shards).Prepend(Directory).ToArray();
+
+        // Read first, since one shard's acceptance ends the doubts of all shards of its process.
+        var heads = await Task.WhenAll(shards.Select(shard => shard.HeadAsync(cancellationToken).AsTask()));
+        var steps = await Task.WhenAll(shards.Select(shard => shard.AcceptClockAsync(cancellationToken).AsTask()));
+        return heads.Select(head => -head.AheadOfClock).Where(behind => behind > ShardClock.Tolerance).Concat(steps).Max();
     });
 
     /// <inheritdoc/>

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
+using Synod.Ledger;
 using Synod.Runtime;
 
 namespace Synod.Grains.Tests;
@@ -73,6 +74,45 @@ public class ClusterStatusTests
 
         await services[0].AcceptClockAsync(default);
         await UntilAllSayAsync(services, null);
+    }
+
+    [Fact]
+    public async Task A_quiet_ledger_takes_writes_and_every_silo_knows_the_newest_block_whichever_shards_it_holds()
+    {
+        await using var disks = new Disks();
+        var busy = LedgerName.Parse("busy");
+        await using (var first = await LedgerCluster.StartAsync(disks, silos: 1))
+        {
+            await first.OpenBankAsync();
+            await first.WithBank(busy).OpenBankAsync();
+        }
+
+        disks.ClockError = TimeSpan.FromDays(200);
+        await using (var second = await LedgerCluster.StartAsync(disks, silos: 1))
+        {
+            await PayAsync(second.WithBank(busy), "t-200");
+        }
+
+        disks.ClockError = TimeSpan.FromDays(400);
+        await using var cluster = await LedgerCluster.StartAsync(disks);
+        await UntilAllKnowAsync(busy);
+        await PayAsync(cluster, "t-400");
+
+        // One of the three silos neither leads nor follows that ledger.
+        await UntilAllKnowAsync(LedgerCluster.Bank);
+        Assert.IsType<CommandResult.Done>((await cluster.WithBank(LedgerName.Parse("new")).Ledger.CreateAsync(1, default)).Result);
+
+        static async Task PayAsync(LedgerCluster bank, string id) => Assert.IsType<CommandResult.Done>(
+            Assert.Single(await bank.Ledger.SubmitAsync([LedgerCluster.Pay(id, "world", "a", 1)], default)));
+
+        async Task UntilAllKnowAsync(LedgerName ledger)
+        {
+            var newest = (await cluster.WithBank(ledger).Ledger.FindAsync(default))!.Heads[0].Timestamp;
+            foreach (var clock in cluster.Silos.Select(silo => silo.ServiceProvider.GetRequiredService<ClusterPorts>().Clock))
+            {
+                await Eventually.ReadAsync(() => Task.FromResult(clock.NewestBlock), known => known >= newest);
+            }
+        }
     }
 
     // The result of a check is cached for a second.

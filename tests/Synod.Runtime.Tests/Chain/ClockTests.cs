@@ -7,6 +7,7 @@ namespace Synod.Runtime.Tests;
 public class ClockTests
 {
     private static readonly PendingTerms Week = new(7 * 24 * 60 * 60);
+    private static readonly LedgerName Other = LedgerName.Parse("other");
 
     [Fact]
     public async Task A_month_ahead_at_a_start_ends_no_deposit_and_refuses_writes_until_the_clock_is_right()
@@ -38,6 +39,102 @@ public class ClockTests
 
         Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay("t", "world", "a", 1)));
         Assert.IsType<PendingExpired>(await EndOfDepositAsync(server));
+    }
+
+    [Theory]
+    [InlineData(0.9, 1.5)]
+    [InlineData(30, 31)] // The reservation lasts longer.
+    [InlineData(30, 0.9)] // The reservation was about to end.
+    [InlineData(364, 0.9)]
+    public async Task At_a_start_the_wall_clock_is_followed(double daysLater, double daysReserved)
+    {
+        await using var machine = new Machine();
+        var terms = new PendingTerms((int)TimeSpan.FromDays(daysReserved).TotalSeconds);
+        await ReserveAndCrashAsync(machine, terms);
+
+        var server = await RestartAsync(machine, daysLater);
+
+        await AssertWritesAtAsync(server, Bank, machine.Time.GetUtcNow());
+    }
+
+    [Fact]
+    public async Task A_start_that_would_end_a_long_reservation_waits_ten_minutes_whatever_other_ledgers_write_meanwhile()
+    {
+        await using var machine = new Machine();
+        await ReserveAndCrashAsync(machine);
+        var server = await RestartAsync(machine, 30);
+
+        await server.CreateLedgerAsync(Other, 1, default);
+        await AssertWritesAtAsync(server, Other, machine.Time.GetUtcNow());
+        await machine.Time.AdvanceAsync(TimeSpan.FromMinutes(9));
+        await AssertRefusesAsync(server, Bank);
+        Assert.Null(await EndOfDepositAsync(server));
+
+        await machine.Time.AdvanceAsync(TimeSpan.FromMinutes(1));
+        await AssertWritesAtAsync(server, Bank, machine.Time.GetUtcNow());
+        Assert.IsType<PendingExpired>(await EndOfDepositAsync(server));
+    }
+
+    [Fact]
+    public async Task A_long_reservation_of_a_quiet_ledger_ends_during_a_short_stop()
+    {
+        await using var machine = new Machine();
+        await ReserveAndCrashAsync(machine);
+        await (await RestartAsync(machine, 6.9)).CreateLedgerAsync(Other, 1, default);
+
+        var server = await RestartAsync(machine, 7.1);
+
+        await AssertWritesAtAsync(server, Bank, machine.Time.GetUtcNow());
+        Assert.IsType<PendingExpired>(await EndOfDepositAsync(server));
+    }
+
+    [Fact]
+    public async Task The_year_counts_from_the_newest_block_of_any_ledger()
+    {
+        await using var machine = new Machine();
+        await (await machine.StartWithBankAsync()).CreateLedgerAsync(Other, 1, default);
+        await AssertWritesAtAsync(await RestartAsync(machine, 200), Other, machine.Time.GetUtcNow());
+
+        var server = await RestartAsync(machine, 400);
+        await AssertWritesAtAsync(server, Bank, machine.Time.GetUtcNow());
+        Assert.IsType<CommandResult.Done>((await server.CreateLedgerAsync(LedgerName.Parse("new"), 1, default)).Result);
+
+        server = await RestartAsync(machine, 400 + 366);
+        await machine.Time.AdvanceAsync(TimeSpan.FromHours(1));
+        await AssertRefusesAsync(server, Bank);
+        await AssertRefusesAsync(server, Other);
+        Assert.Equal(366, (await server.AcceptClockAsync(default)).TotalDays, 0.1);
+        await AssertWritesAtAsync(server, Bank, machine.Time.GetUtcNow());
+    }
+
+    [Theory]
+    [InlineData(30)]
+    [InlineData(800)]
+    public async Task A_ledger_that_opens_after_a_jump_of_the_clock_takes_the_time_of_the_process(int days)
+    {
+        await using var machine = new Machine();
+        var server = await machine.StartWithBankAsync();
+        await machine.Time.AdvanceAsync(TimeSpan.FromHours(1));
+        var right = machine.Time.GetUtcNow();
+        machine.Time.Ahead = TimeSpan.FromDays(days);
+
+        await server.CreateLedgerAsync(Other, 1, default);
+
+        await AssertWritesAtAsync(server, Other, right);
+    }
+
+    [Fact]
+    public void The_ten_minutes_count_from_the_start_of_the_process()
+    {
+        var time = new ManualTime();
+        var clock = new ProcessClock(time);
+        var old = Timestamp.From(time.GetUtcNow() - TimeSpan.FromDays(30));
+        Assert.False(clock.Read(old, accepts: false).IsSettled);
+
+        time.Advance(TimeSpan.FromDays(400));
+
+        var late = clock.Read(old, accepts: false);
+        Assert.Equal((true, time.GetUtcNow()), (late.IsSettled, late.Trusted));
     }
 
     [Fact]
@@ -82,13 +179,39 @@ public class ClockTests
         Assert.Equal(RefusalCode.EffectiveInFuture, Assert.IsType<CommandResult.Refused>(result).Why.Code);
     }
 
+    private static async Task<EmbeddedLedgers> RestartAsync(Machine machine, double daysAhead)
+    {
+        await machine.CrashAsync();
+        machine.Time.Ahead = TimeSpan.FromDays(daysAhead);
+        return await machine.StartAsync();
+    }
+
+    private static async Task<CommandResult> WriteAsync(EmbeddedLedgers server, LedgerName ledger)
+    {
+        var height = (await server.FindLedgerAsync(ledger, default))!.Heads[0].Seen.Height;
+        return Assert.Single(await server.SubmitAsync(ledger, [Open($"after-{height}", Overdraft.None)], default));
+    }
+
+    private static async Task AssertWritesAtAsync(EmbeddedLedgers server, LedgerName ledger, DateTimeOffset time)
+    {
+        Assert.IsType<CommandResult.Done>(await WriteAsync(server, ledger));
+        var written = server.Shards.Single(shard => shard.Key.Ledger == ledger).Status.Timestamp;
+        Assert.Equal(time, written.ToDateTimeOffset(), TimeSpan.FromSeconds(1));
+    }
+
+    private static async Task AssertRefusesAsync(EmbeddedLedgers server, LedgerName ledger)
+    {
+        var refused = Assert.IsType<CommandResult.Failed>(await WriteAsync(server, ledger));
+        Assert.Equal(UnavailableReason.Clock, Assert.IsType<UnavailableException>(refused.Why).Reason);
+    }
+
     private static async Task<ResolutionEntry?> EndOfDepositAsync(EmbeddedLedgers server) =>
         (await server.AskAsync(Bank, new FindTransaction(TransactionId.Parse("deposit")), default))!.Resolution;
 
-    private static async Task ReserveAndCrashAsync(Machine machine)
+    private static async Task ReserveAndCrashAsync(Machine machine, PendingTerms? terms = null)
     {
         var server = await machine.StartWithBankAsync();
-        Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay("deposit", "world", "a", 5, Week)));
+        Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay("deposit", "world", "a", 5, terms ?? Week)));
         await machine.CrashAsync();
     }
 }

@@ -15,7 +15,7 @@ public class ShardClockTests
     [Fact]
     public void While_the_wall_clock_is_behind_time_runs_at_nine_tenths_and_an_hour_is_made_up_in_ten()
     {
-        var clock = new ShardClock(Noon + Hour, null);
+        var clock = new ShardClock(Noon + Hour);
         AssertTime(Noon + Hour, ClockState.Slow, Read(clock, TimeSpan.Zero));
         AssertTime(Noon + Hour + (54 * Minute), ClockState.Slow, Read(clock, Hour));
         AssertTime(Noon + (10 * Hour), ClockState.Together, Read(clock, 10 * Hour));
@@ -70,45 +70,6 @@ public class ShardClockTests
     }
 
     [Theory]
-    [InlineData(30, null)] // Nothing can be lost.
-    [InlineData(30, 31.0)] // What is reserved lasts longer.
-    [InlineData(0.9, 1.5)]
-    public void At_a_start_the_wall_clock_is_followed(double daysLater, double? longExpiry)
-    {
-        var clock = new ShardClock(Noon, Noon + (longExpiry * Day));
-        AssertTime(Noon + (daysLater * Day), ClockState.Together, Read(clock, TimeSpan.Zero, daysLater * Day));
-    }
-
-    [Fact]
-    public void A_start_that_would_end_a_long_reservation_waits_ten_minutes_and_refuses_writes()
-    {
-        var clock = new ShardClock(Noon, Noon + (7 * Day));
-        Assert.True(Read(clock, TimeSpan.Zero, 30 * Day) is { RefusesWrites: true, State: ClockState.Waits });
-        Assert.True(Read(clock, 9 * Minute, 30 * Day) is { RefusesWrites: true, State: ClockState.Waits });
-        AssertTime(Noon + (10 * Minute) + (30 * Day), ClockState.Together, Read(clock, 10 * Minute, 30 * Day));
-
-        // Once it is put right it is followed as at a start.
-        clock = new ShardClock(Noon, Noon + (7 * Day));
-        Read(clock, TimeSpan.Zero, 30 * Day);
-        AssertTime(Noon + Minute + Hour, ClockState.Together, Read(clock, Minute, Hour));
-    }
-
-    [Fact]
-    public void A_start_more_than_a_year_after_the_newest_block_refuses_writes_until_a_person_accepts_it()
-    {
-        var clock = new ShardClock(Noon, null);
-        Assert.True(Read(clock, TimeSpan.Zero, 366 * Day) is { RefusesWrites: true });
-        Assert.True(Read(clock, Day, 366 * Day) is { RefusesWrites: true, State: ClockState.WaitsForPerson });
-        Assert.False(Read(clock, Day, 366 * Day, accepts: true).RefusesWrites);
-    }
-
-    [Fact]
-    public void The_first_block_has_the_wall_clocks_time()
-    {
-        AssertTime(Noon, ClockState.Together, Read(new ShardClock(DateTimeOffset.UnixEpoch, null), TimeSpan.Zero));
-    }
-
-    [Theory]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
@@ -135,7 +96,7 @@ public class ShardClockTests
 
     private static ShardClock Started()
     {
-        var clock = new ShardClock(Noon, null);
+        var clock = new ShardClock(Noon);
         Read(clock, TimeSpan.Zero);
         return clock;
     }

@@ -105,7 +105,7 @@ internal static class BookkeepingBugs
             MaxSeeds = 200,
             IsClassic = true,
             Harm = "A clock that jumps ahead for a moment ends reservations for good.",
-            Edits = [new(Clock, "if (isPlausible)", "if (isPlausible || ahead > TimeSpan.Zero)")],
+            Edits = [new(Clock, "if (ahead <= Tolerance)", "if (ahead > TimeSpan.Zero)")],
         },
         new()
         {

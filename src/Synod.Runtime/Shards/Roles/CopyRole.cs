@@ -24,7 +24,8 @@ internal sealed class CopyRole(Shard shard, ShardParts parts) : IShardRole
         : Task.CompletedTask;
 
     // A copy makes no blocks, so its clock needs no guard.
-    public ClockReading ReadClock(bool accepts = false) => ClockReading.Unguarded(parts.Ports.Time, parts.Chain);
+    public ClockReading ReadClock(bool accepts = false) =>
+        ClockReading.Unguarded(parts.Ports.Time, parts.Chain.Read(state => state.HeadTimestamp));
 
     /// <summary>Lets a copy answer, as soon as it has its first block.</summary>
     public void Open()

@@ -2,63 +2,92 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
 
-/// <summary>A leader's <see cref="ShardClock"/>, fed with this machine's clocks and the chain. Any thread may read it.</summary>
-internal sealed class LeaderClock(ShardKey key, ShardChain chain, TimeProvider time, ILogger log)
+/// <summary>A leader's <see cref="ShardClock"/>, which starts from the time of its process. Any thread may read it.</summary>
+internal sealed class LeaderClock(ShardKey key, ShardChain chain, ProcessClock process, ILogger log)
 {
+    // Expiring this much earlier harms no reservation.
+    private static readonly TimeSpan ShortReservation = TimeSpan.FromDays(1);
+
     private readonly Lock _lock = new();
+    private volatile bool _leads;
 
-    // Both guarded by _lock. There is no clock before the shard leads.
-    private ShardClock? _clock;
-    private ClockReading _lastReading;
+    // Both written under _lock. There is no clock while the wall clock of the start is in doubt.
+    private volatile ShardClock? _clock;
+    private (ClockState State, bool RefusesWrites) _logged;
 
-    // Why nothing is written; null while the clock is trusted.
-    private volatile UnavailableException? _doubt;
-
-    /// <summary>Starts at the time of the newest block, unless it runs already. Only the loop calls it.</summary>
+    /// <summary>Starts the clock, unless it runs already. The chain must be recovered.</summary>
     public void Start()
     {
-        var start = chain.State.HeadTimestamp.ToDateTimeOffset();
-        var expiry = chain.State.NextExpiryAfter(Timestamp.From(start + ShardClock.ShortReservation));
-        lock (_lock)
-        {
-            _clock ??= new ShardClock(start, expiry?.ToDateTimeOffset());
-        }
-
+        _leads = true;
         Read();
     }
 
     /// <inheritdoc cref="IShardRole.ReadClock"/>
     public ClockReading Read(bool accepts = false)
     {
-        var newest = chain.Read(state => state.HeadTimestamp).ToDateTimeOffset();
+        if (!_leads)
+        {
+            throw new UnavailableException(UnavailableReason.Starting, "The shard has no time yet.");
+        }
 
-        // In this order: a pause between the two then looks like a step of the wall clock, which the next reading undoes.
-        var (steady, wall) = (time.GetElapsedTime(0), time.GetUtcNow());
+        var head = chain.Read(state => state.HeadTimestamp);
+        var (newest, now) = (head.ToDateTimeOffset(), process.Read(head, accepts));
+        if (_clock is null && DoubtOfStart(now, newest) is { } doubt)
+        {
+            return doubt;
+        }
+
         lock (_lock)
         {
-            var clock = _clock ?? throw new UnavailableException(UnavailableReason.Starting, "The shard has no time yet.");
-            var reading = clock.Read(wall, steady, newest, accepts);
-            if ((reading.State, reading.RefusesWrites) != (_lastReading.State, _lastReading.RefusesWrites))
-            {
-                _doubt = reading.RefusesWrites ? new UnavailableException(UnavailableReason.Clock, reading.Problem!) : null;
-                log.LogWarning(
-                    "{Shard}: {Problem}{Writes}", key, reading.Problem ?? "The ledger's time is that of this machine's clock again.",
-                    reading.RefusesWrites ? " Until then nothing is written." : "");
-            }
-
-            return _lastReading = reading;
+            _clock ??= new ShardClock(now.Trusted!.Value);
+            var reading = _clock.Read(now.Wall, now.Steady, newest, accepts);
+            Log(reading);
+            return reading;
         }
     }
 
     /// <summary>The reason why the clock blocks writes; null if it does not.</summary>
     public UnavailableException? FindDoubt()
     {
-        if (_doubt is not null)
+        if (!_leads || _clock is not null || Read() is not { RefusesWrites: true } reading)
         {
-            // The clock may have been corrected since.
-            Read();
+            return null;
         }
 
-        return _doubt;
+        // Logged only here: while a process starts, a quiet shard doubts the clock until a busier one is recovered.
+        lock (_lock)
+        {
+            Log(reading);
+        }
+
+        return new UnavailableException(UnavailableReason.Clock, reading.Problem!);
+    }
+
+    /// <summary>The shard's time without the wall clock, if that clock must not be followed yet; otherwise null.</summary>
+    private ClockReading? DoubtOfStart(ProcessTime now, DateTimeOffset newest)
+    {
+        var certain = now.Certain > newest ? now.Certain : newest;
+        if (now.Trusted is { } trusted && (now.IsSettled || !EndsLongReservation(certain, trusted)))
+        {
+            return null;
+        }
+
+        var state = now.Trusted is null ? ClockState.WaitsForPerson : ClockState.Waits;
+        return new ClockReading(Timestamp.From(certain), certain - now.Wall, state, RefusesWrites: true);
+    }
+
+    private bool EndsLongReservation(DateTimeOffset from, DateTimeOffset to) =>
+        to - from > ShortReservation
+        && chain.Read(state => state.NextExpiryAfter(Timestamp.From(from + ShortReservation)))?.ToDateTimeOffset() <= to;
+
+    private void Log(ClockReading reading)
+    {
+        if ((reading.State, reading.RefusesWrites) != _logged)
+        {
+            _logged = (reading.State, reading.RefusesWrites);
+            log.LogWarning(
+                "{Shard}: {Problem}{Writes}", key, reading.Problem ?? "The ledger's time is that of this machine's clock again.",
+                reading.RefusesWrites ? " Until then nothing is written." : "");
+        }
     }
 }

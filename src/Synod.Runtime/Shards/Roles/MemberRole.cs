@@ -204,7 +204,8 @@ internal sealed class MemberRole : IShardRole
     }
 
     // The other members refuse a wrong time, so this clock needs no guard of its own.
-    public ClockReading ReadClock(bool accepts = false) => ClockReading.Unguarded(_ports.Time, _chain);
+    public ClockReading ReadClock(bool accepts = false) =>
+        ClockReading.Unguarded(_ports.Time, _chain.Read(state => state.HeadTimestamp));
 
     // A consortium's chain names no acceptors. Its member stores every block after the present one with both sets.
     public async ValueTask AwaitMoveAsync(CancellationToken cancellationToken)

@@ -33,7 +33,7 @@ internal sealed class PaxosRole(Shard shard, ShardParts parts, ShardProposer pro
     private readonly ShardReads _reads = parts.Reads;
     private readonly ShardProposer _proposer = proposer;
     private readonly ShardPauses _pauses = pauses;
-    private readonly LeaderClock _clock = new(shard.Key, parts.Chain, parts.Ports.Time, parts.Log);
+    private readonly LeaderClock _clock = new(shard.Key, parts.Chain, parts.Ports.Clock, parts.Log);
 
     // Null if this machine does not know the ledger's time zone. It cannot tell the days apart then, and takes a refund of any date.
     private readonly LedgerCalendar? _calendar = LedgerCalendar.TryFind(parts.Identity.TimeZone, out var calendar) ? calendar : null;

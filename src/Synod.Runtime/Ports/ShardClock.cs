@@ -4,28 +4,20 @@ namespace Synod.Runtime;
 /// A shard's time. It advances with the steady clock and converges on the wall clock. So a wrong step of the wall clock neither expires
 /// reservations early nor keeps them too long (docs/operate/monitoring.md, "Ledger time and clock changes").
 /// </summary>
-/// <param name="start">The time of the newest block when the shard begins to lead; the epoch before the first.</param>
-/// <param name="longExpiry">
-/// The earliest expiry among the reservations that had more than <see cref="ShortReservation"/> left at the start; null if there are none.
-/// </param>
-internal sealed class ShardClock(DateTimeOffset start, DateTimeOffset? longExpiry)
+/// <param name="start">A time that is known to be right (<see cref="ProcessClock"/>).</param>
+internal sealed class ShardClock(DateTimeOffset start)
 {
-    /// <summary>Expiring this much earlier harms no reservation.</summary>
-    public static readonly TimeSpan ShortReservation = TimeSpan.FromDays(1);
-
     /// <summary>The wall clock is followed at once if it is at most this far ahead.</summary>
     public static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(10);
 
-    // Most wrong steps are corrected within this time.
-    private static readonly TimeSpan CorrectionTimeout = TimeSpan.FromMinutes(10);
+    /// <summary>Most wrong steps are corrected within this time.</summary>
+    public static readonly TimeSpan CorrectionTimeout = TimeSpan.FromMinutes(10);
 
-    // A step this large needs an operator's confirmation, since a block's time is permanent.
-    private static readonly TimeSpan FarAhead = TimeSpan.FromDays(365);
+    /// <summary>A larger step needs an operator's confirmation, since a block's time is permanent.</summary>
+    public static readonly TimeSpan FarAhead = TimeSpan.FromDays(365);
 
-    private readonly bool _hasBlocks = start > DateTimeOffset.UnixEpoch;
     private DateTimeOffset _time = start;
     private TimeSpan? _steady;
-    private bool _isStarting = true;
 
     // A forward step of the wall clock that is not followed yet: its size, and when it was first seen.
     private (TimeSpan Ahead, TimeSpan Since)? _step;
@@ -41,29 +33,24 @@ internal sealed class ShardClock(DateTimeOffset start, DateTimeOffset? longExpir
         _steady = Max(steady, _steady ?? steady);
         var time = Max(newest, _time + passed);
         var ahead = wall - time;
-        var follows = ahead <= TimeSpan.Zero || accepts || IsTrusted(ahead, wall, steady);
+        var follows = ahead <= TimeSpan.Zero || accepts || IsTrusted(ahead, steady);
         if (!follows)
         {
             _time = time;
             return new ClockReading(
-                Timestamp.From(time), -ahead,
-                ahead > FarAhead ? ClockState.WaitsForPerson : ClockState.Waits, RefusesWrites: _isStarting);
+                Timestamp.From(time), -ahead, ahead > FarAhead ? ClockState.WaitsForPerson : ClockState.Waits, RefusesWrites: false);
         }
 
         // While the wall clock is behind, the shard's time runs at nine tenths of its speed, so that it never stands still.
         _time = Max(wall, Max(newest, _time + (passed * 0.9)));
-        _isStarting = false;
         _step = null;
         return new ClockReading(
             Timestamp.From(_time), _time - wall, _time - wall > Tolerance ? ClockState.Slow : ClockState.Together, RefusesWrites: false);
     }
 
-    private bool IsTrusted(TimeSpan ahead, DateTimeOffset wall, TimeSpan steady)
+    private bool IsTrusted(TimeSpan ahead, TimeSpan steady)
     {
-        var isPlausible = _isStarting
-            ? !_hasBlocks || (ahead <= FarAhead && !(longExpiry <= wall))
-            : ahead <= Tolerance;
-        if (isPlausible)
+        if (ahead <= Tolerance)
         {
             return true;
         }
@@ -101,9 +88,9 @@ internal readonly record struct ClockReading(Timestamp Time, TimeSpan Ahead, Clo
     };
 
     /// <summary>The wall clock's time, or the newest block's if that is later.</summary>
-    public static ClockReading Unguarded(TimeProvider clock, ShardChain chain)
+    public static ClockReading Unguarded(TimeProvider clock, Timestamp newest)
     {
-        var (wall, newest) = (Timestamp.From(clock.GetUtcNow()), chain.Read(state => state.HeadTimestamp));
+        var wall = Timestamp.From(clock.GetUtcNow());
         var time = wall > newest ? wall : newest;
         return new ClockReading(time, time.ToDateTimeOffset() - wall.ToDateTimeOffset(), ClockState.Together, RefusesWrites: false);
     }
