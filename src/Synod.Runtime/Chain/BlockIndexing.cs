@@ -19,18 +19,20 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
     /// <param name="draft">The block.</param>
     /// <param name="lookUp">The index's answer about the block's transactions; null if it was not asked.</param>
     /// <param name="next">The next block, if it is known to be chosen.</param>
+    /// <param name="hasRow">True if the index has kept the block's row, and lost the rest. The row's checkpoint is used again.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     /// <returns>The block's checkpoint; empty if it is not signed.</returns>
     /// <exception cref="StoreException">Whether it is appended is unknown.</exception>
     public async Task<string> AppendAsync(
-        BlockDraft draft, IReadOnlyDictionary<TransactionId, TransactionPlace>? lookUp, ReadOnlyMemory<byte>? next,
+        BlockDraft draft, IReadOnlyDictionary<TransactionId, TransactionPlace>? lookUp, ReadOnlyMemory<byte>? next, bool hasRow,
         CancellationToken cancellationToken)
     {
         // Read replicas and members cannot sign again, so they keep every checkpoint.
         var (header, isOptional) = (draft.Block.Header, decisionOf is null && KeptCheckpoints.IsOptional(draft));
-        var row = new BlockRow(
-            header.Height, header.Hash(), draft.FirstIndex, draft.EntryCount, header.Timestamp,
-            isOptional && next is { } bytes && KeptCheckpoints.KeepsSigner(bytes) ? "" : await SignAsync(draft, cancellationToken));
+        var checkpoint = isOptional && next is { } bytes && KeptCheckpoints.KeepsSigner(bytes) ? ""
+            : hasRow && await FindCheckpointAsync(header, cancellationToken) is { Length: > 0 } kept ? kept
+            : await SignAsync(draft, cancellationToken);
+        var row = new BlockRow(header.Height, header.Hash(), draft.FirstIndex, draft.EntryCount, header.Timestamp, checkpoint);
         await index.AppendAsync(shard, IndexEntries.Of(row, draft, lookUp) with { IsCheckpointOptional = isOptional }, cancellationToken);
         return row.Checkpoint;
     }
@@ -59,6 +61,16 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
                 ? $"{shard} is the ledger of a consortium, which only a server can open."
                 : $"{shard} is signed with another signing key. Put the right key back: receipts are verified with it.");
         }
+    }
+
+    /// <summary>The error for an index that belongs to another chain.</summary>
+    public CorruptRecordException HasAnotherBlock(ulong height) => new(
+        $"The index of {shard} has another block {height} than the acceptors. It is derived data: move it away, and it is written anew.");
+
+    private async ValueTask<string?> FindCheckpointAsync(BlockHeader header, CancellationToken cancellationToken)
+    {
+        var row = await index.BlockAsync(shard, header.Height, cancellationToken);
+        return row is null || row.Hash == header.Hash() ? row?.Checkpoint : throw HasAnotherBlock(header.Height);
     }
 
     // Empty if the block's key or decision is gone. A later block's checkpoint covers it.

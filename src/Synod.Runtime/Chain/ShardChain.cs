@@ -17,6 +17,10 @@ internal sealed class ShardChain(
     // A catch-up indexes such a block itself: the hand-over to another thread would cost more.
     private const int MostEntriesInline = 16;
 
+    // Fewer new blocks and entries than these are replayed in less time than a snapshot's files would take to write and open.
+    private const int BlocksWorthSnapshot = 256;
+    private const int EntriesWorthSnapshot = 4_096;
+
     private readonly Lock _lock = new();
     private readonly BlockIndexing _indexing = new(shard, index, signer, decisionOf);
     private readonly TrailingSnapshots _snapshots = new(shard, log);
@@ -30,7 +34,9 @@ internal sealed class ShardChain(
     // Used by the loop only. This block is in the index, or is being appended to it.
     private ulong _indexHeight;
     private ulong _newestRow;
-    private ulong _snapshotTreeSize;
+
+    // Used by the loop only: the newest snapshot that was loaded or begun.
+    private (ulong Height, ulong TreeSize) _snapshot;
 
     /// <inheritdoc cref="TrailingSnapshots.Trouble"/>
     public string? SnapshotTrouble => _snapshots.Trouble;
@@ -83,6 +89,7 @@ internal sealed class ShardChain(
     /// <exception cref="CorruptRecordException">The index and the acceptors do not belong together.</exception>
     public async ValueTask<ulong> LoadAsync(CancellationToken cancellationToken)
     {
+        await Index.HoldAsync();
         _indexHeight = await Index.HeightAsync(shard, cancellationToken);
         _newestRow = (await Index.BlockAtAsync(shard, Timestamp.Max, cancellationToken))?.Height ?? 0;
         await using var snapshot = await Index.SnapshotAsync(shard, cancellationToken);
@@ -109,7 +116,7 @@ internal sealed class ShardChain(
             _state = state;
         }
 
-        _snapshotTreeSize = state.TreeSize;
+        _snapshot = (state.Height, state.TreeSize);
         return state.Height;
     }
 
@@ -242,6 +249,7 @@ internal sealed class ShardChain(
         {
             _indexing.CheckSigner(draft.SignerKey);
             var erasures = Index.Recent.Erasures;
+            var (hasRow, isNewestRow) = (header.Height <= _newestRow, header.Height == _newestRow);
             if (next is not null && draft.EntryCount <= MostEntriesInline)
             {
                 await Index.DrainAsync();
@@ -254,8 +262,9 @@ internal sealed class ShardChain(
 
             _indexHeight = header.Height;
 
-            async Task AppendAsync() =>
-                Index.Recent.Add(draft.Block, await _indexing.AppendAsync(draft, lookUp, next, cancellationToken), erasures);
+            // The newest row is always read, since its hash shows whether all rows belong to this chain.
+            async Task AppendAsync() => Index.Recent.Add(
+                draft.Block, await _indexing.AppendAsync(draft, lookUp, isNewestRow ? null : next, hasRow, cancellationToken), erasures);
         }
         else if (header.Height == _indexHeight)
         {
@@ -269,7 +278,7 @@ internal sealed class ShardChain(
         }
 
         var interval = Math.Max(options.SnapshotEveryEntries, _state.AccountCount / AccountsPerEntry);
-        if (_state.TreeSize - _snapshotTreeSize >= (ulong)interval && !_snapshots.IsRunning)
+        if (_state.TreeSize - _snapshot.TreeSize >= (ulong)interval && !_snapshots.IsRunning)
         {
             await BeginSnapshotAsync(cancellationToken);
         }
@@ -300,11 +309,18 @@ internal sealed class ShardChain(
         return _indexing.SignAsync(header, Read(state => state.Signers).Of(header.TreeSize)!, cancellationToken);
     }
 
-    /// <summary>Saves a snapshot, so that the next start need not replay the blocks before it.</summary>
+    /// <summary>Saves a snapshot before the shard stops, so that the next start need not replay the blocks before it.</summary>
+    /// <remarks>
+    /// Where ledgers sleep or snapshots are costly, a few new blocks are left to be replayed, so small ledgers have no files.
+    /// </remarks>
     public async ValueTask SnapshotAsync(CancellationToken cancellationToken)
     {
         await _snapshots.DrainAsync();
-        if (_state.TreeSize > _snapshotTreeSize && !_state.Stage.HasEnded)
+        var (blocks, entries) = (_state.Height - _snapshot.Height, _state.TreeSize - _snapshot.TreeSize);
+        var isDue = options.SleepAfter is null && !index.HasCostlySnapshots
+            ? entries > 0
+            : blocks >= BlocksWorthSnapshot || entries >= EntriesWorthSnapshot || SnapshotTrouble is not null;
+        if (isDue && !_state.Stage.HasEnded)
         {
             await BeginSnapshotAsync(cancellationToken);
             await _snapshots.DrainAsync();
@@ -322,6 +338,21 @@ internal sealed class ShardChain(
         // A snapshot waits for the index.
         await _snapshots.EndAsync();
         await Index.EndAsync();
+    }
+
+    /// <summary>Ends the chain, and frees the shard's part of the index once the running reads have ended.</summary>
+    public async ValueTask CloseAsync()
+    {
+        await EndAsync();
+        try
+        {
+            await Index.CloseAsync();
+        }
+        catch (StoreException e)
+        {
+            // The index is derived data, and the next start writes the rest again.
+            log.LogWarning("The index of {Shard} was not closed cleanly: {Reason}", shard, e.Message);
+        }
     }
 
     private void WakeReaders()
@@ -349,7 +380,7 @@ internal sealed class ShardChain(
     private async ValueTask BeginSnapshotAsync(CancellationToken cancellationToken)
     {
         // Set even if the snapshot fails, so that the next try is a full interval away, not at the next block.
-        _snapshotTreeSize = _state.TreeSize;
+        _snapshot = (_state.Height, _state.TreeSize);
         await _snapshots.BeginAsync(_state, Index, cancellationToken);
     }
 
@@ -358,9 +389,7 @@ internal sealed class ShardChain(
         var row = await Index.BlockAsync(shard, header.Height, cancellationToken);
         if (row?.Hash != header.Hash())
         {
-            throw new CorruptRecordException(
-                $"The index of {shard} has another block {header.Height} than the acceptors. It is derived data: " +
-                "move it away, and it is written anew.");
+            throw _indexing.HasAnotherBlock(header.Height);
         }
     }
 }

@@ -21,6 +21,12 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     // Guarded by _lock: the appends in flight, in order. Empty when everything is written.
     private readonly List<Append> _behind = [];
 
+    private readonly WorkCount _calls = new();
+
+    // Both guarded by _lock.
+    private bool _isHeld;
+    private bool _isClosed;
+
     private volatile bool _isDropped;
 
     /// <summary>The damage that reads of the shard have found.</summary>
@@ -28,6 +34,57 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
 
     /// <summary>The newest blocks that were appended, for read replicas.</summary>
     public RecentBlocks Recent { get; } = new();
+
+    /// <summary>Keeps the shard open until <see cref="CloseAsync()"/>. The loop calls it before its first read.</summary>
+    public async ValueTask HoldAsync()
+    {
+        if (!_isHeld)
+        {
+            await IndexHolders.Of(index).EnterAsync(shard);
+            lock (_lock)
+            {
+                _isHeld = true;
+            }
+        }
+    }
+
+    /// <summary>Refuses new calls, waits for the running ones, and closes the shard. Call it after <see cref="EndAsync"/>.</summary>
+    /// <exception cref="StoreException">See <see cref="IShardIndex.CloseAsync"/>.</exception>
+    public async ValueTask CloseAsync()
+    {
+        bool wasHeld;
+        lock (_lock)
+        {
+            (wasHeld, _isHeld, _isClosed) = (_isHeld, false, true);
+        }
+
+        await _calls.WhenIdleAsync();
+        await (wasHeld ? IndexHolders.Of(index).LeaveAsync(shard) : default);
+    }
+
+    /// <summary>Runs a call of the index while the shard is open. A late read would open it again, and miss its newest blocks.</summary>
+    /// <exception cref="UnavailableException">The shard is closed.</exception>
+    public async ValueTask<T> WhileOpenAsync<T>(Func<ValueTask<T>> call)
+    {
+        lock (_lock)
+        {
+            if (_isClosed)
+            {
+                throw _isDropped ? UnavailableException.Deleted(_ledger) : new(UnavailableReason.Draining, "The shard has stopped here.");
+            }
+
+            _calls.Begin();
+        }
+
+        try
+        {
+            return await call();
+        }
+        finally
+        {
+            _calls.End();
+        }
+    }
 
     /// <summary>Appends a block in the background, after the earlier ones.</summary>
     /// <param name="draft">The block.</param>
@@ -73,7 +130,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     public async ValueTask<ulong> HeightAsync(ShardKey shard, CancellationToken cancellationToken)
     {
         await DrainAsync();
-        return await NoteDamageAsync(index.HeightAsync(shard, cancellationToken));
+        return await UseAsync(() => index.HeightAsync(shard, cancellationToken));
     }
 
     /// <inheritdoc/>
@@ -88,7 +145,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         ShardKey shard, IReadOnlyCollection<TransactionId> ids, CancellationToken cancellationToken)
     {
         await DrainForAsync(ids);
-        return await NoteDamageAsync(index.FindTransactionsAsync(shard, ids, cancellationToken));
+        return await UseAsync(() => index.FindTransactionsAsync(shard, ids, cancellationToken));
     }
 
     /// <inheritdoc/>
@@ -96,7 +153,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         ShardKey shard, IReadOnlyCollection<TransactionId> ids, CancellationToken cancellationToken)
     {
         await DrainIfAnyAsync(draft => draft.HasAborts && ids.Any(draft.Concerns));
-        return await NoteDamageAsync(index.FindAbortsAsync(shard, ids, cancellationToken));
+        return await UseAsync(() => index.FindAbortsAsync(shard, ids, cancellationToken));
     }
 
     /// <inheritdoc/>
@@ -104,14 +161,18 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         ShardKey shard, SearchTerm term, ulong before, int limit, CancellationToken cancellationToken)
     {
         await DrainAsync();
-        return await NoteDamageAsync(index.FindEntriesAsync(shard, term, before, limit, cancellationToken));
+        return await UseAsync(() => index.FindEntriesAsync(shard, term, before, limit, cancellationToken));
     }
 
     /// <inheritdoc/>
     public async ValueTask EraseTermsAsync(ShardKey shard, IReadOnlyList<TermFact> terms, CancellationToken cancellationToken)
     {
         await DrainAsync();
-        await index.EraseTermsAsync(shard, terms, cancellationToken);
+        await WhileOpenAsync(async () =>
+        {
+            await index.EraseTermsAsync(shard, terms, cancellationToken);
+            return true;
+        });
     }
 
     public async ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken)
@@ -125,7 +186,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         ShardKey shard, AccountRef account, ulong before, int limit, CancellationToken cancellationToken)
     {
         await DrainAsync();
-        return await NoteDamageAsync(index.StatementAsync(shard, account, before, limit, cancellationToken));
+        return await UseAsync(() => index.StatementAsync(shard, account, before, limit, cancellationToken));
     }
 
     /// <inheritdoc/>
@@ -133,7 +194,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         ShardKey shard, AccountRef account, DatedPlace before, ulong size, int limit, CancellationToken cancellationToken)
     {
         await DrainAsync();
-        return await NoteDamageAsync(index.CorrectionsAsync(shard, account, before, size, limit, cancellationToken));
+        return await UseAsync(() => index.CorrectionsAsync(shard, account, before, size, limit, cancellationToken));
     }
 
     /// <inheritdoc/>
@@ -141,7 +202,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         ShardKey shard, IReadOnlyList<AccountRef> accounts, DatedPlace before, ulong size, CancellationToken cancellationToken)
     {
         await DrainAsync();
-        return await NoteDamageAsync(index.SumCorrectionsAsync(shard, accounts, before, size, cancellationToken));
+        return await UseAsync(() => index.SumCorrectionsAsync(shard, accounts, before, size, cancellationToken));
     }
 
     /// <inheritdoc/>
@@ -149,7 +210,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         ShardKey shard, AccountRef account, ulong from, int lines, CancellationToken cancellationToken)
     {
         await DrainAsync();
-        return await NoteDamageAsync(index.StatementEndAsync(shard, account, from, lines, cancellationToken));
+        return await UseAsync(() => index.StatementEndAsync(shard, account, from, lines, cancellationToken));
     }
 
     /// <inheritdoc/>
@@ -157,47 +218,47 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         ShardKey shard, IReadOnlyList<AccountRef> accounts, ulong before, CancellationToken cancellationToken)
     {
         await DrainAsync();
-        return await NoteDamageAsync(index.TotalsAsync(shard, accounts, before, cancellationToken));
+        return await UseAsync(() => index.TotalsAsync(shard, accounts, before, cancellationToken));
     }
 
     /// <inheritdoc/>
     public async ValueTask<BlockRow?> BlockAsync(ShardKey shard, ulong height, CancellationToken cancellationToken)
     {
         await DrainIfAnyAsync(draft => height >= draft.Height);
-        return await NoteDamageAsync(index.BlockAsync(shard, height, cancellationToken));
+        return await UseAsync(() => index.BlockAsync(shard, height, cancellationToken));
     }
 
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<BlockRow>> BlocksAsync(ShardKey shard, ulong first, int limit, CancellationToken cancellationToken) =>
-        index.BlocksAsync(shard, first, limit, cancellationToken);
+        WhileOpenAsync(() => index.BlocksAsync(shard, first, limit, cancellationToken));
 
     /// <inheritdoc/>
     public async ValueTask<BlockRow?> BlockOfEntryAsync(ShardKey shard, ulong position, CancellationToken cancellationToken)
     {
         // Older blocks need no wait. That keeps accounts readable while appends fail.
         await DrainIfAnyAsync(draft => position >= draft.FirstIndex);
-        return await NoteDamageAsync(index.BlockOfEntryAsync(shard, position, cancellationToken));
+        return await UseAsync(() => index.BlockOfEntryAsync(shard, position, cancellationToken));
     }
 
     /// <inheritdoc/>
     public async ValueTask<BlockRow?> BlockAtAsync(ShardKey shard, Timestamp time, CancellationToken cancellationToken)
     {
         await DrainAsync();
-        return await NoteDamageAsync(index.BlockAtAsync(shard, time, cancellationToken));
+        return await UseAsync(() => index.BlockAtAsync(shard, time, cancellationToken));
     }
 
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<Hash256>?> TileAsync(ShardKey shard, TileId tile, CancellationToken cancellationToken)
     {
         await DrainAsync();
-        return await NoteDamageAsync(index.TileAsync(shard, tile, cancellationToken));
+        return await UseAsync(() => index.TileAsync(shard, tile, cancellationToken));
     }
 
     /// <inheritdoc/>
     public async ValueTask<Stream?> SnapshotAsync(ShardKey shard, CancellationToken cancellationToken)
     {
         await DrainAsync();
-        return await NoteDamageAsync(index.SnapshotAsync(shard, cancellationToken));
+        return await UseAsync(() => index.SnapshotAsync(shard, cancellationToken));
     }
 
     /// <inheritdoc/>
@@ -228,11 +289,11 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         return Array.Exists(drafts, matters) ? DrainAsync() : default;
     }
 
-    private async ValueTask<T> NoteDamageAsync<T>(ValueTask<T> answer)
+    private async ValueTask<T> UseAsync<T>(Func<ValueTask<T>> read)
     {
         try
         {
-            var found = await answer;
+            var found = await WhileOpenAsync(read);
             return _isDropped ? throw UnavailableException.Deleted(_ledger) : found;
         }
         catch (StoreException) when (_isDropped)

@@ -191,7 +191,7 @@ public sealed class ShardStandby
             await Chain.SnapshotAsync(CancellationToken.None);
         }
 
-        await Chain.EndAsync();
+        await Chain.CloseAsync();
     }
 
     /// <summary>Applies the blocks that the leader has pushed.</summary>

@@ -15,6 +15,12 @@ public interface IShardIndex
     /// <summary>The disk that it is on; null for none.</summary>
     DiskSpace? Disk => null;
 
+    /// <summary>True if a snapshot costs so much that a shard that stops should save one only after many new blocks.</summary>
+    bool HasCostlySnapshots => false;
+
+    /// <summary>True if any process opens a shard quickly, however long its chain is, and whatever its own disk holds.</summary>
+    bool OpensAnywhere => false;
+
     /// <summary>
     /// The height of the last block up to which the index is whole; 0 for none. It may have rows of blocks after it, if the
     /// process that appended them ended before the rest was durable: they are appended again.
@@ -164,6 +170,13 @@ public interface IShardIndex
     /// <param name="cancellationToken">Ends the waiting.</param>
     /// <exception cref="StoreException">It may or may not have been kept.</exception>
     ValueTask SaveSnapshotAsync(ShardKey shard, ulong height, Action<Stream> write, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Frees the memory and the disk space that a shard takes while it is in use. Blocks after its snapshot may be lost, as in a crash. The
+    /// next call for the shard opens it again. The caller ensures that no other call for the shard is running.
+    /// </summary>
+    /// <exception cref="StoreException">The shard is closed, and some of its data could not be written or deleted.</exception>
+    ValueTask CloseAsync(ShardKey shard, CancellationToken cancellationToken) => default;
 
     /// <summary>Destroys the rows and snapshots of a deleted shard. Each start repeats the call, and late reads may follow it.</summary>
     /// <exception cref="StoreException">Some may be left.</exception>

@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <summary>Counts work that may go on after its caller has been answered, so that a test can wait for its end.</summary>
+/// <summary>Counts work that may go on after its caller has been answered, so that its end can be awaited.</summary>
 internal sealed class WorkCount
 {
     private readonly Lock _lock = new();

@@ -75,12 +75,16 @@ public sealed partial class Shard
 
         var holders = new Dictionary<TransactionId, int>();
         var keys = shards.Select(shard => shard.Key).ToArray();
-        foreach (var (id, shard) in await shards[0]._ports.Index.FindHoldersAsync(keys, ids, cancellationToken))
+        foreach (var (id, shard) in await FindWhileOpenAsync(0))
         {
             holders.TryAdd(id, shard.Number);
         }
 
         return holders;
+
+        ValueTask<IReadOnlyList<KeyValuePair<TransactionId, ShardKey>>> FindWhileOpenAsync(int next) => next < shards.Count
+            ? shards[next]._chain.Index.WhileOpenAsync(() => FindWhileOpenAsync(next + 1))
+            : shards[0]._ports.Index.FindHoldersAsync(keys, ids, cancellationToken);
     }
 
     /// <summary>Expires due reservations ahead of their turn, so that their holds on other shards can be released.</summary>

@@ -20,6 +20,7 @@ public sealed partial class Shard : IShard, ILeadership
     private readonly Mailbox _mailbox;
     private readonly ShardAcceptors _acceptors;
     private readonly ShardChain _chain;
+    private readonly ShardChain? _abandoned;
     private readonly ChosenBlocks _blocks;
     private readonly EarlierTransactions _earlier;
     private readonly ShardReads _reads;
@@ -53,6 +54,7 @@ public sealed partial class Shard : IShard, ILeadership
         var signatureOf = identity.Members is null ? ports.CopiedSignature : height => member!.FindDecision(height);
         var isWarm = follower is { IsSound: true };
         _chain = isWarm ? follower!.Chain : new(key, _acceptors, ports.Index, ports.Signer, options, ports.Time, log, signatureOf);
+        _abandoned = isWarm ? null : follower?.Chain;
         _life = new ShardLife(key, _chain, isWarm, _mailbox, ports, options, log);
         _blocks = new ChosenBlocks(key, _acceptors, _chain.Index, ports.Cache, ports.Time);
         _earlier = new EarlierTransactions(key, _chain.Index, _blocks);
@@ -130,7 +132,8 @@ public sealed partial class Shard : IShard, ILeadership
         await (Role.Witnesses?.RunAsync(life) ?? life);
 
         // Waits for all writes, since the host closes the stores next.
-        await _chain.EndAsync();
+        await _chain.CloseAsync();
+        await (_abandoned?.CloseAsync() ?? default);
         _blocks.Forget();
         Role.OnEnded();
     }

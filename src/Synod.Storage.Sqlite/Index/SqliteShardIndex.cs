@@ -306,6 +306,21 @@ public sealed partial class SqliteShardIndex : IShardIndex, IAsyncDisposable
     }
 
     /// <inheritdoc/>
+    /// <remarks>The block rows are written without a flush, so that they still reveal lost votes. Unsaved files are deleted.</remarks>
+    public ValueTask CloseAsync(ShardKey shard, CancellationToken cancellationToken) => _shards.CloseAsync(
+        shard,
+        async segments =>
+        {
+            using var writing = await segments.BeginWriteAsync(CancellationToken.None);
+            if (segments.HasUnsaved)
+            {
+                await BeforeSave();
+                await WriteAsync(session => SaveRows(session, segments), CancellationToken.None);
+            }
+        },
+        cancellationToken);
+
+    /// <inheritdoc/>
     public async ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken)
     {
         await _shards.CloseForGoodAsync(shard, cancellationToken);

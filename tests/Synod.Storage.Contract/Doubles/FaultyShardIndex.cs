@@ -92,6 +92,10 @@ internal sealed class FaultyShardIndex : IShardIndex
     public ValueTask<Stream?> SnapshotAsync(ShardKey shard, CancellationToken cancellationToken) =>
         WholeUpTo == ulong.MaxValue ? _rows.SnapshotAsync(shard, cancellationToken) : default;
 
+    public Func<ShardKey, Task> OnClose { get; set; } = _ => Task.CompletedTask;
+
+    public async ValueTask CloseAsync(ShardKey shard, CancellationToken cancellationToken) => await OnClose(shard);
+
     public ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken) => _rows.DropAsync(shard, cancellationToken);
 
     public async ValueTask SaveSnapshotAsync(

@@ -235,6 +235,49 @@ public sealed class SqliteShardIndexTests : IAsyncLifetime
         }
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task A_closed_shard_keeps_its_rows_and_its_saved_files_and_no_others(ulong saved)
+    {
+        await using var index = SqliteShardIndex.Open(Path, StoreId);
+        await AppendAsync(1, saved);
+        await (saved > 0 ? index.SaveSnapshotAsync(Shard, saved, new byte[] { 1 }, default) : default);
+        await index.CloseAsync(Shard, default);
+        var files = Files();
+        Assert.Equal(saved > 0, files.Length > 0);
+
+        for (var waking = 0; waking < 2; waking++)
+        {
+            Assert.Equal(saved, await index.HeightAsync(Shard, default));
+            await AppendAsync(saved + 1, 4);
+            Assert.Equal(4, (await index.StatementAsync(Shard, Sample.Ref("cash"), ulong.MaxValue, 10, default)).Count);
+            Assert.NotEqual(files, Files());
+
+            await index.CloseAsync(Shard, default);
+
+            Assert.Equal(files, Files());
+            Assert.Equal(0, index.Segments.OpenFiles.Count);
+            Assert.Equal(Sample.Row(4), await index.BlockAtAsync(Shard, Timestamp.Max, default));
+        }
+
+        string[] Files() => Directory.Exists(_scratch["index"]) ? [.. Directory.GetFiles(_scratch["index"]).Order()] : [];
+
+        async Task AppendAsync(ulong first, ulong last)
+        {
+            for (var height = first; height <= last; height++)
+            {
+                var entry = Sample.Row(height).FirstIndex;
+                var block = Sample.Empty(height) with
+                {
+                    Lines = [Sample.Line("cash", entry, height, 0)],
+                    Tiles = [new(new TileId(0, 0), (int)entry, Sample.Hashes("leaf", (int)entry, 3))],
+                };
+                await index.AppendAsync(Shard, block, default);
+            }
+        }
+    }
+
     [Fact]
     public async Task Aborts_of_an_earlier_process_and_of_this_one_pass_the_filter()
     {

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
@@ -12,6 +14,9 @@ namespace Synod.Storage.Sqlite;
 /// <param name="adviceOnDamage">The advice to operators about a damaged file: whole sentences.</param>
 internal sealed class SegmentDirectory(string path, SipKey key, SegmentOptions options, string adviceOnDamage)
 {
+    // The files that this process has created and not deleted, by shard.
+    private readonly ConcurrentDictionary<long, ImmutableHashSet<SegmentName>> _created = new();
+
     private long _reads;
 
     // The names of the files that were there when the first shard was taken over, by their prefixes. Used by the index's writer only.
@@ -53,9 +58,13 @@ internal sealed class SegmentDirectory(string path, SipKey key, SegmentOptions o
     {
         var file = new SegmentFile(this, name, FileAccess.ReadWrite);
         OpenFiles.Open(file, FileMode.CreateNew);
+        _created.AddOrUpdate(name.Shard, _ => [name], (_, names) => names.Add(name));
         FileOwner.Inherit(PathOf(name));
         return file;
     }
+
+    /// <summary>Returns the files that were created for a shard and still exist, and forgets them.</summary>
+    public IEnumerable<SegmentName> TakeCreated(long shard) => _created.TryRemove(shard, out var names) ? names : [];
 
     /// <summary>Opens a file that a manifest names, to read it.</summary>
     /// <param name="name">The file.</param>
@@ -107,6 +116,11 @@ internal sealed class SegmentDirectory(string path, SipKey key, SegmentOptions o
     /// <summary>Deletes a file. One that cannot be deleted is left for the next opening.</summary>
     public void Delete(SegmentName name)
     {
+        if (_created.ContainsKey(name.Shard))
+        {
+            _created.AddOrUpdate(name.Shard, _ => [], (_, names) => names.Remove(name));
+        }
+
         try
         {
             File.Delete(PathOf(name));

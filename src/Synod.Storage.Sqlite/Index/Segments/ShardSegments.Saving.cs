@@ -18,10 +18,13 @@ internal sealed partial class ShardSegments
     private (uint Epoch, uint Sequence, long Length)? _newHeads;
     private SnapshotFile? _snapshot;
     private SnapshotFile? _newSnapshot;
-    private ulong _savedHeight;
+    private ShardManifest _saved;
+
+    // True from the start of a manifest's commit until a commit is known to have succeeded.
+    private bool _isInDoubt;
 
     /// <summary>True if there are blocks after the last saved manifest.</summary>
-    public bool HasUnsaved => _height != _savedHeight;
+    public bool HasUnsaved => _height != _saved.Height;
 
     /// <summary>
     /// Waits until no other save is under way, and begins one. Disposing of the result ends it, whether it succeeded or not.
@@ -133,14 +136,14 @@ internal sealed partial class ShardSegments
     /// Call this before committing a manifest that names this snapshot: the commit may take effect even if it reports a failure. The caller
     /// must hold the write and save locks.
     /// </summary>
-    public void MayBeNamed(SnapshotFile? snapshot) => _newSnapshot = snapshot;
+    public void MayBeNamed(SnapshotFile? snapshot) => (_newSnapshot, _isInDoubt) = (snapshot, true);
 
     /// <summary>Notes that the manifest is durable. The caller must hold the write and save locks.</summary>
     public void Saved(ShardManifest manifest)
     {
         Retire(_heads, _retiring);
         (_heads, _newHeads) = (_newHeads, null);
-        _savedHeight = manifest.Height;
+        (_saved, _isInDoubt) = (manifest, false);
         if (_snapshot != manifest.Snapshot)
         {
             Retire(_snapshot, _retiring);
@@ -158,6 +161,16 @@ internal sealed partial class ShardSegments
     {
         _retiring.ForEach(_directory.Delete);
         _retiring.Clear();
+    }
+
+    /// <summary>Deletes the files that were made since the shard was opened and that no manifest names, after it is disposed of.</summary>
+    public void DeleteUnsaved()
+    {
+        var made = _directory.TakeCreated(Shard);
+        foreach (var name in _isInDoubt ? [] : made.Except(_saved.Files(Shard)))
+        {
+            _directory.Delete(name);
+        }
     }
 
     private void WriteHeads()

@@ -50,7 +50,7 @@ internal sealed partial class ShardSegments : IAsyncDisposable
         _rows = new UnsavedRows(aborts);
         Shard = shard;
         _epoch = epoch;
-        _height = _savedHeight = manifest.Height;
+        (_height, _saved) = (manifest.Height, manifest);
         _heads = manifest.Heads;
         _snapshot = manifest.Snapshot;
         var heads = _heads is { } saved ? HeadsFile.Read(directory, HeadsName(saved), saved.Length) : new HeadTable();
