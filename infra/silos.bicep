@@ -181,10 +181,13 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
             // waiting for that, it would be dead before it is ready. So it is ready when its silo port is open, before
             // it joins. One that leaves answers 503 there while it hands over its shards, and for that others must still reach it.
             // For a balancer in front there is /health/ready.
+            //
+            // A replica that Azure starts beside a running one reads its shards before it opens that port, and has 12 minutes for it.
+            // A longer period would keep the others from a silo that has joined.
             {
               type: 'Startup'
               tcpSocket: { port: siloPort }
-              periodSeconds: 1
+              periodSeconds: 3
               failureThreshold: 240
             }
             {

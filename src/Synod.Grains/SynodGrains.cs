@@ -64,6 +64,13 @@ public static class SynodGrains
     public static ISiloBuilder DedicateToSynod(this ISiloBuilder silo) => silo
         .Configure<DedicatedSiloOptions>(options => options.IsDedicated = true)
         .Configure<GrainTypeOptions>(types => types.Classes.UnionWith(FrontClasses.Released));
+
+    /// <summary>
+    /// Lets an active silo at this one's address serve until this one has read its shards, for platforms that start a replica beside the
+    /// one that it replaces. The silo port stays closed until then. Do not use it with localhost clustering, whose table needs that port.
+    /// </summary>
+    public static ISiloBuilder ReadShardsBeforeReplacing(this ISiloBuilder silo) =>
+        silo.ConfigureServices(services => services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, ReadBeforeReplacing>());
 }
 
 /// <summary>Set by <see cref="SynodGrains.DedicateToSynod"/>.</summary>

@@ -91,6 +91,7 @@ internal static class SynodCluster
                 members.TableServiceClient = TableServices.Connect(options.Cluster ?? ((TablesSiloStore)store).Tables.Home);
                 members.TableName = "SynodMembers";
             });
+            silo.ReadShardsBeforeReplacing();
         }
 
         if (options.Advertise is { } address)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.NetworkInformation;
 using System.Net.Sockets;
 
 namespace Synod.TestKit;
@@ -22,6 +23,10 @@ internal static class Ports
     public static string Free() => Enumerable.Range(0, RangeLength)
         .Select(_ => ((IPEndPoint)Claim.LocalEndPoint!).Port + (Interlocked.Increment(ref Drawn) % RangeLength))
         .First(IsFree).ToString(CultureInfo.InvariantCulture);
+
+    /// <summary>True if a program listens on the port. It makes no connection.</summary>
+    public static bool IsOpen(string port) =>
+        IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(listener => $"{listener.Port}" == port);
 
     private static bool IsFree(int port) => TryUse(port, socket => socket.Dispose()) is not null;
 

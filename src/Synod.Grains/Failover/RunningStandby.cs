@@ -6,16 +6,22 @@ internal sealed class RunningStandby : IAsyncDisposable
     // A leader's push and its vote travel apart, so the push may be some blocks ahead.
     private const int MostAhead = 4;
 
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(0.5);
+
+    // One unreadable shard must not keep a silo from serving all others for good.
+    private static readonly TimeSpan LongestStall = TimeSpan.FromMinutes(2);
+
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
 
     // The height of the last vote of this silo's acceptor; 0 for none.
     private ulong _voted;
+    private volatile string? _stall;
 
-    public RunningStandby(ShardStandby standby, SemaphoreSlim replays)
+    public RunningStandby(ShardStandby standby, SemaphoreSlim replays, TimeProvider time)
     {
         Standby = standby;
-        FirstRead = Task.Run(() => ReadFirstAsync(replays));
+        FirstRead = Task.Run(() => ReadFirstAsync(replays, time));
         _running = Task.Run(async () =>
         {
             await FirstRead;
@@ -25,8 +31,11 @@ internal sealed class RunningStandby : IAsyncDisposable
 
     public ShardStandby Standby { get; }
 
-    /// <summary>Completes when the first read of the chain has reached its end, or has failed.</summary>
+    /// <summary>Completes when the first read of the chain has reached its end, or a fault that waiting does not mend.</summary>
     public Task FirstRead { get; }
+
+    /// <summary>Why the first read had to be repeated; null if it did not.</summary>
+    public string? Stall => _stall;
 
     /// <summary>Takes a block that this silo's acceptor has voted for.</summary>
     public void HearAcceptor(ulong height, ReadOnlyMemory<byte> block)
@@ -56,16 +65,41 @@ internal sealed class RunningStandby : IAsyncDisposable
         await Standby.EndAsync();
     }
 
-    private async Task ReadFirstAsync(SemaphoreSlim replays)
+    private async Task ReadFirstAsync(SemaphoreSlim replays, TimeProvider time)
+    {
+        (ulong Height, long Since)? stalled = null;
+        while ((_stall = await TryReadAsync(replays)) is not null && !_stop.IsCancellationRequested)
+        {
+            if (stalled?.Height != Standby.Height)
+            {
+                stalled = (Standby.Height, time.GetTimestamp());
+            }
+            else if (time.GetElapsedTime(stalled.Value.Since) >= LongestStall)
+            {
+                return;
+            }
+
+            await Task.Delay(RetryPause, time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    // Returns why the read should be repeated; null if it should not.
+    private async Task<string?> TryReadAsync(SemaphoreSlim replays)
     {
         await replays.WaitAsync(CancellationToken.None);
         try
         {
             await Standby.CatchUpAsync(_stop.Token);
+            return null;
+        }
+        catch (NoQuorumException e) when (!e.HasDamage)
+        {
+            return e.Message;
         }
         catch (Exception)
         {
-            // The standby's loop retries, and logs the cause.
+            // Damage, or a fault of this silo's disk. The standby's loop retries, and logs the cause.
+            return null;
         }
         finally
         {

@@ -43,10 +43,15 @@ internal sealed class ShardLocations(LedgerSilos silos)
 
     /// <summary>True if this silo leads a shard or follows it, or will as soon as it is active.</summary>
     /// <param name="shard">The key of its grain.</param>
-    public bool IsHeldHere(string shard)
+    public bool IsHeldHere(string shard) => IsHeldAmong(RanksOf(shard), shard) || Here.Equals(LeaderOf(shard));
+
+    /// <summary>True if this silo would hold a shard beside these silos, while none is demoted.</summary>
+    /// <param name="others">The silos. One at this silo's address does not count.</param>
+    /// <param name="shard">The key of its grain.</param>
+    public bool IsHeldAmong(IEnumerable<SiloAddress> others, string shard)
     {
         var own = ScoreOf(Here, shard);
-        return RanksOf(shard).Count(silo => ScoreOf(silo, shard) > own) < 2 || Here.Equals(LeaderOf(shard));
+        return others.Count(silo => ScoreOf(silo, shard) > own) < 2;
     }
 
     /// <summary>The refusal of a silo that does not reach a leader.</summary>

@@ -169,12 +169,17 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         }
     }
 
+    /// <summary>Reads the shards that this silo will hold beside these silos. It needs nothing of Orleans, and may run before it.</summary>
+    public Task ReadAheadAsync(IReadOnlyList<SiloAddress> silos, CancellationToken cancellationToken) =>
+        ReadAsync(shard => _places.IsHeldAmong(silos, shard), cancellationToken);
+
     public void Participate(ISiloLifecycle observer)
     {
         _ports.ListenToVotes((shard, height, block) => FindFollowed(shard)?.HearAcceptor(height, block));
 
         // No shard is requested from a silo before it is active.
-        observer.Subscribe(nameof(SiloShards), ServiceLifecycleStage.ApplicationServices, ReadAsync, EndAsync);
+        observer.Subscribe(
+            nameof(SiloShards), ServiceLifecycleStage.ApplicationServices, stop => ReadAsync(_places.IsHeldHere, stop), EndAsync);
 
         // This stage stops first, so the shards drain while their slots are still on this silo.
         observer.Subscribe(nameof(SiloShards), ServiceLifecycleStage.Active, WatchAsync, DrainAsync);
@@ -203,11 +208,11 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         }
     }
 
-    private async Task ReadAsync(CancellationToken cancellationToken)
+    private async Task ReadAsync(Func<string, bool> isHeld, CancellationToken cancellationToken)
     {
         Follow(ShardKey.Directory);
         await FirstReadsAsync(cancellationToken);
-        await LookAsync();
+        await LookAsync(isHeld);
         await FirstReadsAsync(cancellationToken);
     }
 
@@ -218,10 +223,12 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         while (await Task.WhenAny(reads, Task.Delay(ReportPeriod, ClusterPorts.SiloTime, cancellationToken)) != reads)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var late = all.Where(followed => !followed.FirstRead.IsCompleted).Select(followed => followed.Standby).ToArray();
-            var words = string.Join(", ", late.Take(4).Select(standby => string.Create(
-                CultureInfo.InvariantCulture, $"{standby.Key} is at block {standby.Height}")));
-            _readiness.Starting($"The silo reads {late.Length} of {all.Length} shards before it joins: {words}.");
+            var late = all.Where(followed => !followed.FirstRead.IsCompleted).ToArray();
+            var heights = late.Take(4).Select(
+                one => string.Create(CultureInfo.InvariantCulture, $"{one.Standby.Key} is at block {one.Standby.Height}"));
+            var stall = late.Select(one => one.Stall).FirstOrDefault(why => why is not null);
+            var words = $"{string.Join(", ", heights)}. {stall}".TrimEnd();
+            _readiness.Starting($"The silo reads {late.Length} of {all.Length} shards before it joins: {words}");
             LogReading(late.Length, all.Length, words);
         }
     }
@@ -247,7 +254,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     {
         try
         {
-            await LookAsync();
+            await LookAsync(_places.IsHeldHere);
             WakeOwn();
             LookAtDisk();
         }
@@ -304,12 +311,12 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     }
 
     /// <summary>Starts following the shards assigned to this silo, and gives up those assigned to others.</summary>
-    private async Task LookAsync()
+    private async Task LookAsync(Func<string, bool> isHeld)
     {
         await ReadLedgersAsync();
         var all = _ledgers.SelectMany(
             ledger => Enumerable.Range(0, ledger.Value.Shards).Select(number => new ShardKey(ledger.Key, number)));
-        var held = all.Where(key => _places.IsHeldHere(key.ToString())).Append(ShardKey.Directory).ToHashSet();
+        var held = all.Where(key => isHeld(key.ToString())).Append(ShardKey.Directory).ToHashSet();
         RunningStandby[] left;
         Led[] moved;
         lock (_lock)
@@ -374,7 +381,8 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
                     Clock = _ports.Clock,
                     FirstSet = Find(key.Ledger)?.FirstSet ?? default,
                 };
-                _followed[key] = new RunningStandby(new ShardStandby(key, ports, _options, _logs.CreateLogger<ShardStandby>()), _replays);
+                var standby = new ShardStandby(key, ports, _options, _logs.CreateLogger<ShardStandby>());
+                _followed[key] = new RunningStandby(standby, _replays, ClusterPorts.SiloTime);
             }
         }
     }

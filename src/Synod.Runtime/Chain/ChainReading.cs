@@ -19,6 +19,9 @@ internal sealed class ChainReading(AcceptorSet acceptors, Slot first, ShardOptio
     private ulong _next = first.Number;
     private int _limit = options.CatchUpSlots;
 
+    // The slot after the last range that came back short.
+    private ulong _beyond;
+
     /// <summary>The states of the next slots, as each acceptor has them, and whether more slots may follow them.</summary>
     /// <exception cref="NoQuorumException">No majority answered.</exception>
     public async ValueTask<(SlotState?[][] Slots, bool AreFull)> NextAsync()
@@ -35,7 +38,8 @@ internal sealed class ChainReading(AcceptorSet acceptors, Slot first, ShardOptio
             .ToArray();
         if (slots.Length < limit)
         {
-            _next -= (ulong)(limit - slots.Length + _asked.Sum(later => later.Limit));
+            _beyond = _next - (ulong)_asked.Sum(later => later.Limit);
+            _next = _beyond - (ulong)(limit - slots.Length);
             _asked.Clear();
             return (slots, false);
         }
@@ -57,6 +61,14 @@ internal sealed class ChainReading(AcceptorSet acceptors, Slot first, ShardOptio
     /// <exception cref="NoQuorumException">No majority answered.</exception>
     public async ValueTask<SlotState?[]?> PeekAsync() =>
         _asked.TryPeek(out var next) ? [.. (await next.Answers).Select(answer => answer is [var state, ..] ? state : null)] : null;
+
+    /// <summary>
+    /// True if the chain ends within the range that has just come back short. A store may end a range early at any slot, so only the slot
+    /// after the range tells.
+    /// </summary>
+    /// <exception cref="NoQuorumException">No majority answered.</exception>
+    public async ValueTask<bool> EndsInRangeAsync() =>
+        !(await acceptors.ReadAsync(new Slot(_beyond), 1, cancellationToken)).Any(states => states?.Count > 0);
 
     private void Ask()
     {

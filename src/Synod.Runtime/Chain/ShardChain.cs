@@ -142,8 +142,8 @@ internal sealed class ShardChain(
 
     /// <inheritdoc cref="CatchUpAsync(CancellationToken)"/>
     /// <param name="toTheEnd">
-    /// False to stop at the blocks that existed at some moment. Use it while another process leads, which may make blocks as fast as they
-    /// are read.
+    /// False to stop within one range of the chain's end. Use it while another process leads, which may make blocks as fast as they are
+    /// read.
     /// </param>
     /// <param name="stop">Stops between two blocks.</param>
     /// <param name="cancellationToken">Cancels at any point.</param>
@@ -198,8 +198,8 @@ internal sealed class ShardChain(
             }
 
             var mayBeNamed = open is not null && open.Any(s => s?.Vote is not null);
-            var isEnough = !toTheEnd && !areFull && (open is null || _state.Height > start);
-            if (slots.Length == 0 || isEnough || (open is not null && !mayBeNamed))
+            var mayBeEnough = !toTheEnd && !areFull && (open is null || _state.Height > start);
+            if (slots.Length == 0 || (open is not null && !mayBeNamed) || (mayBeEnough && await reading.EndsInRangeAsync()))
             {
                 return HighestOf(open ?? []);
             }

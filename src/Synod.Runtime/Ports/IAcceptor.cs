@@ -52,6 +52,9 @@ internal sealed class DeposedException(bool blockCannotBeChosen) : Exception("An
 public sealed class NoQuorumException(IReadOnlyList<Exception> failures)
     : Exception(Describe(failures), failures.Count > 0 ? failures[0] : null)
 {
+    /// <summary>True if a damaged record is among the causes, so that waiting may not help.</summary>
+    public bool HasDamage { get; } = failures.Any(failure => failure is CorruptRecordException);
+
     /// <summary>True if the request that failed was a read of a majority's votes.</summary>
     internal bool IsOfRead { get; init; }
 

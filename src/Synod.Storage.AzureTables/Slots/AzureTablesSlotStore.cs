@@ -24,11 +24,10 @@ internal sealed class AzureTablesSlotStore(StoreTable table, string serviceId, i
     /// <summary>The name of the state in the Orleans provider's rows.</summary>
     public const string RowKey = "vote";
 
-    private const int MaxPage = 1_000;
-
     // The prefix of the Orleans provider's keys: the service id and the type of the grain.
     private readonly string _keyPrefix = serviceId + "_slot";
     private readonly DamagedRecords _damaged = new();
+    private readonly PageSize _pages = new(TimeProvider.System);
 
     public async ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>
         await table.GetAsync(PartitionKey(shard, slot), RowKey, cancellationToken) is { } row ? Stored(shard, slot, row) : null;
@@ -81,12 +80,18 @@ internal sealed class AzureTablesSlotStore(StoreTable table, string serviceId, i
     private async Task<TableEntity[]> RowsAsync(
         ShardKey shard, Slot first, int limit, string[]? properties, CancellationToken cancellationToken)
     {
-        var count = (ulong)Math.Min(limit, MaxPage);
-        var last = new Slot(ulong.MaxValue - first.Number < count ? ulong.MaxValue : first.Number + count - 1);
-        var filter = TableClient.CreateQueryFilter(
-            $"PartitionKey ge {PartitionKey(shard, first)} and PartitionKey le {PartitionKey(shard, last)} and RowKey eq {RowKey}");
-        var rows = await table.FirstPageAsync(filter, (int)count, cancellationToken, properties);
+        var rows = await _pages.ReadAsync(
+            limit,
+            (count, token) => table.FirstPageAsync(FilterOf(shard, first, (ulong)count), count, token, properties),
+            cancellationToken);
         return [.. rows.TakeWhile((row, i) => row.PartitionKey == PartitionKey(shard, new Slot(first.Number + (ulong)i)))];
+    }
+
+    private string FilterOf(ShardKey shard, Slot first, ulong count)
+    {
+        var last = new Slot(ulong.MaxValue - first.Number < count ? ulong.MaxValue : first.Number + count - 1);
+        return TableClient.CreateQueryFilter(
+            $"PartitionKey ge {PartitionKey(shard, first)} and PartitionKey le {PartitionKey(shard, last)} and RowKey eq {RowKey}");
     }
 
     private StoredSlot Stored(ShardKey shard, Slot slot, TableEntity row)

@@ -14,7 +14,9 @@ public static partial class TableServices
     private const int MaxRetries = 3;
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(300);
-    private static readonly TimeSpan TryTimeout = TimeSpan.FromSeconds(4);
+
+    /// <summary>How long one try of a request may take.</summary>
+    internal static readonly TimeSpan TryTimeout = TimeSpan.FromSeconds(4);
 
     // An address may move to another machine while a connection stays open.
     private static readonly TimeSpan SocketLifetime = TimeSpan.FromMinutes(5);

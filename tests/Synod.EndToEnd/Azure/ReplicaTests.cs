@@ -1,12 +1,49 @@
 using System.Diagnostics;
 using Synod.Azurite;
 using Synod.Cli;
+using Synod.Scenarios;
 
 namespace Synod.Silo.Tests;
 
 /// <summary>The start and the end of a silo that a platform supervises.</summary>
 public sealed class ReplicaTests
 {
+    [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
+    public async Task A_replica_serves_until_its_successor_has_read_the_shards()
+    {
+        using var scratch = new Scratch();
+        await using var azurite = await AzuriteServer.StartAsync();
+        await using var proxy = new TablesProxy(azurite.Endpoint);
+        var (asked, released) = (new TaskCompletionSource(), new TaskCompletionSource());
+        proxy.Hold = target => target.Contains("_slot_bank_", StringComparison.Ordinal) ? HoldAsync() : Task.CompletedTask;
+        string[] ports = [Ports.Free(), Ports.Free()];
+        await using var first = await StartAsync(azurite.ConnectionString, ports[0]);
+        await using var payers = await Payers.StartAsync(first.Url);
+
+        var starting = StartAsync(await proxy.StartAsync(azurite.ConnectionString), ports[1]);
+        await Task.WhenAny(asked.Task, starting);
+        await payers.GoOnAsync();
+        await payers.StopAsync();
+        var (isOpen, hasEnded) = (Ports.IsOpen(ports[1]), first.HasEnded);
+        released.SetResult();
+        await using var second = await starting;
+
+        Assert.Equal((false, false), (isOpen, hasEnded));
+        await first.EndAsync();
+        await payers.AssertAllPaidAsync(second.Url);
+
+        Task HoldAsync()
+        {
+            asked.TrySetResult();
+            return released.Task;
+        }
+
+        Task<ServerProcess> StartAsync(string store, string port) => ServerProcess.StartProgramAsync(
+            "Synod.Silo.dll", "Listening on ", "--store", store, "--key", scratch["signing.key"], "--data", scratch[port], "--urls",
+            "http://127.0.0.1:0", "--advertise", "127.0.0.1:" + ports[0], "--silo-port", port, "--gateway-port", Ports.Free());
+    }
+
     [FactIf(Has.Azurite)]
     [Trait("Tier", "Long")]
     public async Task A_second_replica_waits_for_the_exclusive_index_until_the_first_is_killed()

@@ -1,4 +1,3 @@
-using System.Net.NetworkInformation;
 using Synod.Azurite;
 using Synod.Cli;
 using Xunit.Abstractions;
@@ -62,7 +61,8 @@ public sealed class RolloutTests(ITestOutputHelper log)
             var replica = _replicas[silo] = ServerProcess.Start(start);
 
             // The template's probe. A silo also listens for a moment before it opens the store, to see that the port is free.
-            await Eventually.TrueAsync(() => replica.HasEnded || (IsOpen($"{new Uri(Urls[silo]).Port}") && IsOpen(_siloPorts[silo])));
+            await Eventually.TrueAsync(
+                () => replica.HasEnded || (Ports.IsOpen($"{new Uri(Urls[silo]).Port}") && Ports.IsOpen(_siloPorts[silo])));
             return !replica.HasEnded;
         }
 
@@ -76,8 +76,5 @@ public sealed class RolloutTests(ITestOutputHelper log)
 
         protected override async Task<bool> CheckAsync(int[] silos, string[] options) =>
             (await CliRun.Of(["health", "--server", string.Join(',', silos.Select(silo => Urls[silo])), .. options])).Code == ExitCode.Ok;
-
-        private static bool IsOpen(string port) =>
-            IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(listener => $"{listener.Port}" == port);
     }
 }

@@ -79,6 +79,27 @@ public class ShardStandbyTests
         Assert.InRange(follower.Height, 20UL, 40UL);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task A_range_that_the_store_ends_early_is_not_the_end_of_the_chain(int shortRead)
+    {
+        await using var machine = new Machine();
+        var leader = await machine.StartWithBankAsync();
+        for (var i = 0; i < 60; i++)
+        {
+            await leader.SubmitOneAsync(Pay($"t{i}", "world", "a", 1));
+        }
+
+        var newest = (await leader.FindLedgerAsync(Bank, default))!.Heads[0].Seen.Height;
+        var reads = 0;
+        machine.Stores[0].AfterRange = range => Task.FromResult(++reads == shortRead ? [range[0]] : range);
+        var standby = Follow(machine, [machine.Stores[0]]);
+        await standby.CatchUpAsync(default);
+
+        Assert.Equal(newest, standby.Height);
+    }
+
     [Fact]
     public async Task A_leader_goes_on_from_what_its_follower_has_read()
     {
@@ -268,7 +289,9 @@ public class ShardStandbyTests
             ShardKey shard, Slot first, int limit, CancellationToken cancellationToken)
         {
             _there += 2;
-            return all.ReadRangeAsync(shard, first, Math.Min(limit, _there - (int)first.Number + 1), cancellationToken);
+            return (int)first.Number > _there
+                ? new([])
+                : all.ReadRangeAsync(shard, first, Math.Min(limit, _there - (int)first.Number + 1), cancellationToken);
         }
 
         public ValueTask<SlotWrite> WriteAsync(

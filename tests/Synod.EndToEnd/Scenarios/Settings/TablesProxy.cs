@@ -31,6 +31,9 @@ internal sealed class TablesProxy : IAsyncDisposable
     /// <summary>The path and query of each read that was passed on.</summary>
     public ConcurrentQueue<string> Reads { get; } = new();
 
+    /// <summary>Delays a request until the task for its path and query completes.</summary>
+    public Func<string, Task> Hold { get; set; } = _ => Task.CompletedTask;
+
     /// <summary>Starts it, and returns the emulator's connection string with the proxy's address.</summary>
     public async Task<string> StartAsync(string connection)
     {
@@ -58,6 +61,7 @@ internal sealed class TablesProxy : IAsyncDisposable
         }
 
         var target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+        await Hold(target);
         if (HttpMethods.IsGet(http.Request.Method))
         {
             Reads.Enqueue(target);

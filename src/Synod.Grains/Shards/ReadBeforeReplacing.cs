@@ -1,0 +1,29 @@
+namespace Synod.Grains;
+
+/// <summary>
+/// Reads a silo's shards before Orleans starts, if an active silo has its address. That silo serves meanwhile: Orleans would declare it
+/// dead, and a platform would send its traffic here as soon as the silo port opens.
+/// </summary>
+internal sealed class ReadBeforeReplacing(IMembershipTable members, ILocalSiloDetails here, SiloShards shards)
+    : ILifecycleParticipant<ISiloLifecycle>
+{
+    // Orleans opens its ports one stage before RuntimeInitialize.
+    private const int Stage = ServiceLifecycleStage.RuntimeInitialize - 2;
+
+    public void Participate(ISiloLifecycle observer) => observer.Subscribe(nameof(ReadBeforeReplacing), Stage, ReadAsync);
+
+    private async Task ReadAsync(CancellationToken cancellationToken)
+    {
+        await members.InitializeMembershipTableAsync(tryInitTableVersion: true, cancellationToken);
+        var table = await members.ReadAllAsync(cancellationToken);
+        SiloAddress[] active =
+        [
+            .. table.Members.Select(row => row.Item1).Where(silo => silo.Status == SiloStatus.Active).Select(silo => silo.SiloAddress)
+                .DistinctBy(silo => silo.Endpoint),
+        ];
+        if (active.Any(silo => silo.Endpoint.Equals(here.SiloAddress.Endpoint)))
+        {
+            await shards.ReadAheadAsync(active, cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,44 @@
+using Azure.Data.Tables;
+
+namespace Synod.Storage.AzureTables;
+
+/// <summary>Limits the rows of a query to as many as the service delivers within one try. Any thread may use it.</summary>
+/// <remarks>
+/// The service may work five seconds on a page, which is longer than a try. Repeating such a query would never succeed, so a time-out
+/// halves the limit. A full page that comes quickly doubles it again.
+/// </remarks>
+internal sealed class PageSize(TimeProvider time)
+{
+    // The service's own limit.
+    private const int MostRows = 1_000;
+
+    private volatile int _rows = MostRows;
+
+    /// <summary>Runs a query for at most <paramref name="limit"/> rows. The query is told how many to ask for.</summary>
+    public async Task<IReadOnlyList<TableEntity>> ReadAsync(
+        int limit, Func<int, CancellationToken, ValueTask<IReadOnlyList<TableEntity>>> query, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var (rows, start) = (Math.Min(limit, _rows), time.GetTimestamp());
+
+            // A single row cannot be halved, so it gets the client's retries.
+            using var timeout = new CancellationTokenSource(rows > 1 ? TableServices.TryTimeout : Timeout.InfiniteTimeSpan, time);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+            try
+            {
+                var page = await query(rows, either.Token);
+                if (page.Count == _rows && time.GetElapsedTime(start) < TableServices.TryTimeout / 4)
+                {
+                    _rows = Math.Min(2 * rows, MostRows);
+                }
+
+                return page;
+            }
+            catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+            {
+                _rows = rows / 2;
+            }
+        }
+    }
+}
