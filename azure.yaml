@@ -21,6 +21,12 @@ services:
       remoteBuild: true
 
 hooks:
+  # An environment in its own network needs this provider, and a deployment registers only those of its resources.
+  preprovision:
+    shell: sh
+    run: >-
+      [ -z "${AZURE_SUBSCRIPTION_ID-}" ] ||
+      az provider register --namespace Microsoft.ContainerService --subscription "$AZURE_SUBSCRIPTION_ID" --wait
   postprovision:
     shell: sh
     run: infra/signing-key.sh

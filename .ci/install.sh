@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the programs that the tests need: Debian's on the machine, and conda-forge's under artifacts/.
+# Installs the programs that the tests need: Debian's on the machine, and those of conda-forge and NuGet under artifacts/.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
@@ -22,4 +22,10 @@ fi
 conda rabbitmq rabbitmq-server=4.2.5
 conda tools kubernetes-helm=4.2.0 kubernetes-client=1.34.3 kubernetes-server=1.34.3 etcd=3.4.16 shellcheck=0.11.0 actionlint=1.7.12 \
   seaweedfs=4.18
+
+# conda-forge's Bicep is too old for the templates.
+bicep=0.49.2
+dotnet package download "Azure.Bicep.CommandLine.linux-x64@$bicep" --output artifacts/tools/nuget
+install "artifacts/tools/nuget/azure.bicep.commandline.linux-x64/$bicep/tools/bicep" artifacts/tools/bin/bicep
+
 npm ci --prefix clients --no-audit --no-fund

@@ -39,6 +39,7 @@ resource network 'Microsoft.Network/virtualNetworks@2024-01-01' existing = {
   name: networkName
 
   // The silos' subnet is delegated, and takes no endpoint.
+  @onlyIfNotExists()
   resource subnet 'subnets' = {
     name: 'index'
     properties: { addressPrefix: subnetPrefix }

@@ -9,6 +9,7 @@ cd "$(dirname "$0")/.."
 pause_seconds=5
 # Ten minutes, for the start or the end of a replica.
 most_polls=120
+most_tries=4
 
 fail() {
   echo "roll.sh: $*" >&2
@@ -35,10 +36,24 @@ except() {
 }
 
 # Runs az, and leaves its output in $answer. A Windows az under WSL prints carriage returns.
-azure() {
-  answer=$(az "$@" --subscription "$AZURE_SUBSCRIPTION_ID" --resource-group "$AZURE_RESOURCE_GROUP" --output tsv) ||
-    fail "'az $1 $2 $3' failed. Run infra/roll.sh again when its cause is gone."
+try_azure() {
+  answer=$(az "$@" --subscription "$AZURE_SUBSCRIPTION_ID" --resource-group "$AZURE_RESOURCE_GROUP" --output tsv) || return
   answer=$(printf %s "$answer" | tr -d '\r')
+}
+
+azure() {
+  try_azure "$@" || fail "'az $1 $2 $3' failed. Run infra/roll.sh again when its cause is gone."
+}
+
+# The same for a call that only reads. It is repeated, since one failure could otherwise leave a silo stopped.
+ask() {
+  tries=1
+  while [ "$tries" -lt "$most_tries" ]; do
+    if try_azure "$@"; then return; fi
+    tries=$((tries + 1))
+    sleep "$pause_seconds"
+  done
+  azure "$@"
 }
 
 # wait_until MESSAGE COMMAND...
@@ -57,7 +72,7 @@ run_job() {
   azure containerapp job start --name "$@" --query name
   execution=$answer
   while sleep "$pause_seconds"; do
-    azure containerapp job execution show --name "$1" --job-execution-name "$execution" --query properties.status
+    ask containerapp job execution show --name "$1" --job-execution-name "$execution" --query properties.status
     case $answer in
       Succeeded) return 0 ;;
       Failed | Stopped | Degraded) break ;;
@@ -83,7 +98,7 @@ END
 
 # deactivate_old N: deactivates the revisions that this run has not made, and leaves their names in $old.
 deactivate_old() {
-  azure containerapp revision list --name "silo-$1" --query '[?properties.active].name'
+  ask containerapp revision list --name "silo-$1" --query '[?properties.active].name'
   # shellcheck disable=SC2086
   old=$(except "silo-$1--$suffix" $answer)
   for revision in $old; do
@@ -93,7 +108,7 @@ deactivate_old() {
 
 # has_ended N REVISION
 has_ended() {
-  azure containerapp replica list --name "silo-$1" --revision "$2" --query "[?properties.runningState != 'NotRunning'].name"
+  ask containerapp replica list --name "silo-$1" --revision "$2" --query "[?properties.runningState != 'NotRunning'].name"
   [ -z "$answer" ]
 }
 
@@ -102,7 +117,7 @@ stop() {
   deactivate_old "$1"
 
   # The latest revision may still drain, after a run that was interrupted.
-  azure containerapp show --name "silo-$1" --query properties.latestRevisionName
+  ask containerapp show --name "silo-$1" --query properties.latestRevisionName
   # shellcheck disable=SC2086
   for ending in $answer $(except "$answer" $old); do
     wait_until "The replica of $ending does not end." has_ended "$1" "$ending"
@@ -137,7 +152,7 @@ deploy() {
 
 runs_alone() {
   deactivate_old "$1"
-  azure containerapp show --name "silo-$1" --query properties.latestReadyRevisionName
+  ask containerapp show --name "silo-$1" --query properties.latestReadyRevisionName
   [ -z "$old" ] && [ "$answer" = "silo-$1--$suffix" ]
 }
 
@@ -148,7 +163,7 @@ start() {
   # A deployment may activate the old revision again, whose lock on the index would keep the new one from starting. These calls may
   # fail: the app is being changed, or does not exist yet.
   while sleep "$pause_seconds" && kill -0 $! 2>/dev/null; do
-    (deactivate_old "$1") 2>/dev/null || true
+    (most_tries=1 && deactivate_old "$1") 2>/dev/null || true
   done
   wait $!
   wait_until "silo-$1 does not start. See its log." runs_alone "$1"
@@ -238,9 +253,9 @@ trap 'rm -f "$job_file"' EXIT
 
 # A wrong setting must show before a silo is stopped.
 deploy validate 0
-azure containerapp env show --name "$AZURE_CONTAINER_APPS_ENVIRONMENT_NAME" --query properties.defaultDomain
+ask containerapp env show --name "$AZURE_CONTAINER_APPS_ENVIRONMENT_NAME" --query properties.defaultDomain
 domain=$answer
-azure containerapp list --query '[].name'
+ask containerapp list --query '[].name'
 apps=$answer
 
 exists() {

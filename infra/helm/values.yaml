@@ -45,6 +45,8 @@ spread: required
 nodeSelector: {}
 tolerations: []
 podAnnotations: {}
+# More labels for all pods. On AKS, backup.serviceAccount needs {azure.workload.identity/use: 'true'}.
+podLabels: {}
 
 # The SELinux level of all pods. With a random level, the backup job would relabel the first pod's volume and lock that pod out.
 # Leave it empty if your platform gives all pods of a namespace one level.

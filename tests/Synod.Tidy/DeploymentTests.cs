@@ -118,13 +118,14 @@ public class DeploymentTests
     }
 
     [Fact]
-    public void The_network_lists_no_subnets_so_that_the_operators_own_stay() =>
-        Assert.DoesNotContain("subnets:", Repository.Read("infra/network.bicep"), StringComparison.Ordinal);
+    public void The_network_is_made_only_once_so_that_the_operators_changes_stay() => Assert.Equal(
+        Find(Repository.Read("infra/network.bicep"), @"^resource (\w+)"),
+        Find(Repository.Read("infra/network.bicep"), @"^@onlyIfNotExists\(\)\nresource (\w+)"));
 
     [Fact]
     public void What_azd_is_pointed_at_is_there()
     {
-        var paths = Find(Repository.Read("azure.yaml"), @"^ +(?:project|path|context|run): (\S+)$");
+        var paths = Find(Repository.Read("azure.yaml"), @"^ +(?:project|path|context|run): ([^\s>]+)$");
 
         Assert.Equal(5, paths.Length);
         Assert.All(paths, path => Assert.True(Path.Exists(Path.Combine(Repository.Root, path)), path));

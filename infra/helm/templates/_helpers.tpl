@@ -16,6 +16,12 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: machine
 {{- end }}
 
+{{- define "synod.podLabels" -}}
+{{- range $name, $value := .Values.podLabels }}
+{{ quote $name }}: {{ quote $value }}
+{{- end }}
+{{- end }}
+
 {{/* The options that "serve" and "restore" share. */}}
 {{- define "synod.storeArgs" -}}
 - --data

@@ -28,6 +28,7 @@ spec:
         metadata:
           labels: {{- include "synod.labels" . | nindent 12 }}
             app.kubernetes.io/component: backup
+            {{- include "synod.podLabels" . | indent 12 }}
         spec:
           {{- include "synod.pod" . | nindent 10 }}
             - name: data

@@ -28,6 +28,7 @@ spec:
   template:
     metadata:
       labels: {{- include "synod.machineLabels" . | nindent 8 }}
+        {{- include "synod.podLabels" . | indent 8 }}
       annotations: {{ toJson .Values.podAnnotations }}
     spec:
       {{- include "synod.pod" . | nindent 6 }}
@@ -121,22 +122,28 @@ spec:
               exec: { command: [sleep, '3'] }
           {{- end }}
       terminationGracePeriodSeconds: 120
-      {{- if eq .Values.spread "required" }}
       affinity:
         podAntiAffinity:
+          {{- if eq .Values.spread "required" }}
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {{- include "synod.machineLabels" . | nindent 18 }}
-      {{- end }}
+          {{- else }}
+          # Not a spread constraint: the scheduler ignores all of those on a node without a zone.
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: {{- include "synod.machineLabels" . | nindent 20 }}
+          {{- end }}
       topologySpreadConstraints:
-        {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
-        - topologyKey: {{ . }}
+        - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
-            matchLabels: {{- include "synod.machineLabels" $ | nindent 14 }}
-        {{- end }}
+            matchLabels: {{- include "synod.machineLabels" . | nindent 14 }}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -16,6 +16,8 @@ internal sealed class PemKey : ICheckpointSigner, IDisposable
 {
     private const string PrivateLabel = "PRIVATE KEY";
     private const string PublicLabel = "PUBLIC KEY";
+    private const string UnnamedCurve = "it has its curve's parameters instead of the curve's name. "
+        + "Convert it with: openssl ec -in FILE -param_enc named_curve | openssl pkcs8 -topk8 -nocrypt";
     private const int SecretBytes = 32;
 
     // Every P-256 SubjectPublicKeyInfo begins with these bytes (RFC 5480: id-ecPublicKey, prime256v1, an uncompressed
@@ -161,6 +163,9 @@ internal sealed class PemKey : ICheckpointSigner, IDisposable
     /// <inheritdoc/>
     public void Dispose() => _key.Dispose();
 
+    // The OID 1.2.840.10045.1.1 in DER, with which a curve's explicit parameters begin.
+    private static ReadOnlySpan<byte> PrimeField => [0x06, 0x07, 0x2A, 0x86, 0x48, 0xCE, 0x3D, 0x01, 0x01];
+
     private static Uri? LocationIn(ReadOnlySpan<char> text)
     {
         foreach (var line in text.EnumerateLines())
@@ -197,7 +202,7 @@ internal sealed class PemKey : ICheckpointSigner, IDisposable
 
             return key.ExportSubjectPublicKeyInfo().AsSpan().StartsWith(SpkiPrefix)
                 ? new PemKey(key, isWhole, isWhole ? null : place)
-                : throw Wrong(path, "its curve is not P-256");
+                : throw Wrong(path, der.AsSpan().IndexOf(PrimeField) < 0 ? "its curve is not P-256" : UnnamedCurve);
         }
         catch (Exception error)
         {

@@ -72,6 +72,16 @@ public sealed class RollScriptTests
     }
 
     [FactIf(Has.Linux)]
+    public async Task A_failed_read_between_a_stop_and_a_start_is_repeated()
+    {
+        await using var apps = await Apps.DeployAsync();
+        var failures = 0;
+        apps.Fails = line => line.Contains("replica list --name silo-1", StringComparison.Ordinal) && ++failures <= 3;
+        await apps.RollAsync("new");
+        Assert.Equal(InTurn, apps.Story);
+    }
+
+    [FactIf(Has.Linux)]
     public async Task Bad_input_stops_no_silo()
     {
         await using var apps = await Apps.DeployAsync();

@@ -8,7 +8,8 @@ namespace Synod.EndToEnd.Kubernetes;
 public sealed class ChartTests : IDisposable
 {
     private const string Everything = "backup.claim=b,restore.folder=old,tlsSecret=tls,files=f,spread=preferred,storage.className=fast,"
-        + "args={--rate-limit,100},env[0].name=A,env[0].value=b,nodeSelector.disk=ssd,image.pullSecrets[0].name=r,image.tag=7";
+        + "args={--rate-limit,100},env[0].name=A,env[0].value=b,nodeSelector.disk=ssd,image.pullSecrets[0].name=r,image.tag=7,"
+        + "podLabels.identity=true";
 
     private const string Bucket =
         "backup.bucket=s3://books/eu/,backup.s3Endpoint=https://s3.example,backup.secret=s,backup.serviceAccount=a,restore.folder=old";
@@ -74,6 +75,18 @@ public sealed class ChartTests : IDisposable
 
         Assert.NotNull(chart.Machines.Text(Level));
         Assert.Equal(chart.Machines.Text(Level), chart.SpecOf("CronJob").Text("jobTemplate.spec." + Level));
+    }
+
+    [FactIf(Has.Kubernetes)]
+    public async Task All_pods_get_the_operators_labels_and_machines_avoid_each_other_without_zones()
+    {
+        const string Preferred = "template.spec.affinity.podAntiAffinity.preferredDuringSchedulingIgnoredDuringExecution";
+        var chart = await Chart.RenderAsync("--set", Everything);
+
+        Assert.All(
+            [chart.Machines, chart.SpecOf("CronJob").At("jobTemplate.spec")],
+            spec => Assert.Equal("true", spec.At("template.metadata.labels.identity").GetValue<string>()));
+        Assert.Equal("kubernetes.io/hostname", chart.Machines.Items(Preferred).Single().Text("podAffinityTerm.topologyKey"));
     }
 
     [FactIf(Has.Kubernetes)]

@@ -12,11 +12,13 @@ public sealed class FirstKeyTests : IDisposable
     private const string Az = """
         #!/bin/sh
         # With the line ends of a Windows az under WSL.
-        [ "$3" = list ] && ls "$VAULT" | sed 's/$/\r/' && exit
+        case "$*" in *"--subscription test"*) verb=$3 ;; *) exit 1 ;; esac
+        [ "$verb" = list ] && ls "$VAULT" | sed 's/$/\r/' && exit
         while [ $# -gt 0 ]; do
           case "$1" in --name) name=$2 ;; --file) file=$2 ;; esac
           shift
         done
+        [ "$verb" = show ] && printf '%s\r\n' "$(cat "$VAULT/$name")" && exit
         cp "$file" "$VAULT/$name"
         """;
 
@@ -60,6 +62,16 @@ public sealed class FirstKeyTests : IDisposable
         Assert.False(File.Exists(Hash));
     }
 
+    [FactIf(Has.Linux)]
+    public async Task A_new_clone_gets_the_hash_of_the_first_key_in_the_vault()
+    {
+        await RunHookAsync();
+        var hash = await File.ReadAllTextAsync(Hash);
+        File.Delete(Hash);
+        await RunHookAsync();
+        Assert.Equal(hash, await File.ReadAllTextAsync(Hash));
+    }
+
     private async Task RunHookAsync()
     {
         Directory.CreateDirectory(Vault);
@@ -77,7 +89,7 @@ public sealed class FirstKeyTests : IDisposable
         start.Environment["PATH"] = $"{_scratch["bin"]}:{Environment.GetEnvironmentVariable("PATH")}";
         start.Environment["VAULT"] = Vault;
         start.Environment["AZURE_KEY_VAULT_NAME"] = "kv-test";
-        start.Environment["AZURE_ENV_NAME"] = "test";
+        start.Environment["AZURE_ENV_NAME"] = start.Environment["AZURE_SUBSCRIPTION_ID"] = "test";
         using var hook = Process.Start(start)!;
         await hook.WaitForExitAsync();
         Assert.Equal(0, hook.ExitCode);

@@ -42,6 +42,17 @@ public sealed class PemCheckpointSignerTests : IDisposable
         Refused("", "it is not a PEM file");
     }
 
+    [FactIf(Has.Linux)]
+    public async Task A_key_with_explicit_parameters_is_refused_with_the_command_that_converts_it()
+    {
+        const string Make = "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -pkeyopt ec_param_enc:explicit";
+        const string Convert = "-param_enc named_curve | openssl pkcs8 -topk8 -nocrypt";
+        Refused(await Tool.RunAsync("sh", "-c", Make), Convert);
+
+        await File.WriteAllTextAsync(_path, await Tool.RunAsync("sh", "-c", $"{Make} | openssl ec {Convert}"));
+        PemCheckpointSigner.Load(_path).Dispose();
+    }
+
     [Fact]
     public void Entropy_fills_the_whole_buffer()
     {

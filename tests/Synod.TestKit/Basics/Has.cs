@@ -30,6 +30,9 @@ internal enum Has
     /// <summary>An S3 server.</summary>
     SeaweedFs = 1 << 14,
 
+    /// <summary>The compiler of Azure's templates.</summary>
+    Bicep = 1 << 20,
+
     /// <summary>The emulator of Azure tables, which a shell starts.</summary>
     Azurite = Linux | Node,
 }

@@ -28,6 +28,7 @@ internal static class ThisMachine
         : needs.HasFlag(Has.Kubernetes) && !(IsOnPath("helm") && IsOnPath("kubectl") && IsOnPath("kube-apiserver") && IsOnPath("etcd"))
             ? "Needs kubernetes-helm, kubernetes-client, kubernetes-server and etcd, as conda-forge has them."
         : needs.HasFlag(Has.SeaweedFs) && !IsOnPath("weed") ? "Needs seaweedfs, as conda-forge has it."
+        : needs.HasFlag(Has.Bicep) && !IsOnPath("bicep") ? "Needs bicep, which .ci/install.sh puts into artifacts/tools/bin."
         : needs.HasFlag(Has.Namespaces) && !MayMakeNamespaces() ? "Needs iproute2, CAP_SYS_ADMIN and CAP_NET_ADMIN."
         : needs.HasFlag(Has.WholeBankFile) && WholeBankFile is null ? "Needs shared/data/berka/trans.asc in or above the checkout."
         : null;
