@@ -45,11 +45,18 @@ public sealed class DirectoryAcceptors : StoreAcceptors, IAsyncDisposable
     }
 
     /// <summary>Opens them for a command that votes, while a service may run; null if the directory has no store.</summary>
-    /// <exception cref="StoreDirectoryException">Its <c>synod.json</c> cannot be read.</exception>
-    public static DirectoryAcceptors? TryOpen(string path) =>
-        StoreFiles.In(path) is var files && StoreManifest.Read(files.Manifest) is { Complete: true } manifest
-            ? new DirectoryAcceptors(files, manifest, readsOnly: false)
-            : null;
+    /// <exception cref="StoreDirectoryException">Its <c>synod.json</c> cannot be read, or its acceptors are its original's.</exception>
+    public static DirectoryAcceptors? TryOpen(string path)
+    {
+        var files = StoreFiles.In(path);
+        if (StoreManifest.Read(files.Manifest) is not { Complete: true } manifest)
+        {
+            return null;
+        }
+
+        CopyCheck.RequireOwnVotes(files, manifest.PlanOrFirst());
+        return new DirectoryAcceptors(files, manifest, readsOnly: false);
+    }
 
     /// <inheritdoc/>
     public override ISlotStore? VotesOf(int number) => Find(number)?.Store;
@@ -63,7 +70,9 @@ public sealed class DirectoryAcceptors : StoreAcceptors, IAsyncDisposable
     public override string Describe(AcceptorPlace place) => Path.GetDirectoryName(FileOf(place))!;
 
     /// <inheritdoc/>
-    public override string AdviceOn(AcceptorPlace retired) => $"Delete '{FileOf(retired)}' with its -wal, -shm and directory.";
+    public override string AdviceOn(AcceptorPlace retired) => IsOriginals(retired)
+        ? $"Leave it to the original, and type {ForgetCommand(retired.Number)}."
+        : $"Delete '{FileOf(retired)}' with its -wal, -shm and directory.";
 
     /// <summary>The file of an acceptor. Its large values are in a directory of the same name, without <c>.db</c>.</summary>
     public string FileOf(AcceptorPlace place)
@@ -120,6 +129,11 @@ public sealed class DirectoryAcceptors : StoreAcceptors, IAsyncDisposable
         try
         {
             await CloseRetiredAsync();
+            if (IsOriginals(retired))
+            {
+                throw new StoreException($"'{_files.Root}' is a copy, and '{path}' belongs to its original.");
+            }
+
             if (IsGone(path))
             {
                 // The log and the values of a lost file cannot be rewritten, and are of no use.
@@ -194,6 +208,8 @@ public sealed class DirectoryAcceptors : StoreAcceptors, IAsyncDisposable
             }
         },
         cancellationToken);
+
+    private bool IsOriginals(AcceptorPlace place) => place.At.Length > 0 && CopyCheck.IsCopy(_files);
 
     // File.Exists is false also if the disk fails, or if the directory may not be read.
     private static bool IsGone(string path)

@@ -20,9 +20,7 @@ internal sealed class StoreOpening(StoreFiles files, StoreManifest manifest)
         try
         {
             var copy = CopyCheck.Warning(files);
-            StoreDirectoryException.ThrowIf(copy is not null && acceptors.Plan.All.Any(place => place.At.Length > 0)
-                ? $"{copy} It is not opened, since it would vote with the acceptors that the original has in other directories."
-                : null);
+            CopyCheck.RequireOwnVotes(files, acceptors.Plan);
             OpenAcceptors(acceptors);
             _warnings.AddRange(new[] { copy, NetworkShare.Warning(files.Root) }.OfType<string>());
             signer = OpenSigner();

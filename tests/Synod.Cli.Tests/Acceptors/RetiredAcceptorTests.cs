@@ -53,6 +53,47 @@ public sealed class RetiredAcceptorTests : IDisposable
         await Rot.UntilStatusSaysAsync(server.Url, "^(?![\\s\\S]*retired)");
     }
 
+    [FactIf(Has.Linux)]
+    [Trait("Tier", "Thorough")]
+    public async Task A_copied_directory_leaves_the_outside_acceptors_of_its_original_alone()
+    {
+        var (copy, early) = (_scratch["copy"], _scratch["early"]);
+        await using (var original = await RunningServer.StartAsync(_scratch.Data))
+        {
+            await original.OpenBankAsync();
+            await original.RunAsync("account open eve --asset USD/2 --metadata name=Eve-Secret");
+            await ChangeAsync($"replace 1 --at {_scratch["disk2"]}");
+            CopyTo(early);
+            await ChangeAsync($"replace 2 --at {_scratch.Data}");
+        }
+
+        CopyTo(copy);
+        var refused = await CliRun.Of($"key create ops --may administer --data {early}");
+        Assert.Contains("would vote with the acceptors that the original has", refused.Error, StringComparison.Ordinal);
+        await using var server = await RunningServer.StartAsync(new(copy, "http://127.0.0.1:0") { DeletionGrace = TimeSpan.Zero });
+
+        Assert.Contains("Acceptor 2 is retired", (await server.RunAsync("erase account eve")).Out, StringComparison.Ordinal);
+        await server.RunAsync("ledger delete bank");
+        await server.RunAsync("ledger purge bank --yes");
+        await Following.StatusWithAsync(server.Url, "belongs to its original. Leave it to the original");
+        Assert.Equal(ExitCode.Ok, (await CliRun.Of($"acceptors forget 2 --data {copy}")).Code);
+        await Eventually.TrueAsync(async () =>
+            (await server.RunAsync("ledger show --json")).Json.GetProperty("state").GetString() == "purged");
+
+        Assert.Contains(_scratch["disk2"], FilesWith("Eve-Secret").Select(Path.GetDirectoryName));
+        Assert.DoesNotContain(copy, FilesWith("Eve-Secret").Select(Path.GetDirectoryName));
+
+        void CopyTo(string folder)
+        {
+            Directory.CreateDirectory(folder);
+            string[] names = ["synod.json", "synod.files", "signing.key", "acceptor-*.db"];
+            foreach (var file in names.SelectMany(name => Directory.GetFiles(_scratch.Data, name)))
+            {
+                LiveFile.Copy(file, Path.Combine(folder, Path.GetFileName(file)));
+            }
+        }
+    }
+
     // A link to itself fails each look at the file, for root too.
     [FactIf(Has.Unix)]
     public async Task A_retired_file_that_cannot_be_looked_for_does_not_count_as_deleted()
