@@ -18,6 +18,7 @@ internal sealed class RestoreRun(BackupFolder folder)
     private readonly List<BlockHeader> _signerChanges = [];
     private readonly Dictionary<ShardKey, ulong> _aheadOfList = [];
     private readonly List<ShardKey> _listed = [];
+    private readonly Dictionary<ShardKey, ulong[]> _unrecorded = [];
     private readonly HashSet<(string Address, LedgerName Ledger)> _followers = [];
 
     /// <summary>The encrypted signing key, if the backup has one.</summary>
@@ -73,6 +74,27 @@ internal sealed class RestoreRun(BackupFolder folder)
         return Convert.ToHexStringLower(hash.GetHashAndReset());
     }
 
+    /// <summary>Finds the erasures that the audited chains do not record, so that the first start can record them.</summary>
+    /// <param name="session">The audit.</param>
+    /// <param name="warn">Gets a warning for each shard that has too many.</param>
+    public void FindUnrecordedErasures(AuditSession session, Action<string> warn)
+    {
+        // A consortium's member lacks the metadata of the others.
+        foreach (var (shard, _, _, _) in session.Verdicts.Where(one => one.Report?.ErasedMetadata > 0 && _signers.ContainsKey(one.Shard)))
+        {
+            var positions = UnrecordedErasures.FindIn(folder.Read(shard).Select(found => BlockCodec.Decode(found.Bytes)));
+            if (positions.Length > UnrecordedErasures.MaxEntries)
+            {
+                warn($"Warning: the cut drops the erasures of {Texts.Number(positions.Length)} entries of {shard}, too many to record "
+                    + "again. Read replicas and mirrors may keep that metadata: delete them, and start new ones.");
+            }
+            else if (positions.Length > 0)
+            {
+                _unrecorded.Add(shard, positions);
+            }
+        }
+    }
+
     /// <summary>Audits the whole backup, and checks that it is complete.</summary>
     /// <exception cref="CliException">The folder has no backup.</exception>
     public void Audit(AuditSession session)
@@ -122,6 +144,10 @@ internal sealed class RestoreRun(BackupFolder folder)
         IReadOnlyList<ISlotStore> acceptors, int requests, IProgress<double> progress, CancellationToken cancellationToken)
     {
         var written = 0L;
+        foreach (var (shard, positions) in _unrecorded)
+        {
+            await Task.WhenAll(acceptors.Select(acceptor => InsertAsync(acceptor, [UnrecordedErasures.ToSlot(shard, positions)])));
+        }
 
         // The list of ledgers comes last, and in order: earlier versions open unfinished tables, and must find no ledger with holes.
         foreach (var shard in folder.Shards.OrderBy(shard => shard == ShardKey.Directory))

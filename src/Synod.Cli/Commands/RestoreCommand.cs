@@ -70,6 +70,7 @@ internal static class RestoreCommand
             using var scratch = new ScratchFiles(Path.GetTempPath(), BackupAudit.RoomNeeded, session.Cancel);
             var (audit, ends) = await scope.AuditAsync(session, source, scratch, session.Get(replace), setback);
             var run = audit.Run;
+            run.FindUnrecordedErasures(audit.Session, session.Output.Note);
             using var original = session.Get(replace) ? OriginalKey.Open(run, keyFile, passphrase) : null;
             var begun = original is null ? null : await DecideAsync(session, setback, audit, original);
             var written = machine is not null ? await ToMachineAsync(run, machine, begun, session)

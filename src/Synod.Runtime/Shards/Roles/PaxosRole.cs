@@ -117,6 +117,11 @@ internal sealed class PaxosRole(Shard shard, ShardParts parts, ShardProposer pro
             await ChangeSignerAsync(cancellationToken);
         }
 
+        if (UnrecordedErasures.MayBeDue(_chain.State))
+        {
+            await RecordErasuresAsync(cancellationToken);
+        }
+
         // After a restore, the chain may lack a seal or an undo that was acknowledged.
         if (_ports.Deletion is { IsDeleted: false } deletion && _chain.State.Stage.Step < deletion.Step)
         {
@@ -125,6 +130,32 @@ internal sealed class PaxosRole(Shard shard, ShardParts parts, ShardProposer pro
             _inDoubt = new PendingBlock(draft, []);
             await ProposeInDoubtAsync(cancellationToken);
         }
+    }
+
+    /// <summary>Writes the records that a restore has cut off. A leader that finds them half written repeats all of them.</summary>
+    private async ValueTask RecordErasuresAsync(CancellationToken cancellationToken)
+    {
+        var records = await UnrecordedErasures.ReadAsync(_acceptors.After(_chain.State), _blocks, cancellationToken);
+        while (records.Count > 0)
+        {
+            var draft = _chain.State.Draft(Now(), _proposer.Self.Value);
+            while (records.TryPeek(out var record) && draft.TryExecute(SettingFor(record, draft), History.Empty, default, out _))
+            {
+                records.Dequeue();
+            }
+
+            if (records.Count == 0)
+            {
+                // The chain then ends with no record, so that later leaders do not look again.
+                draft.PassTime();
+            }
+
+            _inDoubt = new PendingBlock(draft, []);
+            await ProposeInDoubtAsync(cancellationToken);
+        }
+
+        static ChangeSetting SettingFor(MetadataErased record, BlockDraft draft) =>
+            new(MetadataErased.SettingName, record.ToText(), draft.FindSetting(MetadataErased.SettingName)?.Position);
     }
 
     private void ForgetErasedMetadata()
