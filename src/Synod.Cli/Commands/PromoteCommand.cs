@@ -79,7 +79,10 @@ internal static class PromoteCommand
                 throw CliException.Usage($"The follower in '{path}' has not copied anything yet.");
             }
 
-            await CheckDangersAsync(session, setback, directory, follower.KeptDeleted);
+            // The first start completes a purge that has begun.
+            var ending = (await follower.Deletions.ListAsync(session.Cancel))
+                .Where(ledger => directory.KeepsDeleted && ledger.Deletion?.State == LedgerState.Ending).Select(ledger => ledger.Name);
+            await CheckDangersAsync(session, setback, directory, [.. follower.KeptDeleted, .. ending]);
 
             // The key of a consortium ledger is its member list, which is no key of the store.
             var chains = copied.Select(head => head.Signers).Where(signers => signers is { Newest: not null, Members: null }).ToArray();

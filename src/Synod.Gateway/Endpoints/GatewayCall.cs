@@ -50,8 +50,10 @@ internal sealed class GatewayCall : LedgerCall
     {
         Errors.ThrowIfAny();
 
-        // A read replica refuses even a command that seems to change nothing, since its copy may be stale.
-        if (Options.IsFollower && request is LedgerCommand or AcceptClockCommand or ProveMonth { MayState: true })
+        // A read replica refuses even a command that seems to change nothing, since its copy may be stale. It decides on an erasure
+        // itself, since it takes those of a kept copy.
+        if (Options.IsFollower
+            && request is LedgerCommand { Kind: not EraseKind } or AcceptClockCommand or ProveMonth { MayState: true })
         {
             throw Shard.OnlyFollows;
         }

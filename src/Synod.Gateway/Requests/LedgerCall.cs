@@ -8,6 +8,8 @@ namespace Synod.Gateway;
 /// </summary>
 internal abstract partial class LedgerCall
 {
+    protected const string EraseKind = "erase-metadata";
+
     /// <summary>Sends a request to the ledgers.</summary>
     public abstract Task<T> SendAsync<T>(IRunnable<T> request);
 
@@ -65,7 +67,7 @@ internal abstract partial class LedgerCall
         Details.Of(await WriteAsync(change.Kind, ledger, (ledgers, token) => ledgers.AskAsync(ledger, change, token)));
 
     public async Task<ErasureDetails> EraseMetadataAsync(LedgerName ledger, MetadataOwner owner) => Details.Of(
-        await WriteAsync("erase-metadata", ledger, (ledgers, token) => ledgers.EraseMetadataAsync(ledger, owner, token))
+        await WriteAsync(EraseKind, ledger, (ledgers, token) => ledgers.EraseMetadataAsync(ledger, owner, token))
         ?? throw new ProblemException(
             owner.Account is { } account ? Missing.Account(ledger, account) : Missing.Transaction(ledger, owner.Transaction!.Value)));
 

@@ -18,6 +18,8 @@ public sealed partial class Follower
     /// <summary>The deleted ledgers whose copies it still has.</summary>
     public IReadOnlyList<LedgerName> KeptDeleted => [.. _kept.Keys.OrderBy(name => name.Value, StringComparer.Ordinal)];
 
+    private bool KeepsDeleted => _ports.KeepsDeleted || Witness is not null;
+
     /// <summary>
     /// For a promotion: purges all copies of deleted ledgers, even those that are evidence. The read replica must not run.
     /// </summary>
@@ -95,12 +97,13 @@ public sealed partial class Follower
             _log.LogError("{Evidence}", evidence);
             await (Evidence.Any(known => known.Source == evidence.Source) ? default : _ports.Notes.KeepEvidenceAsync(evidence));
         }
-        else if (ledger is not null && (_ports.KeepsDeleted || Witness is not null))
+        else if (ledger is not null && KeepsDeleted)
         {
             // The service serves a shard's last entry only for a moment, and that entry says no more than the tombstone.
             var lacking = ledger.Shards.Zip(info.Deletion!.Ends, (shard, end) => (end.Header.TreeSize, Own: shard.Read(s => s.TreeSize)));
             return lacking.Any(one => one.Own + 1 < one.TreeSize)
-                ? $"The copy of the deleted ledger '{info.Name}' is kept, and lacks its last entries."
+                ? $"The copy of the deleted ledger '{info.Name}' is kept, and lacks its last entries. Erasures may be among them: "
+                    + "repeat those with 'synod erase' at this replica."
                 : null;
         }
         else

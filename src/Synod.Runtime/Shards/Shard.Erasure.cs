@@ -21,6 +21,9 @@ public sealed partial class Shard
             null => null,
             [] => new MetadataErasure(0, []),
 
+            // Only the kept copy of a deleted ledger gets here. Its chain has ended, and takes no record.
+            { } entries when Role is CopyRole => new MetadataErasure(entries.Count, [.. (await EraseEntriesAsync(entries)).Missing]),
+
             // Without the caller's token, which would leave the erasure half done.
             { } entries => await EraseAsync(owner, entries).WaitAsync(cancellationToken),
         };

@@ -45,9 +45,17 @@ public abstract class BackedUpBank : IAsyncLifetime
         return run;
     }
 
-    private protected static bool Holds(string folder, byte[] text) =>
+    internal static bool Holds(string folder, byte[] text) =>
         Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Where(file => Path.GetExtension(file) != ".lock")
             .Any(file => LiveFile.Read(file).AsSpan().IndexOf(text) >= 0);
+
+    private protected static async Task PurgeAsync(RunningServer server)
+    {
+        Expect(await server.RunAsync("ledger delete bank"));
+        Expect(await server.RunAsync("ledger purge bank --yes"));
+        await Eventually.TrueAsync(async () =>
+            Expect(await server.RunAsync("ledger show --json")).Json.GetProperty("state").GetString() == "purged");
+    }
 
     private protected async Task<CliRun> DoAsync(string line, ExitCode code = ExitCode.Ok, string words = "") =>
         Expect(await Server.RunAsync(line), code, words);

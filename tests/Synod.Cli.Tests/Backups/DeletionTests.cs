@@ -181,14 +181,6 @@ public sealed class DeletionTests : BackedUpBank
 
     private static bool HasBank(string place) => Holds(place, Secret.ToArray()) || Holds(place, [.. "Babbage"u8]);
 
-    private static async Task PurgeAsync(RunningServer server)
-    {
-        Expect(await server.RunAsync("ledger delete bank"));
-        Expect(await server.RunAsync("ledger purge bank --yes"));
-        await Eventually.TrueAsync(async () =>
-            Expect(await server.RunAsync("ledger show --json")).Json.GetProperty("state").GetString() == "purged");
-    }
-
     /// <summary>Does something when half of the bank is copied.</summary>
     private sealed class Interrupted(BackupFolder folder, Func<Task> work) : IBackupTarget
     {
