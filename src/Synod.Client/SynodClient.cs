@@ -43,6 +43,7 @@ public sealed partial class SynodClient : ISynodClient
 
     /// <summary>
     /// Creates a ledger. Repeating the call is harmless; the same name with other values is refused (409 <c>ledger-conflict</c>).
+    /// A ledger that is not <see cref="Written{T}.IsNew"/> may have another tenant's books, even while it is sealed for deletion.
     /// </summary>
     public Task<Written<LedgerSummary>> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken = default)
     {

@@ -7,7 +7,7 @@ namespace Synod.Cli;
 /// <summary><c>synod audit</c>: check whole chains, wherever they are kept.</summary>
 internal static class AuditCommand
 {
-    private const string RoomNeeded = "An audit needs about as much room there as the ledger's blocks have.";
+    public const string RoomNeeded = "An audit needs about as much room there as the ledger's blocks have.";
 
     public static Command Build(CommonOptions options)
     {

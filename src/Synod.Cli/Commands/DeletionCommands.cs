@@ -18,15 +18,10 @@ internal static class DeletionCommands
     public static Command BuildPurge(CommonOptions options)
     {
         var yes = new Option<bool>("--yes") { Description = "Do not ask for the ledger's name. Required in a script." };
-        return Build(options, new("purge", "Permanently destroy a sealed ledger after its grace period.") { yes }, (session, ledger) =>
-        {
-            if (!session.Get(yes))
-            {
-                Confirm(session.Host, ledger);
-            }
-
-            return session.Client.PurgeLedgerAsync(ledger, session.Cancel);
-        });
+        var export = Parsed.Option(
+            "--export", "FILE", "Purge only if this export passes the audit, and has every change of the books.", Parsed.Path);
+        var command = new Command("purge", "Permanently destroy a sealed ledger after its grace period.") { yes, export };
+        return Build(options, command, (session, ledger) => PurgeAsync(session, ledger, session.Get(yes), session.Get(export)));
     }
 
     /// <summary>A ledger's deletion; null if the caller may not see it.</summary>
@@ -66,6 +61,7 @@ internal static class DeletionCommands
             if (deletion.State == LedgerState.Sealed)
             {
                 session.Output.Note($"Its data stays until you run: synod ledger purge {deletion.Name}");
+                await new SealedBooks(session, deletion.Name).WarnOfScheduledAsync();
             }
             else if (deletion.State == LedgerState.Deleted)
             {
@@ -74,9 +70,38 @@ internal static class DeletionCommands
         });
     }
 
-    private static void Confirm(CliHost host, LedgerName ledger)
+    private static async Task<DeletionDetails> PurgeAsync(CommandSession session, LedgerName ledger, bool isConfirmed, string? export)
     {
-        var answers = host.In ?? throw CliException.Usage("A purge cannot be undone. In a script, confirm it with --yes.");
+        var answers = isConfirmed ? null
+            : session.Host.In ?? throw CliException.Usage("A purge cannot be undone. In a script, confirm it with --yes.");
+        var books = new SealedBooks(session, ledger);
+        var exported = export is null ? null : await books.AuditAsync(export);
+        var deletion = await session.Client.ReadDeletionAsync(ledger, session.Cancel);
+        if (deletion is { State: LedgerState.Sealed, At: { } sealedAt })
+        {
+            await books.WarnOfScheduledAsync();
+            await (export is null ? books.WarnOfChangesAsync(sealedAt) : Task.CompletedTask);
+        }
+
+        if (answers is not null)
+        {
+            Confirm(session.Host, answers, ledger);
+        }
+
+        if (export is not null && deletion.State < LedgerState.Ending)
+        {
+            await books.RequireExportedAsync(export, exported!);
+        }
+        else if (export is not null)
+        {
+            session.Output.Note($"Warning: the purge has begun already, so '{export}' is not compared with the ledger.");
+        }
+
+        return await session.Client.PurgeLedgerAsync(ledger, session.Cancel);
+    }
+
+    private static void Confirm(CliHost host, TextReader answers, LedgerName ledger)
+    {
         host.Error.Write($"This destroys all accounts and transactions of '{ledger}' for good. Type the ledger's name to go on: ");
         if (answers.ReadLine()?.Trim() != ledger.Value)
         {

@@ -48,6 +48,12 @@ internal static class LedgerCommands
                 ("time zone", written.Value.TimeZone),
                 ("created", LedgerTimes.CalendarOf(written.Value.TimeZone).Show(written.Value.CreatedAt)
                     + (written.IsNew ? "" : " (it was there already)"))));
+            if (written.Value.State == LedgerState.Sealed)
+            {
+                session.Output.Note(
+                    $"Warning: the ledger '{written.Value.Name}' is sealed for deletion, and still has its former books. A key for it "
+                    + "can read them. Give a new tenant another name.");
+            }
         });
     }
 
@@ -101,6 +107,9 @@ internal static class LedgerCommands
                 {
                     var details = await session.Client.ReadLedgerAsync(ledger, session.Cancel);
                     Show(session, details, details.State is null ? null : await DeletionCommands.TryReadAsync(session, ledger));
+                    await (details.State == LedgerState.Sealed
+                        ? new SealedBooks(session, ledger).WarnOfScheduledAsync()
+                        : Task.CompletedTask);
                 }
                 catch (SynodProblemException e) when (e.Problem.Code == "ledger-deleted")
                 {

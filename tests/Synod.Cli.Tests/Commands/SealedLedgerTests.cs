@@ -1,0 +1,97 @@
+using Synod.Ledger;
+
+namespace Synod.Cli.Tests;
+
+/// <summary>A sealed ledger still has its books, and they can still change.</summary>
+[Trait("Tier", "Thorough")]
+public sealed class SealedLedgerTests : BackedUpBank
+{
+    private string Export => $"export --force -o {Files["export"]}";
+
+    private string Purge => $"ledger purge bank --yes --export {Files["export"]}";
+
+    [Fact]
+    public async Task Creating_it_again_warns()
+    {
+        Assert.Empty((await DoAsync("ledger create bank --shards 4")).Error);
+        await DoAsync("ledger delete bank");
+
+        await DoAsync("ledger create bank --shards 4", words: "is sealed for deletion");
+    }
+
+    [Fact]
+    public async Task A_purge_takes_only_a_whole_and_current_export_of_its_ledger()
+    {
+        await DoAsync(Purge, ExitCode.Usage, "There is no file");
+        await DoAsync(Export);
+        await PayAsync(1);
+        await DoAsync("ledger delete bank");
+        await DoAsync(Purge, ExitCode.Refused, "have changed since the export");
+
+        await DoAsync(Export + " --ledger synod");
+        await DoAsync(Purge, ExitCode.Refused, "is no export of");
+        await using (var other = await RunningServer.StartAsync(Files["other"]))
+        {
+            Expect(await other.RunAsync("ledger create bank --shards 4"));
+            Expect(await other.RunAsync(Export));
+        }
+
+        await DoAsync(Purge, ExitCode.Refused, "is no export of");
+        await DoAsync(Export);
+        File.WriteAllBytes(Files["export"], File.ReadAllBytes(Files["export"])[..^10]);
+        await DoAsync(Purge, ExitCode.VerificationFailed, "Nothing was purged");
+
+        await DoAsync(Export);
+        await DoAsync("erase account a0");
+        await DoAsync(Purge);
+        await DoAsync(Purge, words: "has begun already");
+    }
+
+    [Fact]
+    public async Task Scheduled_transactions_are_named_and_one_that_is_due_stops_a_purge_with_an_export()
+    {
+        await ScheduleAsync("soon", TimeSpan.FromMinutes(9));
+        var last = await ScheduleAsync("late", TimeSpan.FromDays(1));
+        var warning = $"Open: 2, the last due at {last}";
+
+        await DoAsync("ledger delete bank", words: warning);
+        await DoAsync("ledger show", words: warning);
+        await DoAsync(Export);
+        await DoAsync(Purge, ExitCode.Refused, "would lack it");
+        Assert.DoesNotContain("since the seal", (await DoAsync("ledger purge bank --yes", words: warning)).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_posting_after_the_seal_is_named()
+    {
+        // A transaction that posts before the export shows nothing, so a slow machine gets a later one.
+        var seconds = 1;
+        for (; !await ExportsAsPendingAsync(); seconds *= 2)
+        {
+            await DoAsync("ledger undelete bank");
+        }
+
+        await Eventually.TrueAsync(async () => !await IsPendingAsync());
+
+        await DoAsync(Purge, ExitCode.Refused, "have changed since the export");
+        await DoAsync("ledger purge bank --yes", words: "have changed since the seal");
+
+        async Task<bool> ExportsAsPendingAsync()
+        {
+            await ScheduleAsync($"rent-{seconds}", TimeSpan.FromSeconds(seconds), mayBeLate: true);
+            await DoAsync("ledger delete bank");
+            await DoAsync(Export);
+            return await IsPendingAsync();
+        }
+
+        async Task<bool> IsPendingAsync() => (await DoAsync("transaction list --status pending --json")).Json.GetArrayLength() > 0;
+    }
+
+    private async Task<Timestamp> ScheduleAsync(string id, TimeSpan wait, bool mayBeLate = false)
+    {
+        var due = Timestamp.From(TimeProvider.System.GetUtcNow() + wait);
+        var run = await Server.RunAsync($"transfer --debit a0 --credit a1 --amount 900 --id {id} --post-at {due}");
+        Expect(run, mayBeLate && Now >= due ? run.Code : ExitCode.Ok);
+        return due;
+    }
+}
