@@ -55,7 +55,8 @@ const WRITTEN = ['Account', 'LedgerSummary', 'Transaction', 'Webhook'];
 
 export const isNew = {
   name: 'isNew', type: { kind: 'boolean' }, isRequired: true,
-  doc: 'True if this call made the change. False in a read, and for a repeat, which may be the client\'s own after a lost answer.',
+  doc: 'True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client '
+    + 'and the service resend it after a lost answer. So do not tie side effects to this value.',
 };
 
 /** A model has a `role`: answer, request or query. It comes after the models of its fields. */

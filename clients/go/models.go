@@ -79,7 +79,8 @@ type Account struct {
 	// included.
 	Available Amount `json:"available"`
 
-	// True if this call made the change. False in a read, and for a repeat, which may be the client's own after a lost answer.
+	// True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
+	// the service resend it after a lost answer. So do not tie side effects to this value.
 	IsNew bool `json:"isNew"`
 }
 
@@ -562,7 +563,8 @@ type LedgerSummary struct {
 	// How far its deletion is; null while it is open. Left out if null. Values: open, sealed, ending, deleted, purged.
 	State string `json:"state,omitzero"`
 
-	// True if this call made the change. False in a read, and for a repeat, which may be the client's own after a lost answer.
+	// True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
+	// the service resend it after a lost answer. So do not tie side effects to this value.
 	IsNew bool `json:"isNew"`
 }
 
@@ -885,7 +887,8 @@ type Transaction struct {
 	// When the reservation is posted by itself. Left out if null.
 	PostAt time.Time `json:"postAt,omitzero"`
 
-	// True if this call made the change. False in a read, and for a repeat, which may be the client's own after a lost answer.
+	// True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
+	// the service resend it after a lost answer. So do not tie side effects to this value.
 	IsNew bool `json:"isNew"`
 }
 
@@ -939,7 +942,8 @@ type Webhook struct {
 	// The limit in minor units that a balance must cross for an event to be sent; null for none. Left out if null.
 	Crosses *Amount `json:"crosses,omitzero"`
 
-	// True if this call made the change. False in a read, and for a repeat, which may be the client's own after a lost answer.
+	// True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
+	// the service resend it after a lost answer. So do not tie side effects to this value.
 	IsNew bool `json:"isNew"`
 }
 

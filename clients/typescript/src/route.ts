@@ -2,7 +2,10 @@ import type { Answers } from './shapes.js';
 import type { Answer, Transport } from './transport.js';
 import { decode, encode, plain, queryOf, segmentOf } from './wire.js';
 
-/** The answer to a write. `isNew` is false for a repeat, which may be this client's own after a lost answer. */
+/**
+ * The answer to a write. `isNew` is false for a repeat. A first call can be a repeat too, since the client and the service resend it after
+ * a lost answer. So do not tie side effects to `isNew`.
+ */
 export type Written<T> = T & { isNew: boolean };
 
 type Paged = { [Name in keyof Answers]: Answers[Name] extends { next: string | null } ? Name : never }[keyof Answers];

@@ -117,7 +117,10 @@ public enum TransactionStatus
 
 /// <summary>An answer to a write.</summary>
 /// <typeparam name="T">The type of the written item.</typeparam>
-/// <param name="IsNew">True if this request wrote the item (201); false if an earlier, identical one did (200).</param>
+/// <param name="IsNew">
+/// True for 201, and false for a repeat (200). A first call can be a repeat too, since the client and the service resend it after a lost
+/// answer. So do not tie side effects to this value.
+/// </param>
 /// <param name="Value">The item in its current state.</param>
 public sealed record Written<T>(bool IsNew, T Value);
 

@@ -31,8 +31,9 @@ internal static class BatchOrder
                 overtaken.Add(i);
             }
 
-            // An overtaken command counts too: a later one may depend on it.
-            if (isOvertaken || results[i] is CommandResult.Done { IsRepeat: false })
+            // An overtaken command counts too: a later one may depend on it. So does a repeat, which may be the answer to a command that
+            // was resent within this batch.
+            if (isOvertaken || results[i] is CommandResult.Done)
             {
                 names.UnionWith(own);
                 if (isOvertaken || isAcross(i))

@@ -23,6 +23,24 @@ public class BatchOrderTests
             await bank.BalancesAsync(path));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_line_is_tried_again_if_it_overtook_one_that_was_resent(bool isInColumns)
+    {
+        await using var bank = await StartAsync(Simulated.Time);
+        var (shard, refused) = (bank.Shards[1], new TaskCompletionSource());
+        shard.After = _ => refused.TrySetResult();
+        shard.IsResent = command => command is SubmitTransaction { Id.Value: "funds" };
+        shard.Before = command => shard.IsResent(command) ? refused.Task : Task.CompletedTask;
+        IReadOnlyList<SubmitTransaction> lines = [Pay("funds", null, (On(1, 0), On(1, 1), 10)), Pay("t", null, (On(1, 1), On(2, 1), 10))];
+
+        var results = await bank.Ledger.SubmitAsync(isInColumns ? BulkTransactions.ToBatch(lines) : lines, default);
+
+        Assert.Equal([true, false], results.Select(result => Assert.IsType<CommandResult.Done>(result).IsRepeat));
+        Assert.Equal(["-10", "0", "10"], await bank.BalancesAsync(On(1, 0), On(1, 1), On(2, 1)));
+    }
+
     [Fact]
     public async Task Accounts_are_opened_paid_into_and_a_reservation_is_posted_in_one_batch()
     {

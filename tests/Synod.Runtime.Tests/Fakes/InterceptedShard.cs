@@ -12,6 +12,9 @@ internal sealed class InterceptedShard(IShard inner) : IShard
     public Action<Command> After { get; set; } = _ => { };
 
     /// <summary>While true, <see cref="KnownAmongAsync"/> fails.</summary>
+    /// <summary>The commands whose first answer is lost, so that they are sent again.</summary>
+    public Func<Command, bool> IsResent { get; set; } = _ => false;
+
     public bool IsUnavailable { get; set; }
 
     /// <summary>Called before a question about holds is asked.</summary>
@@ -49,6 +52,11 @@ internal sealed class InterceptedShard(IShard inner) : IShard
         catch (OutcomeUnknownException e)
         {
             return [.. commands.Select(_ => new CommandResult.Failed(e))];
+        }
+
+        if (commands.Any(IsResent))
+        {
+            await inner.SubmitAsync(commands, validity, cancellationToken);
         }
 
         var results = await inner.SubmitAsync(commands, validity, cancellationToken);

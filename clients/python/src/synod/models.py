@@ -164,7 +164,8 @@ class Account:
     """The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not
     included."""
     is_new: bool = False
-    """True if this call made the change. False in a read, and for a repeat, which may be the client's own after a lost answer."""
+    """True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
+    the service resend it after a lost answer. So do not tie side effects to this value."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -606,7 +607,8 @@ class LedgerSummary:
     state: Literal["open", "sealed", "ending", "deleted", "purged"] | None = None
     """How far its deletion is; null while it is open. Left out if null."""
     is_new: bool = False
-    """True if this call made the change. False in a read, and for a repeat, which may be the client's own after a lost answer."""
+    """True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
+    the service resend it after a lost answer. So do not tie side effects to this value."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -869,7 +871,8 @@ class Transaction:
     post_at: datetime | None = None
     """When the reservation is posted by itself. Left out if null."""
     is_new: bool = False
-    """True if this call made the change. False in a read, and for a repeat, which may be the client's own after a lost answer."""
+    """True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
+    the service resend it after a lost answer. So do not tie side effects to this value."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -913,7 +916,8 @@ class Webhook:
     crosses: Amount | None = None
     """The limit in minor units that a balance must cross for an event to be sent; null for none. Left out if null."""
     is_new: bool = False
-    """True if this call made the change. False in a read, and for a repeat, which may be the client's own after a lost answer."""
+    """True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
+    the service resend it after a lost answer. So do not tie side effects to this value."""
 
 
 @dataclass(kw_only=True, slots=True)
