@@ -1,9 +1,11 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Orleans.Runtime.GrainDirectory;
 using Orleans.Runtime.Hosting;
 using Synod.Gateway;
+using Synod.Gateway.Tests;
 using Synod.Grains;
 using Synod.Runtime;
 using GatewayOptions = Synod.Gateway.GatewayOptions;
@@ -29,6 +31,21 @@ public sealed class TheirSiloTests : IDisposable
 
         var ledgers = await silo.Grains.GetGrain<IDirectoryGrain>(IDirectoryGrain.Key).ListAsync(default);
         Assert.Equal(Bank.Name, Assert.Single(ledgers).Name);
+    }
+
+    [Fact]
+    [Trait("Tier", "Thorough")]
+    public async Task The_last_silo_stops_without_errors_though_its_background_work_calls_a_shard()
+    {
+        using var log = new LogSink();
+        await using (var silo = await TheirSilo.StartAsync(null, builder => builder
+            .AddSynodLedger(options => options.Data = _scratch.Data).AddSynodClient().ConfigureLogging(logs => logs.AddProvider(log))
+            .Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, LateCaller>()))
+        {
+            await Bank.OpenAsync(silo.Grains);
+        }
+
+        Assert.Equal([], log.Lines.Where(line => line.Level >= LogLevel.Error).Select(line => line.Text));
     }
 
     [Fact]
@@ -158,4 +175,16 @@ public sealed class TheirSiloTests : IDisposable
     }
 
     public void Dispose() => _scratch.Dispose();
+
+    /// <summary>Calls a shard when the silo is no longer active, and its background work still runs. It waits for a few attempts.</summary>
+    private sealed class LateCaller(IServiceProvider services) : ILifecycleParticipant<ISiloLifecycle>
+    {
+        public void Participate(ISiloLifecycle observer) =>
+            observer.Subscribe(nameof(LateCaller), ServiceLifecycleStage.ApplicationServices + 2, _ => Task.CompletedTask, async _ =>
+            {
+                using var patience = new CancellationTokenSource(TimeSpan.FromMilliseconds(300));
+                await ((Task)services.GetRequiredService<ILedgerService>().ListLedgersAsync(patience.Token).AsTask())
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            });
+    }
 }

@@ -67,7 +67,10 @@ internal sealed class ShardLocations(LedgerSilos silos)
         // The token first: a change of the lists that this call misses then cancels it.
         var leader = LeaderOf(shard);
         abandoned = leader is null ? default : _calls.GetOrAdd(leader, _ => new()).Token;
-        return leader is not null && _unreachable.Contains(leader) ? NotReached(leader) : null;
+
+        // No silo is active when the last one stops. Orleans would log each attempt to place the grain as an error.
+        return leader is null ? new UnavailableException(UnavailableReason.Draining, $"No active silo can lead shard {shard}.")
+            : _unreachable.Contains(leader) ? NotReached(leader) : null;
     }
 
     /// <summary>Makes the callers of some silos stop waiting.</summary>
