@@ -59,7 +59,7 @@ public sealed class SynodOutcomeUnknownException(string message, Exception? inne
 public sealed class SynodProtocolException(string message, Exception? inner = null) : SynodException(message, inner)
 {
     /// <summary>True if it was the answer to a write, which may have happened. Repeat the write with the same id.</summary>
-    public bool IsOutcomeUnknown { get; internal init; }
+    public bool IsOutcomeUnknown { get; init; }
 }
 
 /// <summary>A receipt is valid, but is not the one requested: the service or an intermediary returned another one.</summary>

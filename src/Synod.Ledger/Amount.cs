@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.Json.Serialization;
@@ -9,7 +10,7 @@ namespace Synod.Ledger;
 /// of decimal digits, never a floating-point number.
 /// </summary>
 /// <param name="Value">The number of minor units.</param>
-[JsonConverter(typeof(TextConverter<Amount>))]
+[JsonConverter(typeof(TextConverter<Amount>)), TypeConverter(typeof(TextTypeConverter<Amount>))]
 public readonly record struct Amount(UInt128 Value) : ITextValue<Amount>, IComparable<Amount>
 {
     /// <summary>The longest text of an amount: 2^128 - 1 has 39 digits.</summary>

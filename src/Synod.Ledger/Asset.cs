@@ -1,7 +1,9 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Numerics;
+using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
 
 namespace Synod.Ledger;
@@ -10,7 +12,7 @@ namespace Synod.Ledger;
 /// The unit that an account counts, <c>CODE/scale</c>: <c>USD/2</c> counts cents, <c>JPY/0</c> whole yen. Fixed for the life of
 /// an account. The code is 1 to 12 of <c>A-Z 0-9</c> and begins with a letter; the scale is 0 to 38.
 /// </summary>
-[JsonConverter(typeof(TextConverter<Asset>))]
+[JsonConverter(typeof(TextConverter<Asset>)), TypeConverter(typeof(TextTypeConverter<Asset>)), DataContract]
 public readonly record struct Asset : ITextValue<Asset>
 {
     private const int MaxCodeLength = 12;
@@ -24,7 +26,8 @@ public readonly record struct Asset : ITextValue<Asset>
     private Asset(string value) => _value = value;
 
     /// <summary>The asset as text, <c>CODE/scale</c>.</summary>
-    public string Value => _value ?? "";
+    [DataMember(IsRequired = true)]
+    public string Value { get => _value ?? ""; private init => _value = value.Length == 0 ? null : Parse(value)._value; }
 
     /// <summary>How many decimal places one major unit has.</summary>
     public int Scale => int.Parse(Value.AsSpan(Value.IndexOf('/') + 1), provider: null);

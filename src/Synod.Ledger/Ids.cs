@@ -1,12 +1,14 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.Serialization;
 using System.Text;
 using System.Text.Json.Serialization;
 
 namespace Synod.Ledger;
 
 /// <summary>The name of an account within a ledger: 1 to 128 of <c>A-Z a-z 0-9 : _ - . /</c>. Compared byte for byte.</summary>
-[JsonConverter(typeof(TextConverter<AccountId>))]
+[JsonConverter(typeof(TextConverter<AccountId>)), TypeConverter(typeof(TextTypeConverter<AccountId>)), DataContract]
 public readonly record struct AccountId : ITextValue<AccountId>
 {
     /// <summary>The most characters of an id.</summary>
@@ -17,7 +19,8 @@ public readonly record struct AccountId : ITextValue<AccountId>
     private AccountId(IdBytes bytes) => _bytes = bytes;
 
     /// <summary>The id as text; empty only for the default value.</summary>
-    public string Value => _bytes.ToString();
+    [DataMember(IsRequired = true)]
+    public string Value { get => _bytes.ToString(); private init => _bytes = value.Length == 0 ? default : Parse(value)._bytes; }
 
     /// <summary>The id as ASCII.</summary>
     public ReadOnlySpan<byte> AsSpan() => _bytes.Span;
@@ -54,7 +57,7 @@ public readonly record struct AccountId : ITextValue<AccountId>
 /// The name that the client gave a transaction. It makes the transaction exactly-once within a ledger: 1 to 128 of <c>A-Z a-z 0-9
 /// : _ - . /</c>. Compared byte for byte.
 /// </summary>
-[JsonConverter(typeof(TextConverter<TransactionId>))]
+[JsonConverter(typeof(TextConverter<TransactionId>)), TypeConverter(typeof(TextTypeConverter<TransactionId>)), DataContract]
 public readonly record struct TransactionId : ITextValue<TransactionId>
 {
     private readonly IdBytes _bytes;
@@ -62,7 +65,8 @@ public readonly record struct TransactionId : ITextValue<TransactionId>
     private TransactionId(IdBytes bytes) => _bytes = bytes;
 
     /// <summary>The id as text; empty only for the default value.</summary>
-    public string Value => _bytes.ToString();
+    [DataMember(IsRequired = true)]
+    public string Value { get => _bytes.ToString(); private init => _bytes = value.Length == 0 ? default : Parse(value)._bytes; }
 
     /// <summary>The id as ASCII.</summary>
     public ReadOnlySpan<byte> AsSpan() => _bytes.Span;

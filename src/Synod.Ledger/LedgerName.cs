@@ -1,11 +1,13 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
 
 namespace Synod.Ledger;
 
 /// <summary>The name of a ledger: 1 to 63 of <c>a-z 0-9 -</c>, beginning with a letter or a digit (docs/reference/formats.md).</summary>
-[JsonConverter(typeof(TextConverter<LedgerName>))]
+[JsonConverter(typeof(TextConverter<LedgerName>)), TypeConverter(typeof(TextTypeConverter<LedgerName>)), DataContract]
 public readonly record struct LedgerName : ITextValue<LedgerName>
 {
     /// <summary>The most characters that a name may have.</summary>
@@ -24,7 +26,8 @@ public readonly record struct LedgerName : ITextValue<LedgerName>
     public static LedgerName Directory { get; } = new("synod");
 
     /// <summary>The name as text.</summary>
-    public string Value => _value ?? "";
+    [DataMember(IsRequired = true)]
+    public string Value { get => _value ?? ""; private init => _value = value.Length == 0 ? null : Parse(value)._value; }
 
     /// <summary>Reads a name; false if <paramref name="text"/> is not one.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out LedgerName name)

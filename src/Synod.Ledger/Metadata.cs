@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.Serialization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -9,7 +10,7 @@ namespace Synod.Ledger;
 /// The client's data about an account or a transaction: a map of strings. The leaf has only its salted hash, so it can be erased
 /// (docs/reference/formats.md, "Metadata").
 /// </summary>
-[JsonConverter(typeof(MetadataConverter))]
+[JsonConverter(typeof(MetadataConverter)), DataContract]
 public sealed class Metadata : IEquatable<Metadata>
 {
     /// <summary>The most pairs.</summary>
@@ -29,7 +30,20 @@ public sealed class Metadata : IEquatable<Metadata>
     public static Metadata None { get; } = new([], 0);
 
     /// <summary>The pairs, sorted by the bytes of their keys, each key once.</summary>
-    public IReadOnlyList<KeyValuePair<string, string>> Pairs => _pairs;
+    [DataMember(IsRequired = true)]
+    public IReadOnlyList<KeyValuePair<string, string>> Pairs
+    {
+        get => _pairs;
+
+        // Newtonsoft.Json fills a property's initial value, which is usually the shared None. Without a setter it would drop the pairs.
+        private init
+        {
+            if (!value.SequenceEqual(_pairs))
+            {
+                throw new SerializationException("To read stored metadata, call AddSynodSerialization() on the silo's services.");
+            }
+        }
+    }
 
     /// <summary>True if there are no pairs.</summary>
     public bool IsEmpty => Size == 0 && Seal is null;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json.Serialization;
 
@@ -8,7 +9,7 @@ namespace Synod.Ledger;
 /// after that of the block before.
 /// </summary>
 /// <param name="Microseconds">0 to 2^53 - 1, so that every JSON reader reads it exactly.</param>
-[JsonConverter(typeof(TextConverter<Timestamp>))]
+[JsonConverter(typeof(TextConverter<Timestamp>)), TypeConverter(typeof(TextTypeConverter<Timestamp>))]
 public readonly record struct Timestamp(long Microseconds) : ITextValue<Timestamp>, IComparable<Timestamp>
 {
     /// <summary>The last time that a block can have (in the year 2255).</summary>

@@ -19,6 +19,7 @@ public static class SynodSiloClientExtensions
     public static ISiloBuilder AddSynodClient(this ISiloBuilder silo, SynodClientOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(silo);
+        silo.Services.AddSynodSerialization();
         if (!silo.Services.Any(service => service.ServiceType == typeof(ClusterPorts)))
         {
             silo.Services.AddSingleton<ISynodClient>(services => new SynodClient(new ApiConnection().CreateClient(services), options));

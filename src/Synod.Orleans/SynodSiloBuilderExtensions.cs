@@ -55,6 +55,7 @@ public static class SynodSiloBuilderExtensions
 
     private static ISiloBuilder AddOver(ISiloBuilder silo, Func<IServiceProvider, (Store Store, AccessControl? Access)> open)
     {
+        silo.Services.AddSynodSerialization();
         silo.Services.AddSingleton(services => open(services).Store.StartMonitor(
             services.GetRequiredService<IOptions<SynodSiloOptions>>().Value.WarnAt, services.GetRequiredService<ILoggerFactory>()));
         return silo.AddSynodGrains(services =>

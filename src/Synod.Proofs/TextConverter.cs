@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -36,6 +38,10 @@ public sealed class TextConverter<T> : JsonConverter<T>
 }
 
 /// <summary>A value that is written as one text, which its <see cref="object.ToString"/> gives.</summary>
+/// <remarks>
+/// Orleans stores grain state with Newtonsoft.Json, which skips a property without a setter. So a value without a public setter is a data
+/// contract, whose member has a private one.
+/// </remarks>
 /// <typeparam name="TSelf">The value.</typeparam>
 public interface ITextValue<TSelf>
     where TSelf : struct, ITextValue<TSelf>
@@ -48,3 +54,19 @@ public interface ITextValue<TSelf>
 /// <typeparam name="T">The enum.</typeparam>
 public sealed class WordConverter<T>() : JsonStringEnumConverter<T>(namingPolicy: null, allowIntegerValues: false)
     where T : struct, Enum;
+
+/// <summary>Reads a value from its text, for keys of dictionaries in Newtonsoft.Json and for configuration.</summary>
+/// <typeparam name="T">The value.</typeparam>
+public sealed class TextTypeConverter<T> : TypeConverter
+    where T : struct, ITextValue<T>
+{
+    /// <inheritdoc/>
+    public override bool CanConvertFrom(ITypeDescriptorContext? context, Type sourceType) => sourceType == typeof(string);
+
+    /// <summary>False, since Newtonsoft.Json would otherwise refuse the objects that stored state has.</summary>
+    public override bool CanConvertTo(ITypeDescriptorContext? context, Type? destinationType) => false;
+
+    /// <inheritdoc/>
+    public override object ConvertFrom(ITypeDescriptorContext? context, CultureInfo? culture, object value) =>
+        T.TryParse(value as string, out var parsed) ? parsed : throw new FormatException($"'{value}' is not a valid {typeof(T).Name}.");
+}

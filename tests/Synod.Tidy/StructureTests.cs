@@ -19,7 +19,7 @@ public class StructureTests
         ["Synod.Gateway"] = ["Synod.Client", "Synod.Runtime"],
         ["Synod.Server.Shared"] = ["Synod.Gateway", "Synod.Hosting", "Synod.Import"],
         ["Synod.Server"] = ["Synod.Gateway", "Synod.Hosting", "Synod.Server.Shared", "Synod.Storage.AzureTables", "Synod.Storage.Sqlite"],
-        ["Synod.Grains.Abstractions"] = ["Synod.Runtime"],
+        ["Synod.Grains.Abstractions"] = ["Synod.Client", "Synod.Runtime"],
         ["Synod.Grains"] = ["Synod.Grains.Abstractions"],
         ["Synod.Orleans"] = ["Synod.Grains", "Synod.Hosting", "Synod.Storage.Sqlite"],
         ["Synod.Orleans.AzureTables"] = ["Synod.Orleans", "Synod.Storage.AzureTables"],

@@ -1,5 +1,7 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Numerics;
+using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
 using Synod.Proofs;
 
@@ -280,4 +282,20 @@ public sealed record ReadPoint
 
     /// <summary>After the newest block that is not later than this.</summary>
     public static ReadPoint AtTime(Timestamp time) => new(null, time);
+
+    /// <summary>Reads the text that <see cref="ToString"/> writes; false for any other.</summary>
+    public static bool TryParse(string? text, [NotNullWhen(true)] out ReadPoint? point)
+    {
+        point = ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var height) ? AtHeight(height)
+            : Timestamp.TryParse(text, out var time) ? AtTime(time) : null;
+        return point is not null;
+    }
+
+    /// <summary>The height or the time, as the API takes it.</summary>
+    public override string ToString() => Text;
+
+    // Newtonsoft.Json would otherwise keep a property's initial value, since it has nothing to set.
+    [OnDeserializing]
+    private void RefuseFilling(StreamingContext context) =>
+        throw new SerializationException($"To read a stored {GetType().Name}, call AddSynodSerialization() on the silo's services.");
 }

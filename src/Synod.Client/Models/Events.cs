@@ -83,6 +83,7 @@ public sealed record EventQuery
     /// Only events that take the balance of an account with the prefix below this many minor units, or back; null for any. It implies
     /// <see cref="Balances"/>.
     /// </summary>
+    [JsonConverter(typeof(SignedAmountConverter))]
     public BigInteger? Crosses { get; init; }
 }
 
@@ -173,6 +174,7 @@ public sealed record NewWebhook(string Id, string Url)
     public bool Balances { get; init; }
 
     /// <inheritdoc cref="EventQuery.Crosses"/>
+    [JsonConverter(typeof(SignedAmountConverter))]
     public BigInteger? Crosses { get; init; }
 }
 

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace Synod.Ledger;
@@ -50,7 +51,7 @@ public enum NormalSide
 
 /// <summary>How far an account's balance, pending reservations included, may go against its normal side.</summary>
 /// <param name="Limit">The limit in minor units; null for unlimited.</param>
-[JsonConverter(typeof(TextConverter<Overdraft>))]
+[JsonConverter(typeof(TextConverter<Overdraft>)), TypeConverter(typeof(TextTypeConverter<Overdraft>))]
 public readonly record struct Overdraft(Amount? Limit) : ITextValue<Overdraft>
 {
     /// <summary>The balance must never fall below zero: the default of the API.</summary>

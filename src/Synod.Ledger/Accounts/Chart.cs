@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Runtime.Serialization;
 
 namespace Synod.Ledger;
 
@@ -98,6 +99,11 @@ public sealed class Chart : IEquatable<Chart>
 
     /// <summary>True if the rules of both accounts allow a transfer between them.</summary>
     internal bool Allows(AccountId debit, AccountId credit) => !RestrictsTransfers || (Admits(debit, credit) && Admits(credit, debit));
+
+    // Newtonsoft.Json would otherwise keep a property's initial value, since it has nothing to set.
+    [OnDeserializing]
+    private void RefuseFilling(StreamingContext context) =>
+        throw new SerializationException($"To read a stored {GetType().Name}, call AddSynodSerialization() on the silo's services.");
 
     private bool Admits(AccountId account, AccountId other) =>
         _accounts.Find(account) is var number && (number < 0 || _with[number] is not { } with || with.Find(other) >= 0);

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Runtime.Serialization;
+using System.Text.Json.Serialization;
 
 namespace Synod.Ledger;
 
@@ -55,6 +57,7 @@ public sealed record MetadataErased(MetadataOwner Owner, IReadOnlyList<ulong> En
 }
 
 /// <summary>The owner of metadata: an account or a transaction.</summary>
+[DataContract]
 public readonly record struct MetadataOwner
 {
     private const string AccountWord = "account";
@@ -67,10 +70,12 @@ public readonly record struct MetadataOwner
     public MetadataOwner(TransactionId transaction) => Transaction = transaction;
 
     /// <summary>The account; null for a transaction.</summary>
-    public AccountId? Account { get; }
+    [DataMember, JsonInclude]
+    public AccountId? Account { get; private init; }
 
     /// <summary>The transaction; null for an account.</summary>
-    public TransactionId? Transaction { get; }
+    [DataMember, JsonInclude]
+    public TransactionId? Transaction { get; private init; }
 
     /// <summary>The owner of the metadata that an entry can have; null for other kinds of entries.</summary>
     public static MetadataOwner? Of(Entry entry) => entry switch

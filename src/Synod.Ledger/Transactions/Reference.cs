@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Runtime.Serialization;
 using System.Text;
 using System.Text.Json.Serialization;
 using System.Text.Unicode;
@@ -8,7 +10,7 @@ namespace Synod.Ledger;
 /// A client's own reference for a transaction (an invoice number, a payment order): at most 256 bytes of UTF-8 without control
 /// characters. It is a part of the leaf and cannot be erased: personal data belongs in the metadata.
 /// </summary>
-[JsonConverter(typeof(TextConverter<Reference>))]
+[JsonConverter(typeof(TextConverter<Reference>)), TypeConverter(typeof(TextTypeConverter<Reference>)), DataContract]
 public readonly record struct Reference : ITextValue<Reference>
 {
     /// <summary>The most bytes that a reference may have.</summary>
@@ -19,7 +21,8 @@ public readonly record struct Reference : ITextValue<Reference>
     private Reference(string value) => _value = value;
 
     /// <summary>The reference as text; empty for none.</summary>
-    public string Value => _value ?? "";
+    [DataMember(IsRequired = true)]
+    public string Value { get => _value ?? ""; private init => _value = value.Length == 0 ? null : Parse(value)._value; }
 
     /// <summary>How many bytes of UTF-8 it has.</summary>
     internal int Size => _value is null ? 0 : Encoding.UTF8.GetByteCount(_value);

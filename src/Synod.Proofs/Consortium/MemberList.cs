@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.Serialization;
 using System.Text;
 
 namespace Synod.Proofs;
@@ -85,6 +86,11 @@ public sealed class MemberList
 
     /// <summary>The list as text, with the addresses that it has.</summary>
     public override string ToString() => Write(hasAddresses: true);
+
+    // Newtonsoft.Json would otherwise keep a property's initial value, since it has nothing to set.
+    [OnDeserializing]
+    private void RefuseFilling(StreamingContext context) =>
+        throw new SerializationException($"To read a stored {GetType().Name}, call AddSynodSerialization() on the silo's services.");
 
     private static MemberList Read(string text, bool hasAddresses)
     {

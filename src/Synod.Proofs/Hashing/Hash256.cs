@@ -1,12 +1,14 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.Runtime.InteropServices;
+using System.Runtime.Serialization;
 using System.Security.Cryptography;
 using System.Text.Json.Serialization;
 
 namespace Synod.Proofs;
 
 /// <summary>A SHA-256 digest. It is a struct, so that millions of them are no load for the garbage collector.</summary>
-[JsonConverter(typeof(TextConverter<Hash256>))]
+[JsonConverter(typeof(TextConverter<Hash256>)), TypeConverter(typeof(TextTypeConverter<Hash256>)), DataContract]
 public readonly record struct Hash256 : ITextValue<Hash256>
 {
     /// <summary>The length in bytes.</summary>
@@ -103,6 +105,14 @@ public readonly record struct Hash256 : ITextValue<Hash256>
         Span<byte> bytes = stackalloc byte[Size];
         CopyTo(bytes);
         return Convert.ToHexStringLower(bytes);
+    }
+
+    // Required, since grain state of version 1.4 has hashes without their digits, and those must not be read as zero.
+    [DataMember(IsRequired = true)]
+    private string Value
+    {
+        get => ToString();
+        init => this = TryParse(value, out var hash) ? hash : throw new FormatException($"'{value}' is not a SHA-256 digest.");
     }
 
     private static bool TryReadHex(string text, Span<byte> bytes) =>

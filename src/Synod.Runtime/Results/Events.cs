@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.Serialization;
 using Synod.Proofs;
 
 namespace Synod.Runtime;
@@ -41,12 +42,15 @@ public enum EventKinds
 /// <summary>A filter for events.</summary>
 /// <param name="Prefix">A prefix that the id of one of the event's accounts must have; empty for any account.</param>
 /// <param name="Kinds">Their kinds.</param>
-public sealed record EventFilter(string Prefix, EventKinds Kinds)
+[DataContract]
+public sealed record EventFilter([property: DataMember] string Prefix, [property: DataMember] EventKinds Kinds)
 {
     /// <summary>True if events have <see cref="LedgerEvent.Balances"/>. Posted legs then come too, whatever the kinds.</summary>
+    [DataMember]
     public bool HasBalances { get; private init; }
 
     /// <summary>Only events that take the balance of an account with the prefix below this, or back; null for any.</summary>
+    [DataMember]
     public BigInteger? Crosses { get; private init; }
 
     /// <summary>Sets <see cref="HasBalances"/> and <see cref="Crosses"/>, which implies balances.</summary>

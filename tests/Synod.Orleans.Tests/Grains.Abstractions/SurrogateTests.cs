@@ -329,7 +329,8 @@ public class SurrogateTests
     {
         var travelling = typeof(ILedgerGrain).Assembly.GetTypes()
             .Where(t => t.IsDefined(typeof(RegisterConverterAttribute), inherit: false))
-            .Select(t => t.GetInterfaces().First(i => i.Name == typeof(IConverter<,>).Name).GetGenericArguments()[0]);
+            .Select(t => t.GetInterfaces().First(i => i.Name == typeof(IConverter<,>).Name).GetGenericArguments()[0])
+            .Select(t => t.IsGenericType ? t.GetGenericTypeDefinition() : t);
         Type[] elsewhere =
         [
             typeof(SubmitTransaction), typeof(TransactionBatch), typeof(CommandResults), typeof(ResultRun),
@@ -338,6 +339,7 @@ public class SurrogateTests
             typeof(Past), typeof(PastAccounts), typeof(ShardSums), typeof(TransactionList), typeof(EventPage), typeof(ShardEvents),
             typeof(UnavailableException), typeof(OutcomeUnknownException), typeof(LedgerNotFoundException), typeof(RefusedException),
             typeof(NotYetException), typeof(HistoryLostException), typeof(MetadataErasure), typeof(JournalPage), typeof(BalanceHistory),
+            typeof(Client.Written<>),
         ];
 
         var sampled = ((IEnumerable<object[]>)Samples).Select(s => s[0].GetType()).ToHashSet();
