@@ -72,9 +72,3 @@ public static class SynodGrains
     public static ISiloBuilder ReadShardsBeforeReplacing(this ISiloBuilder silo) =>
         silo.ConfigureServices(services => services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, ReadBeforeReplacing>());
 }
-
-/// <summary>Set by <see cref="SynodGrains.DedicateToSynod"/>.</summary>
-internal sealed class DedicatedSiloOptions
-{
-    public bool IsDedicated { get; set; }
-}
