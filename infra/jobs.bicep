@@ -84,6 +84,7 @@ var backupTrigger = backupCron == 'off'
   ? { triggerType: 'Manual', manualTriggerConfig: oneReplica }
   : { triggerType: 'Schedule', scheduleTriggerConfig: { ...oneReplica, cronExpression: backupCron } }
 var storeArgs = flatten(map(split(store, ' '), tables => ['--store', tables]))
+var placeArgs = ['-o', 'azure://backups/${backupFolder}', '--blobs', blobs]
 
 resource backup 'Microsoft.App/jobs@2025-01-01' = {
   name: 'backup'
@@ -104,7 +105,7 @@ resource backup 'Microsoft.App/jobs@2025-01-01' = {
         {
           name: 'backup'
           image: image
-          args: ['backup', ...storeArgs, '--service-id', serviceId, '-o', 'azure://backups/${backupFolder}', '--blobs', blobs]
+          args: ['backup', ...storeArgs, '--service-id', serviceId, ...placeArgs, '--with-access']
           env: [{ name: 'AZURE_CLIENT_ID', value: backupIdentity.properties.clientId }]
           resources: { cpu: siloCpus, memory: '${2 * siloCpus}Gi' }
         }

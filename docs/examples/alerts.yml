@@ -159,6 +159,12 @@ groups:
         annotations:
           summary: "The deletion of a ledger is not complete"
           action: "synod status names the ledger, and the acceptors that still have its blocks."
+      - alert: SynodBackupIsIncomplete
+        expr: synod_background_trouble{work="backup"} > 0
+        for: 10m
+        annotations:
+          summary: "The backup lacks a key, or retains erased data"
+          action: "synod status says why."
       - alert: SynodIsNotWitnessed
         expr: synod_shard_unwitnessed_seconds > 300
         annotations:

@@ -15,6 +15,7 @@ public sealed class StoreMonitor : IDisposable
     private readonly WarningThresholds _thresholds;
     private readonly TimeProvider _time;
     private readonly PeriodicTimer _timer;
+    private readonly TroubleGauge _trouble;
     private volatile IReadOnlyList<DiskUsage> _disks = [];
 
     // Null until the note has been read.
@@ -33,6 +34,7 @@ public sealed class StoreMonitor : IDisposable
         AddDiskGauge("synod.disk.free", "The free space on a directory's disk.", disk => disk.FreeBytes);
         AddDiskGauge("synod.disk.size", "The used and the free space on a directory's disk.", disk => disk.SizeBytes);
         _meter.CreateObservableGauge<double>("synod.backup.age", MeasureBackupAge, "s", "The time since the last complete backup began.");
+        _trouble = new TroubleGauge(BackgroundWork.Backup, () => _backup?.Warning);
         _ = RunAsync(measure, note, log);
     }
 
@@ -42,6 +44,7 @@ public sealed class StoreMonitor : IDisposable
         .. _disks.Where(disk => 100.0 * disk.FreeBytes / disk.SizeBytes < _thresholds.DiskFreePercent).Select(disk =>
             $"Less than {_thresholds.DiskFreePercent}% of the disk of '{disk.Path}' is free. Writes fail when it is full.").Distinct(),
         .. BackupWarnings,
+        .. _backup?.Warning is { } warning ? [warning] : Array.Empty<string>(),
     ];
 
     private string[] BackupWarnings => (_thresholds.BackupAge, _backup) switch
@@ -56,6 +59,7 @@ public sealed class StoreMonitor : IDisposable
     {
         _timer.Dispose();
         _meter.Dispose();
+        _trouble.Dispose();
     }
 
     private async Task RunAsync(Func<IReadOnlyList<DiskUsage>> measure, IBackupNote? note, ILogger log)
@@ -81,7 +85,8 @@ public sealed class StoreMonitor : IDisposable
         using var limit = new CancellationTokenSource(Timeouts.BackupNote, _time);
         try
         {
-            return new NotedBackup(await note.ReadAsync(limit.Token).ConfigureAwait(false));
+            return new NotedBackup(
+                await note.ReadAsync(limit.Token).ConfigureAwait(false), await note.ReadWarningAsync(limit.Token).ConfigureAwait(false));
         }
         catch (Exception e) when (e is StoreException or OperationCanceledException)
         {
@@ -100,5 +105,5 @@ public sealed class StoreMonitor : IDisposable
             read(disk), KeyValuePair.Create("use", (object?)disk.Use), KeyValuePair.Create("path", (object?)disk.Path))),
         "By", description);
 
-    private sealed record NotedBackup(Timestamp? Began);
+    private sealed record NotedBackup(Timestamp? Began, string? Warning);
 }

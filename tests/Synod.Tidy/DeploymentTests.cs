@@ -118,6 +118,9 @@ public class DeploymentTests
     }
 
     [Fact]
+    public void The_backup_job_saves_the_api_keys() => Assert.Matches(@"args: \['backup', .*'--with-access'", Repository.Read(Jobs));
+
+    [Fact]
     public void The_network_is_made_only_once_so_that_the_operators_changes_stay() => Assert.Equal(
         Find(Repository.Read("infra/network.bicep"), @"^resource (\w+)"),
         Find(Repository.Read("infra/network.bicep"), @"^@onlyIfNotExists\(\)\nresource (\w+)"));

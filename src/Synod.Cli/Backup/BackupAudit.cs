@@ -22,7 +22,7 @@ internal sealed class BackupAudit
         ProgressBar progress)
     {
         (_source, _trusted, _scratch, _note, _progress) = (source, trusted, scratch, note, progress);
-        if (source is { Segments: not null, Completed: null } && !mayCut)
+        if (source is { Segments.Commit.Rescued: false, Completed: null } && !mayCut)
         {
             throw new CliException(ExitCode.VerificationFailed, "No run of this backup was complete. restore --cut takes what it has.");
         }
@@ -93,6 +93,12 @@ internal sealed class BackupAudit
             throw new CliException(ExitCode.Refused, $"The backup reaches only to {limit}. Give an earlier time, or omit --until.");
         }
 
+        if (FindBeginning() is var earliest && time < earliest)
+        {
+            throw new CliException(
+                ExitCode.Refused, $"The ledgers begin at {earliest}, so all of them would be empty at {time}. Give a later time.");
+        }
+
         Folder.ApplyErasures();
         var ledgers = Folder.Shards.Where(shard => shard != ShardKey.Directory).GroupBy(shard => shard.Ledger).ToArray();
         foreach (var ledger in ledgers)
@@ -131,6 +137,11 @@ internal sealed class BackupAudit
 
     // A ledger that went on without a closing is restored as it is: a cut would lose all that it has done since.
     private static bool NeedsCut(LedgerVerdict verdict) => verdict.Report!.Missing.Any(missing => !missing.IsSkippedClosing);
+
+    // The time of the oldest block of any ledger; without one, that of the list of ledgers.
+    private Timestamp FindBeginning() => Folder.Shards.SelectMany(shard => Folder.Read(shard).Take(1))
+        .Select(first => BlockCodec.FindHeader(first.Bytes.Span)!).MinBy(first => (first.Shard == ShardKey.Directory, first.Timestamp))!
+        .Timestamp;
 
     private (RestoreRun, AuditSession) Audit()
     {

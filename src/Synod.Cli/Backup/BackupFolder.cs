@@ -28,6 +28,9 @@ internal sealed class BackupFolder(string path) : IBackupTarget
             .Where(shard => !_omitted.Contains(shard.Ledger))
             .OrderBy(shard => shard.Ledger.Value, StringComparer.Ordinal).ThenBy(shard => shard.Number)];
 
+    /// <summary>The path of the file that has the origin's prefix, if a restored copy has begun this backup.</summary>
+    public string CopyOrigin => Path.Combine(path, "copy.origin");
+
     /// <summary>The path of a shard's blocks.</summary>
     public string BlocksOf(ShardKey shard) => PathOf(shard, Blocks);
 

@@ -14,13 +14,21 @@ namespace Synod.Cli;
 /// <param name="Partial">True if an incomplete run has added blocks since. The chains may then be no consistent cut.</param>
 /// <param name="Erasing">Unlisted objects up to this generation may hold erased metadata; 0 if none do.</param>
 /// <param name="Access">The callers' keys; null if they are not saved.</param>
+/// <param name="AccessRenewed">When the last run began that read them from the store; null if that is not known.</param>
+/// <param name="Rescued">True if a run without a majority of acceptors has copied all that was left.</param>
 internal sealed record Manifest(
     int Version, long Generation, IReadOnlyList<ListedChain> Chains, string? Origin = null, DateTimeOffset? Completed = null,
-    bool Partial = false, long Erasing = 0, ListedObject? Access = null)
+    bool Partial = false, long Erasing = 0, ListedObject? Access = null, DateTimeOffset? AccessRenewed = null, bool Rescued = false)
 {
     public const string Name = "manifest";
 
     public static Manifest Empty { get; } = new(1, 0, []);
+
+    /// <summary>A warning if later runs have saved the ledgers but not the callers' keys; otherwise null.</summary>
+    internal string? StaleAccess => AccessRenewed is { } renewed && renewed < Completed
+        ? $"The API keys in the backup are those of {Timestamp.From(renewed)}: later runs could not save them. Keys that were revoked "
+            + "since work again after an import, and newer keys are missing."
+        : null;
 
     /// <summary>Reads a place's manifest with its entity tag; null if the place has no backup.</summary>
     /// <exception cref="CliException">It is damaged, lost or of a later format.</exception>

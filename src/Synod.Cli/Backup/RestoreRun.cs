@@ -272,7 +272,10 @@ internal sealed class OriginalKey : IDisposable
         {
             if (passphrase is not null)
             {
-                EncryptedSigningKey.Decrypt(run.KeyFile, ReadPassphrase(passphrase), key.Path);
+                var saved = File.Exists(run.KeyFile)
+                    ? run.KeyFile
+                    : throw new KeyFileException("The backup has no signing key, so a restore needs your own copy with --key.");
+                EncryptedSigningKey.Decrypt(saved, ReadPassphrase(passphrase), key.Path);
             }
 
             var ids = new SigningKeyEditor(key.Path).List().Where(one => one.CanSign).Select(one => one.Id);

@@ -53,7 +53,8 @@ internal sealed class SavedKeys(IAccessStore store, bool isAsked, TimeProvider c
             var saved = writer.Download(listed) is { } old ? Decode(old) : null;
             if (saved is not null && HasLost(keys, saved))
             {
-                Failure = "The store lacks keys of the backup, so the backup keeps them. Run 'synod key import', or use a new place.";
+                Failure = "The store lacks keys of the backup, or their revocations, so the backup keeps them. Run 'synod key import', "
+                    + "or use a new place.";
                 return listed;
             }
 
@@ -69,6 +70,11 @@ internal sealed class SavedKeys(IAccessStore store, bool isAsked, TimeProvider c
     // After a restore or a start over, a scheduled run must not replace the only copy of the keys before they are imported.
     private static bool HasLost(AccessKeys keys, AccessKeys saved)
     {
+        if (saved.Revoked.Any(key => keys.IsValid(key.Author)))
+        {
+            return true;
+        }
+
         // Unlike the key log, a text keeps no trace of an erased key. So there, a missing key among known ones is no loss.
         var mayBeErased = saved.History(0).All(record => record is { By: null, ImportedBy: null })
             && keys.History(0).Any(record => record.ImportedBy is null && saved.Knows(record.Author));
@@ -94,9 +100,7 @@ internal sealed class SavedKeys(IAccessStore store, bool isAsked, TimeProvider c
     {
         try
         {
-            var access = new AccessControl(new CryptographicEntropy(), clock) { ReadsOnly = true };
-            await access.OpenAsync(store, cancel);
-            return await access.ReadAsync(cancel);
+            return await AccessControl.ReadOnceAsync(store, new CryptographicEntropy(), clock, cancel);
         }
         catch (StoreException e)
         {

@@ -44,8 +44,8 @@ internal sealed class SegmentWriter : IBackupTarget
     /// <summary>A long run commits its progress after this many uploaded bytes.</summary>
     public long CommitBytes { get; init; } = 1 << 30;
 
-    /// <summary>Returns the encrypted signing key; null to store none.</summary>
-    public Func<BackupRun, string?>? SigningKey { get; init; }
+    /// <summary>Saves the signing key; null to leave it as it is.</summary>
+    public SavedSigningKey? SigningKey { get; init; }
 
     /// <summary>Saves the callers' keys; null to leave them as they are.</summary>
     public SavedKeys? Keys { get; init; }
@@ -66,13 +66,16 @@ internal sealed class SegmentWriter : IBackupTarget
         var run = _run = new BackupRun(store, this, cancel) { Progress = Progress };
 
         // An unreadable key would fail the commit, so it is tried before any upload.
-        SigningKey?.Invoke(run);
+        SigningKey?.RequireUsable();
         await run.RunAsync();
         if (run.IsOfThisStore && Keys is not null)
         {
             var access = await Keys.RenewAsync(this, _manifest.Access, cancel);
-            _manifest = _manifest with { Access = access };
+            var renewed = Keys.Failure is null ? began.ToDateTimeOffset() : _manifest.AccessRenewed ?? _manifest.Completed;
+            _manifest = _manifest with { Access = access, AccessRenewed = access is null ? null : renewed };
         }
+
+        _manifest = _manifest with { Rescued = _manifest.Rescued || run.LacksMajority };
 
         return (run, run.IsOfThisStore ? Commit(run.Faults.Count == 0 ? began : null) : null);
     }
@@ -140,14 +143,10 @@ internal sealed class SegmentWriter : IBackupTarget
     /// <param name="completed">When the run began; null if it is incomplete.</param>
     private SweepResult Commit(Timestamp? completed)
     {
-        // Saved after the blocks, so that it has every key that they name. Its tag is read first, so that no older key replaces a newer.
-        if (SigningKey is not null)
+        // Saved after the blocks, so that it has every key that they name.
+        if (SigningKey?.Renew(_run!.SignerId) is var (key, tag))
         {
-            var tag = Place.Read(SigningKeyFile.Name)?.Tag;
-            if (SigningKey(_run!) is { } key)
-            {
-                Write(SigningKeyFile.Name, Encoding.UTF8.GetBytes(key), tag);
-            }
+            Write(SigningKeyFile.Name, Encoding.UTF8.GetBytes(key), tag);
         }
 
         Replace(_manifest with
@@ -170,8 +169,10 @@ internal sealed class SegmentWriter : IBackupTarget
             Replace(_manifest with { Erasing = 0 });
         }
 
-        // The id "null" of an S3 version can pass to a later manifest.
-        var superseded = Place.List(Manifest.Name).Where(one => one is { Name: Manifest.Name, IsCurrent: false, Id: not "null" });
+        // Former signing keys may be under a passphrase that was given up. The id "null" of an S3 version can pass to a later one.
+        string[] replaced = SigningKey is { IsSaved: true } ? [Manifest.Name, SigningKeyFile.Name] : [Manifest.Name];
+        var superseded = replaced.SelectMany(name => Place.List(name).Where(one => one.Name == name))
+            .Where(one => one is { IsCurrent: false, Id: not "null" });
         return new SweepResult(Delete(superseded) ?? failure, notErased);
     }
 

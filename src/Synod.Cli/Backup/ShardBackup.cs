@@ -1,3 +1,4 @@
+using Synod.Hosting;
 using Synod.Runtime;
 
 namespace Synod.Cli;
@@ -9,6 +10,7 @@ internal sealed class ShardBackup : ShardCopy, IDisposable
     private readonly BlockFile _file;
     private readonly ProgressBar _progress;
     private readonly ulong _keptHeight;
+    private readonly bool _isNew;
 
     // Where the last block is in the file.
     private long _headPosition;
@@ -42,6 +44,7 @@ internal sealed class ShardBackup : ShardCopy, IDisposable
             _headPosition = place;
         }
 
+        _isNew = State.Height == 0;
         _leftFrom = _file.Offset > savedEnd ? savedEnd : null;
         progress.Expect(-(double)State.Height);
     }
@@ -63,6 +66,11 @@ internal sealed class ShardBackup : ShardCopy, IDisposable
 
     public override void Finish()
     {
+        if (_isNew && Key == ShardKey.Directory && State.Height > 0 && FindCopyOrigin() is { } origin)
+        {
+            DurableFile.WriteAllText(_folder.CopyOrigin, origin + "\n");
+        }
+
         if (State.Height > _keptHeight)
         {
             _file.Dispose();
@@ -91,7 +99,8 @@ internal sealed class ShardBackup : ShardCopy, IDisposable
     // A restored copy continues the original's chains. Its deletions must not reach the original's backup.
     private void RequireOriginal(ShardKey shard)
     {
-        if (File.Exists(_folder.BlocksOf(shard)) && $"{ChainOrigin.Of(State.Signers, []).Prefix}/{Key}" != State.Signers[0].Origin)
+        if (File.Exists(_folder.BlocksOf(shard)) && FindCopyOrigin() is { } origin
+            && !(File.Exists(_folder.CopyOrigin) && File.ReadAllText(_folder.CopyOrigin).Trim() == origin))
         {
             throw new CliException(
                 ExitCode.Refused,
@@ -99,6 +108,10 @@ internal sealed class ShardBackup : ShardCopy, IDisposable
                 + "use a new folder.");
         }
     }
+
+    // In the list of ledgers, the prefix of the store's origin; null unless the store is a restored copy.
+    private string? FindCopyOrigin() =>
+        ChainOrigin.Of(State.Signers, []).Prefix is var prefix && $"{prefix}/{Key}" != State.Signers[0].Origin ? prefix : null;
 
     private void WriteInDoubt()
     {

@@ -53,7 +53,8 @@ internal static class AuditCommand
 
         if (isInTables)
         {
-            await AuditStoreAsync(session, AuditedStores.Of(await tables.OpenAsync(session)), audit);
+            var store = await tables.OpenAsync(session);
+            await AuditStoreAsync(session, AuditedStores.Of(store), store.Access, audit);
         }
         else if (Uri.TryCreate(target, UriKind.Absolute, out var server) && server.Scheme is "http" or "https")
         {
@@ -62,7 +63,7 @@ internal static class AuditCommand
         else if (Directory.Exists(target))
         {
             await using var directory = await DataDirectory.OpenAsync(target, session.Cancel);
-            await AuditStoreAsync(session, directory.Store, audit);
+            await AuditStoreAsync(session, directory.Store, directory.Keys, audit);
         }
         else if (File.Exists(target))
         {
@@ -79,8 +80,14 @@ internal static class AuditCommand
         }
     }
 
-    private static Task AuditStoreAsync(CommandSession session, AuditedStore store, AuditSession audit) =>
-        new StoreAudit(store, audit, session.Cancel).RunAsync(session.NamedLedger);
+    private static async Task AuditStoreAsync(CommandSession session, AuditedStore store, IAccessStore keys, AuditSession audit)
+    {
+        await new StoreAudit(store, audit, session.Cancel).RunAsync(session.NamedLedger);
+        if (session.NamedLedger is null)
+        {
+            await KeyAudit.RunAsync(store, keys, audit, session.Host.Clock, session.Cancel);
+        }
+    }
 
     private static void Write(CommandSession session, AuditSession audit)
     {

@@ -65,10 +65,11 @@ internal sealed class BackupCommand
             : throw new FormatException("An interval is a whole number with s, m or h, from 10s to 168h.");
 
     private static async Task<BackupRun> ToFilesAsync(
-        CommandSession session, AuditedStore store, BackupFolder folder, Func<BackupRun, string?>? key, ProgressBar progress)
+        CommandSession session, AuditedStore store, BackupFolder folder, SavedSigningKey key, ProgressBar progress)
     {
         await using var held = FolderObjectStore.TryLock(folder.Root)
             ?? throw new CliException(ExitCode.Unavailable, $"Another backup is writing to '{folder.Root}'.");
+        key.RequireUsable();
         await FolderFork.RefuseAsync(folder, store, session.Cancel);
         var run = new BackupRun(store, folder, session.Cancel) { Progress = progress };
         folder.Clean();
@@ -76,7 +77,7 @@ internal sealed class BackupCommand
         folder.Clean();
 
         // The key file is saved after the blocks, so that it has every key that they name.
-        if (run.IsOfThisStore && key?.Invoke(run) is { } text)
+        if (run.IsOfThisStore && key.Renew(run.SignerId) is var (text, _))
         {
             DurableFile.WriteAllText(Path.Combine(folder.Root, SigningKeyFile.Name), text, secret: true);
         }
@@ -85,44 +86,53 @@ internal sealed class BackupCommand
     }
 
     // Writing the note may fail: a backup needs only read access to the store, and is complete without the note.
-    private static async Task NoteAsync(CommandSession session, IBackupNote note, Timestamp began)
+    private static async Task NoteAsync(CommandSession session, IBackupNote note, Timestamp? completed, string? warning)
     {
         try
         {
-            await note.WriteAsync(began, session.Cancel);
+            await (completed is { } began ? note.WriteAsync(began, session.Cancel) : default);
+            await note.WriteWarningAsync(warning, session.Cancel);
         }
         catch (StoreException e)
         {
-            session.Output.Note("The backup is complete, but synod status will not show it: " + e.Message);
+            session.Output.Note("The ledgers are saved, but synod status will not show it: " + e.Message);
         }
     }
 
-    private static ExitCode Print(CommandSession session, BackupReport report, SweepResult? swept)
+    // A continuous backup has no exit code, so each reason for one goes into the store's note too.
+    private static async Task<ExitCode> ReportAsync(
+        CommandSession session, IBackupNote note, Timestamp began, BackupReport report, SweepResult? swept, string[] missing)
     {
         if (swept?.Failure is { } failure)
         {
-            session.Output.Note("Warning: the backup is complete, but old objects were not deleted. " + failure);
+            session.Output.Note("Warning: old objects were not deleted. " + failure);
         }
 
         var notErased = swept?.NotErased is { Count: > 0 } names ? names : null;
+        string[] warnings = notErased is null
+            ? missing
+            : [.. missing, "Erased or purged data may remain in the last backup, because its bucket retains old objects."];
+        await NoteAsync(session, note, missing.Length == 0 ? began : null, warnings.Length > 0 ? string.Join(' ', warnings) : null);
+        Array.ForEach(missing, session.Output.Note);
         if (notErased is not null)
         {
-            session.Output.Note("The backup is complete, but erased or purged data may remain in: " + string.Join(", ", notErased));
+            session.Output.Note("The backup is valid, but erased or purged data may remain in: " + string.Join(", ", notErased));
         }
 
         (report with { NotErased = notErased }).Print(session);
-        return notErased is null ? ExitCode.Ok : ExitCode.Unavailable;
+        return warnings.Length == 0 ? ExitCode.Ok : ExitCode.Unavailable;
     }
 
     private async Task<ExitCode> RepeatAsync(CommandSession session, IObjectStore place, TimeSpan pause)
     {
-        while (true)
+        for (var isFirst = true; ; isFirst = false)
         {
             try
             {
                 await RunAsync(session, place);
             }
-            catch (Exception e) when (e is CliException { Code: ExitCode.Unavailable } or StoreException or NoQuorumException)
+            catch (Exception e) when (e is CliException { Code: ExitCode.Unavailable } or StoreException or NoQuorumException
+                || (!isFirst && e is StoreDirectoryException or KeyFileException))
             {
                 session.Output.Note($"{Timestamp.From(session.Host.Clock.GetUtcNow())} This run failed, and is repeated: {e.Message}");
             }
@@ -139,7 +149,9 @@ internal sealed class BackupCommand
         var store = inTables is null ? directory!.Store : AuditedStores.Of(inTables);
         var format = directory?.Format ?? await inTables!.Format.ReadAsync(session.Cancel);
         var began = Timestamp.From(session.Host.Clock.GetUtcNow());
-        Func<BackupRun, string?>? key = session.Get(_withKey) is { } passphrase ? run => KeyToSave(session, place, passphrase, run) : null;
+        var key = new SavedSigningKey(place, session.Get(_withKey) is { } passphrase
+            ? (session.Get(_key) ?? DataDirectory.KeyOf(session.Get(_data)), OriginalKey.ReadPassphrase(passphrase))
+            : null);
         var keys = new SavedKeys(inTables?.Access ?? directory!.Keys, session.Get(_withAccess), session.Host.Clock);
         var (run, swept) = await session.Output.WithProgressAsync("backup", 0, async progress => UsesSegments(session, place, format)
             ? await new SegmentWriter(place, session.Host.Clock) { SigningKey = key, Keys = keys, Progress = progress }
@@ -157,39 +169,17 @@ internal sealed class BackupCommand
             throw new CliException(mayPass ? ExitCode.Unavailable : ExitCode.VerificationFailed, string.Join('\n', run.Faults));
         }
 
-        await NoteAsync(session, inTables?.BackupNote ?? new BackupNoteFile(directory!.Store.Location), began);
-        if (keys.Failure is { } failure)
+        if (key.Warning is { } warning)
         {
-            session.Output.Note("The ledgers are saved, but the API keys are not. " + failure);
+            session.Output.Note("Warning: " + warning);
         }
 
-        var code = Print(session, run.Report, swept);
-        return keys.Failure is null ? code : ExitCode.Unavailable;
-    }
+        string[] missing = [.. Lacks("the signing key", key.Failure), .. Lacks("the current API keys", keys.Failure)];
+        var note = inTables?.BackupNote ?? new BackupNoteFile(directory!.Store.Location);
+        return await ReportAsync(session, note, began, run.Report, swept, missing);
 
-    // A restored copy has the original's chains until its first start, but its own key. That key must not replace the original's.
-    private string? KeyToSave(CommandSession session, IObjectStore place, string passphrase, BackupRun run)
-    {
-        var file = session.Get(_key) ?? DataDirectory.KeyOf(session.Get(_data));
-        var encrypted = EncryptedSigningKey.Encrypt(file, OriginalKey.ReadPassphrase(passphrase));
-        var saved = place.Read(SigningKeyFile.Name)?.Bytes;
-        if (saved.AsSpan().IndexOf("BEGIN PRIVATE KEY"u8) >= 0)
-        {
-            throw CliException.Usage(
-                $"--with-key would overwrite the unencrypted {SigningKeyFile.Name} in '{place.Location}'. Use another place.");
-        }
-
-        if (saved is null || new SigningKeyEditor(file).List().Any(key => key.CanSign && key.Id == run.SignerId))
-        {
-            return encrypted;
-        }
-
-        if (run.SignerId is not null)
-        {
-            session.Output.Note($"Warning: '{file}' does not sign these ledgers, so the backup keeps the signing key that it has.");
-        }
-
-        return null;
+        string[] Lacks(string part, string? why) =>
+            why is null ? [] : [$"The backup in '{place.Location}' has the ledgers, but not {part}. {why}"];
     }
 
     // An existing folder keeps its layout, so that an earlier version can go on with it.

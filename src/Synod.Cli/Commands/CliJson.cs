@@ -26,6 +26,7 @@ namespace Synod.Cli;
 [JsonSerializable(typeof(System.Text.Json.Nodes.JsonObject))]
 [JsonSerializable(typeof(BackupReport))]
 [JsonSerializable(typeof(VerifiedBackup))]
+[JsonSerializable(typeof(KeyUpgradeReport))]
 [JsonSerializable(typeof(AcceptorsReport))]
 [JsonSerializable(typeof(CompletionReport))]
 [JsonSerializable(typeof(HealthReport))]

@@ -121,6 +121,7 @@ internal sealed class KeyCommands
         {
             await session.Client.UpgradeKeysAsync(session.Cancel);
             session.Output.Note("The keys are in the key log. Save them with 'synod backup --with-access'.");
+            session.Output.Result(new KeyUpgradeReport(InKeyLog: true), CliJson.Default.KeyUpgradeReport, _ => { });
         });
 
     private Command BuildRevoke(CommonOptions options)
@@ -215,3 +216,6 @@ internal sealed class KeyCommands
         return access;
     }
 }
+
+/// <summary>The result of <c>synod key upgrade</c>.</summary>
+internal sealed record KeyUpgradeReport(bool InKeyLog);

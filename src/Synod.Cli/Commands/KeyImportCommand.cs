@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Synod.Client;
 using Synod.Gateway;
+using Synod.Runtime;
 
 namespace Synod.Cli;
 
@@ -19,7 +20,7 @@ internal static class KeyImportCommand
             Description = "Required. Accept that keys which were revoked after the backup work again.",
         };
         var places = new ObjectStoreOptions();
-        var command = new Command("import", "Add the API keys of a backup. Known keys and names in use are skipped.")
+        var command = new Command("import", "Add the API keys of a backup, and apply its revocations. Names in use are skipped.")
         {
             from, accept, places.S3Endpoint, places.Blobs,
         };
@@ -33,17 +34,41 @@ internal static class KeyImportCommand
             using var place = places.Open(session, session.Get(from));
             var keys = (SegmentWriter.IsSegmented(place) ? SavedKeys.Read(place) : null)
                 ?? throw CliException.Usage($"'{place.Location}' has no API keys. A backup saves them with --with-access.");
-            var total = new KeyImportDetails(0, 0, []);
-            foreach (var some in keys.History(0).GroupBy(record => record.Author).Chunk(KeysAtOnce))
+            if (Manifest.Read(place)?.Manifest.StaleAccess is { } stale)
             {
-                var part = await session.Client.ImportKeysAsync(
-                    [.. some.SelectMany(key => key).Select(one => Details.Of(one, null) with { Hash = one.Hash })], session.Cancel);
-                total = new(total.Imported + part.Imported, total.Known + part.Known, [.. total.Taken, .. part.Taken]);
+                session.Output.Note("Warning: " + stale);
+            }
+
+            var caller = await session.Client.ReadCallerAsync(session.Cancel);
+            var total = await SendAsync(session, keys, caller.Name, AccessKey.HashOf(session.Get(options.ApiKey) ?? ""));
+            if (caller.Name is { } own && total.Revoked?.Contains(own) == true)
+            {
+                session.Output.Note($"The backup has revoked '{own}', the key of this command. Go on with an imported key.");
             }
 
             session.Output.Result(total, SynodJson.Default.KeyImportDetails, console => console.WriteFields(
                 ("imported", Texts.Number(total.Imported)), ("known", Texts.Number(total.Known)),
-                ("taken", total.Taken.Count > 0 ? string.Join(", ", total.Taken) : null)));
+                ("taken", total.Taken.Count > 0 ? string.Join(", ", total.Taken) : null),
+                ("revoked", total.Revoked is null ? null : string.Join(", ", total.Revoked))));
         });
+    }
+
+    // Keys with the caller's name or secret may revoke the caller, so they are in the last request.
+    private static async Task<KeyImportDetails> SendAsync(CommandSession session, AccessKeys keys, string? ownName, string ownHash)
+    {
+        var isOwn = keys.History(0).GroupBy(record => record.Author)
+            .ToLookup(key => key.Any(record => (ownName is not null && record.Name == ownName) || record.Hash == ownHash));
+        var parts = new List<KeyImportDetails>();
+        foreach (var some in isOwn[false].Chunk(KeysAtOnce).Concat(isOwn[true].Chunk(KeysAtOnce)))
+        {
+            parts.Add(await session.Client.ImportKeysAsync(
+                [.. some.SelectMany(key => key).Select(one => Details.Of(one, null) with { Hash = one.Hash })], session.Cancel));
+        }
+
+        string[] revoked = [.. parts.SelectMany(part => part.Revoked ?? [])];
+        return new(parts.Sum(part => part.Imported), parts.Sum(part => part.Known), [.. parts.SelectMany(part => part.Taken)])
+        {
+            Revoked = revoked.Length > 0 ? revoked : null,
+        };
     }
 }

@@ -34,18 +34,21 @@ internal static class MendCommand
             // The reader refuses a directory without a store. It also supplies the index: a writer's index would fence a running server.
             await using var reader = SqliteStoreReader.Open(session.Get(data));
             await using var store = SqliteStoreDirectory.OpenAnyOrCreate(session.Get(data), null, null, session.Host.Clock);
+            var (votes, entropy) = (store.Acceptors.Select(acceptor => (ISlotStore?)acceptor.Store).ToArray(), new CryptographicEntropy());
             var run = new RepairFromCopy(
-                [.. store.Acceptors.Select(acceptor => acceptor.Store)], reader.Index,
-                backup is null ? AskAsync : (shard, height) => Task.FromResult(backup.Find(shard, height)),
-                new CryptographicEntropy(), session.Cancel);
+                votes, reader.Index, backup is null ? AskAsync : (shard, height) => Task.FromResult(backup.Find(shard, height)), entropy,
+                session.Cancel);
             await run.RunAsync();
-            if (run.Faults.Count > 0)
+            var keyLog = new KeyLogRepair(votes, entropy, session.Cancel);
+            await keyLog.RunAsync(reader.Keys, () => place is not null && SegmentWriter.IsSegmented(place) ? SavedKeys.Read(place) : null);
+            if (run.Faults.Append(keyLog.Fault).OfType<string>().ToArray() is { Length: > 0 } faults)
             {
-                throw new CliException(ExitCode.VerificationFailed, string.Join('\n', run.Faults));
+                throw new CliException(ExitCode.VerificationFailed, string.Join('\n', faults));
             }
 
-            session.Output.Result(run.Report, CliJson.Default.RepairReport, console => console.WriteFields(
-                ("blocks", Texts.Number(run.Report.Blocks)), ("votes mended", Texts.Number(run.Report.Mended))));
+            var report = run.Report with { Mended = run.Report.Mended + keyLog.Mended };
+            session.Output.Result(report, CliJson.Default.RepairReport, console => console.WriteFields(
+                ("blocks", Texts.Number(report.Blocks)), ("votes mended", Texts.Number(report.Mended))));
 
             async Task<ReadOnlyMemory<byte>?> AskAsync(ShardKey shard, ulong height) =>
                 await follower!.FindBlockAsync(shard.Ledger, shard.Number, height, session.Cancel) is { } block

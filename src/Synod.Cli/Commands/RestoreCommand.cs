@@ -17,6 +17,9 @@ internal static class RestoreCommand
     private const string NoKeys = "The restored store has no API keys, so it is open to all. "
         + "Before it serves, give it one with 'synod key create' or --first-key.";
 
+    private const string ThenImport = " Then 'synod key import' adds the backup's, and applies its revocations. "
+        + "Until then, a --first-key works even if the original had revoked it.";
+
     /// <summary>
     /// <c>synod restore</c>. A store that replaces the original gets its origin and its key. Any other store is a copy: it gets an origin
     /// and a key of its own, which its first start names in the chains, and can serve beside the original.
@@ -77,7 +80,7 @@ internal static class RestoreCommand
                 : path is not null ? await ToDirectoryAsync(run, path, session.Get(acceptors), original, begun, session)
                 : await ToTablesAsync(run, tables, session.Get(acceptors), keyFile!, original, begun, session);
             SetbackOptions.Announce(session, begun);
-            session.Output.Note(source.Segments?.Commit.Access is null ? NoKeys : NoKeys + " Then 'synod key import' adds the backup's.");
+            session.Output.Note(source.Segments?.Commit.Access is null ? NoKeys : NoKeys + ThenImport);
             audit.Session.Damage.ToList().ForEach(damage => session.Output.Note("Warning: " + damage));
             new BackupReport(audit.Session.Verdicts.Count, audit.Entries, written, run.InDoubt) { Ends = ends }.Print(session);
         });

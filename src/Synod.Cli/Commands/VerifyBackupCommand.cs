@@ -1,3 +1,5 @@
+using Synod.Hosting;
+
 namespace Synod.Cli;
 
 /// <summary><c>synod backup verify</c>: the audit of a restore, without a store.</summary>
@@ -7,10 +9,12 @@ internal static class VerifyBackupCommand
     {
         var from = Parsed.Argument("PLACE", $"The backup: {ObjectStoreOptions.Forms}.", ObjectStoreOptions.Parse);
         var keys = KeyOption.Create(false, "Require the chains to name these verifier keys, or the keys in a file.");
+        var withKey = Parsed.Option(
+            "--with-key", "FILE", "Also decrypt the backup's signing key with the passphrase in this file.", Parsed.Path);
         var places = new ObjectStoreOptions();
-        var command = new Command("verify", "Read and audit a whole backup, as a restore does.")
+        var command = new Command("verify", "Audit a whole backup as a restore does, and say whether it has the keys.")
         {
-            from, places.S3Endpoint, places.Blobs, keys,
+            from, places.S3Endpoint, places.Blobs, keys, withKey,
         };
         return command.Does(options, async session =>
         {
@@ -25,9 +29,11 @@ internal static class VerifyBackupCommand
                 throw new CliException(ExitCode.VerificationFailed, $"No shard of the backup is that of the key {unused.Name}.");
             }
 
-            if (source.Segments?.Commit.Access is not null)
+            var hasSigningKey = CheckSigningKey(audit.Run, session.Get(withKey));
+            var apiKeys = source.Segments?.Commit.Access is null ? null : SavedKeys.Read(place);
+            if (source.Segments?.Commit.StaleAccess is { } stale)
             {
-                SavedKeys.Read(place);
+                throw Unusable(stale + " The last message of 'synod backup' says why.");
             }
 
             var states = source.Segments?.FindDamagedStates().Select(name => $"'{name}' is damaged. A restore does not need it.") ?? [];
@@ -36,13 +42,75 @@ internal static class VerifyBackupCommand
                 session.Output.Note("Warning: " + warning);
             }
 
-            var report = new VerifiedBackup(audit.Session.Verdicts.Count, audit.Entries, source.Completed?.ToString());
+            var report = new VerifiedBackup(audit.Session.Verdicts.Count, audit.Entries, source.Completed?.ToString())
+            {
+                SigningKey = hasSigningKey switch { true => "saved", false => "absent", null => "unchecked" },
+                ApiKeys = apiKeys is null ? "absent" : "saved",
+                IsRestorable = hasSigningKey == true && apiKeys is not null && !source.IsPartial,
+            };
             session.Output.Result(report, CliJson.Default.VerifiedBackup, console => console.WriteFields(
                 ("shards", Texts.Number(report.Shards)), ("entries", Texts.Number(report.Entries)), ("completed", report.Completed),
-                ("result", source.IsPartial ? "sound, but partial: a restore cuts it" : "sound: the backup can be restored")));
+                ("signing key", hasSigningKey switch
+                {
+                    true => "saved",
+                    false => "absent: back up with --with-key, or keep a copy elsewhere",
+                    null => "not checked: pass --with-key",
+                }),
+                ("API keys", apiKeys is null ? "absent: back up with --with-access" : $"saved, {Texts.Number(apiKeys.Keys.Count)} valid"),
+                ("result", ResultOf(source.IsPartial, hasSigningKey, apiKeys is not null))));
         });
     }
+
+    /// <summary>True if the backup has the keys that sign its ledgers, false if it has none, null if only a passphrase tells.</summary>
+    /// <exception cref="CliException">Its key cannot restore it.</exception>
+    private static bool? CheckSigningKey(RestoreRun run, string? passphrase)
+    {
+        var isThere = File.Exists(run.KeyFile);
+        var signers = isThere ? EncryptedSigningKey.SignersOf(InputFile.ReadAllText(run.KeyFile)) : null;
+        if (signers is not null && run.NewestKeys.Except(signers).FirstOrDefault() is { } missing)
+        {
+            throw Unusable($"The backup's {SigningKeyFile.Name} is damaged or lacks the key {missing}. Renew it with --with-key.");
+        }
+
+        if (passphrase is null)
+        {
+            return isThere && signers is null ? null : isThere;
+        }
+
+        try
+        {
+            OriginalKey.Open(run, file: null, passphrase).Dispose();
+            return true;
+        }
+        catch (KeyFileException e)
+        {
+            throw Unusable(e.Message);
+        }
+    }
+
+    private static string ResultOf(bool isPartial, bool? hasSigningKey, bool hasApiKeys)
+    {
+        string?[] parts = [hasSigningKey == false ? "the signing key" : null, hasApiKeys ? null : "the API keys"];
+        var absent = string.Join(" and ", parts.OfType<string>());
+        return isPartial ? "sound, but partial: a restore cuts it"
+            : absent.Length > 0 ? $"the ledgers are sound, but the backup lacks {absent}"
+            : hasSigningKey is null ? "the ledgers and API keys are sound, but the signing key was not checked"
+            : "sound: the backup can be restored";
+    }
+
+    private static CliException Unusable(string why) =>
+        new(ExitCode.VerificationFailed, "The ledgers are sound, but the keys are not. " + why);
 }
 
 /// <summary>The totals of a sound backup, and the start of its last complete run if it has segments.</summary>
-internal sealed record VerifiedBackup(int Shards, long Entries, string? Completed);
+internal sealed record VerifiedBackup(int Shards, long Entries, string? Completed)
+{
+    /// <summary><c>saved</c>, <c>absent</c>, or <c>unchecked</c> for a key of version 1.4 without its passphrase.</summary>
+    public required string SigningKey { get; init; }
+
+    /// <summary><c>saved</c> or <c>absent</c>.</summary>
+    public required string ApiKeys { get; init; }
+
+    /// <summary>True if the backup alone brings back the ledgers of a complete run, the signing key and the API keys.</summary>
+    public required bool IsRestorable { get; init; }
+}

@@ -70,9 +70,14 @@ public sealed record KeyLogChange(string Change, string Author)
 
 /// <summary>The result of an import of keys.</summary>
 /// <param name="Imported">How many keys were added, including revoked ones.</param>
-/// <param name="Known">How many the service had already, valid or revoked. They are unchanged.</param>
+/// <param name="Known">How many the service had already, valid or revoked.</param>
 /// <param name="Taken">The keys that were skipped, because another key has their name or their secret.</param>
-public sealed record KeyImportDetails(int Imported, int Known, IReadOnlyList<string> Taken);
+public sealed record KeyImportDetails(int Imported, int Known, IReadOnlyList<string> Taken)
+{
+    /// <summary>The keys that the import has revoked, because one of the two stores had revoked them or their secret.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Revoked { get; init; }
+}
 
 /// <summary>The author of a transaction.</summary>
 /// <param name="Author">The author's id in the chain: 32 hex digits. Null if access control was off.</param>

@@ -46,8 +46,12 @@ internal sealed class Caller(string name, ValueList<Permission> may, bool hasTok
         may.Any(permission => permission.Covers(Right.Read, ledger, account.Value));
 
     /// <summary>The problem for a missing permission.</summary>
-    public Problem Lacks(Permission permission) =>
-        new(ProblemType.Forbidden, $"The {(hasToken ? "token of" : "key")} '{name}' lacks the permission {permission}.");
+    public Problem Lacks(Permission permission)
+    {
+        var narrower = permission.Ledger is null ? may.FirstOrDefault(one => one.Covers(permission.Right, one.Ledger)) : null;
+        var scope = narrower is null ? "" : $" for all ledgers: {narrower} is for one ledger";
+        return new(ProblemType.Forbidden, $"The {(hasToken ? "token of" : "key")} '{name}' lacks the permission {permission}{scope}.");
+    }
 
     /// <summary>Requires a right.</summary>
     /// <exception cref="ProblemException">The caller lacks the right.</exception>

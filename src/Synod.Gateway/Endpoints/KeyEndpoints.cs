@@ -166,10 +166,13 @@ internal static class KeyEndpoints
     private static async Task<IResult> ImportAsync(GatewayCall call)
     {
         var records = await call.ReadObjectAsync(KeyInput.ReadImport);
-        var added = await ChangeAsync(call, access => access.ImportAsync(records, GateOf(call), call.Http.RequestAborted));
-        Log(call, $"imported {added.Count} keys");
+        var (added, revoked) = await ChangeAsync(call, access => access.MergeAsync(records, GateOf(call), call.Http.RequestAborted));
+        Log(call, $"imported {added.Count} keys" + string.Concat(revoked.Select(name => $", and revoked the key '{name}'")));
         var isKnown = records.ExceptBy(added, record => record.Author).ToLookup(record => KeysOf(call).Knows(record.Author));
-        return Answers.Json(new KeyImportDetails(added.Count, isKnown[true].Count(), [.. isKnown[false].Select(record => record.Name!)]));
+        return Answers.Json(new KeyImportDetails(added.Count, isKnown[true].Count(), [.. isKnown[false].Select(record => record.Name!)])
+        {
+            Revoked = revoked.Count > 0 ? revoked : null,
+        });
     }
 
     private static async Task<T> ChangeAsync<T>(GatewayCall call, Func<AccessControl, Task<T>> change)

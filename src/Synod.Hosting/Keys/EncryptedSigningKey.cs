@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 
 namespace Synod.Hosting;
 
@@ -8,24 +9,42 @@ namespace Synod.Hosting;
 /// </summary>
 public static class EncryptedSigningKey
 {
+    // Two lines after the last key, where readers of PEM ignore them.
+    private const string Signers = "Signs-With: ";
+    private const string Checksum = "SHA-256: ";
+
     // The parameters that OWASP recommends for PBKDF2 with SHA-256.
     private static readonly PbeParameters Parameters = new(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 600_000);
 
     /// <summary>Encrypts the keys of a file.</summary>
     /// <exception cref="KeyFileException">The file cannot be read, or does not contain keys.</exception>
-    public static string Encrypt(string path, string passphrase)
+    public static string Encrypt(string path, string passphrase) => new SigningKeyEditor(path).Edit(keys => WithChecksum(
+        string.Concat(keys.Select(key => key.ToEncryptedPem(passphrase, Parameters)))
+        + $"{Signers}{string.Join(' ', keys.Where(key => key.CanSign).Select(SigningKeyEditor.IdOf))}\n"));
+
+    /// <summary>The ids of the keys that can sign in an encrypted text. It needs no passphrase.</summary>
+    /// <returns>None if the text is damaged; null if it names no ids, as up to version 1.4.</returns>
+    public static IReadOnlyList<string>? SignersOf(string encrypted)
     {
-        var keys = PemKey.ReadAll(path);
+        ArgumentNullException.ThrowIfNull(encrypted);
+        var (ids, end) = (encrypted.IndexOf(Signers, StringComparison.Ordinal), encrypted.IndexOf(Checksum, StringComparison.Ordinal));
+        return ids < 0 && end < 0 ? null
+            : ids >= 0 && end > ids && WithChecksum(encrypted[..end]) == encrypted ? encrypted[(ids + Signers.Length)..(end - 1)].Split(' ')
+            : [];
+    }
+
+    /// <summary>True if a passphrase decrypts a text to exactly the keys of a file.</summary>
+    /// <exception cref="KeyFileException">The file cannot be read, or does not contain keys.</exception>
+    public static bool IsCopyOf(string encrypted, string path, string passphrase)
+    {
+        var plain = new SigningKeyEditor(path).Edit(keys => string.Concat(keys.Select(key => key.ToPem())));
         try
         {
-            return string.Concat(keys.Select(key => key.ToEncryptedPem(passphrase, Parameters)));
+            return Decrypt(encrypted, passphrase) == plain;
         }
-        finally
+        catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
-            foreach (var key in keys)
-            {
-                key.Dispose();
-            }
+            return false;
         }
     }
 
@@ -55,6 +74,9 @@ public static class EncryptedSigningKey
             throw new KeyFileException($"'{encrypted}' cannot be decrypted: it is no signing key, or has another passphrase.", error);
         }
     }
+
+    private static string WithChecksum(string text) =>
+        $"{text}{Checksum}{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))}\n";
 
     private static string Decrypt(ReadOnlySpan<char> text, string passphrase)
     {

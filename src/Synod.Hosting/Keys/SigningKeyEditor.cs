@@ -118,7 +118,7 @@ public sealed class SigningKeyEditor(string path)
         return true;
     }));
 
-    private static string IdOf(PemKey key) => key.Hash[..IdLength];
+    internal static string IdOf(PemKey key) => key.Hash[..IdLength];
 
     private static IEnumerable<string> PublicPemsOf(IEnumerable<ReadOnlyMemory<byte>> publicKeys)
     {
@@ -132,7 +132,7 @@ public sealed class SigningKeyEditor(string path)
     private PemKey Find(IEnumerable<PemKey> keys, string id) =>
         keys.FirstOrDefault(key => IdOf(key) == id) ?? throw new KeyFileException($"'{path}' has no key {id}.");
 
-    private T Edit<T>(Func<IReadOnlyList<PemKey>, T> edit)
+    internal T Edit<T>(Func<IReadOnlyList<PemKey>, T> edit)
     {
         var keys = PemKey.ReadAll(path);
         try

@@ -94,14 +94,9 @@ public sealed partial class AccessControl
             wasThere = true;
         }
 
-        // Runs even if the name is gone already, so that a repeat completes an interrupted call. It reads the whole log, so it takes no
-        // turn: revocations must not wait for it.
-        await _store!.EraseEarlierAsync(cancellationToken);
-        return await UseStoreAsync(async () =>
-        {
-            await (_log?.EraseAsync(name, () => ReadAsync(cancellationToken), cancellationToken) ?? Task.CompletedTask);
-            return wasThere;
-        });
+        // Runs even if the name is gone already, so that a repeat completes an interrupted call.
+        await EraseAsync(name, cancellationToken);
+        return wasThere;
 
         KeyRecord[] Forget(AccessKeys keys) =>
             [.. keys.RevokedAs(name).Take(KeysInSlot).Select(author => RecordNow(KeyStep.Forgotten, author, null))];
@@ -136,30 +131,49 @@ public sealed partial class AccessControl
         }
     }
 
-    /// <summary>Adds keys of another store with their history. Skips known authors, and valid keys with a taken name or hash.</summary>
+    /// <summary>As <see cref="MergeAsync"/>, but returns only the authors of the keys that were added.</summary>
+    public async Task<IReadOnlySet<AuthorId>> ImportAsync(
+        IReadOnlyList<KeyRecord> records, Func<ValueTask> requireFormat, CancellationToken cancellationToken) =>
+        (await MergeAsync(records, requireFormat, cancellationToken)).Added;
+
+    /// <summary>
+    /// Adds keys of another store with their history, except valid ones with a taken name or hash. A key that either store has revoked is
+    /// revoked afterwards, as is any key with its secret. A name that the other store has erased is erased.
+    /// </summary>
     /// <param name="records">All records of each key.</param>
     /// <param name="requireFormat">As for <see cref="MoveAsync"/>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <returns>The authors of the keys that were added.</returns>
     /// <exception cref="KeyRefusedException">A key is too large, or the keys cannot move.</exception>
     /// <exception cref="StoreException">Some may have been added.</exception>
-    public async Task<IReadOnlySet<AuthorId>> ImportAsync(
+    public async Task<KeyImport> MergeAsync(
         IReadOnlyList<KeyRecord> records, Func<ValueTask> requireFormat, CancellationToken cancellationToken)
     {
         records.ToList().ForEach(RequireFits);
         await MoveAsync(requireFormat, cancellationToken);
-        var (added, now) = (new HashSet<AuthorId>(), Timestamp.From(time.GetUtcNow()));
-        var stamped = records.Select(record => record with { ImportedBy = Authorship.Current, ImportedAt = now });
+        var (added, revoked, now) = (new HashSet<AuthorId>(), new List<string>(), Timestamp.From(time.GetUtcNow()));
+        var others = records.Select(record => record with { ImportedBy = Authorship.Current, ImportedAt = now })
+            .GroupBy(record => record.Author).ToLookup(other => other.Last().Step == KeyStep.Created);
+        var validThere = others[true].Select(other => other.Last().Hash!).ToHashSet();
 
-        // A key's records share a slot, so that an interruption leaves no revoked key valid.
-        foreach (var some in stamped.GroupBy(record => record.Author).Chunk(KeysInSlot))
+        // Revoked keys come first, since they may free a name. A key's records share a slot, so that an interruption leaves none valid.
+        foreach (var some in others[false].Concat(others[true]).Chunk(KeysInSlot))
         {
-            KeyRecord[] taken = [];
-            var outcome = await ChangeAsync(keys => taken = [.. keys.NewAmong(some)], cancellationToken);
-            added.UnionWith(outcome == ChangeOutcome.NeedsLog ? throw NeedsLog() : taken.Select(record => record.Author));
+            var (before, changes) = (AccessKeys.None, Array.Empty<KeyRecord>());
+            var outcome = await ChangeAsync(keys => changes = [.. (before = keys).ChangesFor(some, validThere, Revoke)], cancellationToken);
+            added.UnionWith(outcome == ChangeOutcome.NeedsLog ? throw NeedsLog() : changes.Select(one => one.Author).Where(IsNew));
+            revoked.AddRange(changes.Where(one => one.Step == KeyStep.Revoked && (before.IsValid(one.Author) || one.ImportedAt is null))
+                .Select(one => one.Name!));
+            foreach (var name in changes.Where(one => one.Step == KeyStep.Forgotten).Select(one => before.NameOf(one.Author)))
+            {
+                await (name is null ? Task.CompletedTask : EraseAsync(name, cancellationToken));
+            }
+
+            bool IsNew(AuthorId author) => !before.Knows(author);
         }
 
-        return added;
+        return new KeyImport(added, revoked);
+
+        KeyRecord Revoke(AuthorId author, string name) => RecordNow(KeyStep.Revoked, author, name);
     }
 
     /// <summary>Writes a text with only a new key where the text is missing, or is a marker. The key log then grants nothing.</summary>
@@ -182,6 +196,17 @@ public sealed partial class AccessControl
         {
             throw new KeyRefusedException($"The key '{record.Name}' has too many permissions: the limit is 30,000 characters of JSON.");
         }
+    }
+
+    // It reads the whole log, so it takes no turn: revocations must not wait for it.
+    private async Task EraseAsync(string name, CancellationToken cancellationToken)
+    {
+        await _store!.EraseEarlierAsync(cancellationToken);
+        await UseStoreAsync(async () =>
+        {
+            await (_log?.EraseAsync(name, () => ReadAsync(cancellationToken), cancellationToken) ?? Task.CompletedTask);
+            return true;
+        });
     }
 
     private KeyRecord RecordNow(KeyStep step, AuthorId author, string? name) =>

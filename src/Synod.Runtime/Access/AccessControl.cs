@@ -158,6 +158,16 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
         ? AuthorId.None
         : AuthorId.Of(HMACSHA256.HashData(_secret, Encoding.UTF8.GetBytes(subject)));
 
+    /// <summary>Reads a store's keys as a starting process would, but without a write.</summary>
+    /// <exception cref="StoreException">They cannot be read.</exception>
+    internal static async Task<AccessKeys> ReadOnceAsync(
+        IAccessStore store, IEntropy entropy, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var access = new AccessControl(entropy, time) { ReadsOnly = true };
+        await access.OpenAsync(store, cancellationToken);
+        return await access.ReadAsync(cancellationToken);
+    }
+
     /// <summary>Reloads the keys, and returns them.</summary>
     internal Task<AccessKeys> ReadAsync(CancellationToken cancellationToken) =>
         InTurnAsync(() => LoadAsync(_store ?? throw HasNone(), cancellationToken), cancellationToken);

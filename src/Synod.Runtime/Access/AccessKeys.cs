@@ -19,6 +19,9 @@ public sealed partial class AccessKeys
     private readonly ImmutableDictionary<string, AuthorId[]> _authors = ImmutableDictionary<string, AuthorId[]>.Empty;
     private readonly ImmutableList<KeyRecord> _history = [];
 
+    // The hashes of revoked keys. A revocation before the key log has left none.
+    private readonly ImmutableHashSet<string> _revokedHashes = [];
+
     /// <summary>The keys.</summary>
     /// <param name="keys">The valid keys, with unique names.</param>
     /// <param name="revoked">The revoked keys whose names are not erased.</param>
@@ -36,6 +39,7 @@ public sealed partial class AccessKeys
     {
         var (byHash, byName) = (before._byHash.ToBuilder(), before._byName.ToBuilder());
         var (names, authors, history) = (before._names.ToBuilder(), before._authors.ToBuilder(), before._history.ToBuilder());
+        var revokedHashes = before._revokedHashes.ToBuilder();
         foreach (var record in records)
         {
             history.Add(record);
@@ -47,6 +51,7 @@ public sealed partial class AccessKeys
             // Only a revoked key loses its name, so a record without one grants nothing.
             if ((record.Name ?? names[record.Author]) is not { } name)
             {
+                revokedHashes.UnionWith(record.Hash is null ? [] : [record.Hash]);
                 continue;
             }
 
@@ -58,11 +63,17 @@ public sealed partial class AccessKeys
                 {
                     byHash.Add(hash, key);
                 }
+                else
+                {
+                    // Only an import of a revoked key can clash with a valid one.
+                    revokedHashes.Add(hash);
+                }
             }
             else if (byName.TryGetValue(Probe(name), out var key) && key.Author == record.Author)
             {
                 byName.Remove(key);
                 byHash.Remove(key.Hash);
+                revokedHashes.Add(key.Hash);
             }
 
             if (record.Step == KeyStep.Forgotten)
@@ -71,7 +82,7 @@ public sealed partial class AccessKeys
             }
         }
 
-        (_byHash, _byName) = (byHash.ToImmutable(), byName.ToImmutable());
+        (_byHash, _byName, _revokedHashes) = (byHash.ToImmutable(), byName.ToImmutable(), revokedHashes.ToImmutable());
         (_names, _authors, _history) = (names.ToImmutable(), authors.ToImmutable(), history.ToImmutable());
     }
 
@@ -129,22 +140,6 @@ public sealed partial class AccessKeys
 
     /// <summary>A copy with some changes.</summary>
     internal AccessKeys With(IEnumerable<KeyRecord> records) => new(this, records);
-
-    /// <summary>The records of those keys of another store that conflict neither with these nor with each other.</summary>
-    internal List<KeyRecord> NewAmong(IEnumerable<IGrouping<AuthorId, KeyRecord>> others)
-    {
-        var (keys, records) = (this, new List<KeyRecord>());
-        foreach (var other in others.Where(other => !Knows(other.Key)))
-        {
-            if (other.Last() is not { Step: KeyStep.Created } valid || (keys.Named(valid.Name!) is null && !keys.HasHash(valid.Hash!)))
-            {
-                keys = keys.With(other);
-                records.AddRange(other);
-            }
-        }
-
-        return records;
-    }
 
     private static AccessKey Probe(string name) => new(name, default, "", default, new([]));
 }

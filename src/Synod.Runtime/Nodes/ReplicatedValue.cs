@@ -125,9 +125,20 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
         return (store.Plan.Set > plan.Set ? 0 : newest.Set > plan.Set ? newest.Since : newest.Number, null);
     }
 
+    /// <summary>A slot's value with a text, and the number of the set of acceptors that decides the next slot.</summary>
+    internal static byte[] ValueOf(string text, int set, IEntropy entropy)
+    {
+        byte[] value = [.. new byte[HeadBytes], .. Encoding.UTF8.GetBytes(text)];
+        BinaryPrimitives.WriteInt32BigEndian(value, set);
+
+        // The random bytes tell this value from another one with an equal text.
+        entropy.Fill(value.AsSpan(SetBytes..HeadBytes));
+        return value;
+    }
+
     private static int SetOf(ReadOnlyMemory<byte> value) => BinaryPrimitives.ReadInt32BigEndian(value.Span);
 
-    private static string? TextOf(ReadOnlyMemory<byte> value) =>
+    internal static string? TextOf(ReadOnlyMemory<byte> value) =>
         value.Length > HeadBytes ? Encoding.UTF8.GetString(value.Span[HeadBytes..]) : null;
 
     private static TextVersion After(TextVersion last, ReadOnlyMemory<byte> value) => new(last.Number + 1, TextOf(value))
@@ -160,11 +171,7 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
 
     private async Task<bool> TryReplaceAsync(TextVersion read, string text, int set, CancellationToken cancellationToken)
     {
-        byte[] own = [.. new byte[HeadBytes], .. Encoding.UTF8.GetBytes(text)];
-        BinaryPrimitives.WriteInt32BigEndian(own, set);
-
-        // The random bytes tell this call from another one with an equal text.
-        entropy.Fill(own.AsSpan(SetBytes..HeadBytes));
+        var own = ValueOf(text, set, entropy);
         var acceptors = await SetAfterAsync(read, cancellationToken);
         var decided = await _slots.DecideAsync(acceptors, new Slot(read.Number + 1), own, cancellationToken);
         return decided!.Value.Span[..HeadBytes].SequenceEqual(own.AsSpan(..HeadBytes));

@@ -10,4 +10,12 @@ public interface IBackupNote
     /// <summary>Notes a complete backup, which has everything that was acknowledged before it began.</summary>
     /// <exception cref="StoreException">It may or may not have been noted.</exception>
     ValueTask WriteAsync(Timestamp began, CancellationToken cancellationToken);
+
+    /// <summary>What the last run that saved the ledgers has left undone; null for nothing.</summary>
+    /// <exception cref="StoreException">It cannot be read now.</exception>
+    ValueTask<string?> ReadWarningAsync(CancellationToken cancellationToken) => default;
+
+    /// <summary>Replaces that warning.</summary>
+    /// <exception cref="StoreException">It may or may not have been replaced.</exception>
+    ValueTask WriteWarningAsync(string? warning, CancellationToken cancellationToken) => default;
 }

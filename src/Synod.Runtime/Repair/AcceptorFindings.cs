@@ -119,12 +119,15 @@ internal sealed class AcceptorFindings(int number)
         }
 
         var ((shard, slot), outcome) = _unmended.MinBy(record => (record.Value != RepairOutcome.Open, record.Key.Slot.Number));
-        return outcome == RepairOutcome.Open
+        var warning = outcome == RepairOutcome.Open
             ? $"Acceptor {number} is lost. Its record of slot {slot} of {shard} is damaged, and that slot is still open. {Replace}"
             : $"Acceptor {number} has {Votes(_unmended.Count)} damaged, first in slot {slot} of {shard}, and "
                 + (isAlone
                     ? "there is no other acceptor. 'synod mend' takes the blocks of a data directory from a backup or a follower."
                     : "no majority of the others shows the block now (docs/operate/repair.md).");
+        return !_unmended.Keys.Any(record => record.Shard == ReplicatedValue.KeyLog) ? warning : warning
+            + " The key log is damaged: repair it before a restart, or the next process may accept no API key. 'synod mend' needs a "
+            + "backup that was made with --with-access.";
     }
 
     private static string Text(long count) => count.ToString("N0", CultureInfo.InvariantCulture);

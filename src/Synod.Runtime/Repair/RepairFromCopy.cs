@@ -51,7 +51,7 @@ internal sealed class RepairFromCopy(
     {
         var state = new ShardState(shard);
         var erased = new RecordedErasures();
-        var mends = new List<(Slot Slot, ReadOnlyMemory<byte> Block, Record[] Records)>();
+        var mends = new List<(Slot Slot, ReadOnlyMemory<byte> Block, AcceptorRecord[] Records)>();
         var records = await ReadAsync(shard, new Slot(1));
         try
         {
@@ -106,7 +106,7 @@ internal sealed class RepairFromCopy(
     }
 
     /// <summary>The hash of the block that is chosen in a slot; null at the end of the chain.</summary>
-    private async Task<Hash256?> HashOfAsync(ShardKey shard, Slot slot, Record[] records, Record[] above)
+    private async Task<Hash256?> HashOfAsync(ShardKey shard, Slot slot, AcceptorRecord[] records, AcceptorRecord[] above)
     {
         if (index is not null && await index.BlockAsync(shard, slot.Number, cancellationToken) is { } row)
         {
@@ -131,20 +131,10 @@ internal sealed class RepairFromCopy(
         : HasHash(copy, hash) ? copy
         : throw new FormatException($"No acceptor has it, and the copy has another block than that with the hash {hash}.");
 
-    private Task<Record[]> ReadAsync(ShardKey shard, Slot slot) => Task.WhenAll(acceptors.OfType<ISlotStore>().Select(async votes =>
-    {
-        try
-        {
-            var stored = await votes.ReadAsync(shard, slot, cancellationToken);
-            return new Record(votes, stored?.State, stored?.Version ?? SlotVersion.None, IsDamaged: false);
-        }
-        catch (CorruptRecordException e) when (e.Record is { } damaged)
-        {
-            return new Record(votes, null, damaged.Version, IsDamaged: true);
-        }
-    }));
+    private Task<AcceptorRecord[]> ReadAsync(ShardKey shard, Slot slot) =>
+        Task.WhenAll(acceptors.OfType<ISlotStore>().Select(votes => AcceptorRecord.ReadAsync(votes, shard, slot, cancellationToken)));
 
-    private async Task WriteAsync(ShardKey shard, Slot slot, ReadOnlyMemory<byte> block, Record[] records)
+    private async Task WriteAsync(ShardKey shard, Slot slot, ReadOnlyMemory<byte> block, AcceptorRecord[] records)
     {
         // A damaged record has lost its promise. A ballot above all rounds keeps rejecting the late requests that it rejected.
         var ballot = new Ballot(Ballot.AboveAllRounds, Shard.DrawProposerId(entropy));
@@ -158,6 +148,21 @@ internal sealed class RepairFromCopy(
             }
         }
     }
+}
 
-    private sealed record Record(ISlotStore Votes, SlotState? State, SlotVersion Version, bool IsDamaged);
+/// <summary>One acceptor's record of a slot. The state is null if it is missing or damaged.</summary>
+internal sealed record AcceptorRecord(ISlotStore Votes, SlotState? State, SlotVersion Version, bool IsDamaged)
+{
+    public static async Task<AcceptorRecord> ReadAsync(ISlotStore votes, ShardKey shard, Slot slot, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var stored = await votes.ReadAsync(shard, slot, cancellationToken);
+            return new(votes, stored?.State, stored?.Version ?? SlotVersion.None, IsDamaged: false);
+        }
+        catch (CorruptRecordException e) when (e.Record is { } damaged)
+        {
+            return new(votes, null, damaged.Version, IsDamaged: true);
+        }
+    }
 }

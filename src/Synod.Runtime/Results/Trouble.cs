@@ -44,6 +44,9 @@ public enum BackgroundWork
 
     /// <summary>Completing the deletion of a ledger, and purging it.</summary>
     Deletion,
+
+    /// <summary>The runs of <c>synod backup</c>: saving the keys, and removing erased data.</summary>
+    Backup,
 }
 
 /// <summary>Work in the background that fails now.</summary>

@@ -10,7 +10,7 @@ public sealed class TroubleGauge : IDisposable
     /// <summary>Reports on the work of a process's ledgers, until it is disposed of.</summary>
     /// <param name="read">Returns the troubles that there are now.</param>
     public TroubleGauge(Func<IReadOnlyList<Trouble>> read)
-        : this([.. Enum.GetValues<BackgroundWork>().Except([BackgroundWork.Keys, BackgroundWork.Tokens])], read)
+        : this([.. Enum.GetValues<BackgroundWork>().Except([BackgroundWork.Keys, BackgroundWork.Tokens, BackgroundWork.Backup])], read)
     {
     }
 

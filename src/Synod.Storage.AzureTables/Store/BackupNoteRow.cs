@@ -10,6 +10,8 @@ internal sealed class BackupNoteRow(StoreTable table) : IBackupNote
     private const string PartitionKey = "backup";
     private const string RowKey = "last";
     private const string Began = "Began";
+    private const string WarningRowKey = "warning";
+    private const string Text = "Text";
 
     public async ValueTask<Timestamp?> ReadAsync(CancellationToken cancellationToken) =>
         (await table.GetAsync(PartitionKey, RowKey, cancellationToken))?.GetInt64(Began) is { } began ? new Timestamp(began) : null;
@@ -20,5 +22,18 @@ internal sealed class BackupNoteRow(StoreTable table) : IBackupNote
         var row = await table.GetAsync(PartitionKey, RowKey, cancellationToken);
         await table.WriteAsync(
             new TableEntity(PartitionKey, RowKey) { [Began] = began.Microseconds }, row?.ETag.ToString(), cancellationToken);
+    }
+
+    public async ValueTask<string?> ReadWarningAsync(CancellationToken cancellationToken) =>
+        (await table.GetAsync(PartitionKey, WarningRowKey, cancellationToken))?.GetString(Text) is { Length: > 0 } text ? text : null;
+
+    public async ValueTask WriteWarningAsync(string? warning, CancellationToken cancellationToken)
+    {
+        var row = await table.GetAsync(PartitionKey, WarningRowKey, cancellationToken);
+        if (row is not null || warning is not null)
+        {
+            await table.WriteAsync(
+                new TableEntity(PartitionKey, WarningRowKey) { [Text] = warning ?? "" }, row?.ETag.ToString(), cancellationToken);
+        }
     }
 }

@@ -27,6 +27,8 @@ internal sealed record StoreFiles(string Root)
 
     public string LastBackup => Path.Combine(Root, "synod.backup");
 
+    public string BackupWarning => Path.Combine(Root, "synod.backup-warning");
+
     /// <summary>Names the silos that serve the directory together (<see cref="SiloLock.Group"/>).</summary>
     public string SiloGroup => Path.Combine(Root, "silos.id");
 

@@ -45,6 +45,19 @@ public sealed class BackupOfSurvivorsTests : IDisposable
     }
 
     [Fact]
+    public async Task Segments_from_a_lone_survivor_replace_the_store_only_after_a_loss()
+    {
+        await MakeAsync(3);
+        DamagedStore.Lose(Data, 2, 3);
+        Assert.Equal(ExitCode.VerificationFailed, (await CliRun.Of($"backup --data {Data} -o {Folder} --segments")).Code);
+        var replace = $"restore {Folder} --data {_directory["new"]} --replace --key {_directory["data/signing.key"]}";
+
+        Assert.Equal(ExitCode.Refused, (await CliRun.Of(replace + " --nothing-lost")).Code);
+        Assert.Equal(ExitCode.Ok, (await CliRun.Of(replace + " --after-loss")).Code);
+        await RestoreAsync("t-1");
+    }
+
+    [Fact]
     public async Task A_last_block_that_the_lost_acceptor_may_have_accepted_is_kept_until_its_slot_is_decided()
     {
         await MakeAsync(3);

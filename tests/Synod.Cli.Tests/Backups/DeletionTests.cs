@@ -154,6 +154,21 @@ public sealed class DeletionTests : BackedUpBank
     }
 
     [Fact]
+    public async Task A_copy_purges_a_backup_that_it_has_begun_itself()
+    {
+        await DoAsync(BackUp);
+        await DoAsync(Restore);
+        await using var copy = await RunningServer.StartAsync(WithoutGrace(Copy));
+        Expect(await copy.RunAsync("ledger create later"));
+        await DoAsync($"backup --data {Copy} -o {Files["own"]}");
+        await PurgeAsync(copy);
+
+        await DoAsync($"backup --data {Copy} -o {Files["own"]}");
+
+        Assert.Equal((false, true), (Holds(Files["own"], Secret.ToArray()), Holds(Folder, Secret.ToArray())));
+    }
+
+    [Fact]
     public async Task A_follower_that_keeps_deleted_ledgers_is_promoted_only_by_force()
     {
         await DoAsync("signing-key history --ledger synod -o " + Files["trust"]);

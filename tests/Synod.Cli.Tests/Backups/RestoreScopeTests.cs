@@ -28,6 +28,7 @@ public sealed class RestoreScopeTests : BackedUpBank
         await DoAsync("ledger create later");
         await DoAsync(BackUp);
         await DoAsync($"{Restore} --until {Now}", ExitCode.Refused, "reaches only to");
+        await DoAsync($"{Restore} --until 2020-06-01T12:00:00Z", ExitCode.Refused, "The ledgers begin at");
 
         var run = await DoAsync($"{(replaces ? Replace + " --after-loss" : Restore)} --until {time} --json");
 
@@ -211,7 +212,7 @@ public sealed class RestoreScopeTests : BackedUpBank
         Expect(await other.RunAsync($"signing-key history -o {Files["theirs"]}"));
         await DoAsync($"signing-key history -o {Files["ours"]}");
         await DoAsync($"backup verify {Folder} --key {Files["theirs"]}", ExitCode.VerificationFailed);
-        Assert.Contains("can be restored", (await DoAsync($"backup verify {Folder} --key {Files["ours"]}")).Out, StringComparison.Ordinal);
+        Assert.Contains("are sound", (await DoAsync($"backup verify {Folder} --key {Files["ours"]}")).Out, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -222,14 +223,11 @@ public sealed class RestoreScopeTests : BackedUpBank
         var (withKey, key) = ($" --with-key {Files.Write("passphrase", "a rather long passphrase")}", Path.Combine(Folder, "signing.key"));
         await DoAsync(BackUp + layout + withKey);
         var first = await File.ReadAllTextAsync(key);
-        await DoAsync(BackUp + withKey);
-        var renewed = await File.ReadAllTextAsync(key);
         await DoAsync(Restore);
 
         await DoAsync($"backup --data {Copy} -o {Folder}{withKey}", words: "keeps the signing key");
 
-        Assert.NotEqual(first, renewed);
-        Assert.Equal(renewed, await File.ReadAllTextAsync(key));
+        Assert.Equal(first, await File.ReadAllTextAsync(key));
     }
 
     [Fact]

@@ -32,43 +32,23 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
         Runbook.SectionsOf("runbooks.md").Where(section => section.Lines.Length > 0).Select(section => section.Heading));
 
     [FactIf(Has.Azurite)]
-    public async Task A_lost_disk_is_replaced_and_so_is_that_of_the_data_directory()
-    {
-        await using var server = await ServerProcess.StartAsync(_scratch.Data);
-        await using var payers = await Payers.StartAsync(server.Url);
-        await OkAsync($"acceptors add --at {_scratch["disk2"]} --at {_scratch["disk3/synod"]} --data {_scratch.Data}");
-        System.IO.File.Copy(Path.Combine(_scratch.Data, "signing.key"), _scratch["signing.key"]);
-        Directory.Move(_scratch["disk2"], _scratch["dead2"]);
-        await payers.GoOnAsync();
-
-        await using var first = Open(File, server.Url);
-        Assert.Contains("Acceptor 2 of 3 is lost", await first.TypeAsync(), StringComparison.Ordinal);
-        await first.TypeAsync();
-        await first.EndAsync($"{Survives}: 3 of 3");
-        await payers.StopAsync();
-        await server.KillAsync();
-        Directory.Delete(_scratch.Data, recursive: true);
-
-        await using var second = Open(DataDisk);
-        await second.TypeAsync();
-        await second.TypeAsync();
-        await second.TypeAsync();
-        var key = second.Environment["SYNOD_API_KEY"] = SecretIn(await second.TypeAsync());
-        var again = await second.ServeAsync();
-        await second.TypeAsync();
-        await second.EndAsync($"{Survives}: 3 of 3");
-        await payers.AssertAllPaidAsync(again.Url, key);
-        await CliRun.AssertAuditAsync(_scratch.Data);
-    }
+    public Task A_lost_disk_is_replaced_and_so_is_that_of_the_data_directory() => ReplaceDisksAsync(isFormat5: false);
 
     [FactIf(Has.Azurite)]
     [Trait("Tier", "Long")]
-    public async Task A_dead_machine_is_replaced_by_a_new_one_and_a_wiped_one_by_itself()
+    public Task So_are_the_disks_of_a_store_of_format_5() => ReplaceDisksAsync(isFormat5: true);
+
+    [TheoryIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_dead_machine_is_replaced_by_a_new_one_and_a_wiped_one_by_itself(bool isFormat5)
     {
         await using var machines = new ThreeNodes(_scratch);
         await machines.StartAsync(1, "Waiting for all machines");
         await machines.RecoverAsync();
         await using var payers = await Payers.StartAsync(machines.Server);
+        await SealALedgerAsync(isFormat5, machines.Server);
         await machines[2].KillAsync();
         await payers.GoOnAsync();
 
@@ -136,9 +116,11 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
         async Task NoteAsync(string step) => output.WriteLine($"{step}: longest wait {(await payers.GoOnAsync()).TotalSeconds:0.00} s");
     }
 
-    [FactIf(Has.Azurite)]
+    [TheoryIf(Has.Azurite)]
     [Trait("Tier", "Long")]
-    public async Task A_lost_account_is_replaced_under_two_silos_and_so_is_the_first_one()
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_lost_account_is_replaced_under_two_silos_and_so_is_the_first_one(bool isFormat5)
     {
         var accounts = await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => AzuriteServer.StartAsync()));
         var running = accounts.ToList();
@@ -148,6 +130,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
             await using var one = await SiloProcess.StartAsync(a, _scratch["signing.key"], "--store", b, "--store", c);
             await using var two = await SiloProcess.StartAsync(c, _scratch["signing.key"], "--store", a, "--store", b);
             await using var payers = await Payers.StartAsync($"{one.Url},{two.Url}", shards: 2, clients: 1);
+            await SealALedgerAsync(isFormat5, one.Url);
             await LoseAsync(accounts[1]);
             await payers.GoOnAsync();
 
@@ -155,6 +138,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
             Assert.DoesNotContain("AccountKey", await first.TypeAsync(), StringComparison.Ordinal);
             await first.EndAsync($"{Survives}: 3 of 3");
             await payers.StopAsync();
+            await MoveKeysAsync(isFormat5, one.Url, $"--store {a} --store {accounts[3].ConnectionString} --store {c}");
             await Task.WhenAll(one.KillAsync(), two.KillAsync());
             await LoseAsync(accounts[0]);
 
@@ -177,14 +161,18 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
         }
     }
 
-    [FactIf(Has.Azurite)]
+    [TheoryIf(Has.Azurite)]
     [Trait("Tier", "Long")]
-    public async Task A_store_without_a_majority_is_restored_from_what_is_left()
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_store_without_a_majority_is_restored_from_what_is_left(bool isFormat5)
     {
         await using var server = await ServerProcess.StartAsync(_scratch.Data, "--acceptors", "3");
         await using var payers = await Payers.StartAsync(server.Url);
+        await SealALedgerAsync(isFormat5, server.Url);
         await payers.GoOnAsync();
         await payers.StopAsync();
+        await MoveKeysAsync(isFormat5, server.Url, $"--data {_scratch.Data}");
 
         // A payment needs only two acceptors, and a stop does not wait for the third. The one that will be left must have them all.
         await Eventually.TrueAsync(async () => await LastSlotAsync(acceptor: 2) >= await LastSlotAsync(acceptor: 1));
@@ -202,6 +190,56 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
         await runbook.EndAsync("has one copy");
 
         await payers.AssertAllPaidAsync(restored.Url, key);
+    }
+
+    private async Task ReplaceDisksAsync(bool isFormat5)
+    {
+        await using var server = await ServerProcess.StartAsync(_scratch.Data);
+        await SealALedgerAsync(isFormat5, server.Url);
+        await using var payers = await Payers.StartAsync(server.Url);
+        await OkAsync($"acceptors add --at {_scratch["disk2"]} --at {_scratch["disk3/synod"]} --data {_scratch.Data}");
+        System.IO.File.Copy(Path.Combine(_scratch.Data, "signing.key"), _scratch["signing.key"]);
+        Directory.Move(_scratch["disk2"], _scratch["dead2"]);
+        await payers.GoOnAsync();
+
+        await using var first = Open(File, server.Url);
+        Assert.Contains("Acceptor 2 of 3 is lost", await first.TypeAsync(), StringComparison.Ordinal);
+        await first.TypeAsync();
+        await first.EndAsync($"{Survives}: 3 of 3");
+        await payers.StopAsync();
+        await MoveKeysAsync(isFormat5, server.Url, $"--data {_scratch.Data}");
+        await server.KillAsync();
+        Directory.Delete(_scratch.Data, recursive: true);
+
+        await using var second = Open(DataDisk);
+        await second.TypeAsync();
+        await second.TypeAsync();
+        await second.TypeAsync();
+        var key = second.Environment["SYNOD_API_KEY"] = SecretIn(await second.TypeAsync());
+        var again = await second.ServeAsync();
+        await second.TypeAsync();
+        await second.EndAsync($"{Survives}: 3 of 3");
+        await payers.AssertAllPaidAsync(again.Url, key);
+        await CliRun.AssertAuditAsync(_scratch.Data);
+    }
+
+    private static async Task SealALedgerAsync(bool isFormat5, string server)
+    {
+        if (isFormat5)
+        {
+            await OkAsync($"ledger create former --server {server}");
+            await OkAsync($"ledger delete former --server {server}");
+        }
+    }
+
+    // The payers have no key, so this comes after their last payment.
+    private static async Task MoveKeysAsync(bool isFormat5, string server, string store)
+    {
+        if (isFormat5)
+        {
+            var upgrade = $"key upgrade --server {server} --api-key {SecretIn(await OkAsync($"key create ops --may administer {store}"))}";
+            await Eventually.ReadAsync(() => CliRun.Of(upgrade), run => run.Code == ExitCode.Ok, "a service that has read its first key");
+        }
     }
 
     private static string[] PortsOf(string host) =>

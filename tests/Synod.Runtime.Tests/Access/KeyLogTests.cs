@@ -152,6 +152,58 @@ public sealed class KeyLogTests
         await mending;
     }
 
+    // Older and newer backups of one store, and the backup of a store that had the same secret under another author.
+    [Theory]
+    [InlineData("old new other")]
+    [InlineData("old other new")]
+    [InlineData("new old other")]
+    [InlineData("new other old")]
+    [InlineData("other old new")]
+    [InlineData("other new old")]
+    public async Task An_imported_revocation_and_erasure_hold_in_any_order(string order)
+    {
+        var rig = new Rig();
+        var access = await rig.OpenAsync();
+        var (leaked, gone, successor) = (Created("shop", "leaked", 1), Created("ann", "gone", 2), Created("shop", "successor", 3));
+        var backups = new Dictionary<string, KeyRecord[]>
+        {
+            ["old"] = [leaked, gone],
+            ["new"] = [successor, leaked, Next(leaked), gone.Erased(), Next(gone.Erased()), Next(Next(gone.Erased()))],
+            ["other"] = [Created("till", "leaked", 4), Created("door", "gone", 5)],
+        };
+        await access.EnsureFirstAsync(AccessKey.HashOf("first"), default);
+
+        foreach (var name in order.Split(' ').Concat(order.Split(' ')))
+        {
+            await access.MergeAsync(backups[name], Passes, default);
+        }
+
+        var keys = (await rig.OpenAsync()).Keys!;
+        Assert.Equal([AccessKey.HashOf("first"), successor.Hash], keys.Keys.Select(key => key.Hash));
+        Assert.DoesNotContain(await rig.VotesAsync(1), text => text.Contains("\"ann\"", StringComparison.Ordinal));
+        Assert.All(keys.History(0).GroupBy(record => record.Author), key => Assert.Distinct(key.Select(record => record.Step)));
+    }
+
+    [Theory]
+    [InlineData("with its hash", true)]
+    [InlineData("without a hash", true)]
+    [InlineData("with another hash", false)]
+    [InlineData("and replaced by this one", false)]
+    public async Task An_import_revokes_a_first_key_that_the_original_had_revoked(string how, bool isRevoked)
+    {
+        var access = await new Rig().OpenAsync();
+        await access.EnsureFirstAsync(AccessKey.HashOf("same"), default);
+        var original = Created("first", how == "with another hash" ? "other" : "same", 1);
+        KeyRecord[] backup = how == "without a hash" ? [Next(original)]
+            : how == "and replaced by this one" ? [Next(original), Created("first", "same", 2)]
+            : [original, Next(original)];
+
+        var import = await access.MergeAsync(backup, Passes, default);
+
+        Assert.Equal(isRevoked ? ["first"] : [], import.Revoked);
+        Assert.Equal((isRevoked, original.Author), (access.Keys!.Find("same") is null, Assert.Single(import.Added)));
+    }
+
     [Fact]
     public void A_slot_has_its_documented_text()
     {
@@ -160,6 +212,11 @@ public sealed class KeyLogTests
 
         Assert.Equal(Text, KeyBatch.Parse(Text).ToString());
     }
+
+    private static KeyRecord Created(string name, string secret, int author) =>
+        KeyRecord.Of(new AccessKey(name, AccessKeys.AuthorOf($"{author:x32}"), AccessKey.HashOf(secret), new Timestamp(1), new(May)));
+
+    private static KeyRecord Next(KeyRecord record) => new(record.Step + 1, record.Author, record.Name);
 
     private sealed class Rig : IAccessStore, ICheckNotes
     {

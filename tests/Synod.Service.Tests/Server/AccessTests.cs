@@ -153,6 +153,19 @@ public sealed class AccessTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_refusal_says_that_a_permission_is_for_one_ledger_only()
+    {
+        var made = await AssertAsync(HttpStatusCode.Created, "admin", HttpMethod.Put, "/v1/keys/boss", """{"may":["bank/administer"]}""");
+        _keys["boss"] = made.GetProperty("secret").GetString()!;
+
+        var refused = await AssertAsync(HttpStatusCode.Forbidden, "boss", HttpMethod.Put, "/v1/keys/more", """{"may":["bank/read"]}""");
+
+        Assert.Equal(
+            "The key 'boss' lacks the permission administer for all ledgers: bank/administer is for one ledger.",
+            refused.GetProperty("detail").GetString());
+    }
+
+    [Fact]
     public async Task To_create_a_ledger_that_is_there_needs_only_the_right_to_read_it()
     {
         await AssertAsync(HttpStatusCode.OK, "elsewhere", HttpMethod.Put, "/v1/ledgers/other");

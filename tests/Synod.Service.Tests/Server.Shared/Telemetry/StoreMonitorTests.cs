@@ -51,6 +51,18 @@ public sealed class StoreMonitorTests : IDisposable
     }
 
     [Fact]
+    public async Task The_warning_of_a_backup_needs_no_threshold_and_ends_with_the_next_good_run()
+    {
+        var note = new BackupNoteFile(_scratch.Root);
+        await note.WriteWarningAsync("The keys are not saved.", default);
+        using var monitor = Start(new WarningThresholds());
+        Assert.Equal(["The keys are not saved."], monitor.Warnings);
+
+        await note.WriteWarningAsync(null, default);
+        await SampleUntilAsync(() => monitor.Warnings.Count == 0);
+    }
+
+    [Fact]
     public async Task A_server_shows_both_warnings_and_stays_ready()
     {
         var options = new ServerOptions(_scratch.Data, "http://127.0.0.1:0")

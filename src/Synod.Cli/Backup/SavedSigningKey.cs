@@ -1,0 +1,67 @@
+using System.Text;
+using Synod.Hosting;
+
+namespace Synod.Cli;
+
+/// <summary>The encrypted signing key in a backup. A run saves only a key that signs the ledgers, and only if it has changed.</summary>
+/// <param name="place">The backup.</param>
+/// <param name="source">The key's file and the passphrase; null to only check the saved key.</param>
+internal sealed class SavedSigningKey(IObjectStore place, (string File, string Passphrase)? source)
+{
+    /// <summary>Why the backup's key cannot restore its ledgers; null if it can, or if no key is wanted.</summary>
+    public string? Failure { get; private set; }
+
+    /// <summary>Why the given key was not saved, although the backup has one that signs; otherwise null.</summary>
+    public string? Warning { get; private set; }
+
+    /// <summary>True if the place has the given key. Until then, a former version of its object may be the only good one.</summary>
+    public bool IsSaved => source is not null && Failure is null && Warning is null;
+
+    /// <summary>Refuses an unreadable key, and a place whose key is not a backup's.</summary>
+    public void RequireUsable()
+    {
+        if (source is not var (file, _))
+        {
+            return;
+        }
+
+        new SigningKeyEditor(file).List();
+        if (place.Read(SigningKeyFile.Name)?.Bytes.AsSpan().IndexOf("BEGIN PRIVATE KEY"u8) >= 0)
+        {
+            throw CliException.Usage(
+                $"--with-key would overwrite the unencrypted {SigningKeyFile.Name} in '{place.Location}'. Use another place.");
+        }
+    }
+
+    /// <summary>Returns the text to save, with the tag of the object that it replaces; null to leave the place as it is.</summary>
+    /// <param name="signer">The id of the key that signs the list of ledgers.</param>
+    public (string Text, string? Tag)? Renew(string? signer)
+    {
+        // The saved key is read first, so that no older key replaces a newer one.
+        var found = place.Read(SigningKeyFile.Name);
+        var saved = found is var (bytes, _) ? Encoding.UTF8.GetString(bytes) : null;
+        var signs = saved is null ? null : EncryptedSigningKey.SignersOf(saved)?.Contains(signer);
+        (Failure, Warning) = (null, null);
+        if (source is not var (file, passphrase))
+        {
+            Failure = signs == false ? $"Its {SigningKeyFile.Name} is damaged or lacks the key {signer}. Renew it with --with-key." : null;
+        }
+        else if (new SigningKeyEditor(file).List().Any(key => key.CanSign && key.Id == signer))
+        {
+            return signs == true && EncryptedSigningKey.IsCopyOf(saved!, file, passphrase)
+                ? null
+                : (EncryptedSigningKey.Encrypt(file, passphrase), found?.Tag);
+        }
+        else if (signs == true)
+        {
+            // A restored copy has the original's chains until its first start, but its own key.
+            Warning = $"'{file}' does not sign these ledgers, so the backup keeps the signing key that it has.";
+        }
+        else
+        {
+            Failure = $"'{file}' lacks the key {signer}, which signs these ledgers. Name the service's signing key with --key.";
+        }
+
+        return null;
+    }
+}

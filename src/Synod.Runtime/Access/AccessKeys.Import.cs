@@ -1,0 +1,57 @@
+namespace Synod.Runtime;
+
+/// <content>The rules of an import. A revocation always wins, so the order of imports does not decide which secrets work.</content>
+public sealed partial class AccessKeys
+{
+    /// <summary>True for the author of a valid key.</summary>
+    internal bool IsValid(AuthorId author) => NameOf(author) is { } name && Named(name)?.Author == author;
+
+    /// <summary>The records that add the keys of another store to these.</summary>
+    /// <param name="others">All records of each key.</param>
+    /// <param name="validThere">The hashes of the other store's valid keys.</param>
+    /// <param name="revoke">Makes the record of a revocation that the other store does not have.</param>
+    internal List<KeyRecord> ChangesFor(
+        IEnumerable<IGrouping<AuthorId, KeyRecord>> others, IReadOnlySet<string> validThere, Func<AuthorId, string, KeyRecord> revoke)
+    {
+        var (keys, records) = (this, new List<KeyRecord>());
+        foreach (var other in others)
+        {
+            KeyRecord[] changes = [.. keys.ChangesFor([.. other], validThere, revoke)];
+            keys = keys.With(changes);
+            records.AddRange(changes);
+        }
+
+        return records;
+    }
+
+    private IEnumerable<KeyRecord> ChangesFor(KeyRecord[] other, IReadOnlySet<string> validThere, Func<AuthorId, string, KeyRecord> revoke)
+    {
+        var (author, hash, last) = (other[0].Author, other[0].Hash, other[^1]);
+        if (last.Step == KeyStep.Created && !_revokedHashes.Contains(hash!) && (IsValid(author) || !Knows(author)))
+        {
+            return Knows(author) || Named(last.Name!) is not null || HasHash(hash!) ? [] : other;
+        }
+
+        var twin = hash is not null ? _byHash.GetValueOrDefault(hash) : Knows(author) ? null : RecreatedFirst(last.Name, validThere);
+        KeyRecord[] ofTwin = twin is null || twin.Author == author ? [] : [revoke(twin.Author, twin.Name)];
+        if (!Knows(author))
+        {
+            return ofTwin.Concat(last.Step == KeyStep.Created ? other.Append(revoke(author, last.Name!)) : other);
+        }
+
+        var name = NameOf(author);
+        var revocation = Array.Find(other, record => record.Step == KeyStep.Revoked);
+        return ofTwin
+            .Concat(IsValid(author) ? [revocation is null ? revoke(author, name!) : revocation with { Name = name }] : [])
+            .Concat(last.Step == KeyStep.Forgotten && name is not null ? [last] : []);
+    }
+
+    // A revocation before the key log has no hash. A restored service makes its first key anew, usually from the same secret.
+    private AccessKey? RecreatedFirst(string? revoked, IReadOnlySet<string> validThere) =>
+        revoked == AccessKey.FirstName && Named(revoked) is { CreatedBy: null } first && !validThere.Contains(first.Hash) ? first : null;
+}
+
+/// <summary>The effect of an import of keys.</summary>
+/// <param name="Added">The authors of the keys that were added, valid or revoked.</param>
+/// <param name="Revoked">The names of the keys that were valid here or in the other store, and that the import has revoked.</param>
+public sealed record KeyImport(IReadOnlySet<AuthorId> Added, IReadOnlyList<string> Revoked);

@@ -1,0 +1,147 @@
+using Synod.Consensus;
+
+namespace Synod.Runtime;
+
+/// <summary>Finds and repairs damaged records of the key log (docs/operate/repair.md).</summary>
+/// <remarks>
+/// The key log has no hash chain. But a backup has all its changes in order, so the sound slots around a damaged one show which changes
+/// that slot had.
+/// </remarks>
+/// <param name="acceptors">The votes of each acceptor; null for one that is lost.</param>
+/// <param name="entropy">For the ballots of the new records.</param>
+/// <param name="cancellationToken">Cancels at any point.</param>
+internal sealed class KeyLogRepair(IReadOnlyList<ISlotStore?> acceptors, IEntropy entropy, CancellationToken cancellationToken)
+{
+    private const string GiveUp = "Use a backup that was made with --with-access after this change. Without one, give up the log with "
+        + "'synod key create NAME --may administer --start-over', repeat this command, and run 'synod key import'.";
+
+    /// <summary>Why the log was not repaired; null if it is sound now.</summary>
+    public string? Fault { get; private set; }
+
+    /// <summary>How many records were written anew.</summary>
+    public long Mended { get; private set; }
+
+    /// <summary>Repairs all damaged records, or none.</summary>
+    /// <param name="texts">The store of the marker.</param>
+    /// <param name="readSaved">Reads the keys of a backup; null if it has none.</param>
+    public async Task RunAsync(IAccessStore texts, Func<AccessKeys?> readSaved)
+    {
+        var slots = await ReadAsync();
+        if (!slots.Exists(slot => slot.IsDamaged))
+        {
+            return;
+        }
+
+        try
+        {
+            var text = await texts.ReadAsync(cancellationToken) ?? throw new FormatException("Its marker is missing. " + GiveUp);
+
+            // Slots before the marker's, or without a marker, do not count, so an empty one can take their place.
+            var first = AccessKeys.Parse(text).MovedTo ?? ulong.MaxValue;
+            var counted = slots.FindAll(slot => slot.Number >= first);
+            var lost = counted.Exists(slot => slot.Value is null) ? Recover(counted, [.. readSaved()?.History(0) ?? []]) : [];
+            foreach (var slot in slots.Where(slot => slot.IsDamaged))
+            {
+                await WriteAsync(slot, lost.GetValueOrDefault(slot.Number)?.ToString() ?? "");
+            }
+        }
+        catch (FormatException e)
+        {
+            Fault = $"The key log cannot be repaired. {e.Message}";
+        }
+    }
+
+    /// <summary>The changes of the lost slots, from the history of a backup. Neighbouring lost slots are merged into the first.</summary>
+    /// <exception cref="FormatException">The backup does not prove them.</exception>
+    private static Dictionary<ulong, KeyBatch> Recover(List<LogSlot> slots, List<KeyRecord> saved)
+    {
+        var sound = slots.SelectMany(slot => ChangesOf(slot, slots[0].Number), (slot, record) => (slot.Number, Record: record)).ToList();
+        var erased = sound.Select(one => one.Record).Concat(saved).Where(record => record.Step == KeyStep.Forgotten)
+            .Select(record => record.Author).ToHashSet();
+        var lost = new Queue<ulong>(slots.Where(slot => slot.Value is null).Select(slot => slot.Number));
+        var (batches, next) = (new Dictionary<ulong, KeyBatch>(), 0);
+        foreach (var (number, record) in sound.TakeWhile(_ => lost.Count > 0))
+        {
+            var at = saved.FindIndex(next, one => one.Erased() == record.Erased());
+            if (at < 0 && lost.Peek() < number)
+            {
+                break;
+            }
+
+            if (lost.Peek() > number && at != next)
+            {
+                throw Unproved(lost.Peek());
+            }
+
+            while (lost.TryPeek(out var slot) && slot < number)
+            {
+                Take(lost.Dequeue(), at);
+            }
+
+            next++;
+        }
+
+        // The backup ends in or before the lost slot. It has whole slots, so any further change that it has read from this log is that
+        // slot's. Changes without an author come from the text before the move.
+        if (lost.Count == 1 && next > 0 && next < saved.Count && (saved[next].ImportedBy ?? saved[next].By) is not null
+            && !saved.Skip(next).Select(one => one.Erased()).Intersect(sound.Select(one => one.Record.Erased())).Any())
+        {
+            Take(lost.Dequeue(), saved.Count);
+        }
+
+        return lost.Count == 0 ? batches : throw Unproved(lost.Peek());
+
+        void Take(ulong slot, int end)
+        {
+            KeyRecord[] records = [.. saved[next..end].Select(record => erased.Contains(record.Author) ? record.Erased() : record)];
+            (batches[slot], next) = (new KeyBatch(records, IsImport: slot == slots[0].Number), end);
+        }
+    }
+
+    private static FormatException Unproved(ulong slot) =>
+        new($"Its slot {slot} is damaged, and the source does not show which change of the API keys that slot had. {GiveUp}");
+
+    private static IReadOnlyList<KeyRecord> ChangesOf(LogSlot slot, ulong first) =>
+        slot.Value is { } value && ReplicatedValue.TextOf(value) is { } text && KeyBatch.Parse(text) is var batch
+        && batch.IsImport == (slot.Number == first) ? batch.Records : [];
+
+    private async Task<List<LogSlot>> ReadAsync()
+    {
+        var slots = new List<LogSlot>();
+        while (true)
+        {
+            var slot = new Slot((ulong)slots.Count + 1);
+            var records = await Task.WhenAll(acceptors.OfType<ISlotStore>()
+                .Select(votes => AcceptorRecord.ReadAsync(votes, ReplicatedValue.KeyLog, slot, cancellationToken)));
+            if (records.All(record => record is { IsDamaged: false, State: null or { Vote: null } }))
+            {
+                return slots;
+            }
+
+            // In a decided slot, the vote on the highest ballot of a majority is for the chosen value.
+            var isKnown = !records.Any(record => record.IsDamaged)
+                || records.Count(record => !record.IsDamaged) >= Quorum.Majority(acceptors.Count);
+            var vote = isKnown ? records.Select(record => record.State?.Vote).MaxBy(one => one?.Ballot) : null;
+            slots.Add(new LogSlot(slot.Number, records, vote?.Value));
+        }
+    }
+
+    // All acceptors get the value, since a sound one may have a vote that lost.
+    private async Task WriteAsync(LogSlot slot, string recovered)
+    {
+        var ballot = new Ballot(Ballot.AboveAllRounds, Shard.DrawProposerId(entropy));
+        var state = new SlotState(ballot, new Vote(ballot, slot.Value ?? ReplicatedValue.ValueOf(recovered, set: 0, entropy)));
+        foreach (var record in slot.Records)
+        {
+            var result = await record.Votes.WriteAsync(
+                ReplicatedValue.KeyLog, new Slot(slot.Number), state, record.Version, cancellationToken);
+            Mended += result.Written && record.IsDamaged ? 1 : 0;
+        }
+    }
+
+    /// <summary>A slot with its value, which is null if damage hides it.</summary>
+    private sealed record LogSlot(ulong Number, AcceptorRecord[] Records, ReadOnlyMemory<byte>? Value)
+    {
+        public bool IsDamaged => Records.Any(record => record.IsDamaged);
+    }
+}

@@ -1,0 +1,149 @@
+using System.Text;
+using Synod.Hosting;
+using Synod.Storage.Sqlite;
+
+namespace Synod.Cli.Tests;
+
+/// <summary>A backup that lacks a key says so: in its exit code, in the store's note, and when it is verified.</summary>
+[Trait("Tier", "Thorough")]
+public sealed class IncompleteBackupTests : BackedUpBank
+{
+    private string Folder => Files["backup"];
+
+    private string BackUp => $"backup --data {Data} -o {Folder}";
+
+    private string Verify => $"backup verify {Folder}";
+
+    private string SavedKey => Path.Combine(Folder, "signing.key");
+
+    private string WithKey => $" --with-key {Files.Write("passphrase", "a rather long passphrase")}";
+
+    private BackupNoteFile Note => new(Data);
+
+    [Fact]
+    public async Task A_verification_names_what_a_restore_would_not_bring_back()
+    {
+        await DoAsync(BackUp + " --segments");
+        await AssertResultAsync("", "lacks the signing key and the API keys");
+        await DoAsync(Verify + WithKey, ExitCode.VerificationFailed, "has no signing key");
+        await DoAsync(BackUp + " --with-access");
+        await AssertResultAsync("", "lacks the signing key");
+        await DoAsync(BackUp + WithKey);
+        await AssertResultAsync("", "can be restored");
+        await DoAsync($"{Verify} --with-key {Files.Write("wrong", "another one")}", ExitCode.VerificationFailed, "another passphrase");
+
+        var saved = await File.ReadAllTextAsync(SavedKey);
+        await File.WriteAllTextAsync(SavedKey, saved.Remove(100, 1));
+        await DoAsync(Verify, ExitCode.VerificationFailed, "is damaged");
+
+        // Version 1.4 wrote no ids.
+        await File.WriteAllTextAsync(SavedKey, saved.Split("Signs-With")[0]);
+        await AssertResultAsync("", "signing key was not checked");
+        await AssertResultAsync(WithKey, "can be restored");
+
+        async Task AssertResultAsync(string options, string words)
+        {
+            Assert.Contains(words, (await DoAsync(Verify + options)).Out, StringComparison.Ordinal);
+            var isRestorable = (await DoAsync($"{Verify}{options} --json")).Json.GetProperty("isRestorable").GetBoolean();
+            Assert.Equal(words == "can be restored", isRestorable);
+        }
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(" --segments")]
+    public async Task A_key_that_signs_nothing_is_not_saved_and_a_saved_one_that_was_replaced_is_reported(string layout)
+    {
+        new SigningKeyEditor(Files["other.key"]).Create();
+        await DoAsync($"{BackUp}{layout}{WithKey} --key {Files["other.key"]}", ExitCode.Unavailable, "but not the signing key");
+        Assert.Equal((false, null), (File.Exists(SavedKey), await Note.ReadAsync(default)));
+
+        await File.WriteAllTextAsync(SavedKey, EncryptedSigningKey.Encrypt(Files["other.key"], "a rather long passphrase"));
+        await DoAsync(BackUp, ExitCode.Unavailable, "Renew it with --with-key");
+        await DoAsync(Verify, ExitCode.VerificationFailed, "lacks the key");
+
+        await DoAsync(BackUp + WithKey);
+        await DoAsync(Verify + WithKey);
+        Assert.Null(await Note.ReadWarningAsync(default));
+    }
+
+    [Fact]
+    public async Task A_versioned_bucket_has_one_version_of_the_signing_key_which_only_a_change_replaces()
+    {
+        var (place, file) = (new MemoryObjectStore(), Path.Combine(Data, "signing.key"));
+        await using var data = await DataDirectory.OpenAsync(Data, default);
+
+        var first = await SaveAsync("old");
+        Assert.Equal(first, await SaveAsync("old"));
+        Assert.True(EncryptedSigningKey.IsCopyOf(await SaveAsync("new"), file, "new"));
+        var added = new SigningKeyEditor(file).Add();
+        Assert.Contains(added, EncryptedSigningKey.SignersOf(await SaveAsync("new"))!);
+
+        async Task<string> SaveAsync(string passphrase)
+        {
+            var writer = new SegmentWriter(place, TimeProvider.System) { SigningKey = new SavedSigningKey(place, (file, passphrase)) };
+            await writer.BackUpAsync(data.Store, Now, default);
+            return Encoding.UTF8.GetString(Assert.Single(place.Versions, one => one.Name == "signing.key").Bytes);
+        }
+    }
+
+    [Fact]
+    public async Task A_continuous_backup_outlasts_an_absent_directory_and_notes_keys_that_it_cannot_save()
+    {
+        await Server.StopAsync();
+        await DoAsync($"key create admin --may administer --data {Data}");
+        await DoAsync($"backup --data {Files["none"]} -o {Folder} --every 1h", ExitCode.Usage);
+        using var stop = new CancellationTokenSource();
+        using var messages = new StringWriter();
+        var (text, complete) = (Path.Combine(Data, "access.json"), "");
+        var pauses = new Pauses(
+            () => Directory.Move(Data, Files["away"]),
+            () =>
+            {
+                Directory.Move(Files["away"], Data);
+                complete = File.ReadAllText(Path.Combine(Data, "synod.backup"));
+                File.Delete(text);
+            },
+            stop.Cancel);
+
+        var host = new CliHost { Out = messages, Error = messages, Clock = pauses };
+        var code = await SynodCli.RunAsync(CliRun.Split(BackUp + " --with-access --every 1h"), host, stop.Token);
+
+        Assert.True(code == (int)ExitCode.Interrupted, messages.ToString());
+        Assert.Contains("is repeated", messages.ToString(), StringComparison.Ordinal);
+        Assert.Equal(complete.Trim(), (await Note.ReadAsync(default)).ToString());
+        Assert.Contains("not the current API keys", await Note.ReadWarningAsync(default), StringComparison.Ordinal);
+        await DoAsync(Verify, ExitCode.VerificationFailed, "later runs could not save them");
+    }
+
+    [Fact]
+    public async Task A_run_keeps_a_revocation_that_the_store_has_lost()
+    {
+        await Server.StopAsync();
+        await DoAsync($"key create admin --may administer --data {Data}");
+        await DoAsync($"key create leaked --may administer --data {Data}");
+        File.Copy(Path.Combine(Data, "access.json"), Files["older"]);
+        await DoAsync($"key revoke leaked --data {Data}");
+        await DoAsync(BackUp + " --with-access");
+        File.Copy(Files["older"], Path.Combine(Data, "access.json"), overwrite: true);
+
+        await DoAsync(BackUp, ExitCode.Unavailable, "or their revocations");
+    }
+
+    /// <summary>Ends each pause of an hour at once, after the next of some actions.</summary>
+    private sealed class Pauses(params Action[] actions) : TimeProvider
+    {
+        private readonly Queue<Action> _actions = new(actions);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            if (dueTime == TimeSpan.FromHours(1))
+            {
+                _actions.Dequeue()();
+                dueTime = TimeSpan.Zero;
+            }
+
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
+    }
+}
