@@ -7,6 +7,7 @@ import { useCaller } from './deed.js';
 import { resume } from './dialog.js';
 import { failure, h, isAbort, put } from './dom.js';
 import { useZone } from './format.js';
+import { findLedger, isDeleted, readLedgers } from './listing.js';
 import { door } from './pages/door.js';
 import { ledgers, missing, sealed } from './pages/ledgers.js';
 import { overview } from './pages/overview.js';
@@ -16,6 +17,7 @@ import { search } from './search.js';
 import { comeBack } from './sign-in.js';
 
 const LIST_MILLISECONDS = 60_000;
+const FIRST_LEDGERS = 100;
 const PERMISSIONS = { readsAll: 'read', writes: 'write', administers: 'administer' };
 
 /**
@@ -44,11 +46,16 @@ let current = null;
 let shown = '';
 let lastList = { all: /** @type {Api.Ledger[]} */ ([]), at: 0 };
 
-/** @param {AbortSignal} signal The list may be a megabyte long, so the pages of its ledgers reuse it for a minute. */
+/**
+ * The first ledgers, and the one that the address names. The pages of these ledgers reuse the answer for a minute.
+ * @param {AbortSignal} signal
+ */
 async function listLedgers(signal) {
   const [, , name] = partsOfAddress();
   if (Date.now() > lastList.at + LIST_MILLISECONDS || !lastList.all.some(one => one.name === name)) {
-    lastList = { all: (await ask('/ledgers', signal)).ledgers, at: Date.now() };
+    const { items, next } = await readLedgers({ limit: FIRST_LEDGERS }, signal);
+    const named = name && next !== null && !items.some(one => one.name === name) ? await findLedger(name, signal) : undefined;
+    lastList = { all: named && !isDeleted(named) ? [...items, named] : items, at: Date.now() };
   }
 
   return lastList.all;

@@ -49,8 +49,14 @@ const troubleOf = ({ status, secondsAhead, followers }) =>
 const tally = shards => [...new Set(shards.map(one => one.status))]
   .map(status => `${count(shards.filter(one => one.status === status).length)} ${status}`).join(', ');
 
+/** @param {Api.Status['shards']} shards Those in trouble come first. Of many, only these are shown. */
+export function shownAmong(shards) {
+  const all = shards.toSorted((one, other) => troubleOf(other) - troubleOf(one));
+  return all.length <= MOST_SHARDS ? all : all.filter(troubleOf).slice(0, MOST_SHARDS);
+}
+
 /**
- * The shards, those in trouble first. Of many, the others are only counted.
+ * The shards that are shown, and the number of the others.
  * @param {Api.Status} status
  * @param {Api.Ledger[]} ledgers
  */
@@ -58,9 +64,8 @@ export function shardTable({ shards, processes, lastBackup }, ledgers) {
   // A backup has the ledgers that existed when it began.
   /** @param {string} name */
   const backup = name => lastBackup && !ledgers.some(one => one.name === name && one.createdAt > lastBackup) ? recent(lastBackup) : 'none';
-  const all = shards.toSorted((one, other) => troubleOf(other) - troubleOf(one));
-  const listed = all.length <= MOST_SHARDS ? all : all.filter(troubleOf).slice(0, MOST_SHARDS);
-  const rest = all.slice(listed.length);
+  const listed = shownAmong(shards);
+  const rest = shards.filter(one => !listed.includes(one));
   const counts = rest.length > 0 && h('p', `${listed.length > 0 ? 'Other shards' : 'All shards'}: ${tally(rest)}`);
   return [listed.length > 0 && table('table.stacked', [
     ['Shard', 'name', one => `${one.ledger}/${one.shard}`],

@@ -21,6 +21,7 @@ const QUERIES = {
   EventFilter: ['GetEvents', name => name !== 'wait'],
   HistoryFilter: ['GetBalanceHistory'],
   JournalFilter: ['GetJournal'],
+  LedgerFilter: ['ListLedgers', name => name !== 'state'],
   ProofQuery: ['GetBalanceProof'],
   ReceiptQuery: ['GetReceipt'],
   TransactionFilter: ['GetTransactions'],

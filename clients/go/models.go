@@ -571,6 +571,9 @@ type LedgerSummary struct {
 // LedgerList: The ledgers, by name.
 type LedgerList struct {
 	Ledgers []LedgerSummary `json:"ledgers"`
+
+	// The cursor of the next page; absent at the end. Left out if null.
+	Next string `json:"next,omitzero"`
 }
 
 // Head: The newest block of a shard.
@@ -1367,6 +1370,24 @@ type JournalFilter struct {
 
 	// Only postings with an earlier effective date than this.
 	EffectiveBefore When `json:"effectiveBefore,omitzero"`
+
+	// How many to ask for in one request, 1 to 1,000. A list goes on with further requests.
+	Limit int `json:"limit,omitzero"`
+
+	// The value of next from the previous page.
+	Cursor string `json:"cursor,omitzero"`
+}
+
+// LedgerFilter: The query parameters of the operation ListLedgers.
+type LedgerFilter struct {
+	// Only ledgers whose names begin with this.
+	Prefix string `json:"prefix,omitzero"`
+
+	// Only ledgers whose names contain this, in upper or lower case.
+	Search string `json:"search,omitzero"`
+
+	// true: also the ledgers that were purged.
+	Deleted bool `json:"deleted,omitzero"`
 
 	// How many to ask for in one request, 1 to 1,000. A list goes on with further requests.
 	Limit int `json:"limit,omitzero"`

@@ -18,6 +18,11 @@ public interface ISynodClient
     /// <inheritdoc cref="SynodClient.ListLedgersAsync"/>
     Task<IReadOnlyList<LedgerSummary>> ListLedgersAsync(CancellationToken cancellationToken = default);
 
+    /// <inheritdoc cref="SynodClient.FindLedgersAsync"/>
+    ApiList<LedgerSummary> FindLedgersAsync(
+        LedgerQuery? query = null, int pageSize = SynodClient.MaxPage, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException("This client lists ledgers only as a whole.");
+
     /// <inheritdoc cref="SynodClient.ReadLedgerAsync"/>
     Task<LedgerDetails> ReadLedgerAsync(LedgerName name, CancellationToken cancellationToken = default);
 

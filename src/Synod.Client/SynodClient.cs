@@ -59,6 +59,17 @@ public sealed partial class SynodClient : ISynodClient
     public async Task<IReadOnlyList<LedgerSummary>> ListLedgersAsync(CancellationToken cancellationToken = default) =>
         (await _sender.AskAsync(ApiRequest.Get(ApiPath.Ledgers), WireJson.Default.LedgerList, cancellationToken)).Ledgers;
 
+    /// <summary>Ledgers by name, fetched in pages. The service must be of version 1.5 or later.</summary>
+    /// <param name="query">Which ledgers; null for all that are not deleted.</param>
+    /// <param name="pageSize">How many ledgers to ask for at a time, 1 to <see cref="MaxPage"/>.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    public ApiList<LedgerSummary> FindLedgersAsync(
+        LedgerQuery? query = null, int pageSize = MaxPage, CancellationToken cancellationToken = default) =>
+        ListOf<LedgerList, LedgerSummary>(
+            ApiPath.Ledgers, WireJson.Default.LedgerList, cancellationToken, query?.Prefix is { } prefix ? Query("prefix", prefix) : "",
+            query?.Search is { } search ? Query("search", search) : "", query?.IncludesDeleted == true ? "deleted=true" : "",
+            PageSizeQuery(pageSize));
+
     /// <summary>A ledger with the newest block of each shard.</summary>
     public async Task<LedgerDetails> ReadLedgerAsync(LedgerName name, CancellationToken cancellationToken = default) =>
         await _sender.AskAsync(ApiRequest.Get(ApiPath.Ledger(name)), SynodJson.Default.LedgerDetails, cancellationToken);

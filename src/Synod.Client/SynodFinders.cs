@@ -13,6 +13,30 @@ public static class SynodFinders
         return OrNullAsync(client.ReadLedgerAsync(name, cancellationToken), "ledger-not-found");
     }
 
+    /// <summary>
+    /// A ledger as the list has it; null if there is none that the caller may see. A key for only some accounts may read this too.
+    /// </summary>
+    public static async Task<LedgerSummary?> FindListedLedgerAsync(
+        this ISynodClient client, LedgerName name, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(client);
+        try
+        {
+            // A name comes before all others that begin with it.
+            await foreach (var first in client.FindLedgersAsync(new LedgerQuery { Prefix = name.Value }, pageSize: 1, cancellationToken))
+            {
+                return first.Name == name ? first : null;
+            }
+
+            return null;
+        }
+        catch (Exception e) when (e is NotSupportedException or SynodProblemException { Status: 400 })
+        {
+            // Versions before 1.5 have only the whole list.
+            return (await client.ListLedgersAsync(cancellationToken)).FirstOrDefault(listed => listed.Name == name);
+        }
+    }
+
     /// <summary>An account, now or at a past point; null if the ledger has, or had, none of that name.</summary>
     public static Task<AccountDetails?> FindAccountAsync(
         this ISynodClient client, LedgerName ledger, AccountId id, ReadPoint? at = null, bool local = false,

@@ -16,7 +16,7 @@ public static class SynodPeriods
         ArgumentNullException.ThrowIfNull(client);
 
         // A key restricted to some accounts may list ledgers, but not read one. For an unlisted ledger, the read throws the right error.
-        var zone = (await client.ListLedgersAsync(cancellationToken)).FirstOrDefault(listed => listed.Name == ledger)?.TimeZone
+        var zone = (await client.FindListedLedgerAsync(ledger, cancellationToken))?.TimeZone
             ?? (await client.ReadLedgerAsync(ledger, cancellationToken)).TimeZone;
         if (!LedgerCalendar.TryFind(zone, out var calendar))
         {

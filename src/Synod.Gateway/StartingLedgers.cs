@@ -89,6 +89,10 @@ public sealed partial class StartingLedgers : ILedgerService
         Ledgers.ListLedgersAsync(cancellationToken);
 
     /// <inheritdoc/>
+    public ValueTask<IReadOnlyList<LedgerInfo>> FindLedgersAsync(ListLedgers query, CancellationToken cancellationToken) =>
+        Ledgers.FindLedgersAsync(query, cancellationToken);
+
+    /// <inheritdoc/>
     public ValueTask<LedgerView?> FindLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
         Ledgers.FindLedgerAsync(name, cancellationToken);
 

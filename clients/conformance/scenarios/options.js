@@ -12,6 +12,10 @@ export default [{
     await connect({ ledger: `${ledger}-prague` });
     await gives(['create', { shards: 3, timeZone: 'Europe/Prague' }], { shards: 3, isNew: true });
     assert.ok((await gives(['ledgers'])).some(one => one.name === `${ledger}-prague`));
+    await connect({ ledger: `${ledger}-pilsen` });
+    await gives(['create', {}], { isNew: true });
+    await gives(['findLedgers', { prefix: `${ledger}-p`, limit: 1 }], [{ name: `${ledger}-pilsen` }, { name: `${ledger}-prague` }]);
+    await connect({ ledger: `${ledger}-prague` });
     const rules = [{ accounts: 'bank', asset: 'EUR/2', overdraft: 'unlimited', with: ['ada'] }, { accounts: '*', asset: 'EUR/2' }];
     await gives(['setChart', { rules, revision: 0 }], { revision: 1 });
     await gives(['chart'], { rules });

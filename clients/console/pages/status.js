@@ -4,21 +4,37 @@
 import { ask, pause } from '../api.js';
 import { fact, failure, h, isAbort, put } from '../dom.js';
 import { count, time } from '../format.js';
-import { acceptors, shardTable, state, troublesOf } from '../shards.js';
+import { findLedger } from '../listing.js';
+import { acceptors, shardTable, shownAmong, state, troublesOf } from '../shards.js';
 import { table } from '../table.js';
 
 const REFRESH_MILLISECONDS = 5_000;
 
 /**
- * @param {Promise<Api.Ledger[]>} listed It may take long while the service is in trouble.
+ * @param {Promise<Api.Ledger[]>} listed The first ledgers. They may take long while the service is in trouble.
  * @param {AbortSignal} signal
  */
 export function status(listed, signal) {
   const place = h('div', { 'aria-busy': 'true' }, h('p.quiet', 'Loading …'));
+  /** @type {Map<string, Promise<Api.Ledger | undefined>>} */
+  const asked = new Map();
+
+  /** @param {Api.Status} service Only the column of backups needs the ledgers of its shards. */
+  async function ledgersOf({ shards, lastBackup }) {
+    const first = await listed;
+    for (const { ledger } of lastBackup ? shownAmong(shards) : []) {
+      if (!asked.has(ledger) && !first.some(one => one.name === ledger)) {
+        asked.set(ledger, findLedger(ledger, signal).catch(() => undefined));
+      }
+    }
+
+    return [...first, ...(await Promise.all(asked.values())).filter(one => one !== undefined)];
+  }
+
   async function refresh() {
     for (let shown = ''; ; await pause(REFRESH_MILLISECONDS, signal)) {
       const answer = await ask('/status', signal).catch(error => isAbort(error) ? Promise.reject(error) : error);
-      const ledgers = await Promise.race([listed, pause(1_000, signal).then(() => [])]);
+      const ledgers = await Promise.race([answer instanceof Error ? [] : ledgersOf(answer), pause(1_000, signal).then(() => [])]);
       const content = h('div', answer instanceof Error ? failure(answer) : report(answer, ledgers));
 
       // Only a change replaces the page, so that a selection and a screen reader keep their place.

@@ -68,7 +68,7 @@ async function* withoutKeys(page, front) {
     await read(page, address);
     return [name, page];
   };
-  front.lie = (path, body) => path === '/v1/ledgers' ? '{"ledgers":[]}' : body;
+  front.lie = (path, body) => path.startsWith('/v1/ledgers?') ? '{"ledgers":[]}' : body;
   yield await at('first-visit', '/');
   front.lie = (_, body) => body;
   yield await at('ledgers', '/ledgers');

@@ -40,21 +40,25 @@ promise('keys load by pages, are searched by the service, and show their maker a
   assert.deepEqual(await page.locator('tbody th').allInnerTexts(), ['tenant-204']);
 });
 
-promise('of 10,000 ledgers a page is drawn, and one is found, without a request for each', async ({ visit, frontOf }) => {
-  const front = await frontOf(open);
-  const { ledgers } = await open.send('GET', '/ledgers');
-  const many = Array.from({ length: 10_000 }, (_, i) => ({ ...ledgers[0], name: i < 9_999 ? `tenant-${i}` : 'demo' }));
-  front.lie = (path, body) => path === '/v1/ledgers' ? JSON.stringify({ ledgers: many }) : body;
+promise('of many ledgers a page is read, and one beyond it is found and opened', async ({ visit, frontOf }) => {
+  const server = await serve('crowded');
+  await Promise.all(Array.from({ length: 105 }, (_, i) => server.send('PUT', `/ledgers/tenant-${100 + i}`)));
+  const front = await frontOf(server);
   const page = await visit(front);
   const user = plain(page);
-  await page.clock.setFixedTime(Date.now());
-  has(await read(page, '/'), '10,000 ledgers');
+  await read(page, '/');
   assert.equal(await page.locator('tbody tr').count(), 100);
-  await user.fill('Name contains', 'DEM');
-  has(await user.press('Show'), '1 ledger ');
-  assert.deepEqual(front.asked.splice(0).filter(one => one.includes('/v1/ledgers/')), []);
-  has(await user.follow('demo'), 'Trial balance');
-  assert.ok(!front.asked.includes('GET /v1/ledgers'));
+  await user.fill('Name contains', 'T-204');
+  await user.press('Show');
+  assert.deepEqual(await page.locator('tbody th').allInnerTexts(), ['tenant-204']);
+  assert.deepEqual(front.asked.filter(one => one.includes('/v1/ledgers') && !one.includes('limit=')), []);
+  has(await user.follow('tenant-204'), 'First visit');
+  assert.ok(!(await read(page, '/ledgers')).includes('lost a ledger'));
+
+  // As a service of an older version does.
+  await page.route('**/v1/ledgers?*', route => route.fulfill({ status: 400, json: {} }));
+  await read(page, '/ledgers?search=203');
+  assert.deepEqual(await page.locator('tbody th').allInnerTexts(), ['tenant-203']);
 });
 
 promise('a sealed ledger offers no action, and a deleted one is not called lost', async ({ visit }) => {

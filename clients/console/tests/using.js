@@ -158,7 +158,7 @@ promise('an operator sees leader, acceptors, lag and warnings, also while the le
   const front = await frontOf(open);
   front.lie = (path, body) => {
     if (path !== '/v1/status') {
-      return path === '/v1/ledgers' ? new Promise(() => {}) : body;
+      return path.startsWith('/v1/ledgers?') ? new Promise(() => {}) : body;
     }
 
     const status = JSON.parse(body);

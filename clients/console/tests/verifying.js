@@ -261,7 +261,7 @@ promise('a new user verifies a payment in two clicks, and a change of the signin
   has(await read(page, '/'), 'Chain verified in this browser', 'Debits equal credits');
   has(await read(page, '/ledgers/demo/verify'), 'replaced');
 
-  front.lie = (path, body) => path === '/v1/ledgers' ? '{"ledgers":[]}' : body;
+  front.lie = (path, body) => path.startsWith('/v1/ledgers?') ? '{"ledgers":[]}' : body;
   await read(page, '/');
   await alarms(page, 'The service has lost a ledger');
   await server.stop();
@@ -282,7 +282,7 @@ promise('a file is verified without being sent, and a changed one is refused', a
   await alarms(page, 'This file proves nothing', 'do not lead to the root that was signed');
   await drop(page, 'letter.txt', 'Dear Ada');
   await alarms(page, 'This file proves nothing');
-  assert.deepEqual(new Set(front.asked.filter(one => one.includes('/v1/') && one !== 'GET /v1/ledgers')),
+  assert.deepEqual(new Set(front.asked.filter(one => one.includes('/v1/') && !one.startsWith('GET /v1/ledgers?'))),
     new Set(['GET /v1/caller', 'GET /v1/ledgers/demo/key/changes']));
 });
 

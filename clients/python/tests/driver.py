@@ -83,6 +83,9 @@ class Driver:
     def ledgers(self) -> object:
         return self.client.ledgers()
 
+    def find_ledgers(self, query: dict[str, Any]) -> object:
+        return self.client.find_ledgers(**query)
+
     def events(self, count: int, query: object) -> object:
         return settled(self.books.events(**native("", query)), count)
 

@@ -25,6 +25,11 @@ export class Synod {
   async ledgers(): Promise<api.LedgerSummary[]> {
     return (await this.#ledgers.get('LedgerList')).ledgers;
   }
+
+  /** Ledgers by name, page after page. The service must be of version 1.5 or later. */
+  findLedgers(filter: api.LedgerFilter = {}): AsyncGenerator<api.LedgerSummary, void> {
+    return this.#ledgers.list('LedgerList', filter, page => page.ledgers);
+  }
 }
 
 export class Ledger {

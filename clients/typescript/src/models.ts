@@ -520,6 +520,8 @@ export interface LedgerSummary {
 /** The ledgers, by name. */
 export interface LedgerList {
   ledgers: LedgerSummary[];
+  /** The cursor of the next page; absent at the end. Left out if null. */
+  next?: string | null;
 }
 
 /** The newest block of a shard. */
@@ -1128,6 +1130,20 @@ export interface JournalFilter {
   effectiveFrom?: When;
   /** Only postings with an earlier effective date than this. */
   effectiveBefore?: When;
+  /** How many to ask for in one request, 1 to 1,000. A list goes on with further requests. */
+  limit?: number;
+  /** The value of next from the previous page. */
+  cursor?: string;
+}
+
+/** The query parameters of the operation ListLedgers. */
+export interface LedgerFilter {
+  /** Only ledgers whose names begin with this. */
+  prefix?: string;
+  /** Only ledgers whose names contain this, in upper or lower case. */
+  search?: string;
+  /** true: also the ledgers that were purged. */
+  deleted?: boolean;
   /** How many to ask for in one request, 1 to 1,000. A list goes on with further requests. */
   limit?: number;
   /** The value of next from the previous page. */

@@ -8,7 +8,7 @@ import { decode, encode, plain, queryOf, segmentOf } from './wire.js';
  */
 export type Written<T> = T & { isNew: boolean };
 
-type Paged = { [Name in keyof Answers]: Answers[Name] extends { next: string | null } ? Name : never }[keyof Answers];
+type Paged = { [Name in keyof Answers]: Required<Answers[Name]> extends { next: string | null } ? Name : never }[keyof Answers];
 
 export const MAX_PAGE = 1_000;
 

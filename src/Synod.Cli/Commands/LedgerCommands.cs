@@ -60,11 +60,21 @@ internal static class LedgerCommands
     private static Command BuildList(CommonOptions options)
     {
         var deleted = new Option<bool>("--deleted") { Description = "Also list the ledgers that were purged." };
-        return options.Online(new Command("list", "List all ledgers.") { deleted }).Does(options, async session =>
+        var prefix = Parsed.Option("--prefix", "TEXT", "Only ledgers whose names begin with this.", text => text);
+        var search = Parsed.Option("--search", "TEXT", "Only ledgers whose names contain this.", text => text);
+        var limit = Parsed.Option<int?>(
+            "--limit", "N", "The maximum number of ledgers to show. Default: all.",
+            text => Parsed.Whole<int>(text) is > 0 and var most ? most : throw new FormatException("A limit is at least 1."));
+        var command = new Command("list", "List the ledgers by name.") { prefix, search, limit, deleted };
+        return options.Online(command).Does(options, async session =>
         {
-            var ledgers = session.Get(deleted)
-                ? await session.Client.ListAllLedgersAsync(session.Cancel)
-                : await session.Client.ListLedgersAsync(session.Cancel);
+            var query = new LedgerQuery
+            {
+                Prefix = session.Get(prefix),
+                Search = session.Get(search),
+                IncludesDeleted = session.Get(deleted),
+            };
+            var ledgers = await ListAsync(session, query, session.Get(limit));
             string[] columns = ledgers.Any(l => l.State is not null)
                 ? ["ledger", ">shards", "created", "state"]
                 : ["ledger", ">shards", "created"];
@@ -77,6 +87,15 @@ internal static class LedgerCommands
                 }[..columns.Length])));
         });
     }
+
+    // Without a filter or a limit, it sends the request that services before 1.5 answer too.
+    private static async Task<IReadOnlyList<LedgerSummary>> ListAsync(CommandSession session, LedgerQuery query, int? limit) =>
+        query is not { Prefix: null, Search: null } || limit is not null
+            ? await session.Client.FindLedgersAsync(query, Math.Min(limit ?? int.MaxValue, SynodClient.MaxPage), session.Cancel)
+                .Take(limit ?? int.MaxValue).ToListAsync()
+            : await (query.IncludesDeleted
+                ? session.Client.ListAllLedgersAsync(session.Cancel)
+                : session.Client.ListLedgersAsync(session.Cancel));
 
     private static Command BuildHeads(CommonOptions options)
     {

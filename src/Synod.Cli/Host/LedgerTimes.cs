@@ -24,8 +24,7 @@ internal static partial class LedgerTimes
         try
         {
             // Uses the list of ledgers, which even a key restricted to some accounts may read.
-            var ledgers = await session.Client.ListLedgersAsync(either.Token);
-            return CalendarOf(ledgers.FirstOrDefault(listed => listed.Name == ledger)?.TimeZone);
+            return CalendarOf((await session.Client.FindListedLedgerAsync(ledger, either.Token))?.TimeZone);
         }
         catch (Exception exception) when (exception is SynodException or OperationCanceledException)
         {

@@ -100,8 +100,9 @@ internal sealed partial class ConsoleRelay(Uri address, TimeProvider time) : IDi
         try
         {
             var client = new SynodClient(transport, new SynodClientOptions { ApiKey = key, Retry = new() { MaxAttempts = 3 } });
-            var ledgers = await client.ListLedgersAsync(http.RequestAborted);
-            var found = ledgers.FirstOrDefault(ledger => ledger.Name.Value.Equals(http.Request.RouteValues["ledger"]));
+            var found = LedgerName.TryParse(http.Request.RouteValues["ledger"] as string, out var name)
+                ? await client.FindListedLedgerAsync(name, http.RequestAborted)
+                : null;
             await (found is null ? RefuseAsync(http, 404, "There is no such ledger.")
                 : LedgerCalendar.TryFind(found.TimeZone, out var calendar)
                     ? PreviewEndpoint.AnswerLocallyAsync(http, kind, client, new ImportLedger(found.Name, calendar), time)

@@ -85,7 +85,27 @@ public sealed record SeenBlock(int Shard, ulong Height, Hash256 Hash);
 internal sealed record AcceptedClock(long Seconds);
 
 /// <summary>The ledgers, by name.</summary>
-internal sealed record LedgerList(IReadOnlyList<LedgerSummary> Ledgers);
+internal sealed record LedgerList(IReadOnlyList<LedgerSummary> Ledgers) : IPage<LedgerSummary>
+{
+    /// <summary>The cursor of the next page; absent at the end.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Next { get; init; }
+
+    IReadOnlyList<LedgerSummary> IPage<LedgerSummary>.Items => Ledgers;
+}
+
+/// <summary>Which ledgers are listed.</summary>
+public sealed record LedgerQuery
+{
+    /// <summary>The exact beginning of the name; null for any.</summary>
+    public string? Prefix { get; init; }
+
+    /// <summary>A text that the name contains, in any case; null for any.</summary>
+    public string? Search { get; init; }
+
+    /// <summary>True to list deleted ledgers too.</summary>
+    public bool IncludesDeleted { get; init; }
+}
 
 /// <summary>An erasure of metadata.</summary>
 /// <param name="Entries">How many entries had metadata, whether it was erased now or earlier.</param>
@@ -115,7 +135,12 @@ public sealed record ChartDetails(int Revision, bool Complete, IReadOnlyList<Cha
 /// <summary>The shards that have grown.</summary>
 /// <param name="Now">The service's clock when it read the heights.</param>
 /// <param name="Heads">The shards, by ledger and number.</param>
-public sealed record HeadList(Timestamp Now, IReadOnlyList<HeadSummary> Heads);
+public sealed record HeadList(Timestamp Now, IReadOnlyList<HeadSummary> Heads)
+{
+    /// <summary>The cursor of the next page; absent at the end.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Next { get; init; }
+}
 
 /// <summary>The height of a shard.</summary>
 /// <param name="Ledger">The ledger.</param>

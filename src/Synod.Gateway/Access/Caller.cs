@@ -41,6 +41,13 @@ internal sealed class Caller(string name, ValueList<Permission> may, bool hasTok
         (permission.Ledger is not { } of || ledger is null || of == ledger)
         && (permission with { Accounts = null }).Covers(right == Right.Write ? Right.Debit : right, permission.Ledger));
 
+    /// <summary>The ledgers of which the caller may read at least some accounts; null for all ledgers.</summary>
+    public LedgerName[]? ReadableLedgers()
+    {
+        var named = may.Where(one => (one with { Accounts = null }).Covers(Right.Read, one.Ledger)).Select(one => one.Ledger).ToList();
+        return named.Contains(null) ? null : [.. named.OfType<LedgerName>()];
+    }
+
     /// <summary>True if the caller may read an account.</summary>
     public bool MayRead(LedgerName ledger, AccountId account) =>
         may.Any(permission => permission.Covers(Right.Read, ledger, account.Value));

@@ -19,14 +19,24 @@ internal static class HeadEndpoints
             Tag = "Blocks",
             Summary = "Lists the heights of the shards of all ledgers",
             Description = "They may be a second old. A shard is left out while it has no leader.",
-            Query = [new("since", "An RFC 3339 time: only shards whose newest block is later.", Format: Formats.Time)],
+            Query =
+            [
+                new("since", "An RFC 3339 time: only shards whose newest block is later.", Format: Formats.Time),
+                QueryDoc.LedgerLimit, QueryDoc.Cursor,
+            ],
         });
     }
 
     private static async Task<IResult> ReadAsync(CachedCall<ShardHeads> heads, GatewayCall call)
     {
-        var since = call.Query.Time("since");
+        var (since, (after, limit)) = (call.Query.Time("since"), call.Query.LedgerPage());
         call.Errors.ThrowIfAny();
-        return Answers.Json(Details.Of((await heads.Ask().Answer.WaitAsync(call.Http.RequestAborted)).Since(since)));
+        var all = Details.Of((await heads.Ask().Answer.WaitAsync(call.Http.RequestAborted)).Since(since));
+        var found = all.Heads.Where(head => string.CompareOrdinal(head.Ledger.Value, after?.Value) > 0)
+            .GroupBy(head => head.Ledger).Take(limit + 1).ToArray();
+        return Answers.Json(new HeadList(all.Now, [.. found.Take(limit).SelectMany(shards => shards)])
+        {
+            Next = found.Length > limit ? found[limit - 1].Key.Value : null,
+        });
     }
 }

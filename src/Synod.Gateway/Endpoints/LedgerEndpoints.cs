@@ -29,7 +29,12 @@ internal static class LedgerEndpoints
             Id = "ListLedgers",
             Tag = Tag,
             Summary = "Lists the ledgers by name",
-            Query = [QueryDoc.Deleted],
+            Query =
+            [
+                new("prefix", "Only ledgers whose names begin with this."),
+                new("search", "Only ledgers whose names contain this, in upper or lower case."),
+                QueryDoc.Deleted, QueryDoc.States, QueryDoc.LedgerLimit, QueryDoc.Cursor,
+            ],
             ChecksCaller = true,
             OtherType = Answers.CsvType,
         });
@@ -155,15 +160,16 @@ internal static class LedgerEndpoints
 
     // A name is never used twice, so creating an existing ledger is a repeat or a conflict, and writes nothing.
     private static async Task<bool> IsThereForCallerAsync(GatewayCall call, LedgerName name) =>
-        call.Caller.MayForSome(Right.Read, name) && (await call.ListLedgersAsync()).Any(ledger => ledger.Name == name);
+        call.Caller.MayForSome(Right.Read, name) && await call.FindListedAsync(name) is not null;
 
     private static async Task<IResult> ListAsync(GatewayCall call)
     {
-        var all = await (call.Query.IncludesDeleted() ? call.ListAllLedgersAsync() : call.ListLedgersAsync());
-        var ledgers = all.Where(ledger => call.Caller.MayForSome(Right.Read, ledger.Name)).ToArray();
+        var query = call.Query.Ledgers() with { Among = call.Caller.ReadableLedgers() };
+        call.Errors.ThrowIfAny();
+        var (ledgers, next) = await call.ReadLedgerPageAsync(query);
         return Answers.PrefersCsv(call.Http)
-            ? Answers.Csv(call.Http, CsvTables.Ledgers, ledgers)
-            : Answers.Json(new LedgerList([.. ledgers.Select(Details.Of)]));
+            ? Answers.Csv(call.Http, CsvTables.Ledgers, ledgers, next?.Value)
+            : Answers.Json(new LedgerList([.. ledgers.Select(Details.Of)]) { Next = next?.Value });
     }
 
     private static async Task<IResult> AcceptClockAsync(GatewayCall call) =>

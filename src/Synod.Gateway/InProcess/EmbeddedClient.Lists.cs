@@ -13,6 +13,17 @@ internal sealed partial class EmbeddedClient
 {
     private static readonly TimeSpan EventTimeout = TimeSpan.FromSeconds(15);
 
+    public ApiList<LedgerSummary> FindLedgersAsync(LedgerQuery? query, int pageSize, CancellationToken cancellationToken)
+    {
+        CheckPageSize(pageSize);
+        var first = new ListLedgers(
+            pageSize, null, query?.Prefix ?? "", query?.Search ?? "", query?.IncludesDeleted == true ? ListLedgers.AllStates : null);
+        return new EmbeddedList<(IReadOnlyList<LedgerInfo> Ledgers, LedgerName? Next), LedgerSummary>(
+            token => PagesAsync<(IReadOnlyList<LedgerInfo> Ledgers, LedgerName? Next), LedgerName>(
+                (call, after) => call.ReadLedgerPageAsync(first with { After = after }), page => page.Next, token),
+            page => page.Ledgers.Select(Details.Of), (page, _) => new(CsvTables.Ledgers.Write(page.Ledgers)), cancellationToken);
+    }
+
     public ApiList<AccountSummary> ListAccountsAsync(
         LedgerName ledger, string prefix, Asset? asset, int pageSize, CancellationToken cancellationToken) =>
         SearchAccountsAsync(ledger, "", prefix, asset, pageSize, cancellationToken);
@@ -200,6 +211,11 @@ internal sealed partial class EmbeddedClient
 
     private static void CheckPageSize(int limit) => Failures.ThrowIfMalformed(
         limit is < 1 or > SynodClient.MaxPage ? $"A limit is a whole number from 1 to {SynodClient.MaxPage}." : null);
+
+    private Task<IReadOnlyList<LedgerSummary>> ListLedgersAsync(LedgerState[]? states, CancellationToken cancellationToken) =>
+        AskAsync<IReadOnlyList<LedgerSummary>>(
+            async call => [.. (await call.ListLedgersAsync(new ListLedgers(int.MaxValue, States: states))).Select(Details.Of)],
+            cancellationToken);
 
     private async IAsyncEnumerable<TPage> PagesAsync<TPage, TPlace>(
         Func<LedgerCall, TPlace?, Task<TPage>> read, Func<TPage, TPlace?> next,

@@ -27,8 +27,7 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
     }
 
     public Task<IReadOnlyList<LedgerSummary>> ListLedgersAsync(CancellationToken cancellationToken) =>
-        AskAsync<IReadOnlyList<LedgerSummary>>(
-            async call => [.. (await call.ListLedgersAsync()).Select(Details.Of)], cancellationToken);
+        ListLedgersAsync(states: null, cancellationToken);
 
     public Task<LedgerDetails> ReadLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
         AskAsync(call => call.ReadLedgerAsync(name), cancellationToken);
@@ -46,7 +45,7 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
         AskAsync(async call => Details.Of(await call.ReadDeletionAsync(name), keys: null), cancellationToken);
 
     public Task<IReadOnlyList<LedgerSummary>> ListAllLedgersAsync(CancellationToken cancellationToken) =>
-        AskAsync<IReadOnlyList<LedgerSummary>>(async call => [.. (await call.ListAllLedgersAsync()).Select(Details.Of)], cancellationToken);
+        ListLedgersAsync(ListLedgers.AllStates, cancellationToken);
 
     public Task<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) =>
         AskAsync(call => call.SendAsync(new AcceptClockCommand()), cancellationToken);

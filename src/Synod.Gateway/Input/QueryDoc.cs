@@ -147,6 +147,13 @@ internal sealed record QueryDoc(
 
     public static QueryDoc Deleted { get; } = new("deleted", "true: also the ledgers that were purged.", "false", ["true", "false"]);
 
+    public static QueryDoc States { get; } = new(
+        "state", "Only ledgers in this state, whatever deleted says. Repeat it for several states.",
+        Choices: [.. ListLedgers.AllStates.Select(WireNames.Of)], MaxTimes: ListLedgers.AllStates.Length);
+
+    public static QueryDoc LedgerLimit { get; } = new(
+        "limit", "The most ledgers of the page. Without it, all are listed.", Max: ReadStatement.MaxLimit);
+
     public static QueryDoc Witnessed { get; } = new(
         "witnessed", "true: every part has the cosignatures of a quorum of witnesses. It waits for them, 15 seconds at most.", "false",
         ["true", "false"]);

@@ -61,7 +61,22 @@ internal sealed class QueryInput
 
     public bool IsWitnessed() => Flag(QueryDoc.Witnessed.Name) ?? false;
 
-    public bool IncludesDeleted() => Flag(QueryDoc.Deleted.Name) ?? false;
+    /// <summary>Which ledgers are to be listed.</summary>
+    public ListLedgers Ledgers()
+    {
+        var (after, limit) = LedgerPage();
+        var unlessNamed = Flag(QueryDoc.Deleted.Name) == true ? ListLedgers.AllStates : null;
+        LedgerState[] named = [.. _query[QueryDoc.States.Name].Select(StateOf)];
+        return new ListLedgers(limit, after, One("prefix") ?? "", One("search") ?? "", named.Length > 0 ? named : unlessNamed);
+
+        LedgerState StateOf(string? text) => Array.FindAll(ListLedgers.AllStates, state => WireNames.Of(state) == text) is [var found]
+            ? found
+            : Wrong<LedgerState>(QueryDoc.States.Name, $"A state is one of {string.Join(", ", QueryDoc.States.Choices!)}");
+    }
+
+    /// <summary>The name after which a page of ledgers begins, and its size.</summary>
+    public (LedgerName? After, int Limit) LedgerPage() => (
+        Read<LedgerName>("cursor", LedgerName.TryParse, "A cursor is the value of next from the previous page"), Limit(Array.MaxLength));
 
     /// <summary>The entry with which a proven statement begins; 0 for the account's opening.</summary>
     public ulong From() => Read<ulong>("from", PathInput.TryParseWhole, "This is the index of an entry") ?? 0;

@@ -21,6 +21,8 @@ internal static class WireNames
         ("metadata-changed", EventKinds.MetadataChanged),
     ];
 
+    public static string Of(LedgerState state) => state.ToString().ToLowerInvariant();
+
     public static string Of(NormalSide side) => side == NormalSide.Debit ? "debit" : "credit";
 
     public static string Of(AccountStatus status) => status switch

@@ -18,8 +18,19 @@ internal abstract partial class LedgerCall
     /// <summary>Asks for something that may be large.</summary>
     public virtual Task<T> AskInTurnAsync<T>(LedgerName ledger, ILedgerQuestion<T> question) => AskAsync(ledger, question);
 
-    public Task<IReadOnlyList<LedgerInfo>> ListLedgersAsync() =>
-        ReadAsync("list-ledgers", null, (ledgers, token) => ledgers.ListLedgersAsync(token));
+    public Task<IReadOnlyList<LedgerInfo>> ListLedgersAsync(ListLedgers query) =>
+        ReadAsync("list-ledgers", null, (ledgers, token) => ledgers.FindLedgersAsync(query, token));
+
+    /// <summary>A page of ledgers, and its last name if more follow.</summary>
+    public async Task<(IReadOnlyList<LedgerInfo> Ledgers, LedgerName? Next)> ReadLedgerPageAsync(ListLedgers query)
+    {
+        var found = await ListLedgersAsync(query with { Limit = query.Limit + 1 });
+        return found.Count > query.Limit ? (found.Take(query.Limit).ToArray(), found[query.Limit - 1].Name) : (found, null);
+    }
+
+    /// <summary>A ledger as the list has it; null if there is none. That needs none of its shards.</summary>
+    public async Task<LedgerInfo?> FindListedAsync(LedgerName ledger) =>
+        (await ListLedgersAsync(new ListLedgers(1, Among: [ledger]))).SingleOrDefault();
 
     /// <summary>Asks for a ledger's calendar. That needs none of the ledger's shards.</summary>
     /// <exception cref="UnavailableException">This machine does not know the ledger's time zone.</exception>
@@ -46,9 +57,6 @@ internal abstract partial class LedgerCall
 
     public Task<DeletionStatus> ReadDeletionAsync(LedgerName ledger) =>
         ReadAsync("find-deletion", ledger, (ledgers, token) => ledgers.Deletions.FindAsync(ledger, token));
-
-    public Task<IReadOnlyList<LedgerInfo>> ListAllLedgersAsync() =>
-        ReadAsync("list-ledgers", null, (ledgers, token) => ledgers.Deletions.ListAsync(token));
 
     public async Task<LedgerDetails> CloseBooksAsync(LedgerName ledger, Timestamp before)
     {

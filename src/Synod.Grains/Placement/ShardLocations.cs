@@ -30,6 +30,9 @@ internal sealed class ShardLocations(LedgerSilos silos)
     /// <summary>This silo.</summary>
     public SiloAddress Here => silos.Here;
 
+    /// <inheritdoc cref="LedgerSilos.HasOlder"/>
+    public bool HasOlder => silos.HasOlder;
+
     /// <summary>The silo that leads a shard; null while the cluster has no active silo.</summary>
     /// <param name="shard">The key of its grain.</param>
     public SiloAddress? LeaderOf(string shard) => RanksOf(shard) is [var first, ..] ranks

@@ -46,10 +46,12 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
     public async ValueTask ConfirmAsync(CancellationToken cancellationToken) =>
         _confirmed.Raise(await AskAsync(shard => shard.ConfirmAsync(cancellationToken), cancellationToken));
 
-    public ValueTask<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) =>
-        question is ShardQuestion<StepFacts> { IsSmall: true } facts
-            ? GatherAsync<T>(new FactsCall(facts), cancellationToken)
-            : AskAsync(shard => shard.AskAsync(question, cancellationToken), cancellationToken);
+    public ValueTask<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) => question switch
+    {
+        ShardQuestion<StepFacts> { IsSmall: true } facts => GatherAsync<T>(new FactsCall(facts), cancellationToken),
+        ListLedgers list when places.HasOlder => SelectAsync<T>(list, cancellationToken),
+        _ => AskAsync(shard => shard.AskAsync(question, cancellationToken), cancellationToken),
+    };
 
     public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) =>
         AskAsync(shard => shard.AcceptClockAsync(cancellationToken), cancellationToken);
@@ -101,6 +103,10 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
 
     public ValueTask<MetadataErasure?> EraseMetadataAsync(MetadataOwner owner, CancellationToken cancellationToken) =>
         AskAsync(shard => shard.EraseMetadataAsync(owner, cancellationToken), cancellationToken);
+
+    // A silo of 1.4 can only send the whole list.
+    private async ValueTask<T> SelectAsync<T>(ListLedgers list, CancellationToken cancellationToken) =>
+        (T)list.SelectFrom(await LedgersAsync(cancellationToken));
 
     private async Task<IReadOnlyList<CommandResult>?> SendAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)

@@ -158,10 +158,9 @@ internal sealed partial class ShardGrain(
     // Looks up a ledger that was created a moment ago. Leadership is confirmed first, since a deposed leader may not know the ledger.
     private async Task<LedgerInfo> AskLedgerAsync(LedgerName ledger, CancellationToken cancellationToken)
     {
-        var directory = new GrainShard(GrainFactory, places, ShardKey.Directory, options, _log);
+        IShard directory = new GrainShard(GrainFactory, places, ShardKey.Directory, options, _log);
         await directory.ConfirmAsync(cancellationToken);
-        var ledgers = await directory.LedgersAsync(cancellationToken);
-        return ledgers.SingleOrDefault(l => l.Name == ledger) ?? throw new LedgerNotFoundException(ledger.Value);
+        return await directory.FindListedAsync(ledger, cancellationToken) ?? throw new LedgerNotFoundException(ledger.Value);
     }
 
     /// <summary>All shards of the ledger: this one itself, and the others as grains.</summary>

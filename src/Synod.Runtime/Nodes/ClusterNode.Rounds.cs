@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using Synod.Consensus;
 
@@ -8,6 +9,9 @@ public sealed partial class ClusterNode
 {
     private static readonly TimeSpan RoundPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan NotesPause = TimeSpan.FromMinutes(1);
+
+    // The position of each other node's last answer, by the number of its acceptor.
+    private readonly ConcurrentDictionary<int, string?> _positions = [];
 
     // Written by the rounds, read by any thread.
     private volatile string[] _silent = [];
@@ -21,6 +25,9 @@ public sealed partial class ClusterNode
         new(UnavailableReason.Starting, "The machine has not compared its votes with those of all others yet.");
 
     private long _fetched;
+
+    // The notes that the disk has. Guarded by _noting.
+    private NodeNotes? _noted;
 
     /// <summary>What the last round found missing, for operators: other nodes, and votes of this one.</summary>
     public IReadOnlyList<string> Missing => [.. _silent, .. new[] { MissingVotes, _notesFailure }.OfType<string>()];
@@ -111,7 +118,9 @@ public sealed partial class ClusterNode
     private async ValueTask<HeardVotes> AskProgressAsync(int number, CancellationToken cancellationToken)
     {
         var (peer, store) = (PeerOf(number), _description.Store!);
-        Heard(number).Add(await peer.HeardAsync(store, number, cancellationToken));
+        var (marks, position) = await peer.HeardAfterAsync(store, number, _positions.GetValueOrDefault(number), cancellationToken);
+        Heard(number).Add(marks);
+        _positions[number] = position;
 
         // Slot 0 never has a record. The read fails if the node answers and its acceptor is lost.
         await peer.VotesOf(store, number).ReadAsync(ShardKey.Directory, default, cancellationToken);
@@ -172,12 +181,23 @@ public sealed partial class ClusterNode
         await _noting.WaitAsync(CancellationToken.None);
         try
         {
-            await disk.WriteNotesAsync(Notes);
+            var (notes, before) = (Notes, _noted);
+            if (before is null || before.Heard.Count != notes.Heard.Count || !before.Heard.Zip(notes.Heard, AreSame).All(same => same)
+                || !AreSame(before.Whole, notes.Whole))
+            {
+                // A write that fails may leave either version.
+                _noted = null;
+                await disk.WriteNotesAsync(notes);
+                _noted = notes;
+            }
         }
         finally
         {
             _noting.Release();
         }
+
+        static bool AreSame<T>(IReadOnlyDictionary<ShardKey, T> one, IReadOnlyDictionary<ShardKey, T> other) =>
+            one.Count == other.Count && one.All(other.Contains);
     }
 
     // A full disk must not stop a node that can still serve.

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
 using Synod.Consensus;
 
 namespace Synod.Runtime;
@@ -24,6 +25,9 @@ public sealed partial class ClusterNode(
     private const string Majority = "a majority of the machines";
 
     private readonly ConcurrentDictionary<int, HeardVotes> _heard = [];
+
+    // Random, since each process numbers the changes of its marks anew.
+    private readonly string _process = Shard.DrawProposerId(entropy).Value.ToString("x", CultureInfo.InvariantCulture);
     private readonly SemaphoreSlim _describing = new(1);
     private readonly SemaphoreSlim _noting = new(1);
 
@@ -143,13 +147,20 @@ public sealed partial class ClusterNode(
 
     /// <summary>The newest record in each shard that this node has heard of an acceptor.</summary>
     /// <exception cref="StoreException">The request names another store, or no acceptor.</exception>
-    public IReadOnlyDictionary<ShardKey, VoteMark> HeardOf(string store, int acceptor)
+    public IReadOnlyDictionary<ShardKey, VoteMark> HeardOf(string store, int acceptor) => HeardAfter(store, acceptor, null).Marks;
+
+    /// <summary>Answers <see cref="INodePeer.HeardAfterAsync"/>. A position from another process gets all marks.</summary>
+    /// <exception cref="StoreException">The request names another store, or no acceptor.</exception>
+    public HeardChanges HeardAfter(string store, int acceptor, string? position)
     {
         RequireStore(store);
-        return _gaps is null ? throw new StoreException("It is starting.")
-            : _heard.TryGetValue(acceptor, out var heard) ? heard.Marks
-            : acceptor is > 0 and <= ushort.MaxValue ? new Dictionary<ShardKey, VoteMark>()
+        var heard = _gaps is null ? throw new StoreException("It is starting.")
+            : acceptor is > 0 and <= ushort.MaxValue ? _heard.GetValueOrDefault(acceptor) ?? new HeardVotes()
             : throw new StoreException($"The store has no acceptor {acceptor}.");
+        var (marks, last) = heard.ChangedAfter(
+            position?.Split('-') is [var process, var number] && process == _process
+                && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var change) ? change : 0);
+        return new HeardChanges(marks, string.Create(CultureInfo.InvariantCulture, $"{_process}-{last}"));
     }
 
     /// <summary>Checks that this is the node of an acceptor, so that no node is counted twice.</summary>

@@ -7,18 +7,26 @@ internal sealed class HeardVotes
 {
     private readonly Lock _lock = new();
 
-    // Guarded by _lock.
-    private readonly Dictionary<ShardKey, VoteMark> _marks = [];
+    // Guarded by _lock. The list has each shard once, in the order of their last changes, which _changes numbers from 1.
+    private readonly Dictionary<ShardKey, LinkedListNode<(ShardKey Shard, VoteMark Mark, long Change)>> _marks = [];
+    private readonly LinkedList<(ShardKey Shard, VoteMark Mark, long Change)> _byChange = [];
+    private long _changes;
 
     /// <summary>A copy of all marks.</summary>
-    public IReadOnlyDictionary<ShardKey, VoteMark> Marks
+    public IReadOnlyDictionary<ShardKey, VoteMark> Marks => ChangedAfter(0).Marks;
+
+    /// <summary>A copy of the marks that have changed after the change of some number, and the number of the last change.</summary>
+    public (IReadOnlyDictionary<ShardKey, VoteMark> Marks, long Last) ChangedAfter(long change)
     {
-        get
+        lock (_lock)
         {
-            lock (_lock)
+            var marks = new Dictionary<ShardKey, VoteMark>();
+            for (var node = _byChange.Last; node?.Value.Change > change; node = node.Previous)
             {
-                return new Dictionary<ShardKey, VoteMark>(_marks);
+                marks.Add(node.Value.Shard, node.Value.Mark);
             }
+
+            return (marks, _changes);
         }
     }
 
@@ -26,10 +34,23 @@ internal sealed class HeardVotes
     {
         lock (_lock)
         {
-            if (_marks.GetValueOrDefault(shard).IsBefore(mark))
+            var node = _marks.GetValueOrDefault(shard);
+            if (!(node?.Value.Mark ?? default).IsBefore(mark))
             {
-                _marks[shard] = mark;
+                return;
             }
+
+            if (node is null)
+            {
+                _marks[shard] = node = new(default);
+            }
+            else
+            {
+                _byChange.Remove(node);
+            }
+
+            node.Value = (shard, mark, ++_changes);
+            _byChange.AddLast(node);
         }
     }
 

@@ -48,6 +48,14 @@ public interface INodePeer
     /// <summary>Reads the newest record in each shard that it has heard of an acceptor.</summary>
     ValueTask<IReadOnlyDictionary<ShardKey, VoteMark>> HeardAsync(string store, int acceptor, CancellationToken cancellationToken);
 
+    /// <summary>As <see cref="HeardAsync"/>, but it may leave out the marks that an earlier answer had.</summary>
+    /// <param name="store">The store.</param>
+    /// <param name="acceptor">The acceptor.</param>
+    /// <param name="position">That answer's <see cref="HeardChanges.Position"/>; null for all marks.</param>
+    /// <param name="cancellationToken">Ends the waiting.</param>
+    async ValueTask<HeardChanges> HeardAfterAsync(string store, int acceptor, string? position, CancellationToken cancellationToken) =>
+        new(await HeardAsync(store, acceptor, cancellationToken), null);
+
     /// <summary>Its votes. Calls fail unless it has this acceptor of this store.</summary>
     ISlotStore VotesOf(string store, int acceptor);
 
@@ -129,6 +137,11 @@ public readonly record struct VoteMark(ulong Slot, uint Round, UInt128 Proposer,
     public bool IsBefore(VoteMark other) =>
         (Slot, Round, Proposer, HasVoted).CompareTo((other.Slot, other.Round, other.Proposer, other.HasVoted)) < 0;
 }
+
+/// <summary>The marks that a node has heard of an acceptor since an earlier answer.</summary>
+/// <param name="Marks">The marks.</param>
+/// <param name="Position">Names this answer in the next request; null from a node that always sends all marks.</param>
+public sealed record HeardChanges(IReadOnlyDictionary<ShardKey, VoteMark> Marks, string? Position);
 
 /// <summary>The facts about votes that a node keeps across restarts. They may be a minute old.</summary>
 /// <param name="Heard">For each number that an acceptor has had, from 1, its newest known record in each shard.</param>

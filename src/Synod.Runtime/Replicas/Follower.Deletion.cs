@@ -20,6 +20,8 @@ public sealed partial class Follower
 
     private bool KeepsDeleted => _ports.KeepsDeleted || Witness is not null;
 
+    private protected override IReadOnlyList<LedgerName> Kept => KeptDeleted;
+
     /// <summary>
     /// For a promotion: purges all copies of deleted ledgers, even those that are evidence. The read replica must not run.
     /// </summary>
@@ -36,8 +38,6 @@ public sealed partial class Follower
             }
         }
     }
-
-    private protected override bool Keeps(LedgerName deleted) => _kept.ContainsKey(deleted);
 
     private async ValueTask LoadDeletedAsync(LedgerInfo info)
     {

@@ -41,7 +41,7 @@ public sealed record LedgerInfo(LedgerName Name, int Shards, Timestamp CreatedAt
 
     /// <summary>The ledgers that a shard lists, by name, deleted ones included.</summary>
     internal static IReadOnlyList<LedgerInfo> ListedIn(ShardState state) =>
-        state.Ledgers.Values.Select(entry => Of(entry, state)).OrderBy(ledger => ledger.Name.Value, StringComparer.Ordinal).ToArray();
+        [.. state.LedgerNamesFrom("").Select(name => Of(state.Ledgers[LedgerName.Parse(name)], state))];
 
     /// <summary>One of the ledgers that a shard lists.</summary>
     internal static LedgerInfo Of(LedgerCreated entry, ShardState state) => new(entry.Name, entry.Shards, entry.Timestamp)

@@ -30,7 +30,7 @@ public sealed partial class EmbeddedLedgers
             try
             {
                 // The list is saved before the ledger exists, so that a start after a crash finds it.
-                var known = (await ListLedgersAsync(cancellationToken)).FirstOrDefault(ledger => ledger.Name == create.Name);
+                var known = (await FindLedgersAsync(new ListLedgers(1, Among: [create.Name]), cancellationToken)).SingleOrDefault();
                 if (known is null)
                 {
                     memberships.Save(create.Name, membership);

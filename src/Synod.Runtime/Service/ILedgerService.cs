@@ -95,6 +95,10 @@ public partial interface ILedgerService
     /// <summary>All ledgers that are not deleted, by name.</summary>
     ValueTask<IReadOnlyList<LedgerInfo>> ListLedgersAsync(CancellationToken cancellationToken);
 
+    /// <summary>Some ledgers, by name. That needs none of their shards.</summary>
+    async ValueTask<IReadOnlyList<LedgerInfo>> FindLedgersAsync(ListLedgers query, CancellationToken cancellationToken) =>
+        query.SelectFrom(await (query.States is null ? ListLedgersAsync(cancellationToken) : Deletions.ListAsync(cancellationToken)));
+
     /// <summary>A ledger with the heads of its shards; null if there is none of that name.</summary>
     ValueTask<LedgerView?> FindLedgerAsync(LedgerName name, CancellationToken cancellationToken);
 

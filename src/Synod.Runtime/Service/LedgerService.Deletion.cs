@@ -18,6 +18,9 @@ public abstract partial class LedgerService
     /// <summary>The ports for deletions; null for a read replica.</summary>
     protected virtual DeletionPorts? DeletionPorts => null;
 
+    /// <summary>The deleted ledgers of which this process still answers reads.</summary>
+    private protected virtual IReadOnlyList<LedgerName> Kept => [];
+
     /// <summary>Drops this process's data of deleted ledgers. While it leads the directory, it also completes their deletions.</summary>
     /// <param name="read">Returns the deletions in this process's state of the directory; null while it has none.</param>
     /// <param name="stop">Ends it, without an exception.</param>
@@ -48,9 +51,6 @@ public abstract partial class LedgerService
 
     /// <summary>Ends this process's shards of a deleted ledger for good, and waits until they write no more. It may be repeated.</summary>
     protected virtual Task CloseAsync(LedgerName ledger) => Task.CompletedTask;
-
-    /// <summary>True if this process still answers reads of a deleted ledger.</summary>
-    private protected virtual bool Keeps(LedgerName deleted) => false;
 
     private protected void ThrowIfDeleted(LedgerName ledger)
     {

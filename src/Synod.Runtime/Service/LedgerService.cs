@@ -112,8 +112,23 @@ public abstract partial class LedgerService : ILedgerService
 
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<LedgerInfo>> ListLedgersAsync(CancellationToken cancellationToken) =>
-        AnswerAsync<IReadOnlyList<LedgerInfo>>(async () =>
-            [.. (await ListAllAsync(cancellationToken)).Where(one => !one.IsDeleted || Keeps(one.Name))]);
+        FindLedgersAsync(new ListLedgers(int.MaxValue), cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<IReadOnlyList<LedgerInfo>> FindLedgersAsync(ListLedgers query, CancellationToken cancellationToken) =>
+        AnswerAsync(async () =>
+        {
+            await Directory.ConfirmAsync(cancellationToken);
+            var found = await Directory.AskAsync(query, cancellationToken);
+            if (query.States is not null || Kept is not { Count: > 0 } kept)
+            {
+                return found;
+            }
+
+            var ofKept = query with { States = ListLedgers.AllStates, Among = [.. kept.Intersect(query.Among ?? kept)] };
+            return found.UnionBy(await Directory.AskAsync(ofKept, cancellationToken), one => one.Name)
+                .OrderBy(one => one.Name.Value, StringComparer.Ordinal).Take(query.Limit).ToArray();
+        });
 
     /// <inheritdoc/>
     public ValueTask<LedgerView?> FindLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
@@ -130,7 +145,8 @@ public abstract partial class LedgerService : ILedgerService
 
     /// <inheritdoc/>
     public ValueTask<LedgerCalendar> ReadCalendarAsync(LedgerName name, CancellationToken cancellationToken) => AnswerAsync(async () =>
-        LedgerCalendars.Of(name, FindOpen(name) is { } open ? [open.Info] : await ListLedgersAsync(cancellationToken)));
+        LedgerCalendars.Of(
+            name, FindOpen(name) is { } open ? [open.Info] : await FindLedgersAsync(ListLedgers.Named(name), cancellationToken)));
 
     /// <inheritdoc/>
     public ValueTask<ShardHeads> ReadHeadsAsync(CancellationToken cancellationToken) =>

@@ -49,7 +49,7 @@ public interface IShard
 
     /// <summary>One of these ledgers; null if there is none of that name.</summary>
     async ValueTask<LedgerInfo?> FindListedAsync(LedgerName name, CancellationToken cancellationToken) =>
-        (await LedgersAsync(cancellationToken)).FirstOrDefault(ledger => ledger.Name == name);
+        (await AskAsync(ListLedgers.Named(name), cancellationToken)).SingleOrDefault();
 
     /// <summary>A transaction; null if it has no entry in this shard.</summary>
     ValueTask<TransactionView?> FindTransactionAsync(

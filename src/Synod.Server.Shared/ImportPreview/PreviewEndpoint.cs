@@ -71,8 +71,7 @@ public static class PreviewEndpoint
     private static async Task AnswerAsync(PreviewKind kind, string ledger, GatewayCall call, SemaphoreSlim places, SemaphoreSlim turn)
     {
         var name = call.Path.Ledger(ledger);
-        var ledgers = await call.ListLedgersAsync();
-        if (!ledgers.Any(known => known.Name == name))
+        if (await call.FindListedAsync(name) is not { } listed)
         {
             throw new ProblemException(new Problem(ProblemType.LedgerNotFound, $"There is no ledger '{name}'."));
         }
@@ -90,7 +89,7 @@ public static class PreviewEndpoint
             using var scratch = new ScratchFiles(Path.GetTempPath(), RoomNeeded, end.Token);
             var form = await PreviewForm.ReadAsync(call.Http.Request, kind.Options, scratch, end.Token);
             limit.CancelAfter(Timeout.InfiniteTimeSpan);
-            var books = new ImportLedger(name, LedgerCalendars.Of(name, ledgers));
+            var books = new ImportLedger(name, LedgerCalendars.Of(name, [listed]));
             var work = new PreviewWork(form, scratch, ClientOf(call), books, call.Time.GetUtcNow(), end.Token);
             await turn.WaitAsync(end.Token);
             IReadOnlyList<Stream> answer;

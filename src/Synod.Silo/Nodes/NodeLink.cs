@@ -51,6 +51,12 @@ internal sealed class NodeLink(string address, PeerCertificates certificates, Ti
     public ValueTask<IReadOnlyDictionary<ShardKey, VoteMark>> HeardAsync(string store, int acceptor, CancellationToken cancellationToken) =>
         AskAsync<IReadOnlyDictionary<ShardKey, VoteMark>>(Request(HttpMethod.Get, $"{store}/heard/{acceptor}"), cancellationToken);
 
+    // A node of 1.4 ignores the query, and sends all marks without a tag.
+    public ValueTask<HeardChanges> HeardAfterAsync(string store, int acceptor, string? position, CancellationToken cancellationToken) =>
+        SendAsync(
+            Request(HttpMethod.Get, $"{store}/heard/{acceptor}?after={Uri.EscapeDataString(position ?? "")}"),
+            answer => new HeardChanges(Parse<IReadOnlyDictionary<ShardKey, VoteMark>>(answer), answer.Tag?.Trim('"')), cancellationToken);
+
     public ISlotStore VotesOf(string store, int acceptor) =>
         _votes.GetOrAdd((store, acceptor), static (key, link) => new NodeSlotStore(link, key.Store, key.Acceptor), this);
 
@@ -151,9 +157,11 @@ internal sealed class NodeLink(string address, PeerCertificates certificates, Ti
         await SendAsync(request, answer => answer, cancellationToken);
     }
 
-    private ValueTask<T> AskAsync<T>(HttpRequestMessage request, CancellationToken cancellationToken) => SendAsync(
-        request, answer => JsonSerializer.Deserialize<T>(answer.Body, NodeJson.Options) ?? throw new JsonException("It is null."),
-        cancellationToken);
+    private ValueTask<T> AskAsync<T>(HttpRequestMessage request, CancellationToken cancellationToken) =>
+        SendAsync(request, Parse<T>, cancellationToken);
+
+    private static T Parse<T>(NodeReply answer) =>
+        JsonSerializer.Deserialize<T>(answer.Body, NodeJson.Options) ?? throw new JsonException("It is null.");
 }
 
 /// <summary>A node's answer.</summary>

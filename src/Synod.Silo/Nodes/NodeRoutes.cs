@@ -151,7 +151,9 @@ internal sealed class NodeRoutes(ClusterNode node, SignsOfLife signs)
                 await VotesOf(store).DestroyReplacedAsync(http.RequestAborted);
                 return [];
             case ("GET", ["", var store, "heard", var acceptor]):
-                return Json(node.HeardOf(store, Number<int>(acceptor)));
+                var (marks, position) = node.HeardAfter(store, Number<int>(acceptor), http.Request.Query["after"]);
+                http.Response.Headers.ETag = $"\"{position}\"";
+                return Json(marks);
             case ("GET", ["", var store, "alive"]):
                 node.RequireStore(store);
                 return Json(signs.Hear(null));

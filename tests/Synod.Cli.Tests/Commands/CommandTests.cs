@@ -38,6 +38,20 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Ledgers_are_listed_by_prefix_text_and_limit()
+    {
+        await _server.RunAsync("ledger create shop-2");
+        await _server.RunAsync("ledger create shop-1");
+
+        Assert.Equal("shop-1 shop-2", await NamesAsync("--prefix shop"));
+        Assert.Equal("shop-2", await NamesAsync("--search P-2"));
+        Assert.Equal("bank shop-1", await NamesAsync("--limit 2"));
+
+        async Task<string> NamesAsync(string options) => string.Join(
+            ' ', (await _server.RunAsync("ledger list " + options)).Out.Split().Where(word => word is "bank" or "shop-1" or "shop-2"));
+    }
+
+    [Fact]
     public async Task A_list_is_printed_for_a_spreadsheet()
     {
         await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 5 --id t-2 --reference =1+1");

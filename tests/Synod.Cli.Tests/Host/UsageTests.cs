@@ -11,6 +11,7 @@ public class UsageTests
     [InlineData("ledger create bank --shards 257")]
     [InlineData("ledger list --server ftp://x")]
     [InlineData("ledger list --timeout 0")]
+    [InlineData("ledger list --limit 0")]
     [InlineData("account show x")]
     [InlineData("account open x --ledger bank")]
     [InlineData("account open x --ledger bank --asset usd")]

@@ -15,6 +15,8 @@ public partial class Scenario
         await bank.GetAsync(bank.Path).Is(200, "closedBefore=null", "heads.*.shard=" + string.Join(' ', Enumerable.Range(0, bank.Shards)));
         Assert.Contains(bank.Name, (await bank.GetAsync("/v1/ledgers").Is(200)).At("ledgers.*.name"));
         Assert.Single(await bank.CsvAsync("/v1/ledgers"), line => line.StartsWith(bank.Name + ",", StringComparison.Ordinal));
+        await bank.GetAsync($"/v1/ledgers?prefix={bank.Name}&limit=1").Is(200, "ledgers.*.name=" + bank.Name);
+        Assert.DoesNotContain(bank.Name, (await bank.GetAsync($"/v1/ledgers?cursor={bank.Name}").Is(200)).At("ledgers.*.name"));
         await bank.GetAsync("/v1/ledgers/nobody").Refuses("404 ledger-not-found");
 
         // The other scenarios cross shards only if this holds.

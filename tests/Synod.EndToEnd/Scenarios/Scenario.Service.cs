@@ -28,6 +28,10 @@ public partial class Scenario
             () => bank.GetAsync("/v1/heads?since=2000-01-01T00:00:00Z").Is(200),
             heads => heads.At("heads.*.ledger").Count(name => name == bank.Name) == bank.Shards);
         Assert.Empty((await bank.GetAsync("/v1/heads?since=2200-01-01T00:00:00Z").Is(200)).At("heads.*.ledger"));
+        var first = await bank.GetAsync("/v1/heads?limit=1").Is(200);
+        var name = Assert.Single(first.At("next"));
+        Assert.Equal(name, Assert.Single(first.At("heads.*.ledger").Distinct()));
+        Assert.DoesNotContain(name, (await bank.GetAsync("/v1/heads?cursor=" + name).Is(200)).At("heads.*.ledger"));
         await bank.GetAsync("/v1/heads?since=yesterday").IsMalformed("query.since");
     });
 

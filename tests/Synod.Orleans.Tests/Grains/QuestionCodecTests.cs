@@ -20,7 +20,7 @@ public class QuestionCodecTests
         new ChainPlace(default, 1, 2), new DateRange(null, new Timestamp(5)), new Past(new Timestamp(5), [new ShardCut(1, 2, 3)]),
         new AccountFilter("a:", null), new SumFilter("a:", 1), new EventFilter("a:", EventKinds.Posted),
         new TransactionFilter { Status = TransactionStatus.Voided }, new Timestamp(5), "Europe/Prague", new ShardSize(8, 2),
-        new Proofs.Timeline(6),
+        new Proofs.Timeline(6), LedgerName.Parse("bank"), new[] { LedgerName.Parse("bank") }, new[] { LedgerState.Sealed },
         BulkTransactions.ToBatch([new SubmitTransaction(
             TransactionId.Parse("t"), [new Transfer(AccountId.Parse("a"), AccountId.Parse("b"), new(1))], null, Metadata.None, default)]),
     ];

@@ -110,6 +110,7 @@ internal sealed record EveryCall(LedgerName Ledger, IReadOnlyList<VerifierKey> K
         "limit" or "pageSize" or "rate" => Size,
         "changes" => Array.Empty<KeyLogChange>(),
         "trusted" => Keys,
+        _ when parameter.ParameterType == typeof(LedgerQuery) => new LedgerQuery { Prefix = Ledger.Value },
         _ when parameter.HasDefaultValue => parameter.DefaultValue,
         "after" or "effectiveFrom" or "effectiveBefore" => null,
         "shard" => Suffix.Length,

@@ -166,6 +166,24 @@ public sealed class AccessTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Pages_of_ledgers_name_none_that_the_caller_may_not_read()
+    {
+        await AssertAsync(HttpStatusCode.Created, "admin", HttpMethod.Put, "/v1/ledgers/zoo");
+
+        Assert.Equal("bank, next bank", await PageAsync("reader", "limit=1"));
+        Assert.Equal("other zoo", await PageAsync("reader", "limit=2&cursor=bank"));
+        Assert.Equal("other", await PageAsync("elsewhere", "limit=1"));
+        Assert.Equal("", await PageAsync("elsewhere", "prefix=bank"));
+
+        async Task<string> PageAsync(string caller, string query)
+        {
+            var page = await AssertAsync(HttpStatusCode.OK, caller, HttpMethod.Get, "/v1/ledgers?" + query);
+            return string.Join(' ', page.GetProperty("ledgers").EnumerateArray().Select(one => one.GetProperty("name")))
+                + (page.TryGetProperty("next", out var next) ? $", next {next}" : "");
+        }
+    }
+
+    [Fact]
     public async Task To_create_a_ledger_that_is_there_needs_only_the_right_to_read_it()
     {
         await AssertAsync(HttpStatusCode.OK, "elsewhere", HttpMethod.Put, "/v1/ledgers/other");

@@ -177,6 +177,9 @@ internal sealed class SimNode(
             string store, int acceptor, CancellationToken cancellationToken) =>
             CallAsync("heard", node => ValueTask.FromResult(node.HeardOf(store, acceptor)), cancellationToken);
 
+        public ValueTask<HeardChanges> HeardAfterAsync(string store, int acceptor, string? position, CancellationToken cancellationToken) =>
+            CallAsync("heard", node => ValueTask.FromResult(node.HeardAfter(store, acceptor, position)), cancellationToken);
+
         public ISlotStore VotesOf(string store, int acceptor) => new Votes(this, store, acceptor);
 
         public ValueTask KeepPlanAsync(string store, AcceptorPlan plan, CancellationToken cancellationToken) =>

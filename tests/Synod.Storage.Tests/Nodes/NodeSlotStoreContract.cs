@@ -38,6 +38,25 @@ public sealed class NodeSlotStoreContract : SlotStoreContract
     }
 
     [Fact]
+    public async Task The_port_sends_the_marks_that_changed_since_an_answer_of_the_same_process()
+    {
+        var (link, store, other) = (NewLink(), _node.Description.Store!, Sample.Shard with { Number = Sample.Shard.Number + 1 });
+        var votes = link.VotesOf(store, 1);
+        await WriteAsync(votes);
+        await votes.WriteAsync(other, new Slot(1), Sample.Voted(1), SlotVersion.None, default);
+        var (all, position) = await link.HeardAfterAsync(store, 1, null, default);
+        Assert.Equal(2, all.Count);
+        Assert.Empty((await link.HeardAfterAsync(store, 1, position, default)).Marks);
+
+        await votes.WriteAsync(Sample.Shard, new Slot(2), Sample.Voted(1), SlotVersion.None, default);
+
+        var changed = Assert.Single((await link.HeardAfterAsync(store, 1, position, default)).Marks);
+        Assert.Equal((Sample.Shard, 2UL), (changed.Key, changed.Value.Slot));
+        Assert.Equal(2, (await link.HeardAfterAsync(store, 1, "0" + position, default)).Marks.Count);
+        Assert.Equal(2, (await link.HeardAsync(store, 1, default)).Count);
+    }
+
+    [Fact]
     public async Task The_port_answers_an_empty_list_of_votes_over_http_1()
     {
         var link = NewLink();

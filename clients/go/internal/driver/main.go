@@ -29,7 +29,9 @@ func calls() object {
 		"connect": connect, "events": events, "pay": pay, "verifyWebhook": verifyWebhook, "verifyReceipt": verifyReceipt,
 		"verifyCheckpoint": verifyCheckpoint, "provesMetadata": provesMetadata,
 
-		"ledgers": client.Ledgers, "create": b.Create, "details": b.Details, "closeBooks": b.CloseBooks, "keys": b.Keys,
+		"ledgers": client.Ledgers, "findLedgers": client.FindLedgers,
+
+		"create": b.Create, "details": b.Details, "closeBooks": b.CloseBooks, "keys": b.Keys,
 		"keyChanges": b.KeyChanges, "chart": b.Chart, "setChart": b.SetChart, "batch": b.Batch, "balances": b.Balances, "journal": b.Journal,
 
 		"accounts.open": b.OpenAccount, "accounts.openMany": b.OpenAccounts, "accounts.get": b.AccountWith, "accounts.list": b.Accounts,

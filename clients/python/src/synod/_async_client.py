@@ -48,6 +48,10 @@ class AsyncSynod:
         """All ledgers."""
         return (await self._route.get(api.LedgerList)).ledgers
 
+    def find_ledgers(self, **query: Unpack[api.LedgerFilter]) -> AsyncIterator[api.LedgerSummary]:
+        """Ledgers by name, page after page. The service must be of version 1.5 or later."""
+        return self._route.items(api.LedgerList, query, lambda page: page.ledgers)
+
 
 class AsyncLedger:
     """The calls of one ledger."""

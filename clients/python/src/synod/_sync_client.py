@@ -50,6 +50,10 @@ class Synod:
         """All ledgers."""
         return (self._route.get(api.LedgerList)).ledgers
 
+    def find_ledgers(self, **query: Unpack[api.LedgerFilter]) -> Iterator[api.LedgerSummary]:
+        """Ledgers by name, page after page. The service must be of version 1.5 or later."""
+        return self._route.items(api.LedgerList, query, lambda page: page.ledgers)
+
 
 class Ledger:
     """The calls of one ledger."""

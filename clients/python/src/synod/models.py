@@ -58,6 +58,7 @@ __all__ = [
     "JournalPage",
     "LedgerDetails",
     "LedgerEvent",
+    "LedgerFilter",
     "LedgerList",
     "LedgerOptions",
     "LedgerRequest",
@@ -616,6 +617,8 @@ class LedgerList:
     """The ledgers, by name."""
 
     ledgers: list[LedgerSummary]
+    next: str | None = None
+    """The cursor of the next page; absent at the end. Left out if null."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1425,6 +1428,21 @@ class JournalFilter(TypedDict, total=False):
     """Only postings with this effective date or a later one: an RFC 3339 time, or a day, month, quarter or year such as 2026-02."""
     effective_before: When | None
     """Only postings with an earlier effective date than this."""
+    limit: int | None
+    """How many to ask for in one request, 1 to 1,000. A list goes on with further requests."""
+    cursor: str | None
+    """The value of next from the previous page."""
+
+
+class LedgerFilter(TypedDict, total=False):
+    """The query parameters of the operation ListLedgers."""
+
+    prefix: str | None
+    """Only ledgers whose names begin with this."""
+    search: str | None
+    """Only ledgers whose names contain this, in upper or lower case."""
+    deleted: bool | None
+    """true: also the ledgers that were purged."""
     limit: int | None
     """How many to ask for in one request, 1 to 1,000. A list goes on with further requests."""
     cursor: str | None

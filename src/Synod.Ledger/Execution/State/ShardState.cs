@@ -102,6 +102,9 @@ public sealed class ShardState
     /// <summary>The ledgers that exist, by name. Empty in every shard but <see cref="ShardKey.Directory"/>.</summary>
     public IReadOnlyDictionary<LedgerName, LedgerCreated> Ledgers => DirectoryBook.Ledgers;
 
+    /// <summary>The names of the <see cref="Ledgers"/> in ordinal order, without those before a text.</summary>
+    public IEnumerable<string> LedgerNamesFrom(string first) => DirectoryBook.NamesFrom(first);
+
     /// <summary>The date before which the books are closed.</summary>
     public Closing Closing { get; internal set; }
 
@@ -297,6 +300,9 @@ internal sealed class DirectoryBook
     private readonly Dictionary<LedgerName, LedgerCreated> _ledgers = [];
     private readonly Dictionary<LedgerName, ulong> _positions = [];
 
+    // Sorted at the first use, since most readers of a directory never list it by name.
+    private SortedSet<string>? _names;
+
     public IReadOnlyDictionary<LedgerName, LedgerCreated> Ledgers => _ledgers;
 
     /// <summary>In the order of creation.</summary>
@@ -305,9 +311,16 @@ internal sealed class DirectoryBook
 
     public ulong PositionOf(LedgerName name) => _positions[name];
 
+    public SortedSet<string> NamesFrom(string first)
+    {
+        _names ??= new(_ledgers.Keys.Select(name => name.Value), StringComparer.Ordinal);
+        return _names.Max is { } last && string.CompareOrdinal(first, last) <= 0 ? _names.GetViewBetween(first, last) : [];
+    }
+
     public void Add(LedgerCreated entry, ulong position)
     {
         _ledgers.Add(entry.Name, entry);
         _positions.Add(entry.Name, position);
+        _names?.Add(entry.Name.Value);
     }
 }

@@ -20,6 +20,9 @@ internal class ForwardedLedgers(ILedgerService next) : ILedgerService
     public ValueTask<IReadOnlyList<LedgerInfo>> ListLedgersAsync(CancellationToken cancellationToken) =>
         next.ListLedgersAsync(cancellationToken);
 
+    public ValueTask<IReadOnlyList<LedgerInfo>> FindLedgersAsync(ListLedgers query, CancellationToken cancellationToken) =>
+        next.FindLedgersAsync(query, cancellationToken);
+
     public virtual ValueTask<LedgerView?> FindLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
         next.FindLedgerAsync(name, cancellationToken);
 

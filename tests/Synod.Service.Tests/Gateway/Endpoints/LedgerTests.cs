@@ -104,6 +104,18 @@ public class LedgerTests(QuietHost quiet) : IClassFixture<QuietHost>
             await (await host.Client.GetAsync("/v1/ledgers")).TextAsync());
     }
 
+    [Theory]
+    [InlineData("limit=0", "query.limit")]
+    [InlineData("limit=1001", "query.limit")]
+    [InlineData("cursor=No", "query.cursor")]
+    [InlineData("state=asleep", "query.state")]
+    [InlineData("deleted=yes", "query.deleted")]
+    public async Task A_list_of_ledgers_refuses_a_wrong_parameter(string query, string path)
+    {
+        await using var host = await GatewayHost.StartAsync();
+        Assert.Equal([path], await (await host.Client.GetAsync("/v1/ledgers?" + query)).MalformedAsync());
+    }
+
     [Fact]
     public async Task The_ledgers_time_follows_the_clock_when_a_person_says_so()
     {
