@@ -293,6 +293,11 @@ public interface ISynodClient
     Task<KeyDetails> CreateKeyWithRateAsync(
         string name, IReadOnlyList<string> may, int rate, CancellationToken cancellationToken = default) => throw HasNoKeys();
 
+    /// <inheritdoc cref="SynodClient.CreateExpiringKeyAsync"/>
+    Task<KeyDetails> CreateExpiringKeyAsync(
+        string name, IReadOnlyList<string> may, Timestamp expiresAt, int? rate = null, CancellationToken cancellationToken = default) =>
+        throw HasNoKeys();
+
     /// <inheritdoc cref="SynodClient.FindKeysAsync"/>
     IAsyncEnumerable<KeyDetails> FindKeysAsync(
         LedgerName? ledger = null, string? search = null, CancellationToken cancellationToken = default) => throw HasNoKeys();

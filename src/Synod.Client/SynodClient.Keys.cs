@@ -84,19 +84,21 @@ public sealed partial class SynodClient
     /// <param name="name">Its name: 1 to 63 of <c>a-z 0-9 -</c>.</param>
     /// <param name="may">Its permissions, such as <c>read</c> or <c>shop/write</c>.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>
-    public async Task<KeyDetails> CreateKeyAsync(string name, IReadOnlyList<string> may, CancellationToken cancellationToken = default)
-    {
-        var request = ApiRequest.Put(ApiPath.Key(name), new KeyRequest(may), WireJson.Default.KeyRequest);
-        return await _sender.AskAsync(request, SynodJson.Default.KeyDetails, cancellationToken);
-    }
+    public async Task<KeyDetails> CreateKeyAsync(string name, IReadOnlyList<string> may, CancellationToken cancellationToken = default) =>
+        await PutKeyAsync(name, new KeyRequest(may), cancellationToken);
 
     /// <summary>As <see cref="CreateKeyAsync"/>, with a <see cref="KeyDetails.Rate"/>. This moves the keys to the key log.</summary>
     public async Task<KeyDetails> CreateKeyWithRateAsync(
-        string name, IReadOnlyList<string> may, int rate, CancellationToken cancellationToken = default)
-    {
-        var request = ApiRequest.Put(ApiPath.Key(name), new KeyRequest(may, rate), WireJson.Default.KeyRequest);
-        return await _sender.AskAsync(request, SynodJson.Default.KeyDetails, cancellationToken);
-    }
+        string name, IReadOnlyList<string> may, int rate, CancellationToken cancellationToken = default) =>
+        await PutKeyAsync(name, new KeyRequest(may, rate), cancellationToken);
+
+    /// <summary>
+    /// As <see cref="CreateKeyAsync"/>, with an <see cref="KeyDetails.ExpiresAt"/>, and optionally a <see cref="KeyDetails.Rate"/>. This
+    /// moves the keys to the key log, and versions before 1.5 can no longer open the store.
+    /// </summary>
+    public async Task<KeyDetails> CreateExpiringKeyAsync(
+        string name, IReadOnlyList<string> may, Timestamp expiresAt, int? rate = null, CancellationToken cancellationToken = default) =>
+        await PutKeyAsync(name, new KeyRequest(may, rate, expiresAt), cancellationToken);
 
     /// <summary>Revokes a key.</summary>
     /// <returns>The first 200 of the remaining keys.</returns>
@@ -112,6 +114,9 @@ public sealed partial class SynodClient
     /// <summary>Permanently erases the name of a revoked key. The entries submitted with the key are unchanged.</summary>
     public async Task EraseAuthorAsync(string name, CancellationToken cancellationToken = default) =>
         await _sender.AskAsync(ApiRequest.Delete(ApiPath.Author(name)), WireJson.Default.KeyList, cancellationToken);
+
+    private Task<KeyDetails> PutKeyAsync(string name, KeyRequest key, CancellationToken cancellationToken) => _sender.AskAsync(
+        ApiRequest.Put(ApiPath.Key(name), key, WireJson.Default.KeyRequest), SynodJson.Default.KeyDetails, cancellationToken);
 
     private static ApiRequest KeyPage(string path, params (string Name, string? Value)[] query) => ApiRequest.Get(
         path + "?limit=1000"

@@ -96,6 +96,11 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
             return "This cluster wants to know who calls: send a key (SynodKey).";
         }
 
+        if (ports.Access.FindExpiry(key) is { } expiry)
+        {
+            return expiry;
+        }
+
         author = key.Author;
 
         // The key of another grain may look like the name of a ledger.

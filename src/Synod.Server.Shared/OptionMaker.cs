@@ -58,7 +58,8 @@ internal sealed class OptionMaker(Func<string, string?>? variables)
     public Option<TimeSpan?> Duration(string name, string description, string wanted, Func<TimeSpan, bool> isValid) =>
         Checked<TimeSpan>(name, description, wanted, text => ParseDuration(text) is { } duration && isValid(duration) ? duration : null);
 
-    private static TimeSpan? ParseDuration(string text) =>
+    /// <summary>Reads a duration such as 30s or 2d; null if the text is none.</summary>
+    public static TimeSpan? ParseDuration(string text) =>
         text is [.. var digits, var unit] && int.TryParse(digits, out var count) && count is >= 0 and < 10_000_000
             ? unit switch
             {

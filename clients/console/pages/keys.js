@@ -5,10 +5,10 @@ import { ask, Problem, withQuery } from '../api.js';
 import { saveItems } from '../csv.js';
 import { action, beforeAndAfter } from '../dialog.js';
 import { fact, field, form, h, titled } from '../dom.js';
-import { count, date } from '../format.js';
+import { count, date, momentAt, time } from '../format.js';
 import { list } from '../table.js';
 
-const COLUMNS = /** @type {const} */ (['name', 'may', 'createdAt', 'author', 'createdBy', 'createdByName', 'rate']);
+const COLUMNS = /** @type {const} */ (['name', 'may', 'createdAt', 'author', 'createdBy', 'createdByName', 'rate', 'expiresAt']);
 
 /**
  * @param {Api.Caller} caller
@@ -35,6 +35,7 @@ export function keys(caller, page) {
       ['Rate limit', '', key => rateOf(key.rate)],
       ['Created', 'date', key => date(key.createdAt)],
       ['Created by', '', makerOf],
+      ['Expires', '', key => expiryOf(key.expiresAt)],
       ['Action', 'number controls', key => action(page, 'Revoke', () => revoke(key, isOwn(key)), 'button.small')],
     ], after => read({ search, ledger, after, limit: 100 }),
     { signal: page.signal, empty: search || ledger ? 'No key matches.' : 'There are no keys.' }),
@@ -58,6 +59,9 @@ async function read(query) {
 /** @param {number | null} [rate] */
 const rateOf = rate => rate ? `${count(rate)} a second` : h('span.quiet', 'default');
 
+/** @param {string | null} [end] */
+const expiryOf = end => end ? [time(end), Date.parse(end) <= Date.now() && h('span.tag', 'expired')] : h('span.quiet', 'never');
+
 /** @param {Api.Key} key */
 const makerOf = ({ createdBy, createdByName }) => createdByName
   ?? (!createdBy ? h('span.quiet', 'not recorded') : createdBy === 'machine' ? 'direct store access' : h('code', createdBy));
@@ -74,18 +78,21 @@ const newKey = () => ({
     h('p.quiet', h('code', 'read'), ', ', h('code', 'write'), ' or ', h('code', 'administer'), ' for all ledgers; ',
       h('code', 'shop/write'), ' for one; ', h('code', 'shop/read:sellers:*'), ' for some accounts.'),
     field('Transactions a second, if not the default', { name: 'rate', inputmode: 'numeric', pattern: '[1-9][0-9]{0,8}' }),
+    field('Expires, if ever', { name: 'expires', type: 'datetime-local' }),
   ],
   async review(values) {
     const [name, may] = [values.get('name') ?? '', values.get('may')?.match(/[^\s,]+/g) ?? []];
     const rate = values.has('rate') ? Number(values.get('rate')) : undefined;
+    const expiresAt = values.has('expires') ? momentAt(values.get('expires') ?? '') : undefined;
     if ((await read({ search: name })).items.some(key => key.name === name)) {
       throw new Error(`There is a key ‘${name}’ already.`);
     }
 
     return {
-      label: `Create the key ${name}`, hasSecret: true, writes: [{ method: 'PUT', address: addressOf(name), body: { may, rate } }],
-      to: withQuery('/keys', { search: name }),
-      shown: h('dl.facts', fact('Name', name), fact('Permissions', may.join(', ')), fact('Rate limit', rateOf(rate))),
+      label: `Create the key ${name}`, hasSecret: true, to: withQuery('/keys', { search: name }),
+      writes: [{ method: 'PUT', address: addressOf(name), body: { may, rate, expiresAt } }],
+      shown: h('dl.facts', fact('Name', name), fact('Permissions', may.join(', ')), fact('Rate limit', rateOf(rate)),
+        fact('Expires', expiryOf(expiresAt))),
     };
   },
 });

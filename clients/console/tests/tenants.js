@@ -7,7 +7,7 @@ import { serve } from './synod.js';
 import { plain } from './users.js';
 import { keys, locked, open, read } from './world.js';
 
-promise('keys load by pages, are searched by the service, and show their maker and rate', async ({ visit, frontOf }) => {
+promise('keys load by pages, are searched by the service, and show their maker, rate and expiry', async ({ visit, frontOf }) => {
   const front = await frontOf(locked);
   const page = await visit(front, { key: keys.admin });
   const user = plain(page);
@@ -15,6 +15,7 @@ promise('keys load by pages, are searched by the service, and show their maker a
   await user.press('New key');
   await user.fill('Name', 'tenant-limited');
   await user.fill('Transactions a second', '50');
+  await user.fill('Expires', '2200-06-15T12:00');
   await user.press('Review');
   await user.confirm('Create the key tenant-limited');
   const names = Array.from({ length: 105 }, (_, i) => `tenant-${100 + i}`);
@@ -27,7 +28,7 @@ promise('keys load by pages, are searched by the service, and show their maker a
   await page.evaluate(() => scrollTo(0, document.body.scrollHeight));
   await page.getByText('tenant-limited').waitFor();
   assert.deepEqual(await page.locator('tbody th').allInnerTexts(), [...names, 'tenant-limited']);
-  assert.match(await user.sees(), /tenant-limited read 50 a second \d+ \w+ \d+ admin/);
+  assert.match(await user.sees(), /tenant-limited read 50 a second \d+ \w+ \d+ admin 15 \w+ 2200/);
   assert.equal((await user.download('Download CSV')).trim().split('\n').length, 107);
   await user.fill('Ledger', 'tenant-204');
   await user.press('Show');

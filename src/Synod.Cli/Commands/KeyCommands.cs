@@ -3,6 +3,7 @@ using Synod.Client;
 using Synod.Gateway;
 using Synod.Hosting;
 using Synod.Runtime;
+using Synod.Server.Shared;
 using Synod.Silo;
 using Synod.Storage.AzureTables;
 using Synod.Storage.Sqlite;
@@ -42,41 +43,53 @@ internal sealed class KeyCommands
         var rate = Parsed.Option<int?>(
             "--rate", "N", "The maximum transactions per second from this key to each process. It needs the key log.",
             text => Parsed.Whole<int>(text) is > 0 and var number ? number : throw new FormatException("A rate is at least 1."));
+        var expires = Parsed.Option<Func<DateTimeOffset, Timestamp>>(
+            "--expires", "WHEN", "When the key stops working: an RFC 3339 time, or a duration from now such as 12h or 90d. "
+                + "It needs the key log and store format 6.",
+            ParseExpiry);
         var startOver = new Option<bool>("--start-over")
         {
             Description = "With --data or --store: give up a lost key log. All its keys stop working, and only the new key counts.",
         };
-        var command = new Command("create", "Create an API key. Its secret is shown only once.") { name, may, rate, startOver };
+        var command = new Command("create", "Create an API key. Its secret is shown only once.") { name, may, rate, expires, startOver };
         return WithLocation(command, options).Does(options, async session =>
         {
             var permissions = session.Get(may).Select(text => Permission.TryParse(text, out var permission, out var problem)
                 ? permission
                 : throw CliException.Usage(problem)).ToArray();
             var store = await OpenStoreAsync(session);
-            if (session.Get(startOver) && (store is null || session.Has(rate)))
+            if (session.Get(startOver) && (store is null || session.Has(rate) || session.Has(expires)))
             {
-                throw CliException.Usage("--start-over needs --data or --store, and takes no --rate.");
+                throw CliException.Usage("--start-over needs --data or --store, and takes no --rate or --expires.");
             }
 
-            var (named, limit) = (session.Get(name), session.Get(rate));
-            var key = store is not null ? await CreateAsync(session, store, named, permissions, limit, session.Get(startOver))
+            var (named, limit, end) = (session.Get(name), session.Get(rate), session.Get(expires)?.Invoke(session.Host.Clock.GetUtcNow()));
+            var key = store is not null ? await CreateAsync(session, store, named, permissions, limit, end, session.Get(startOver))
+                : end is not null ? await session.Client.CreateExpiringKeyAsync(named, session.Get(may), end.Value, limit, session.Cancel)
                 : limit is null ? await session.Client.CreateKeyAsync(named, session.Get(may), session.Cancel)
                 : await session.Client.CreateKeyWithRateAsync(named, session.Get(may), limit.Value, session.Cancel);
             session.Output.Result(key, SynodJson.Default.KeyDetails, console => console.WriteFields(
-                ("key", key.Name), ("may", string.Join(", ", key.May)), ("rate", RateOf(key)), ("secret", key.Secret)));
+                ("key", key.Name), ("may", string.Join(", ", key.May)), ("rate", RateOf(key)), ("expires", key.ExpiresAt?.ToString()),
+                ("secret", key.Secret)));
             CheckOwner(session);
         });
     }
 
+    private static Func<DateTimeOffset, Timestamp> ParseExpiry(string text) =>
+        FieldRules.TryParseTime(text, out var time) ? _ => time
+        : OptionMaker.ParseDuration(text) is { Ticks: > 0, Days: <= 36_500 } duration ? now => Timestamp.From(now + duration)
+        : throw new FormatException("Use a time such as 2027-01-31T12:00:00Z, or a duration from 1s to 36500d.");
+
     private static async Task<KeyDetails> CreateAsync(
-        CommandSession session, IAccessStore store, string name, Permission[] may, int? rate, bool startsOver)
+        CommandSession session, IAccessStore store, string name, Permission[] may, int? rate, Timestamp? end, bool startsOver)
     {
         var access = new AccessControl(new CryptographicEntropy(), session.Host.Clock);
-        if (rate is not null || await access.TryStartOverAsync(store, name, may, startsOver, session.Cancel) is not { } made)
+        if (rate is not null || end is not null
+            || await access.TryStartOverAsync(store, name, may, startsOver, session.Cancel) is not { } made)
         {
             // Only a running service knows whether all processes read the key log, so this command never moves the keys.
             await access.OpenAsync(store, session.Cancel);
-            made = await access.CreateAsync(name, may, rate, requireFormat: null, session.Cancel);
+            made = await access.CreateAsync(name, may, rate, end, requireFormat: null, session.Cancel);
         }
 
         return Details.Of(made.Key, null) with { Secret = made.Secret };
@@ -110,7 +123,7 @@ internal sealed class KeyCommands
                 {
                     $"{one.At}", one.Change, one.Name ?? one.Author,
                     (one.ByName ?? one.By) + (one.ImportedBy is null ? "" : $" (imported by {one.ImportedBy})"),
-                    string.Join(", ", one.May ?? []),
+                    string.Join(", ", one.May ?? []) + (one.ExpiresAt is null ? "" : $" until {one.ExpiresAt}"),
                 })));
         });
     }
@@ -156,14 +169,18 @@ internal sealed class KeyCommands
 
     private static void Print(CommandSession session, IReadOnlyList<KeyDetails> keys)
     {
-        // The last two are known only in the key log.
-        string[] columns = ["key", "may", "made", "by", "rate"];
-        var shown = keys.Any(key => key.CreatedBy is not null || key.Rate is not null) ? .. : ..^2;
+        // The last three are known only in the key log.
+        string[] columns = ["key", "may", "made", "by", "rate", "expires"];
+        var shown = keys.Any(key => key.ExpiresAt is not null) ? ..
+            : keys.Any(key => key.CreatedBy is not null || key.Rate is not null) ? ..^1
+            : ..^3;
+        var now = Timestamp.From(session.Host.Clock.GetUtcNow());
         session.Output.Result(keys, SynodJson.Default.IReadOnlyListKeyDetails, console => console.WriteTable(
             columns[shown],
             keys.Select(key => new[]
             {
                 key.Name, string.Join(", ", key.May), key.CreatedAt.ToString(), key.CreatedByName ?? key.CreatedBy ?? "", RateOf(key) ?? "",
+                $"{key.ExpiresAt}{(key.ExpiresAt <= now ? " (expired)" : "")}",
             }[shown])));
     }
 

@@ -24,6 +24,10 @@ public sealed record KeyDetails(string Name, IReadOnlyList<string> May, Timestam
     /// <summary>The most transactions and other items that it may submit to one process in a second.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Rate { get; init; }
+
+    /// <summary>From when on it is refused. An expired key is listed until it is revoked.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Timestamp? ExpiresAt { get; init; }
 }
 
 /// <summary>A change of an access key.</summary>
@@ -42,6 +46,10 @@ public sealed record KeyLogChange(string Change, string Author)
     /// <summary>For a creation, the rate.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Rate { get; init; }
+
+    /// <summary>For a creation, when the key expires.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Timestamp? ExpiresAt { get; init; }
 
     /// <summary>When it happened. Unknown for a revocation before the key log.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -98,7 +106,7 @@ public sealed record ProviderDetails(string Issuer, string Audience);
 internal sealed record ProtectedResource(
     [property: JsonPropertyName("authorization_servers")] IReadOnlyList<string> AuthorizationServers, string Audience);
 
-internal sealed record KeyRequest(IReadOnlyList<string> May, int? Rate = null);
+internal sealed record KeyRequest(IReadOnlyList<string> May, int? Rate = null, Timestamp? ExpiresAt = null);
 
 /// <summary>The keys, without their secrets.</summary>
 internal sealed record KeyList(IReadOnlyList<KeyDetails> Keys)

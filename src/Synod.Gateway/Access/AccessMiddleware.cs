@@ -37,7 +37,7 @@ internal sealed class AccessMiddleware(
         if (doc?.IsLocal == true)
         {
             // The endpoint answers all callers, with more detail for a key that may read everything.
-            httpContext.Features.Set(FindKey(SentBy(httpContext)) is { } known ? Caller.Of(known) : null);
+            httpContext.Features.Set(FindKey(SentBy(httpContext)) is { } known && !HasExpired(known) ? Caller.Of(known) : null);
             return next(httpContext);
         }
 
@@ -58,7 +58,9 @@ internal sealed class AccessMiddleware(
         // An operator needs the status and the metrics during an outage, so these use the keys that were last read.
         if ((!access.IsClosed || httpContext.Request.Path.Value is "/v1/status" or "/metrics") && FindKey(sent) is { } key)
         {
-            return doc?.Waits == true ? AnswerWhileValidAsync(httpContext, doc, key) : AnswerAsync(httpContext, doc, key);
+            return HasExpired(key) ? Refuse(httpContext, NotAdmitted(key))
+                : doc?.Waits == true ? AnswerWhileValidAsync(httpContext, doc, key)
+                : AnswerAsync(httpContext, doc, key);
         }
 
         // A token has parts between dots, and a key has none.
@@ -97,13 +99,17 @@ internal sealed class AccessMiddleware(
 
     private AccessKey? FindKey(string? sent) => sent is null ? null : access.Keys?.Find(sent);
 
+    private bool HasExpired(AccessKey key) => access.FindExpiry(key) is not null;
+
+    private Problem NotAdmitted(AccessKey key) => access.FindExpiry(key) is { } why ? new(ProblemType.Unauthorized, why) : NotAdmitted();
+
     private Problem NotAdmitted() => access.IsClosed || access.IsBehind
         ? new(ProblemType.Starting, AccessControl.ClosedMessage)
         : new(ProblemType.Unauthorized, tokens is null
             ? "Send a key of this service as 'Authorization: Bearer KEY'."
             : "Send a key of this service, or a token of its provider, as 'Authorization: Bearer KEY-OR-TOKEN'.");
 
-    // A stream would otherwise outlive the revocation of its key.
+    // A stream would otherwise outlive the revocation or expiry of its key.
     private async Task AnswerWhileValidAsync(HttpContext httpContext, OperationDoc doc, AccessKey key)
     {
         var (aborted, revoked) = (httpContext.RequestAborted, access.Watch(key));
@@ -115,7 +121,7 @@ internal sealed class AccessMiddleware(
         }
         catch (OperationCanceledException) when (revoked.IsCancellationRequested)
         {
-            throw new ProblemException(NotAdmitted());
+            throw new ProblemException(NotAdmitted(key));
         }
         finally
         {
@@ -125,7 +131,7 @@ internal sealed class AccessMiddleware(
 
     private Task AnswerAsync(HttpContext httpContext, OperationDoc? doc, AccessKey key)
     {
-        httpContext.Features.Set<KeyCheck>(() => access.Admits(key.Hash) ? null : NotAdmitted());
+        httpContext.Features.Set<KeyCheck>(() => access.Admits(key.Hash) ? null : NotAdmitted(key));
         return AnswerAsync(httpContext, doc, Caller.Of(key), key.Author);
     }
 

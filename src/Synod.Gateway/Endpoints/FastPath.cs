@@ -105,7 +105,8 @@ internal sealed class FastPath(
             return _pages.Refusal(request, writes: true) is null;
         }
 
-        if (AccessMiddleware.SentBy(request.HttpContext) is not { } secret || keys.Find(secret) is not { } key)
+        if (AccessMiddleware.SentBy(request.HttpContext) is not { } secret || keys.Find(secret) is not { } key
+            || access.FindExpiry(key) is not null)
         {
             return false;
         }

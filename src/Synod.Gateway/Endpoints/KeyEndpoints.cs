@@ -123,8 +123,14 @@ internal static class KeyEndpoints
     private static async Task<IResult> CreateAsync(string name, GatewayCall call)
     {
         var named = call.Path.Key(name);
-        var (may, rate) = await call.ReadObjectAsync(KeyInput.Read);
-        var (key, secret) = await ChangeAsync(call, access => access.CreateAsync(named, may, rate, GateOf(call), call.Http.RequestAborted));
+        var (may, rate, end) = await call.ReadObjectAsync(KeyInput.Read);
+        if (end <= Timestamp.From(call.Time.GetUtcNow()))
+        {
+            call.Errors.AddAt("$.expiresAt", $"{end} has passed. Give a future time.");
+        }
+
+        var (key, secret) = await ChangeAsync(
+            call, access => access.CreateAsync(named, may, rate, end, GateOf(call, expires: end is not null), call.Http.RequestAborted));
         Log(call, $"created the key '{named}'");
         call.Http.Response.Headers.CacheControl = "no-store";
         return Answers.Json(Details.Of(key, KeysOf(call)) with { Secret = secret }, 201);
@@ -159,14 +165,15 @@ internal static class KeyEndpoints
 
     private static Task<IResult> UpgradeAsync(GatewayCall call) => ChangeAsync(call, async access =>
     {
-        await access.MoveAsync(GateOf(call), call.Http.RequestAborted);
+        await access.MoveAsync(GateOf(call, expires: false), call.Http.RequestAborted);
         return FirstPage(call);
     });
 
     private static async Task<IResult> ImportAsync(GatewayCall call)
     {
         var records = await call.ReadObjectAsync(KeyInput.ReadImport);
-        var (added, revoked) = await ChangeAsync(call, access => access.MergeAsync(records, GateOf(call), call.Http.RequestAborted));
+        var gate = GateOf(call, expires: records.Any(record => record.ExpiresAt is not null));
+        var (added, revoked) = await ChangeAsync(call, access => access.MergeAsync(records, gate, call.Http.RequestAborted));
         Log(call, $"imported {added.Count} keys" + string.Concat(revoked.Select(name => $", and revoked the key '{name}'")));
         var isKnown = records.ExceptBy(added, record => record.Author).ToLookup(record => KeysOf(call).Knows(record.Author));
         return Answers.Json(new KeyImportDetails(added.Count, isKnown[true].Count(), [.. isKnown[false].Select(record => record.Name!)])
@@ -194,8 +201,9 @@ internal static class KeyEndpoints
         }
     }
 
-    private static Func<ValueTask> GateOf(GatewayCall call) => () => call.Http.RequestServices.GetRequiredService<ILedgerService>()
-        .RequireFormatAsync(StoreFormats.WithKeyLog, call.Http.RequestAborted);
+    private static Func<ValueTask> GateOf(GatewayCall call, bool expires) => () =>
+        call.Http.RequestServices.GetRequiredService<ILedgerService>()
+            .RequireFormatAsync(expires ? StoreFormats.WithExpiringKeys : StoreFormats.WithKeyLog, call.Http.RequestAborted);
 
     private static void Log(GatewayCall call, string change) => call.Http.RequestServices.GetRequiredService<ILogger<AccessControl>>()
         .LogInformation("'{Caller}' (author {Author}) {Change}.", call.Caller.Name, Authorship.Current, change);

@@ -22,11 +22,16 @@ internal static class KeyInput
     private static readonly FieldType<int?> Rate =
         FieldTypes.Whole(1, int.MaxValue, "A rate is a whole number of transactions per second, at least 1");
 
+    private static readonly FieldType<Timestamp> Expiry =
+        FieldTypes.Parsed<Timestamp>(FieldRules.TryParseTime, TimeRule) with { Format = Formats.Time };
+
     public static readonly FieldTable<Draft> Creation = new FieldTable<Draft>()
         .Required("may", May, (key, may) => key with { May = may },
             "Its permissions: LEDGER/RIGHT:ACCOUNTS each, where LEDGER/ and :ACCOUNTS may be left out.")
         .Optional("rate", Rate, (key, rate) => key with { Rate = rate },
-            "The most transactions and other items that it may submit to one process in a second. It needs the key log.");
+            "The most transactions and other items that it may submit to one process in a second. It needs the key log.")
+        .Optional("expiresAt", Expiry, (key, end) => key with { ExpiresAt = end },
+            "From when on it is refused with 401: a future time, in RFC 3339. It needs the key log and store format 6.");
 
     private static readonly FieldTable<KeyRecord> Change = new FieldTable<KeyRecord>("A change of a key, as a backup has it.")
         .Optional("may", May, (key, may) => key with { May = may }, "Its permissions. Required for a creation with a name.")
@@ -42,7 +47,8 @@ internal static class KeyInput
         .Optional("at", FieldTypes.Parsed<Timestamp>(Timestamp.TryParse, TimeRule), (key, at) => key with { At = at },
             "When it happened, in RFC 3339. Required for a creation.")
         .Optional("by", FieldTypes.Parsed<AuthorId>(KeyRecord.TryParseBy, AuthorRule + ", or machine"), (key, by) => key with { By = by },
-            "Who did it: an author id, or machine.");
+            "Who did it: an author id, or machine.")
+        .Optional("expiresAt", Expiry, (key, end) => key with { ExpiresAt = end }, "When it expires, for a creation.");
 
     private static readonly FieldType<List<KeyRecord>> Changes = FieldTypes.ArrayOf(
         Change with { ListedFirst = ["change", "author", "name", "hash"] }, ReadChange, ChangesRule, MaxChanges);
@@ -91,9 +97,9 @@ internal static class KeyInput
                 fields.Require("may", MayRule);
             }
         }
-        else if (fields.Has("may") || fields.Has("hash") || fields.Has("rate"))
+        else if (fields.Has("may") || fields.Has("hash") || fields.Has("rate") || fields.Has("expiresAt"))
         {
-            errors.Add("Only a creation has may, hash and rate.");
+            errors.Add("Only a creation has may, hash, rate and expiresAt.");
         }
 
         return record;
@@ -123,5 +129,5 @@ internal static class KeyInput
         return null;
     }
 
-    public readonly record struct Draft(IReadOnlyList<Permission> May, int? Rate);
+    public readonly record struct Draft(IReadOnlyList<Permission> May, int? Rate, Timestamp? ExpiresAt = null);
 }

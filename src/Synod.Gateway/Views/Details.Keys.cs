@@ -11,6 +11,7 @@ internal static partial class Details
             CreatedBy = KeyRecord.TextOf(key.CreatedBy),
             CreatedByName = keys?.NameOf(key.CreatedBy ?? AuthorId.None),
             Rate = key.Rate,
+            ExpiresAt = key.ExpiresAt,
         };
 
     /// <summary>A change without its hash.</summary>
@@ -19,6 +20,7 @@ internal static partial class Details
         Name = record.Name,
         May = record.May?.Select(may => may.ToString()).ToArray(),
         Rate = record.Rate,
+        ExpiresAt = record.ExpiresAt,
         At = record.At,
         By = KeyRecord.TextOf(record.By),
         ByName = keys?.NameOf(record.By ?? AuthorId.None),

@@ -31,28 +31,44 @@ public sealed partial class AccessControl
         }
     }
 
-    /// <summary>Makes a key. The keys move to the key log if it has a rate, or does not fit into their text.</summary>
+    /// <summary>Makes a key that does not expire. The keys move to the key log if it has a rate, or does not fit into their text.</summary>
+    public Task<(AccessKey Key, string Secret)> CreateAsync(
+        string name, IReadOnlyList<Permission> may, int? rate, Func<ValueTask>? requireFormat, CancellationToken cancellationToken) =>
+        CreateAsync(name, may, rate, expiresAt: null, requireFormat, cancellationToken);
+
+    /// <summary>Makes a key. The keys move to the key log if it has a rate, expires, or does not fit into their text.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="may">Its permissions.</param>
     /// <param name="rate">Its <see cref="AccessKey.Rate"/>.</param>
-    /// <param name="requireFormat">As for <see cref="MoveAsync"/>; null to refuse a key that needs the move.</param>
+    /// <param name="expiresAt">Its <see cref="AccessKey.ExpiresAt"/>.</param>
+    /// <param name="requireFormat">Raises the store's format to the one that this key needs, or throws; null to refuse instead.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The key with its secret, which is not stored.</returns>
-    /// <exception cref="KeyRefusedException">The name is taken, the key is too large, or the keys cannot move.</exception>
+    /// <exception cref="KeyRefusedException">The name is taken, the key is too large or has expired, or the keys cannot move.</exception>
     /// <exception cref="StoreException">It may or may not have been made.</exception>
     public async Task<(AccessKey Key, string Secret)> CreateAsync(
-        string name, IReadOnlyList<Permission> may, int? rate, Func<ValueTask>? requireFormat, CancellationToken cancellationToken)
+        string name, IReadOnlyList<Permission> may, int? rate, Timestamp? expiresAt, Func<ValueTask>? requireFormat,
+        CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(rate ?? 1, nameof(rate));
         var (key, secret) = AccessKey.Create(name, may, Entropy, time);
-        var record = KeyRecord.Of(key) with { Rate = rate, By = Authorship.Current };
+        key = key with { Rate = rate, ExpiresAt = expiresAt };
+        var record = KeyRecord.Of(key) with { By = Authorship.Current };
         RequireFits(record);
+        if (expiresAt is not null)
+        {
+            // A request that is refused must not raise the format.
+            Create(HasCome(expiresAt) ? throw new KeyRefusedException($"The key would have expired at {expiresAt}. Give a later time.")
+                : await ReadAsync(cancellationToken));
+            await AllowExpiryAsync(requireFormat, cancellationToken);
+        }
+
         while (await ChangeAsync(Create, cancellationToken) == ChangeOutcome.NeedsLog)
         {
             await MoveAsync(requireFormat ?? throw NeedsLog(), cancellationToken);
         }
 
-        return (key with { Rate = rate, CreatedBy = _usesLog ? record.By : null }, secret);
+        return (key with { CreatedBy = _usesLog ? record.By : null }, secret);
 
         KeyRecord[] Create(AccessKeys keys) =>
             keys.Named(name) is null ? [record] : throw new KeyRefusedException($"There is a key '{name}'.");
@@ -111,7 +127,7 @@ public sealed partial class AccessControl
     {
         ArgumentNullException.ThrowIfNull(requireFormat);
         var log = _log ?? throw new KeyRefusedException(
-            "A read replica, or a store of an application's own, has no key log. It holds about 100 keys, without rates.");
+            "A read replica, or a store of an application's own, has no key log. It holds about 100 keys, without rates or expiry.");
         var keys = await ReadAsync(cancellationToken);
         await (_usesLog ? default : requireFormat());
         while (!_usesLog)
@@ -141,7 +157,7 @@ public sealed partial class AccessControl
     /// revoked afterwards, as is any key with its secret. A name that the other store has erased is erased.
     /// </summary>
     /// <param name="records">All records of each key.</param>
-    /// <param name="requireFormat">As for <see cref="MoveAsync"/>.</param>
+    /// <param name="requireFormat">Raises the store's format to the one that these keys need, or throws.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="KeyRefusedException">A key is too large, or the keys cannot move.</exception>
     /// <exception cref="StoreException">Some may have been added.</exception>
@@ -149,6 +165,7 @@ public sealed partial class AccessControl
         IReadOnlyList<KeyRecord> records, Func<ValueTask> requireFormat, CancellationToken cancellationToken)
     {
         records.ToList().ForEach(RequireFits);
+        await (records.Any(one => one.ExpiresAt is not null) ? AllowExpiryAsync(requireFormat, cancellationToken) : Task.CompletedTask);
         await MoveAsync(requireFormat, cancellationToken);
         var (added, revoked, now) = (new HashSet<AuthorId>(), new List<string>(), Timestamp.From(time.GetUtcNow()));
         var others = records.Select(record => record with { ImportedBy = Authorship.Current, ImportedAt = now })
@@ -209,6 +226,20 @@ public sealed partial class AccessControl
         });
     }
 
+    // Only the first key that expires passes the gate. An older process that starts later cannot read its record, and admits no key.
+    private async Task AllowExpiryAsync(Func<ValueTask>? requireFormat, CancellationToken cancellationToken)
+    {
+        if (!(await ReadAsync(cancellationToken)).History(0).Any(record => record.ExpiresAt is not null))
+        {
+            var gate = requireFormat ?? throw new KeyRefusedException(
+                "The first key that expires raises the store's format. Create it through the running service, without --data or --store.");
+
+            // The move skips the gate if the keys have moved already.
+            await MoveAsync(gate, cancellationToken);
+            await gate();
+        }
+    }
+
     private KeyRecord RecordNow(KeyStep step, AuthorId author, string? name) =>
         new(step, author, name) { At = Timestamp.From(time.GetUtcNow()), By = Authorship.Current };
 
@@ -220,7 +251,8 @@ public sealed partial class AccessControl
             {
                 var text = _usesLog ? null : keys.With(records).ToString();
                 if (text is not null
-                    && records.Any(one => one.Rate > 0 || (one.Step == KeyStep.Created && text.Length > AccessKeys.MostText)))
+                    && records.Any(one => one.Rate > 0 || one.ExpiresAt is not null
+                        || (one.Step == KeyStep.Created && text.Length > AccessKeys.MostText)))
                 {
                     return ChangeOutcome.NeedsLog;
                 }

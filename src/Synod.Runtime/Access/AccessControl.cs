@@ -122,9 +122,10 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
                 _trouble = IsClosed
                     ? $"The keys of callers cannot be read, so this process accepts none. {e.Message}"
                     : $"The keys of callers cannot be read again, so one that was revoked elsewhere still counts here. {e.Message}";
-                EndWatches();
             }
 
+            // Also without a change of the keys: one may have expired, or the key log may have been unreadable for too long.
+            EndWatches();
             if (_trouble is { } trouble && trouble != before)
             {
                 log.LogWarning("{Trouble}", trouble);
@@ -133,7 +134,14 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     }
 
     /// <summary>True if the key with this hash admits its caller now.</summary>
-    public bool Admits(string hash) => !IsClosed && _keys?.HasHash(hash) == true;
+    public bool Admits(string hash) => !IsClosed && _keys?.WithHash(hash) is { } key && FindExpiry(key) is null;
+
+    /// <summary>What the caller of an expired key is told; null if the key has not expired by this process's clock.</summary>
+    public string? FindExpiry(AccessKey key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        return HasCome(key.ExpiresAt) ? $"The key '{key.Name}' expired at {key.ExpiresAt}. Ask an administrator for a new one." : null;
+    }
 
     /// <summary>Returns a token that is cancelled when a key no longer admits its caller.</summary>
     public CancellationToken Watch(AccessKey key)
@@ -255,6 +263,8 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
         // Once a service has had keys, it stays locked, even if their text disappears from the store.
         return _ofText ?? _keys;
     }
+
+    private bool HasCome(Timestamp? end) => end is { } at && Timestamp.From(time.GetUtcNow()) >= at;
 
     private void Use(AccessKeys? keys)
     {

@@ -58,7 +58,12 @@ public sealed partial class AccessKeys
             if (record is { Step: KeyStep.Created, Hash: { } hash, At: { } at, May: { } may })
             {
                 var by = record.ImportedBy ?? record.By;
-                var key = new AccessKey(name, record.Author, hash, at, may) { Rate = record.Rate, CreatedBy = by };
+                var key = new AccessKey(name, record.Author, hash, at, may)
+                {
+                    Rate = record.Rate,
+                    ExpiresAt = record.ExpiresAt,
+                    CreatedBy = by,
+                };
                 if (!byHash.ContainsKey(hash) && byName.Add(key))
                 {
                     byHash.Add(hash, key);
@@ -132,6 +137,8 @@ public sealed partial class AccessKeys
     /// <summary>True for the author of a valid or revoked key.</summary>
     public bool Knows(AuthorId author) => _names.ContainsKey(author);
 
+    internal AccessKey? WithHash(string hash) => _byHash.GetValueOrDefault(hash);
+
     internal bool HasHash(string hash) => _byHash.ContainsKey(hash);
 
     /// <summary>The authors of the revoked keys that still have this name.</summary>
@@ -163,6 +170,9 @@ public sealed record AccessKey(string Name, AuthorId Author, string Hash, Timest
 
     /// <summary>How many items a second it may submit to one process; null for that process's default.</summary>
     public int? Rate { get; init; }
+
+    /// <summary>From when on it admits no caller; null for never. It stays among the keys until it is revoked.</summary>
+    public Timestamp? ExpiresAt { get; init; }
 
     /// <summary>Who made or imported it, as in <see cref="KeyRecord.By"/>.</summary>
     public AuthorId? CreatedBy { get; init; }

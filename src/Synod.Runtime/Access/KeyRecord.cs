@@ -35,6 +35,9 @@ public sealed record KeyRecord(KeyStep Step, AuthorId Author, string? Name)
     /// <summary>For a creation, <see cref="AccessKey.Rate"/>.</summary>
     public int? Rate { get; init; }
 
+    /// <summary>For a creation, <see cref="AccessKey.ExpiresAt"/>.</summary>
+    public Timestamp? ExpiresAt { get; init; }
+
     /// <summary>When it happened; null for a revocation before the key log.</summary>
     public Timestamp? At { get; init; }
 
@@ -66,6 +69,7 @@ public sealed record KeyRecord(KeyStep Step, AuthorId Author, string? Name)
         Hash = key.Hash,
         May = key.May,
         Rate = key.Rate,
+        ExpiresAt = key.ExpiresAt,
         At = key.CreatedAt,
         By = key.CreatedBy,
     };
@@ -103,7 +107,8 @@ internal sealed record KeyBatch(IReadOnlyList<KeyRecord> Records, bool IsImport 
 
     private static Row RowOf(KeyRecord record) => new(
         record.Change, record.Author.ToString(), record.Name, record.Hash, record.May?.Select(may => may.ToString()).ToArray(), record.Rate,
-        record.At?.ToString(), KeyRecord.TextOf(record.By), record.ImportedAt?.ToString(), KeyRecord.TextOf(record.ImportedBy));
+        record.At?.ToString(), KeyRecord.TextOf(record.By), record.ImportedAt?.ToString(), KeyRecord.TextOf(record.ImportedBy),
+        record.ExpiresAt?.ToString());
 
     private static KeyRecord RecordOf(Row? row) =>
         KeyRecord.TryParseStep(row?.Change, out var step)
@@ -113,6 +118,7 @@ internal sealed record KeyBatch(IReadOnlyList<KeyRecord> Records, bool IsImport 
                 Hash = row.Hash,
                 May = row.May is null ? null : AccessKeys.PermissionsOf(row.May),
                 Rate = row.Rate,
+                ExpiresAt = row.ExpiresAt is null ? null : AccessKeys.TimeOf(row.ExpiresAt),
                 At = row.At is null ? null : AccessKeys.TimeOf(row.At),
                 By = ByOf(row.By),
                 ImportedAt = row.ImportedAt is null ? null : AccessKeys.TimeOf(row.ImportedAt),
@@ -127,5 +133,5 @@ internal sealed record KeyBatch(IReadOnlyList<KeyRecord> Records, bool IsImport 
 
     private sealed record Row(
         string Change, string Author, string? Name = null, string? Hash = null, string[]? May = null, int? Rate = null, string? At = null,
-        string? By = null, string? ImportedAt = null, string? ImportedBy = null);
+        string? By = null, string? ImportedAt = null, string? ImportedBy = null, string? ExpiresAt = null);
 }

@@ -85,6 +85,10 @@ public partial class Scenario
         var first = await bank.GetAsync($"/v1/key-log?name={name}&limit=1").Is(200, "changes.*.change=created");
         await bank.GetAsync($"/v1/key-log?name={name}&after={first["next"]}").Is(200, "changes.*.change=revoked", "changes.*.byName=first");
 
+        await bank.PutAsync("/v1/keys/" + name, """{"may": ["read"], "expiresAt": "2020-01-01T00:00:00Z"}""").IsMalformed("$.expiresAt");
+        await bank.PutAsync("/v1/keys/" + name, """{"may": ["read"], "expiresAt": "soon"}""").Refuses("400 malformed-request");
+        await bank.PutAsync($"/v1/keys/{name}-guest", """{"may": ["read"], "expiresAt": "2200-01-01T01:00:00+01:00"}""")
+            .Is(201, "expiresAt=2200-01-01T00:00:00.000000Z");
         await bank.PutAsync("/v1/keys/" + name, """{"may": ["read"], "rate": 0}""").Refuses("400 malformed-request");
         await bank.GetAsync("/v1/keys?ledger=A").IsMalformed("query.ledger");
         await bank.GetAsync("/v1/key-log?after=x").IsMalformed("query.after");

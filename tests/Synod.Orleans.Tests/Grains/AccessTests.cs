@@ -31,6 +31,12 @@ public class AccessTests
             await Assert.ThrowsAsync<UnauthorizedAccessException>(() => ledger.FindAsync(default));
         }
 
+        var expired = new KeyRecord(KeyStep.Created, new AuthorId(9), "old") { Hash = AccessKey.HashOf("old"), At = new(1) };
+        await access.ImportAsync([expired with { May = access.Keys!.Keys[0].May, ExpiresAt = new(2) }], () => default, default);
+        Send("old");
+        var refused = await Assert.ThrowsAsync<UnauthorizedAccessException>(() => ledger.FindAsync(default));
+        Assert.Contains("'old' expired at 1970", refused.Message, StringComparison.Ordinal);
+
         Send(keys["read"]);
         Assert.NotNull(await ledger.FindAsync(default));
         await Assert.ThrowsAsync<UnauthorizedAccessException>(
@@ -104,6 +110,8 @@ public class AccessTests
         private string? _text;
 
         public TimeSpan Patience => TimeSpan.FromSeconds(1);
+
+        public IStoreAcceptors Acceptors { get; } = StoreAcceptors.Fixed([new Storage.Memory.MemorySlotStore()]);
 
         public ValueTask<string?> ReadAsync(CancellationToken cancellationToken) => new(_text);
 

@@ -17,7 +17,7 @@ public sealed class ThreeWaysTests : ThreeWays
         "ChangeAccountAsync: 422 account-not-found", "ReadBlockAsync: 404 block-not-found", "ReadKeyChangesAsync: 404 ledger-not-found",
         "SubmitBulkAsync: ok",
         .. ("ReadStatus SubmitBatchJson ReadCaller ReadProvider ListKeys CreateKey RevokeKey ReadAuthor EraseAuthor "
-            + "CreateKeyWithRate FindKeys ReadKeyLog UpgradeKeys ImportKeys "
+            + "CreateKeyWithRate CreateExpiringKey FindKeys ReadKeyLog UpgradeKeys ImportKeys "
             + "JoinConsortium JoinChangedConsortium ChangeMembers CancelMemberChange ReadMembers")
             .Split(' ').Select(name => $"{name}Async: unsupported"),
     ];
@@ -43,7 +43,7 @@ public sealed class ThreeWaysTests : ThreeWays
         Assert.True(differences.SetEquals(EmbeddedDifferences), string.Join('\n', differences));
         Assert.All(
             EveryCall.Methods.Select(method => method.Name).Except(succeeded),
-            name => Assert.Matches("Consortium|Member|(Create|Revoke|Upgrade|Import)Key|EraseAuthor|ForgetFailedEvent", name));
+            name => Assert.Matches("Consortium|Member|(Create|Expiring|Revoke|Upgrade|Import)Key|EraseAuthor|ForgetFailedEvent", name));
 
         async Task CompareAsync(ISynodClient first, EveryCall calls)
         {

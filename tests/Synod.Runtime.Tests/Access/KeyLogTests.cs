@@ -33,6 +33,51 @@ public sealed class KeyLogTests
     }
 
     [Fact]
+    public async Task A_key_expires_in_every_process_and_ends_its_watch()
+    {
+        var rig = new Rig();
+        var (maker, end) = (await rig.OpenAsync(), Timestamp.From(Simulated.Time.GetUtcNow().AddSeconds(30)));
+        var (key, secret) = await maker.CreateAsync("ann", May, null, end, Passes, default);
+        var other = await rig.OpenAsync();
+        using var stop = new CancellationTokenSource();
+        var (watch, refreshing) = (other.Watch(key), other.KeepRefreshingAsync(Simulated.Time, NullLogger.Instance, stop.Token));
+
+        await Simulated.AdvanceAsync(end.ToDateTimeOffset().AddMicroseconds(-1) - Simulated.Time.GetUtcNow());
+        Assert.Equal((true, false), (other.Admits(key.Hash), watch.IsCancellationRequested));
+        await Simulated.AdvanceAsync(TimeSpan.FromMicroseconds(1));
+        Assert.False(maker.Admits(key.Hash) || other.Admits(key.Hash));
+        Assert.Contains($"'ann' expired at {end}", other.FindExpiry(other.Keys!.Find(secret)!), StringComparison.Ordinal);
+        await Simulated.AdvanceAsync(rig.Patience);
+        Assert.True(watch.IsCancellationRequested);
+        stop.Cancel();
+        await refreshing;
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Only_the_first_key_that_expires_passes_the_gate(bool hasMoved)
+    {
+        var access = await new Rig().OpenAsync();
+        var (now, end) = (Timestamp.From(Simulated.Time.GetUtcNow()), Timestamp.From(Simulated.Time.GetUtcNow().AddDays(1)));
+        Func<ValueTask> refuses = () => throw new UpgradeIncompleteException(6, ["old"]);
+        var (taken, _) = await access.CreateAsync("taken", May, hasMoved ? 5 : null, Passes, default);
+        KeyRecord[] imported = [KeyRecord.Of(taken with { Name = "b", Author = new(7), Hash = new('b', 64), ExpiresAt = now })];
+
+        await Assert.ThrowsAsync<KeyRefusedException>(() => access.CreateAsync("a", May, null, now, refuses, default));
+        await Assert.ThrowsAsync<KeyRefusedException>(() => access.CreateAsync("taken", May, null, end, refuses, default));
+        await Assert.ThrowsAsync<KeyRefusedException>(() => access.CreateAsync("a", May, null, end, null, default));
+        await Assert.ThrowsAsync<UpgradeIncompleteException>(() => access.CreateAsync("a", May, null, end, refuses, default));
+        await Assert.ThrowsAsync<UpgradeIncompleteException>(() => access.ImportAsync(imported, refuses, default));
+        Assert.Single(access.Keys!.Keys);
+
+        await access.CreateAsync("a", May, null, end, Passes, default);
+        await access.ImportAsync(imported, refuses, default);
+        await access.CreateAsync("c", May, null, end, null, default);
+        Assert.Equal([end, now, end, null], access.Keys.Keys.Select(key => key.ExpiresAt));
+    }
+
+    [Fact]
     public async Task An_erasure_spares_a_valid_key_of_the_name_and_its_repeat_reaches_an_acceptor_that_was_away()
     {
         var rig = new Rig();
