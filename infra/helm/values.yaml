@@ -61,6 +61,8 @@ backup:
   bucket: ''
   # The URL of an S3 server other than Amazon's.
   s3Endpoint: ''
+  # Where requests name the bucket: path or host. The default is path with s3Endpoint, and otherwise host.
+  s3Addressing: ''
   # A secret with the variables for that bucket: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION, or SYNOD_BLOBS.
   secret: ''
   # An existing service account with a role for that bucket. The machines use it only while restore.folder is set.

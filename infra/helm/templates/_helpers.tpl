@@ -99,4 +99,8 @@ volumeMounts:
 - --s3-endpoint
 - {{ quote . }}
 {{- end }}
+{{- with $backup.s3Addressing }}
+- --s3-addressing
+- {{ quote . }}
+{{- end }}
 {{- end }}

@@ -1,8 +1,8 @@
 {{- if and .Values.backup.claim .Values.backup.bucket }}
 {{- fail "Set backup.claim or backup.bucket, not both." }}
 {{- end }}
-{{- if and .Values.backup.s3Endpoint (not (hasPrefix "s3://" (toString .Values.backup.bucket))) }}
-{{- fail "backup.s3Endpoint needs a backup.bucket that begins with s3://." }}
+{{- if and (or .Values.backup.s3Endpoint .Values.backup.s3Addressing) (not (hasPrefix "s3://" (toString .Values.backup.bucket))) }}
+{{- fail "backup.s3Addressing or backup.s3Endpoint needs a backup.bucket that begins with s3://." }}
 {{- end }}
 {{- if or .Values.backup.claim .Values.backup.bucket }}
 {{- if eq .Values.backup.folder .Values.restore.folder }}

@@ -31,8 +31,10 @@ internal sealed class SegmentWriter : IBackupTarget
     public SegmentWriter(IObjectStore place, TimeProvider clock)
     {
         (Place, _clock, _committedAt) = (place, clock, clock.GetTimestamp());
-        Probe();
-        (_manifest, _tag) = Manifest.Read(place) ?? (Manifest.Empty, Write(Manifest.Name, Manifest.Empty.Encode(), null));
+        RequireMarker();
+        var found = Manifest.Read(place);
+        PlaceProbe.Check(place, MarkerName, Marker, isNew: found?.Manifest.Generation is null or 0);
+        (_manifest, _tag) = found ?? (Manifest.Empty, Write(Manifest.Name, Manifest.Empty.Encode(), null));
         _chains = _manifest.Chains.ToDictionary(chain => chain.Key);
     }
 
@@ -212,8 +214,7 @@ internal sealed class SegmentWriter : IBackupTarget
     private string Write(string name, byte[] bytes, string? expected) => Place.Write(name, bytes, expected)
         ?? (Place.Read(name) is var (stored, tag) && stored.SequenceEqual(bytes) ? tag : throw Overtaken());
 
-    // The marker serves as the probe: a server that ignores a condition only writes the same bytes again.
-    private void Probe()
+    private void RequireMarker()
     {
         if (Place.Read(MarkerName) is not var (found, _))
         {
@@ -222,12 +223,6 @@ internal sealed class SegmentWriter : IBackupTarget
         else if (!found.SequenceEqual(Marker))
         {
             throw CliException.Usage($"'{Place.Location}' has a backup of another layout: use a new place.");
-        }
-
-        if ((Place.Write(MarkerName, Marker, null) ?? Place.Write(MarkerName, Marker, "\"0x8D0000000000000\"")) is not null)
-        {
-            throw new CliException(
-                ExitCode.Refused, $"'{Place.Location}' ignores conditional writes, so two runs could destroy a backup there.");
         }
     }
 

@@ -40,8 +40,8 @@ internal sealed class BackupCommand
     public Command Build(CommonOptions options) => new Command(
         "backup", "Back up all ledgers of a store to a folder or a bucket, and audit the new blocks. Servers may keep running.")
     {
-        _data, _tables.Stores, _tables.ServiceId, _place, _places.S3Endpoint, _places.Blobs, _segments, _every, _withKey, _key,
-        _withAccess, VerifyBackupCommand.Build(options),
+        _data, _tables.Stores, _tables.ServiceId, _place, _places.S3Endpoint, _places.Addressing, _places.Blobs, _segments, _every,
+        _withKey, _key, _withAccess, VerifyBackupCommand.Build(options),
     }.Does(options, async session =>
     {
         using var place = _places.Open(session, session.Get(_place) ?? throw CliException.Usage("Option '-o' is required."));

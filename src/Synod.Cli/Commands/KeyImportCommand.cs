@@ -22,7 +22,7 @@ internal static class KeyImportCommand
         var places = new ObjectStoreOptions();
         var command = new Command("import", "Add the API keys of a backup, and apply its revocations. Names in use are skipped.")
         {
-            from, accept, places.S3Endpoint, places.Blobs,
+            from, accept, places.S3Endpoint, places.Addressing, places.Blobs,
         };
         return options.Online(command).Does(options, async session =>
         {

@@ -17,7 +17,7 @@ internal static class MendCommand
         var places = new ObjectStoreOptions();
         var command = new Command("mend", "Repair the damaged blocks of a data directory from a backup or a read replica.")
         {
-            data, from, places.S3Endpoint, places.Blobs, options.ApiKey, options.Timeout,
+            data, from, places.S3Endpoint, places.Addressing, places.Blobs, options.ApiKey, options.Timeout,
         };
         return command.Does(options, async session =>
         {

@@ -27,7 +27,7 @@ internal sealed class RestoreScope
     public void AddTo(Command command)
     {
         command.Add(_place);
-        Array.ForEach<Option>([_cut, _until, _ledgers, _places.S3Endpoint, _places.Blobs], command.Add);
+        Array.ForEach<Option>([_cut, _until, _ledgers, _places.S3Endpoint, _places.Addressing, _places.Blobs], command.Add);
     }
 
     public RestoreSource Open(CommandSession session, bool isReplacement, SetbackOptions setback)

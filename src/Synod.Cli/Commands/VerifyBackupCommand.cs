@@ -14,7 +14,7 @@ internal static class VerifyBackupCommand
         var places = new ObjectStoreOptions();
         var command = new Command("verify", "Audit a whole backup as a restore does, and say whether it has the keys.")
         {
-            from, places.S3Endpoint, places.Blobs, keys, withKey,
+            from, places.S3Endpoint, places.Addressing, places.Blobs, keys, withKey,
         };
         return command.Does(options, async session =>
         {

@@ -69,7 +69,8 @@ internal sealed class ObjectStoreServer : IAsyncDisposable
     {
         "folder" => new FolderObjectStore(Arguments, default),
         "azure" => new BlobObjectStore(BucketAddress.Parse(Arguments), Variables()["SYNOD_BLOBS"], default),
-        _ => new S3ObjectStore(BucketAddress.Parse("s3://books/a/b"), new Uri(Url), name => Variables().GetValueOrDefault(name), default),
+        _ => new S3ObjectStore(
+            BucketAddress.Parse("s3://books/a/b"), new(new Uri(Url), null, name => Variables().GetValueOrDefault(name)), default),
     };
 
     /// <summary>True if an object has a text. There must be no old versions, which could hide it.</summary>

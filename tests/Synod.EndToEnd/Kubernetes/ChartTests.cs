@@ -101,13 +101,16 @@ public sealed class ChartTests : IDisposable
     [FactIf(Has.Kubernetes)]
     public async Task Only_backup_and_restore_get_the_bucket_and_its_secret()
     {
-        var chart = await Chart.RenderAsync("--set", Bucket);
+        var chart = await Chart.RenderAsync("--set", Bucket, "--set", "backup.s3Addressing=host");
         var (job, machine) = (chart.SpecOf("CronJob").At("jobTemplate.spec.template.spec"), chart.Machines.At("template.spec"));
         var (backup, restore) = (job.Items("containers").Single(), machine.Items("initContainers").Single());
 
         Assert.Equal(
-            "backup --data /app/data -o s3://books/eu/ledgers --s3-endpoint https://s3.example", string.Join(' ', backup.Words("args")));
-        Assert.Equal("s3://books/eu/old --s3-endpoint https://s3.example --replace", string.Join(' ', restore.Words("args").Take(4)));
+            "backup --data /app/data -o s3://books/eu/ledgers --s3-endpoint https://s3.example --s3-addressing host",
+            string.Join(' ', backup.Words("args")));
+        Assert.Equal(
+            "s3://books/eu/old --s3-endpoint https://s3.example --s3-addressing host --replace",
+            string.Join(' ', restore.Words("args").Take(6)));
         Assert.All([backup, restore], container => Assert.Equal("s", container.Items("envFrom").Single().Text("secretRef.name")));
         Assert.All([job, machine], pod => Assert.Equal("a", pod.Text("serviceAccountName")));
         Assert.Empty(machine.Items("containers").Single().Items("envFrom"));

@@ -10,6 +10,10 @@ internal sealed class ObjectStoreOptions
     public Option<string> S3Endpoint { get; } = Parsed.Option(
         "--s3-endpoint", "URL", "For s3://: the address of an S3-compatible server. Default: Amazon S3.", text => text);
 
+    public Option<S3Addressing?> Addressing { get; } = Parsed.OneOf<S3Addressing?>(
+        "--s3-addressing", "For s3://: where requests name the bucket. Default: path with --s3-endpoint, otherwise host.",
+        "The addressing", [("path", S3Addressing.Path), ("host", S3Addressing.Host)]);
+
     public Option<string> Blobs { get; } = Parsed.Option(
         "--blobs", "CONNECTION", "For azure://: a connection string, or the https address of the blob service. Default: SYNOD_BLOBS.",
         text => text);
@@ -26,9 +30,13 @@ internal sealed class ObjectStoreOptions
             throw CliException.Usage("--s3-endpoint is for a backup at s3://, and --blobs for one at azure://.");
         }
 
+        if (session.Has(Addressing) && address?.Scheme != "s3")
+        {
+            throw CliException.Usage("--s3-addressing is for a backup at s3://.");
+        }
+
         return address is null ? new FolderObjectStore(text, session.Cancel)
-            : address.Scheme == "s3"
-                ? new S3ObjectStore(address, EndpointOf(session.Get(S3Endpoint)), session.Host.Environment, session.Cancel)
+            : address.Scheme == "s3" ? new S3ObjectStore(address, ConnectionOf(session), session.Cancel)
             : new BlobObjectStore(address, session.Get(Blobs) ?? session.Host.Environment("SYNOD_BLOBS") ?? "", session.Cancel);
     }
 
@@ -37,4 +45,12 @@ internal sealed class ObjectStoreOptions
     private static Uri? EndpointOf(string? text) => text is null ? null
         : Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", UserInfo: "", Query: "" } ? url
         : throw CliException.Usage("--s3-endpoint is an http or https address without credentials.");
+
+    private S3Connection ConnectionOf(CommandSession session)
+    {
+        var (endpoint, addressing) = (EndpointOf(session.Get(S3Endpoint)), session.Get(Addressing));
+        return addressing == S3Addressing.Host && endpoint is { HostNameType: not UriHostNameType.Dns }
+            ? throw CliException.Usage("--s3-addressing host needs a host name in --s3-endpoint, not an IP address.")
+            : new S3Connection(endpoint, addressing, session.Host.Environment);
+    }
 }

@@ -1,4 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
+using System.Security.Cryptography;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
@@ -6,17 +8,20 @@ using Amazon.S3.Model;
 namespace Synod.Cli;
 
 /// <summary>Objects in a bucket of Amazon S3, or of a server with its API.</summary>
-internal sealed class S3ObjectStore(
-    BucketAddress address, Uri? endpoint, Func<string, string?> environment, CancellationToken cancellationToken)
-    : IObjectStore
+internal sealed class S3ObjectStore(BucketAddress address, S3Connection connection, CancellationToken cancellationToken) : IObjectStore
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(10);
 
+    private S3Connection _connection = connection;
     private AmazonS3Client? _client;
+
+    // What the server's responses have shown: Ceph compares a tag without its quotes, and Cloudflare R2 has no list of versions.
+    private bool _wantsBareTags;
+    private bool _lacksVersions;
 
     public string Location => address.ToString();
 
-    private AmazonS3Client Client => _client ??= Connect();
+    private AmazonS3Client Client => _client ??= _connection.Connect();
 
     public (byte[] Bytes, string Tag)? Read(string name) => Send<(byte[], string)?>(async token =>
     {
@@ -33,7 +38,38 @@ internal sealed class S3ObjectStore(
         }
     });
 
-    public string? Write(string name, byte[] bytes, string? expected) => Send<string?>(async token =>
+    public string? Write(string name, byte[] bytes, string? expected)
+    {
+        var tag = Put(name, bytes, _wantsBareTags ? expected?.Trim('"') : expected);
+        if (tag is null && expected is not null && _connection.Endpoint is not null && !_wantsBareTags && Read(name)?.Tag == expected)
+        {
+            tag = Put(name, bytes, expected.Trim('"'));
+            _wantsBareTags = tag is not null;
+        }
+
+        return tag;
+    }
+
+    public IReadOnlyList<ObjectVersion> List(string prefix)
+    {
+        var versions = _lacksVersions ? null : ListVersions(prefix);
+        _lacksVersions = versions is null;
+        return versions ?? ListObjects(prefix);
+    }
+
+    public void Delete(ObjectVersion version) =>
+        Send(token => Client.DeleteObjectAsync(address.Bucket, address.Prefix + version.Name, version.Id, token));
+
+    public void Dispose() => _client?.Dispose();
+
+    private static bool IsNotImplemented(AmazonServiceException e) =>
+        e.StatusCode == HttpStatusCode.NotImplemented || e.ErrorCode == "NotImplemented";
+
+    private static bool IsWrongRegion(AmazonServiceException e) =>
+        e.ErrorCode is "AuthorizationHeaderMalformed" or "InvalidRegion" or "InvalidRegionName";
+
+    [SuppressMessage("Security", "CA5351", Justification = "A bucket with object lock demands this checksum. Nothing relies on it.")]
+    private string? Put(string name, byte[] bytes, string? expected) => Send<string?>(async token =>
     {
         try
         {
@@ -44,7 +80,8 @@ internal sealed class S3ObjectStore(
                 InputStream = new MemoryStream(bytes),
                 IfMatch = expected,
                 IfNoneMatch = expected is null ? "*" : null,
-                UseChunkEncoding = endpoint is null,
+                UseChunkEncoding = _connection.Endpoint is null,
+                MD5Digest = _connection.Endpoint is null ? null : Convert.ToBase64String(MD5.HashData(bytes)),
             };
             return (await Client.PutObjectAsync(request, token)).ETag;
         }
@@ -53,15 +90,19 @@ internal sealed class S3ObjectStore(
         {
             return null;
         }
+        catch (AmazonS3Exception e) when (IsNotImplemented(e))
+        {
+            throw Refusal("has no conditional writes (If-Match and If-None-Match), which a backup needs: use another server", e);
+        }
     });
 
-    public IReadOnlyList<ObjectVersion> List(string prefix)
+    /// <summary>Null if the server does not implement the request.</summary>
+    private List<ObjectVersion>? ListVersions(string prefix)
     {
         var request = new ListVersionsRequest { BucketName = address.Bucket, Prefix = address.Prefix + prefix };
         var found = new List<ObjectVersion>();
-        while (true)
+        while (Send(NextPageAsync) is { } page)
         {
-            var page = Send(token => Client.ListVersionsAsync(request, token));
             found.AddRange((page.Versions ?? [])
                 .Select(one => new ObjectVersion(one.Key[address.Prefix.Length..], one.VersionId, one.IsLatest != false)));
             if (page.IsTruncated != true)
@@ -69,33 +110,56 @@ internal sealed class S3ObjectStore(
                 return found;
             }
 
-            (request.KeyMarker, request.VersionIdMarker) = (page.NextKeyMarker, page.NextVersionIdMarker);
+            (request.KeyMarker, request.VersionIdMarker) = (RequireMarker(page.NextKeyMarker), page.NextVersionIdMarker);
+        }
+
+        return null;
+
+        async Task<ListVersionsResponse?> NextPageAsync(CancellationToken token)
+        {
+            try
+            {
+                return await Client.ListVersionsAsync(request, token);
+            }
+            catch (AmazonS3Exception e) when (IsNotImplemented(e))
+            {
+                return null;
+            }
         }
     }
 
-    public void Delete(ObjectVersion version) =>
-        Send(token => Client.DeleteObjectAsync(address.Bucket, address.Prefix + version.Name, version.Id, token));
-
-    public void Dispose() => _client?.Dispose();
-
-    private AmazonS3Client Connect()
+    private List<ObjectVersion> ListObjects(string prefix)
     {
-        // Many other servers lack the SDK's trailing checksums. The request's signature covers the payload there.
-        var config = endpoint is null ? new AmazonS3Config() : new AmazonS3Config
+        var request = new ListObjectsV2Request { BucketName = address.Bucket, Prefix = address.Prefix + prefix };
+        var found = new List<ObjectVersion>();
+        while (true)
         {
-            ServiceURL = endpoint.AbsoluteUri,
-            ForcePathStyle = true,
-            AuthenticationRegion = environment("AWS_REGION") ?? "us-east-1",
-            RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
-            ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
-        };
-        return (environment("AWS_ACCESS_KEY_ID"), environment("AWS_SECRET_ACCESS_KEY"), environment("AWS_SESSION_TOKEN")) switch
-        {
-            ({ Length: > 0 } id, { Length: > 0 } secret, { Length: > 0 } token) => new AmazonS3Client(id, secret, token, config),
-            ({ Length: > 0 } id, { Length: > 0 } secret, _) => new AmazonS3Client(id, secret, config),
-            _ => new AmazonS3Client(config),
-        };
+            var page = Send(token => Client.ListObjectsV2Async(request, token));
+            found.AddRange((page.S3Objects ?? [])
+                .Select(one => new ObjectVersion(one.Key[address.Prefix.Length..], null, IsCurrent: true)));
+            if (page.IsTruncated != true)
+            {
+                return found;
+            }
+
+            request.ContinuationToken = RequireMarker(page.NextContinuationToken);
+        }
     }
+
+    private string RequireMarker(string? marker) => marker is { Length: > 0 } ? marker : throw new CliException(
+        ExitCode.Refused, $"'{address}' cuts its list of objects short, and does not say where it continues: use another server.");
+
+    private CliException Refusal(string fault, AmazonServiceException e) =>
+        new(ExitCode.Refused, $"'{address}' {fault} ({$"{(int)e.StatusCode} {e.ErrorCode}".TrimEnd()}).");
+
+    private CliException FailureOf(AmazonServiceException e) => e.ErrorCode switch
+    {
+        "PathStyleDomainForbidden" or "SecondLevelDomainForbidden" or "VirtualHostDomainRequired" =>
+            Refusal("wants the bucket's name in the host name: add --s3-addressing host", e),
+        _ when IsNotImplemented(e) => Refusal("does not implement a request that a backup needs: use another server", e),
+        _ when IsWrongRegion(e) => new(ExitCode.Unavailable, $"'{address}' is in another region: set AWS_REGION ({e.ErrorCode})."),
+        _ => address.Failure((int)e.StatusCode, e.ErrorCode),
+    };
 
     // The SDK has no blocking calls, and no time limit for reading a response's body.
     private T Send<T>(Func<CancellationToken, Task<T>> request)
@@ -106,11 +170,17 @@ internal sealed class S3ObjectStore(
         {
             return Task.Run(() => request(limit.Token), limit.Token).GetAwaiter().GetResult();
         }
+        catch (AmazonServiceException e) when (IsWrongRegion(e) && _connection.UsesProfileRegion)
+        {
+            _client?.Dispose();
+            (_client, _connection) = (null, _connection with { UsesProfileRegion = false });
+            return Send(request);
+        }
         catch (AmazonServiceException e)
         {
-            throw address.Failure((int)e.StatusCode, e.ErrorCode);
+            throw FailureOf(e);
         }
-        catch (AmazonClientException e)
+        catch (Exception e) when (e is AmazonClientException or InvalidDataException)
         {
             throw new CliException(
                 ExitCode.Unavailable, $"The AWS SDK cannot use '{address}': check AWS_REGION, and the access key, profile or role.", e);
