@@ -68,6 +68,6 @@ internal sealed record ClosingBalance(AccountId Account, Asset Asset, DateOnly D
     /// <summary>The first day of the statement; null if the file does not say it.</summary>
     public DateOnly? From { get; init; }
 
-    /// <summary>The last day whose lines the statement has, which in OFX may differ from the balance's.</summary>
+    /// <summary>The last day whose lines the statement has, which may differ from the balance's.</summary>
     public DateOnly Until { get; init; } = Date;
 }

@@ -18,7 +18,7 @@ internal static class OfxStatement
     /// <summary>The transactions and balances of all statements in the file.</summary>
     public static IEnumerable<StatementLine> Read(TextReader file)
     {
-        var (account, currency, firstDay, lastDay) = ("", "", "", "");
+        var (account, currency, firstDay, lastDay, lastLine) = ("", "", "", "", "");
         var (opening, closing) = (default(StatementLine), new StatementLine());
         foreach (var (name, values) in Parts(file))
         {
@@ -29,6 +29,7 @@ internal static class OfxStatement
                     // OFX has no opening balance. Some banks write one as a transaction, others in the list of balances.
                     var (line, stated) = (LineOf(values, currency), SummaryWords.Of([Of("NAME"), Of("MEMO")]));
                     opening ??= stated == Summary.Opening ? line : null;
+                    lastLine = string.CompareOrdinal(line.Date, lastLine) > 0 ? line.Date : lastLine;
                     yield return line with { Account = account, IsOutsideSums = stated != Summary.None };
                     break;
                 case "BAL" when SummaryWords.Of([Of("NAME"), Of("DESC")]) == Summary.Opening:
@@ -43,10 +44,13 @@ internal static class OfxStatement
                         yield return opening with { Summary = Summary.Opening, Account = account, Currency = currency };
                     }
 
+                    // Without DTEND, a balance of a later month than the last line is taken as that of the download.
+                    var isOfLaterMonth = string.CompareOrdinal(closing.Date, 0, lastLine, 0, "yyyy-MM".Length) > 0;
+                    lastDay = lastDay.Length == 0 && opening is null && isOfLaterMonth ? lastLine : lastDay;
                     var isLater = lastDay.Length > 0 && string.CompareOrdinal(closing.Date, lastDay) > 0;
                     closing = closing with { IsOutsideSums = isLater, Period = (firstDay, lastDay) };
                     yield return closing with { Summary = Summary.Closing, Account = account, Currency = currency };
-                    (opening, closing, firstDay, lastDay) = (null, new StatementLine(), "", "");
+                    (opening, closing, firstDay, lastDay, lastLine) = (null, new StatementLine(), "", "", "");
                     break;
                 case "CURDEF":
                     currency = Of(name);

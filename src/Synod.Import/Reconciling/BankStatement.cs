@@ -25,7 +25,7 @@ internal sealed class BankStatement(AccountId account, Asset asset, DateOnly? ch
 
     /// <summary>The day of the balance that is reconciled.</summary>
     /// <exception cref="FormatException">Neither the file nor the user gives a day that ledgers have.</exception>
-    public DateOnly ClosingDate => (chosenDate ?? _closings.LastOrDefault()?.Date ?? Lines.Max(line => (DateOnly?)line.PostedOn)) switch
+    public DateOnly ClosingDate => (chosenDate ?? OwnClosingDate) switch
     {
         { Year: >= 1970 and <= LedgerDays.LastYear } day => day,
         { } day => throw new FormatException($"it ends on {day:O}: name the day of its balance with --closing-date"),
@@ -34,16 +34,24 @@ internal sealed class BankStatement(AccountId account, Asset asset, DateOnly? ch
 
     public DateOnly First => Lines.Min(line => (DateOnly?)line.PostedOn) ?? ClosingDate;
 
-    public DateOnly Last => Lines.Max(line => (DateOnly?)line.PostedOn) ?? ClosingDate;
+    public DateOnly Last => LastLineDay ?? ClosingDate;
+
+    /// <summary>The last day of which the file has all lines. A file without a dated balance is complete up to the closing date.</summary>
+    public DateOnly End => _closings is [.., var last] ? new[] { last.Until, OwnClosingDate, LastLineDay }.Max()!.Value : ClosingDate;
 
     /// <summary>The day of the opening balance, or else that of the first line.</summary>
     public DateOnly Begin => _closings.Select(b => b.From ?? b.Date).Append(_begin ?? First).Append(First).Where(d => d.Year >= 1970).Min();
 
     /// <summary>A warning if lines may be missing before the last balance; else null.</summary>
-    public string? Warning => _closings is [.., var last] && IsDetached(last)
-        ? $"the file's lines end on {last.Until:O}, and its balance is of {last.Date:O}: for an earlier day, give --closing-date and "
-            + "--closing-balance"
+    public string? Warning => _closings is [.., var last] && IsDetached(last) && (_end is null || ClosingDate > End)
+        ? $"the file's lines end on {End:O}, and its balance is of {last.Date:O}: give the balance of {End:O} with --closing-balance"
         : null;
+
+    private DateOnly? LastLineDay => Lines.Max(line => (DateOnly?)line.PostedOn);
+
+    private DateOnly? OwnClosingDate => _closings is not [.., var last] ? LastLineDay
+        : IsDetached(last) ? new[] { last.Until, LastLineDay }.Max()
+        : last.Date;
 
     /// <summary>True if a mapping makes dated lines of an account.</summary>
     public static bool IsMadeBy(ImportMap map) => map is { IsExact: false, Journal: null, EffectiveAt: not null };
@@ -126,7 +134,8 @@ internal sealed class BankStatement(AccountId account, Asset asset, DateOnly? ch
         return day.DayNumber < Begin.DayNumber - 1 ? null
             : after is null ? (before is null ? _end - SumAfter(day) : null)
             : before is not null && By(before) == By(after) ? By(after)
-            : IsDetached(after) || (before is not null && !(next!.From <= day)) ? null
+            : IsDetached(after) ? (day <= after.Until ? _end - SumAfter(day) : null)
+            : before is not null && !(next!.From <= day) ? null
             : By(after);
 
         BigInteger By(ClosingBalance balance) => balance.Balance + SumAfter(balance.Date) - SumAfter(day);
@@ -145,7 +154,7 @@ internal sealed class BankStatement(AccountId account, Asset asset, DateOnly? ch
             : null;
     }
 
-    // An OFX file has the balance of the day of its download, whatever days its lines cover.
+    // An OFX file, and some tables, have the balance of the day of the download, whatever days the lines cover.
     private bool IsDetached(ClosingBalance balance) => balance.Until < balance.Date && !Lines.Exists(line => line.PostedOn == balance.Date);
 
     private BigInteger SumAfter(DateOnly day) => Item.Sum(Lines.Where(line => line.PostedOn > day));

@@ -9,6 +9,7 @@ internal sealed class ClosingReport
     private readonly BankStatement _statement;
     private readonly AccountPostings _books;
     private readonly DateOnly _date;
+    private readonly DateOnly _linesEnd;
     private readonly int _days;
     private readonly OpenItems _open;
     private readonly BigInteger _balance;
@@ -21,11 +22,12 @@ internal sealed class ClosingReport
         Worksheet sheet, BankStatement statement, AccountPostings books, Choices choices, BigInteger ledger, BigInteger? bank)
     {
         (_sheet, _statement, _books, _date, _days, _bank) = (sheet, statement, books, statement.ClosingDate, choices.Days, bank);
+        _linesEnd = statement.End;
         var unsettled = sheet.Matches.Where(match => match.State == MatchState.Proposed || !match.Items.All(IsDue)).ToArray();
         _balance = ledger + SumOf(sheet.Bookings.Select(booking => booking.Change));
         _notInBooks = SumOf(sheet.OpenLines.Concat(unsettled.SelectMany(match => match.Lines)));
         var underWay = SumOf(unsettled.SelectMany(match => match.Postings).Concat(books.UndoneAfter(_date)));
-        var unmatched = sheet.OpenPostings.Where<Posting>(IsDue).ToArray();
+        var unmatched = sheet.OpenPostings.Where(CanBeOpen).ToArray();
         _open = choices.DayOf(ReconcileOption.Since) is { } since
             ? OpenItems.From(since, unmatched)
             : OpenItems.Find(statement, sheet.Matches, unmatched, _balance + _notInBooks - underWay - bank);
@@ -72,6 +74,9 @@ internal sealed class ClosingReport
 
     private bool IsDue(Item item) => item.PostedOn <= _date;
 
+    // The file cannot show that the bank lacks a later posting.
+    private bool CanBeOpen(Posting posting) => IsDue(posting) && posting.PostedOn <= _linesEnd;
+
     private BigInteger SumOf(IEnumerable<Item> items) => Item.Sum(items.Where(IsDue));
 
     private IEnumerable<string> CausesOf(BigInteger rest)
@@ -81,7 +86,11 @@ internal sealed class ClosingReport
             yield return $"The balance fits with the other sign, as a debt does: use --closing-balance {_books.Asset.ToMajor(-rest / 2)}.";
         }
 
-        if (Array.Find(_open.Postings, posting => posting.Amount == rest) is { } open)
+        if (_date > _linesEnd)
+        {
+            yield return $"The file's lines end on {_linesEnd:O}: reconcile up to that day, and the later days with their own file.";
+        }
+        else if (Array.Find(_open.Postings, posting => posting.Amount == rest) is { } open)
         {
             yield return $"The open posting {open.Id} has this amount. If it needs no line, as an opening balance, use --clear {open.Id}.";
         }

@@ -45,7 +45,18 @@ internal sealed class TableBalances(ImportMap map, LineReader reader, AccountId 
         var end = isRunning ? (Sign * _last?.Balance) + _sum - _last?.Sum : null;
         return closing is not { Balance: { } stated } ? (opening.Day, end, null)
             : closing.Day is not { } day ? (opening.Day, end ?? Sign * stated, null)
-            : (opening.Day, end, lines.Exists(line => line.PostedOn > day) ? null : new(account, asset, day, Sign * stated));
+            : lines.Exists(line => line.PostedOn > day) ? (opening.Day, end, null)
+            : (opening.Day, end, new(account, asset, day, Sign * stated) { Until = LastDayOfLines(day, Sign * stated) });
+
+        // A closing row may have the balance of the download. Unless the other balances tell, a row of a later month is taken as that.
+        DateOnly LastDayOfLines(DateOnly dated, BigInteger balance)
+        {
+            var last = lines.Max(line => (DateOnly?)line.PostedOn) ?? dated;
+            var isComplete = end is not null
+                ? end == balance
+                : (Sign * opening.Balance) + _sum == balance || (last.Year, last.Month) == (dated.Year, dated.Month);
+            return isComplete ? dated : last;
+        }
     }
 
     private void Count(BigInteger? step, BigInteger? change)

@@ -98,7 +98,10 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
             },
             Questions = [.. questions, .. suggestion.Questions],
         };
-        var ambiguous = columns.All.FirstOrDefault(c => c.Ambiguous is not null && transaction.Amount.Decimal is null
+
+        // In a currency without decimals, a mark can only separate thousands.
+        var mayHaveDecimals = !document.Assets.All(text => Asset.TryParse(text, out var asset) && asset.Scale == 0);
+        var ambiguous = columns.All.FirstOrDefault(c => c.Ambiguous is not null && mayHaveDecimals && transaction.Amount.Decimal is null
             && (c.Name == transaction.Amount.Column || c.Name == transaction.Amount.In || c.Name == transaction.Amount.Out))?.Ambiguous;
         suggestion = ambiguous is null ? suggestion : suggestion.With(
             "transaction.amount",

@@ -126,6 +126,48 @@ public sealed partial class BookkeepingTests(Bookkeeper books) : IClassFixture<B
             "bank", March(lines), 0, prints);
     }
 
+    [Theory]
+    [InlineData("ofx", "<DTASOF>20250331", "<DTASOF>20250508", "books on 2025-03-31")]
+    [InlineData("ofx", "<DTASOF>20250331|<DTEND>20250331", "<DTASOF>20250508", "books on 2025-03-18")]
+    [InlineData("csv", "2025-03-31,", "2025-05-08,", "books on 2025-03-18")]
+    public async Task A_statement_with_the_balance_of_its_download_ends_with_its_lines(string format, string old, string later, string end)
+    {
+        var (file, texts) = (BankFormats.Of(format, format == "ofx" ? "<NAME>B-51" : "B-51").Replace("107", "148"), old.Split('|'));
+        file = texts.Skip(1).Aggregate(file.Replace(texts[0], later), (text, gone) => text.Replace(gone, ""));
+        await PayAroundMarchAsync(file);
+
+        await books.RunAsync("reconcile", "bank", file, null, end, "0 open postings", "its balance is of 2025-05-08");
+        await books.RunAsync("reconcile --closing-balance 107", "bank", file, 0, end, "0 open postings");
+        await books.RunAsync("reconcile --closing-date 2025-05-08", "bank", file, 0, "148.00", "0 open postings");
+    }
+
+    [Theory]
+    [InlineData("ofx", "<NAME>B-51")]
+    [InlineData("mt940", "B-51")]
+    [InlineData("camt", "<AddtlNtryInf>B-51</AddtlNtryInf>")]
+    [InlineData("csv", "B-51")]
+    public async Task A_posting_after_the_end_of_a_statement_is_never_open(string format, string fields)
+    {
+        var file = BankFormats.Of(format, fields);
+        await PayAroundMarchAsync(file);
+        await books.PayAsync("cheque", -5, "2025-03-25");
+
+        await books.RunAsync("reconcile", "bank", file, 0, "1 open posting", "cheque 2025-03-25");
+        await books.RunAsync("reconcile --closing-date 2025-04-30 --closing-balance 148", "bank", file, 0, "1 open posting");
+        await books.RunAsync(
+            "reconcile --closing-date 2025-04-30 --closing-balance 143", "bank", file, 5, "1 open posting", "lines end on 2025-03-31");
+    }
+
+    [Fact]
+    public async Task A_balance_column_shows_that_a_closing_row_is_of_a_later_day()
+    {
+        const string file = "Date,Text,Amount,Balance\n2025-03-02,opening,100.00,100.00\n2025-03-18,B-51,7.00,107.00\n"
+            + "2025-04-20,Closing balance,,148.00\n";
+        await PayAroundMarchAsync(file, opened: "2025-03-02");
+
+        await books.RunAsync("reconcile --accept amount", "bank", file, 0, "bank on 2025-03-18 107.00", "0 open postings");
+    }
+
     [Fact]
     public async Task Every_form_of_a_list_shows_when_a_transaction_is_posted()
     {
@@ -138,4 +180,12 @@ public sealed partial class BookkeepingTests(Bookkeeper books) : IClassFixture<B
 
     private static string March(string lines) =>
         Header + string.Concat(lines.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(line => $"2025-03-{line}\n"));
+
+    private async Task PayAroundMarchAsync(string file, string opened = "2025-02-01")
+    {
+        await books.PayAsync("opening", 100, opened);
+        await books.PayAsync("B-51", 7, "2025-03-18");
+        await books.PayAsync("april", 41, "2025-04-16");
+        await books.SuggestAsync("bank", file);
+    }
 }

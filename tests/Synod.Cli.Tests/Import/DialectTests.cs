@@ -82,6 +82,19 @@ public class DialectTests
         Assert.Equal(gap, (await WarningAsync(file))?.Split(' ')[0]);
     }
 
+    [Theory]
+    [InlineData("JPY", "bank 280000 in 1", false)]
+    [InlineData("EUR", " in 0, refused 2", true)]
+    public async Task Three_digits_after_a_mark_are_remarked_only_if_they_are_refused(string asset, string outcome, bool isRemarked)
+    {
+        const string file = "Date,Text,Withdrawal,Deposit\n2026/03/13,Salary,,\"280,000\"\n";
+
+        var remarks = (await Downloads.SuggestAsync(Encoding.UTF8.GetBytes(file), $"--asset {asset}")).Remarks.Values;
+
+        Assert.Equal(isRemarked, remarks.Any(remark => remark.Contains("two ways", StringComparison.Ordinal)));
+        Assert.Equal(outcome, await Downloads.OutcomeAsync(file, $"--asset {asset}"));
+    }
+
     [Fact]
     public async Task CDATA_in_OFX_is_text() => Assert.Contains(
         "A & <b>&amp;[1] Co", (await FirstAsync(Ofx.Of("a -4.00").Replace("Shop", "A &amp; <![CDATA[<b>&amp;[1]]]> Co"))).Texts);
