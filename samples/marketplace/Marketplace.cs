@@ -42,10 +42,13 @@ public sealed class Marketplace(ISynodClient ledger)
     public Task SellAsync(string order, string seller, decimal price)
     {
         var fee = decimal.Round(price * FeeRate, Euro.Scale);
-        return ledger.SubmitAsync(Books, new SubmitTransaction(
-            TransactionId.Parse(order),
-            new Transfer(Bank, WalletOf(seller), Euro.ToAmount(price - fee)),
-            new Transfer(Bank, Fees, Euro.ToAmount(fee))));
+        List<Transfer> transfers = [new Transfer(Bank, WalletOf(seller), Euro.ToAmount(price - fee))];
+        if (fee > 0)
+        {
+            transfers.Add(new Transfer(Bank, Fees, Euro.ToAmount(fee)));
+        }
+
+        return ledger.SubmitAsync(Books, new SubmitTransaction(TransactionId.Parse(order), transfers));
     }
 
     /// <summary>Holds the money of a payout while the bank sends it; false if the seller has less.</summary>
@@ -88,10 +91,9 @@ public sealed class Marketplace(ISynodClient ledger)
         catch (SynodProblemException e) when (e.Problem.Code == "insufficient-funds")
         {
             var paid = (await ledger.ReadTransactionAsync(Books, sale)).Transfers;
-            await ledger.SubmitAsync(Books, new SubmitTransaction(
-                refund,
-                new Transfer(DebtOf(seller), Bank, paid[0].Amount),
-                new Transfer(Fees, Bank, paid[1].Amount)));
+            List<Transfer> back = [new Transfer(DebtOf(seller), Bank, paid[0].Amount)];
+            back.AddRange(paid.Skip(1).Select(fee => new Transfer(Fees, Bank, fee.Amount)));
+            await ledger.SubmitAsync(Books, new SubmitTransaction(refund, back));
         }
     }
 

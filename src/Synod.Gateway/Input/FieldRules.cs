@@ -29,6 +29,7 @@ internal static class FieldRules
         "An overdraft is \"unlimited\" or a string of digits, minor units from 0 to 2^128 - 1 without leading zeros";
     public const string Amount =
         "An amount is a string of digits, minor units up to 2^128 - 1 without sign, point or leading zeros";
+    public const string NoAmount = "The amount of a transfer is at least 1. Leave out a transfer of 0, such as a fee that rounds to 0";
     public const string Share = "A share is a string like \"4\" or \"1/3\", of numbers from 1 to 2^64 - 1";
     public const string Reference = "A reference is a string of at most 256 bytes of UTF-8 without control characters";
     public const string Metadata = "Metadata is an object whose values are strings";

@@ -278,7 +278,7 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
 
         if (formula is null && fields.IsGood(Amount) && (!Ledger.Amount.TryParse(digits, out var amount) || amount.IsZero))
         {
-            fields.Refuse(Amount, digits.SequenceEqual("0"u8) ? "The amount of a transfer is at least 1." : FieldRules.Amount + ".");
+            fields.Refuse(Amount, (digits.SequenceEqual("0"u8) ? FieldRules.NoAmount : FieldRules.Amount) + ".");
         }
     }
 

@@ -110,7 +110,7 @@ public static class CommandSyntax
             return "an account is not named.";
         }
 
-        return transfer.Amount.IsZero && !mayBeNothing ? "the amount is zero." : null;
+        return transfer.Amount.IsZero && !mayBeNothing ? "the amount is zero. Leave out such a transfer." : null;
     }
 
     private static string? ProblemOf(PostPending post) =>

@@ -33,6 +33,20 @@ public class ExampleTests
     }
 
     [Fact]
+    public async Task A_sale_whose_fee_rounds_to_nothing_is_booked_and_refunded()
+    {
+        await using var ledger = new SynodTestLedger(new FakeTimeProvider());
+        var market = new Marketplace(ledger.Client);
+        await market.OpenAsync();
+
+        await market.SellAsync("order-1", "ada", 0.09m);
+        Assert.True(await market.HoldPayoutAsync("payout-1", "ada", 0.09m));
+        await market.RefundAsync("order-1", "ada");
+
+        Assert.Equal(0.09m, await market.OwesAsync("ada"));
+    }
+
+    [Fact]
     public async Task A_whole_application_runs_in_memory_with_its_API_and_its_webhooks()
     {
         var data = Path.Combine(Path.GetTempPath(), "synod-" + Guid.NewGuid());
