@@ -132,7 +132,7 @@ public sealed partial class Follower : LedgerService
     /// <summary>Erases only in the kept copy of a deleted ledger, which no erasure of the source can reach any more.</summary>
     public override ValueTask<MetadataErasure?> EraseMetadataAsync(
         LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken) =>
-        KeepsDeleted && Keeps(ledger) ? base.EraseMetadataAsync(ledger, owner, cancellationToken) : throw Shard.OnlyFollows;
+        KeepsDeleted && _kept.ContainsKey(ledger) ? base.EraseMetadataAsync(ledger, owner, cancellationToken) : throw Shard.OnlyFollows;
 
     /// <summary>Reads the copy, and asks no source. Call it before <see cref="RunAsync"/>.</summary>
     /// <exception cref="UnavailableException">The copy cannot be read.</exception>
