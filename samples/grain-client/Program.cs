@@ -12,7 +12,7 @@ var ledger = host.Services.GetRequiredService<ISynodClient>();
 
 var (shop, euro, bank, ada) = (LedgerName.Parse("shop"), Asset.Parse("EUR/2"), AccountId.Parse("bank"), AccountId.Parse("ada"));
 await ledger.CreateLedgerAsync(shop);
-await ledger.OpenAccountAsync(shop, new(bank, euro) { Overdraft = Overdraft.Unlimited });
+await ledger.OpenAccountAsync(shop, new(bank, euro) { NormalSide = NormalSide.Debit, Overdraft = Overdraft.Unlimited });
 await ledger.OpenAccountAsync(shop, new(ada, euro));
 
 for (var n = 1; n <= builder.Configuration.GetValue("payments", 3); n++)

@@ -17,7 +17,7 @@ public static class Books
     public static async Task OpenAsync(IGrainFactory grains, CancellationToken cancellationToken)
     {
         var ledger = grains.GetGrain<ILedgerGrain>(Name);
-        Require((await ledger.CreateAsync(shards: 4, cancellationToken)).Result);
+        Require((await ledger.CreateAsync(shards: 1, cancellationToken)).Result);
         var bank = new OpenAccount(Bank, Euro) { NormalSide = NormalSide.Debit, Overdraft = Overdraft.Unlimited };
         Require((await ledger.SubmitAsync([bank], cancellationToken))[0]);
     }
