@@ -8,7 +8,7 @@ const isRefused = error => error instanceof Problem && error.status === 400;
 
 /**
  * A page. A service before 1.5 refuses the parameters and sends its whole list, and one before 1.4 deletes no ledgers.
- * @param {{prefix?: string, search?: string, state?: string[], deleted?: true, cursor?: string | null, limit?: number}} query
+ * @param {{prefix?: string, search?: string, state?: string[], deleted?: 'true', cursor?: string | null, limit?: number}} query
  * @param {AbortSignal} [signal]
  */
 export async function readLedgers(query, signal) {
@@ -30,7 +30,7 @@ export async function readLedgers(query, signal) {
  * @param {AbortSignal} signal
  */
 export const findLedger = async (name, signal) =>
-  (await readLedgers({ prefix: name, deleted: true, limit: 1 }, signal)).items.find(one => one.name === name);
+  (await readLedgers({ prefix: name, deleted: 'true', limit: 1 }, signal)).items.find(one => one.name === name);
 
 /** @param {Api.Ledger | undefined} ledger */
 export const isDeleted = ledger => ledger?.state === 'deleted' || ledger?.state === 'purged';

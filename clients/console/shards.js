@@ -49,9 +49,12 @@ const troubleOf = ({ status, secondsAhead, followers }) =>
 const tally = shards => [...new Set(shards.map(one => one.status))]
   .map(status => `${count(shards.filter(one => one.status === status).length)} ${status}`).join(', ');
 
+/** @param {Api.Status['shards']} shards */
+const byTrouble = shards => shards.toSorted((one, other) => troubleOf(other) - troubleOf(one));
+
 /** @param {Api.Status['shards']} shards Those in trouble come first. Of many, only these are shown. */
 export function shownAmong(shards) {
-  const all = shards.toSorted((one, other) => troubleOf(other) - troubleOf(one));
+  const all = byTrouble(shards);
   return all.length <= MOST_SHARDS ? all : all.filter(troubleOf).slice(0, MOST_SHARDS);
 }
 
@@ -65,7 +68,7 @@ export function shardTable({ shards, processes, lastBackup }, ledgers) {
   /** @param {string} name */
   const backup = name => lastBackup && !ledgers.some(one => one.name === name && one.createdAt > lastBackup) ? recent(lastBackup) : 'none';
   const listed = shownAmong(shards);
-  const rest = shards.filter(one => !listed.includes(one));
+  const rest = byTrouble(shards).slice(listed.length);
   const counts = rest.length > 0 && h('p', `${listed.length > 0 ? 'Other shards' : 'All shards'}: ${tally(rest)}`);
   return [listed.length > 0 && table('table.stacked', [
     ['Shard', 'name', one => `${one.ledger}/${one.shard}`],

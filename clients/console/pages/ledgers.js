@@ -34,7 +34,7 @@ export async function ledgers(caller, all, asked, page) {
   const found = new Map(await Promise.all(names.map(async name =>
     /** @type {const} */ ([name, all.find(one => one.name === name) ?? await findLedger(name, page.signal)]))));
   const unlisted = missing(caller, all).filter(name => !found.get(name) || isDeleted(found.get(name)));
-  const hasAny = all.length > 0 || (await readLedgers({ deleted: true, limit: 1 }, page.signal)).items.length > 0;
+  const hasAny = all.length > 0 || (await readLedgers({ deleted: 'true', limit: 1 }, page.signal)).items.length > 0;
   const mayCreate = rightsOf(caller).administers;
   const isFirst = !hasAny && mayCreate;
   return [

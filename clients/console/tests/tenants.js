@@ -5,7 +5,7 @@ import { has, promise } from './harness.js';
 import { flawsOf } from './screens.js';
 import { serve } from './synod.js';
 import { plain } from './users.js';
-import { keys, locked, open, read } from './world.js';
+import { keys, locked, read } from './world.js';
 
 promise('keys load by pages, are searched by the service, and show their maker, rate and expiry', async ({ visit, frontOf }) => {
   const front = await frontOf(locked);

@@ -16,7 +16,7 @@ const special = {
     books = synod.ledger(ledger);
   },
   ledgers: () => synod.ledgers(),
-  findLedgers: filter => Array.fromAsync(synod.findLedgers(filter)),
+  findLedgers: filter => take(synod.findLedgers(filter), Infinity),
   events: (count, filter) => take(books.events(filter), count),
   verifyWebhook: client.verifyWebhook,
   verifyCheckpoint: async (note, keys) => Boolean(await client.verifyCheckpoint(`old 0\n\n${note}`, [keys])),
