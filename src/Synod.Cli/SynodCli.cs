@@ -95,6 +95,7 @@ public static class SynodCli
             new BackupCommand().Build(options),
             RestoreCommand.Build(options),
             MendCommand.Build(options),
+            new IndexCommands().Build(options),
             PromoteCommand.Build(options),
             EraseCommand.Build(options),
             DeleteOldIndexCommand.Build(options),

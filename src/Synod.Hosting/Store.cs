@@ -20,7 +20,7 @@ public abstract class Store : IAsyncDisposable
     /// <summary>The acceptors: <see cref="StoreAcceptors.Fixed"/> for a store that cannot change them.</summary>
     public abstract StoreAcceptors Acceptors { get; }
 
-    /// <summary>The index of this process; no other silo writes it.</summary>
+    /// <summary>The index as this process uses it.</summary>
     public abstract IShardIndex Index { get; }
 
     /// <summary>Signs the checkpoints. All processes have the same key.</summary>
@@ -44,6 +44,9 @@ public abstract class Store : IAsyncDisposable
     /// <summary>Warnings that come and go while the store is open. They are read for each report of the status.</summary>
     public virtual IReadOnlyList<string> PassingWarnings => [];
 
+    /// <summary>Warnings about the index. The monitor reads them every few seconds, and logs new ones.</summary>
+    public virtual IReadOnlyList<string> IndexWarnings => (Index as ISharedIndex)?.Warnings ?? [];
+
     /// <summary>The note of the last backup; null for a store that keeps none.</summary>
     public virtual IBackupNote? BackupNote => null;
 
@@ -59,7 +62,7 @@ public abstract class Store : IAsyncDisposable
     /// <summary>Starts to monitor the disks and the backup. The caller disposes of the monitor.</summary>
     public StoreMonitor StartMonitor(WarningThresholds thresholds, ILoggerFactory logs) => _monitor = new StoreMonitor(
         () => DiskUsage.Measure(Index, AcceptorDirectories), BackupNote, thresholds, TimeProvider.System,
-        logs.CreateLogger<StoreMonitor>());
+        logs.CreateLogger<StoreMonitor>(), () => IndexWarnings);
 
     /// <summary>Creates the ledgers of a process that leads all shards, and stands by when it is deposed. They are not started.</summary>
     public EmbeddedLedgers CreateLedgers(

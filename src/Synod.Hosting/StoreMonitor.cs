@@ -17,6 +17,7 @@ public sealed class StoreMonitor : IDisposable
     private readonly PeriodicTimer _timer;
     private readonly TroubleGauge _trouble;
     private volatile IReadOnlyList<DiskUsage> _disks = [];
+    private volatile IReadOnlyList<string> _ofIndex = [];
 
     // Null until the note has been read.
     private volatile NotedBackup? _backup;
@@ -27,24 +28,27 @@ public sealed class StoreMonitor : IDisposable
     /// <param name="thresholds">When to warn.</param>
     /// <param name="time">The clock.</param>
     /// <param name="log">Gets each warning when it appears.</param>
+    /// <param name="checkIndex">Returns the warnings about the index.</param>
     public StoreMonitor(
-        Func<IReadOnlyList<DiskUsage>> measure, IBackupNote? note, WarningThresholds thresholds, TimeProvider time, ILogger log)
+        Func<IReadOnlyList<DiskUsage>> measure, IBackupNote? note, WarningThresholds thresholds, TimeProvider time, ILogger log,
+        Func<IReadOnlyList<string>>? checkIndex = null)
     {
         (_thresholds, _time, _timer) = (thresholds, time, new PeriodicTimer(Period, time));
         AddDiskGauge("synod.disk.free", "The free space on a directory's disk.", disk => disk.FreeBytes);
         AddDiskGauge("synod.disk.size", "The used and the free space on a directory's disk.", disk => disk.SizeBytes);
         _meter.CreateObservableGauge<double>("synod.backup.age", MeasureBackupAge, "s", "The time since the last complete backup began.");
         _trouble = new TroubleGauge(BackgroundWork.Backup, () => _backup?.Warning);
-        _ = RunAsync(measure, note, log);
+        _ = RunAsync(measure, note, checkIndex, log);
     }
 
-    /// <summary>The thresholds that are crossed now. Each text stays the same while its cause lasts.</summary>
+    /// <summary>The thresholds that are crossed now, and the index's warnings. Each text stays the same while its cause lasts.</summary>
     public IReadOnlyList<string> Warnings =>
     [
         .. _disks.Where(disk => 100.0 * disk.FreeBytes / disk.SizeBytes < _thresholds.DiskFreePercent).Select(disk =>
             $"Less than {_thresholds.DiskFreePercent}% of the disk of '{disk.Path}' is free. Writes fail when it is full.").Distinct(),
         .. BackupWarnings,
         .. _backup?.Warning is { } warning ? [warning] : Array.Empty<string>(),
+        .. _ofIndex,
     ];
 
     private string[] BackupWarnings => (_thresholds.BackupAge, _backup) switch
@@ -62,12 +66,13 @@ public sealed class StoreMonitor : IDisposable
         _trouble.Dispose();
     }
 
-    private async Task RunAsync(Func<IReadOnlyList<DiskUsage>> measure, IBackupNote? note, ILogger log)
+    private async Task RunAsync(
+        Func<IReadOnlyList<DiskUsage>> measure, IBackupNote? note, Func<IReadOnlyList<string>>? checkIndex, ILogger log)
     {
         IReadOnlyList<string> logged = [];
         do
         {
-            _disks = measure();
+            (_disks, _ofIndex) = (measure(), checkIndex?.Invoke() ?? []);
             _backup = note is null ? null : await ReadAsync(note).ConfigureAwait(false);
             var warnings = Warnings;
             foreach (var warning in warnings.Except(logged))

@@ -17,6 +17,15 @@ public sealed record TablesLocation(IReadOnlyList<string> Connections, string Si
     /// <summary>The prefix of the keys of all votes; null to keep the store's. A new store then gets <c>synod</c>.</summary>
     public string? ServiceId { get; init; }
 
+    /// <summary>
+    /// Keeps the index in Azure Blob Storage, so that a new silo need not read whole chains: a connection string,
+    /// <c>UseDevelopmentStorage=true</c>, or the https address of a blob service. Null keeps it on each silo's disk.
+    /// </summary>
+    public string? IndexBlobs { get; init; }
+
+    /// <summary>The most that an index in blobs takes of the silo's disk, in MiB: 2,048 by default, and at least 16.</summary>
+    public int? IndexCacheMib { get; init; }
+
     /// <summary>True if the process holds the lock of <see cref="IndexDirectory.OwnAsync"/>.</summary>
     internal bool OwnsIndex { get; init; }
 }
@@ -31,8 +40,8 @@ public sealed class TablesSiloStore : SiloStore
     /// <summary>The tables.</summary>
     public AzureTablesStore Tables => _store.Tables;
 
-    /// <summary>The directory of the index.</summary>
-    public string IndexPath => Path.GetDirectoryName(_store.Index.Path)!;
+    /// <summary>The directory of the index, or of its cache.</summary>
+    public string IndexPath => _store.IndexPath;
 
     /// <inheritdoc/>
     public override string Id => _store.Id;
@@ -68,6 +77,9 @@ public sealed class TablesSiloStore : SiloStore
     public override IReadOnlyList<string> Warnings => _store.Warnings;
 
     /// <inheritdoc/>
+    public override IReadOnlyList<string> IndexWarnings => _store.IndexWarnings;
+
+    /// <inheritdoc/>
     public override IBackupNote? BackupNote => _store.BackupNote;
 
     /// <summary>Opens a store, or creates one where there is none.</summary>
@@ -85,7 +97,8 @@ public sealed class TablesSiloStore : SiloStore
         ArgumentNullException.ThrowIfNull(options);
         return new TablesSiloStore(await TablesStore.OpenAsync(
             location.Connections, options.Acceptors, options.Origin, location.ServiceId, location.SigningKey,
-            id => options.Data ?? IndexDirectory.Scratch(id, $"-{siloPort}"), location.OwnsIndex, cancellationToken));
+            id => options.Data ?? IndexDirectory.Scratch(id, $"-{siloPort}"), location.OwnsIndex,
+            new IndexSettings(location.IndexBlobs, location.IndexCacheMib), cancellationToken));
     }
 
     /// <inheritdoc/>

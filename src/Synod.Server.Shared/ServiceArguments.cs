@@ -56,6 +56,14 @@ internal sealed class ServiceArguments(OptionMaker make)
     private readonly Option<string?> _witnesses = make.Path(
         "--witnesses", "The policy file that names witnesses, and the logs that they cosign. It is reloaded when it changes.");
 
+    private readonly Option<string?> _indexBlobs = make.Text(
+        "--index-blobs",
+        "With --store, keep the index in Azure Blob Storage: a connection string, UseDevelopmentStorage=true, or an HTTPS address.");
+
+    private readonly Option<int?> _indexCacheMib = make.Number(
+        "--index-cache-mib",
+        "With --index-blobs, the most MiB in --data: at least 16, and 2048 by default. With only --store, warn above it.");
+
     private readonly Option<int?> _warnDiskFree = make.Percent(
         "--warn-disk-free", "Warn when less than this percentage of a disk is free, or never with 0. Default: 10.");
 
@@ -72,8 +80,8 @@ internal sealed class ServiceArguments(OptionMaker make)
     public IReadOnlyList<Option> All =>
     [
         _publicUrl, _certificate, _certificateKey, _privateWebhooks, _firstKey, _issuer, _audience, _permissionsClaim, _noConsole,
-        _consoleClientId, _consoleScope, _rateLimit, _transactionRate, _maxReaders, _witnesses, _warnDiskFree, _warnBackupAge,
-        _deletionGrace, _log,
+        _consoleClientId, _consoleScope, _rateLimit, _transactionRate, _maxReaders, _witnesses, _indexBlobs, _indexCacheMib,
+        _warnDiskFree, _warnBackupAge, _deletionGrace, _log,
     ];
 
     /// <summary>Adds their values to other options.</summary>
@@ -95,6 +103,8 @@ internal sealed class ServiceArguments(OptionMaker make)
             TransactionRate = parsed.GetValue(_transactionRate),
             MaxReaders = parsed.GetValue(_maxReaders),
             Witnesses = parsed.GetValue(_witnesses),
+            IndexBlobs = parsed.GetValue(_indexBlobs),
+            IndexCacheMib = parsed.GetValue(_indexCacheMib),
             WarnAt = new WarningThresholds
             {
                 DiskFreePercent = parsed.GetValue(_warnDiskFree) ?? others.WarnAt.DiskFreePercent,

@@ -53,6 +53,12 @@ public abstract record ServiceOptions
     /// </summary>
     public string? Witnesses { get; init; }
 
+    /// <summary>The connection to the blob service that has the index of a store on tables; null for an index on the local disk.</summary>
+    public string? IndexBlobs { get; init; }
+
+    /// <summary>The most that an index in blobs takes of the local disk, in MiB; null for the default.</summary>
+    public int? IndexCacheMib { get; init; }
+
     /// <summary>When to warn about low disk space and an old backup.</summary>
     public WarningThresholds WarnAt { get; init; } = new();
 

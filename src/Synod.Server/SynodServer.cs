@@ -70,6 +70,12 @@ public sealed class SynodServer : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(output);
+        if (options is { IndexBlobs: not null } and ({ Stores: [] } or { IsFollower: true } or { MemberPort: not null }))
+        {
+            // Read replicas and members cannot sign a block again, and blobs keep only some checkpoints.
+            throw new ServerStartException("--index-blobs needs --store, and goes with neither --follow nor --member-port.");
+        }
+
         var watch = Stopwatch.StartNew();
         SynodServer? server = null;
         try
@@ -173,7 +179,8 @@ public sealed class SynodServer : IAsyncDisposable
                 { Key: null } => throw new ServerStartException("--store needs --key FILE, the signing key; it is made for a new store."),
                 _ => await TablesStore.OpenAsync(
                     options.Stores, options.Acceptors, options.Origin, options.ServiceId, options.Key,
-                    id => options.Data ?? IndexDirectory.Scratch(id), ownsIndex: false, cancellationToken),
+                    id => options.Data ?? IndexDirectory.Scratch(id), ownsIndex: false,
+                    new IndexSettings(options.IndexBlobs, options.IndexCacheMib), cancellationToken),
             };
         }
         catch (Exception e) when (options.Stores.Count > 0 && e is (AzureTablesStoreException or StoreDirectoryException))

@@ -120,6 +120,7 @@ public sealed class SynodSilo : IAsyncDisposable
         {
             { Stores.Count: > 0 } => "--store",
             { ServiceId: not null } => "--service-id",
+            { IndexBlobs: not null } => "--index-blobs",
             { Cluster: not null } => "--cluster",
             { IsAlone: true } => "--alone",
             { Acceptors: not null } => "--acceptors",
@@ -167,6 +168,7 @@ public sealed class SynodSilo : IAsyncDisposable
     private static Task<IDisposable> OwnIndexAsync(SiloOptions options, TextWriter output, CancellationToken stop) => options switch
     {
         { Machines: not null } => throw new SiloStartException("--exclusive-index does not go with --machines: votes need a local disk."),
+        { IndexBlobs: not null } => throw new SiloStartException("--exclusive-index does not go with --index-blobs."),
         { Data: null } => throw new SiloStartException("--exclusive-index needs --data, the directory to lock."),
         _ when OperatingSystem.IsWindows() => throw new SiloStartException("--exclusive-index does not work on Windows."),
         _ => IndexDirectory.OwnAsync(options.Data, output.WriteLine, stop),
@@ -174,7 +176,13 @@ public sealed class SynodSilo : IAsyncDisposable
 
     private static async Task<SiloStore> OpenTablesAsync(SiloOptions options, CancellationToken cancellationToken) =>
         await TablesSiloStore.OpenAsync(
-            new TablesLocation(options.Stores, options.Key) { ServiceId = options.ServiceId, OwnsIndex = options.HasExclusiveIndex },
+            new TablesLocation(options.Stores, options.Key)
+            {
+                ServiceId = options.ServiceId,
+                OwnsIndex = options.HasExclusiveIndex,
+                IndexBlobs = options.IndexBlobs,
+                IndexCacheMib = options.IndexCacheMib,
+            },
             new SynodSiloOptions { Data = options.Data, Acceptors = options.Acceptors, Origin = options.Origin }, options.SiloPort,
             cancellationToken);
 

@@ -25,7 +25,7 @@ public class LayerTests
         ],
         ["Synod.Hosting"] = ["Files", "Keys", "Process", "."],
         ["Synod.Storage.Sqlite"] = ["Database", "Index", "Slots", "Consortium", "DataDirectory"],
-        ["Synod.Storage.AzureTables"] = ["Tables", "KeyVault", "Checkpoints", "Slots", "Store"],
+        ["Synod.Storage.AzureTables"] = ["Tables", "Blobs", "KeyVault", "Checkpoints", "Slots", "Store"],
         ["Synod.Grains"] = ["Ports", "Placement", "Slots", "Failover", "Shards", "Silos", "Ledgers", "."],
         ["Synod.Import"] = [".", "Words", "Reading", "Mapping", "Running", "Suggesting", "Reconciling", "Previewing"],
         ["Synod.Gateway"] =

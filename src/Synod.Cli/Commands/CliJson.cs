@@ -23,6 +23,7 @@ namespace Synod.Cli;
 [JsonSerializable(typeof(MirrorReport))]
 [JsonSerializable(typeof(AuditSummary))]
 [JsonSerializable(typeof(OldIndexReport))]
+[JsonSerializable(typeof(RebuiltIndex))]
 [JsonSerializable(typeof(System.Text.Json.Nodes.JsonObject))]
 [JsonSerializable(typeof(BackupReport))]
 [JsonSerializable(typeof(VerifiedBackup))]
@@ -94,6 +95,9 @@ internal sealed record ExportReport(string Ledger, string File, int Shards, ulon
 
 /// <summary>Whether an old index was found and deleted.</summary>
 internal sealed record OldIndexReport(bool Deleted);
+
+/// <summary>The size of an index that was rebuilt.</summary>
+internal sealed record RebuiltIndex(string Ledger, int Shards, ulong Blocks);
 
 /// <summary>The result of an audit.</summary>
 internal sealed record AuditSummary(

@@ -297,7 +297,8 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         {
             // Only a failing store counts. A lost majority has another inner exception, and a damaged record needs an operator.
             failed = _led.Values.Select(led => led.Shard).FirstOrDefault(
-                shard => shard?.Unavailable?.InnerException is StoreException and not CorruptRecordException && !IsElsewhere(shard.Key));
+                shard => shard?.Unavailable?.InnerException is StoreException { IsOfBlobs: false } and not CorruptRecordException
+                    && !IsElsewhere(shard.Key));
         }
 
         // A demotion costs less than leaving, and the time that it needs grows with the failover limit.

@@ -56,15 +56,19 @@ internal sealed partial class ChosenBlocks
         }
 
         await ReadPartsAsync([.. missing.Take(ReadAhead)], cancellationToken);
+        var found = await Task.WhenAll(
+            missing.Take(index.IsShared ? ReadAhead : 0).Select(entry => RowOfAsync(entry, cancellationToken).AsTask()));
         var (rows, taken) = (new List<BlockRow>(), 0);
         for (var total = 0; taken < entries.Length && total < MostPrefetchedEntries; taken++)
         {
             var entry = entries[taken];
-            if (_cached.OfEntry(entry) is null && rows.FindLast(row => entry - row.FirstIndex < (ulong)row.EntryCount) is null)
+            if (_cached.OfEntry(entry) is null && rows.FindLast(HasEntry) is null)
             {
-                rows.Add(await RowOfAsync(entry, cancellationToken));
+                rows.Add(Array.Find(found, HasEntry) ?? await RowOfAsync(entry, cancellationToken));
                 total += rows[^1].EntryCount;
             }
+
+            bool HasEntry(BlockRow row) => entry - row.FirstIndex < (ulong)row.EntryCount;
         }
 
         var ranges = new ConcurrentQueue<List<BlockRow>>(RangesOf(rows));

@@ -3,17 +3,22 @@ using System.Collections.Concurrent;
 namespace Synod.Runtime;
 
 /// <summary>The damage that reads of a shard have found.</summary>
-internal sealed class FoundDamage(ShardKey shard)
+/// <param name="shard">The shard.</param>
+/// <param name="generation">Returns the generation of its index, if that can be rebuilt while the shard runs.</param>
+internal sealed class FoundDamage(ShardKey shard, Func<string?> generation)
 {
     /// <summary>This many damaged blocks have a common cause, such as a bad disk. Listing more would not help.</summary>
     private const int MostBlocks = 100;
 
     private readonly ConcurrentDictionary<ulong, ShardDamage> _blocks = new();
-    private volatile ShardDamage? _index;
+    private volatile Tuple<string?, ShardDamage>? _index;
 
     /// <summary>All known damage, that of the index first.</summary>
     public IReadOnlyList<ShardDamage> All =>
-        [.. new[] { _index }.OfType<ShardDamage>(), .. _blocks.Values.OrderBy(damage => damage.Block)];
+    [
+        .. _index is var (of, index) && of == generation() ? [index] : Array.Empty<ShardDamage>(),
+        .. _blocks.Values.OrderBy(damage => damage.Block),
+    ];
 
     /// <summary>Records a block of which no acceptor has an intact copy.</summary>
     public void NoteBlock(ulong height, CorruptRecordException why)
@@ -28,7 +33,7 @@ internal sealed class FoundDamage(ShardKey shard)
     public void ForgetBlock(ulong height) => _blocks.TryRemove(height, out _);
 
     /// <summary>Records damage of the index.</summary>
-    public void NoteIndex(CorruptRecordException why) => _index = new ShardDamage(shard, null, why.Message);
+    public void NoteIndex(CorruptRecordException why) => _index = new(generation(), new ShardDamage(shard, null, why.Message));
 }
 
 /// <summary>Damage that a read has found.</summary>

@@ -61,7 +61,13 @@ internal static class IndexEntries
             }
         }
 
-        return new IndexedBlock(row, facts, lines, draft.Tiles) { LookUp = lookUp, Terms = terms, Corrections = past.Corrections };
+        return new IndexedBlock(row, facts, lines, draft.Tiles)
+        {
+            LookUp = lookUp,
+            Terms = terms,
+            Corrections = past.Corrections,
+            BeginsSigner = draft.Signers.Newest?.Position >= draft.FirstIndex,
+        };
     }
 
     /// <summary>

@@ -7,7 +7,7 @@ namespace Synod.Runtime;
 /// A shard's applied chain: the state after its newest block, the index on disk, and the signatures. The loop is the only
 /// writer; readers see the state between blocks.
 /// </summary>
-internal sealed class ShardChain(
+internal sealed partial class ShardChain(
     ShardKey shard, ShardAcceptors acceptors, IShardIndex index, ICheckpointSigner signer, ShardOptions options, TimeProvider clock,
     ILogger log, Func<ulong, byte[]?>? decisionOf = null)
 {
@@ -90,6 +90,7 @@ internal sealed class ShardChain(
     public async ValueTask<ulong> LoadAsync(CancellationToken cancellationToken)
     {
         await Index.HoldAsync();
+        _shared?.SetRole(shard, IsStandby);
         _indexHeight = await Index.HeightAsync(shard, cancellationToken);
         _newestRow = (await Index.BlockAtAsync(shard, Timestamp.Max, cancellationToken))?.Height ?? 0;
         await using var snapshot = await Index.SnapshotAsync(shard, cancellationToken);
@@ -110,10 +111,16 @@ internal sealed class ShardChain(
             return 0;
         }
 
+        if (state.Height <= _state.Height)
+        {
+            return _state.Height;
+        }
+
         await RequireHeadAsync(state, cancellationToken);
         lock (_lock)
         {
             _state = state;
+            WakeReaders();
         }
 
         _snapshot = (state.Height, state.TreeSize);
@@ -127,6 +134,7 @@ internal sealed class ShardChain(
     /// </exception>
     public async ValueTask<ulong> TakeOverAsync(CancellationToken cancellationToken)
     {
+        TakeIndexOver();
         if (_state.Height > 0)
         {
             await RequireHeadAsync(_state, cancellationToken);
@@ -159,7 +167,7 @@ internal sealed class ShardChain(
         }
     }
 
-    // Returns null after a block that names another set: the votes that were read beyond it are of the wrong acceptors.
+    // Returns null after a newer snapshot, and after a block that names another set: the votes that were read beyond it are the wrong ones.
     private async ValueTask<Ballot?> CatchUpAsync(
         AcceptorSet set, bool toTheEnd, CancellationToken stop, CancellationToken cancellationToken)
     {
@@ -170,6 +178,11 @@ internal sealed class ShardChain(
         SlotState?[]? open = null;
         while (true)
         {
+            if (await TrySkipAheadAsync(cancellationToken))
+            {
+                return null;
+            }
+
             var (slots, areFull) = await reading.NextAsync();
             if (slots.Any(states => states.Any(SlotStub.Is)))
             {
@@ -277,7 +290,7 @@ internal sealed class ShardChain(
             WakeReaders();
         }
 
-        var interval = Math.Max(options.SnapshotEveryEntries, _state.AccountCount / AccountsPerEntry);
+        var interval = Math.Max(HasManyNewBlocks ? 1 : options.SnapshotEveryEntries, _state.AccountCount / AccountsPerEntry);
         if (_state.TreeSize - _snapshot.TreeSize >= (ulong)interval && !_snapshots.IsRunning)
         {
             await BeginSnapshotAsync(cancellationToken);

@@ -30,7 +30,10 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     private volatile bool _isDropped;
 
     /// <summary>The damage that reads of the shard have found.</summary>
-    public FoundDamage Damage { get; } = new(shard);
+    public FoundDamage Damage { get; } = new(shard, () => (index as ISharedIndex)?.StateOf(shard).Generation);
+
+    /// <summary>True for an <see cref="ISharedIndex"/>, whose reads may each take a round trip.</summary>
+    public bool IsShared => index is ISharedIndex;
 
     /// <summary>The newest blocks that were appended, for read replicas.</summary>
     public RecentBlocks Recent { get; } = new();

@@ -59,7 +59,10 @@ public sealed class ShardStandby
         _time = ports.Time;
         _clock = ports.Clock;
         _log = log;
-        Chain = new ShardChain(key, new ShardAcceptors(key, ports, options), ports.Index, ports.Signer, options, ports.Time, log);
+        Chain = new ShardChain(key, new ShardAcceptors(key, ports, options), ports.Index, ports.Signer, options, ports.Time, log)
+        {
+            IsStandby = true,
+        };
     }
 
     /// <summary>Which shard.</summary>
@@ -118,6 +121,7 @@ public sealed class ShardStandby
                 _isLoaded = true;
             }
 
+            await Chain.RefillIndexAsync(stop);
             if (!await ApplyHeardAsync(stop))
             {
                 await Chain.CatchUpAsync(toTheEnd: false, stop, CancellationToken.None);

@@ -127,6 +127,9 @@ public class StoreException : Exception
         : base(message, inner)
     {
     }
+
+    /// <summary>True if the home of an <see cref="ISharedIndex"/> has failed. Another process would fare no better.</summary>
+    public bool IsOfBlobs { get; init; }
 }
 
 /// <summary>A stored record is there and its bytes are wrong. Nothing repairs it silently (docs/operate/repair.md).</summary>

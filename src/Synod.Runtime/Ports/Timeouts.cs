@@ -18,6 +18,12 @@ public static class Timeouts
     /// <summary>A silo's read of history for one query.</summary>
     public static TimeSpan HistoryRead => Seconds(25);
 
+    /// <summary>Reading a page or a manifest of an index in blobs. Payments may wait behind it.</summary>
+    public static TimeSpan IndexPage => Seconds(2);
+
+    /// <summary>Any other request for those blobs.</summary>
+    public static TimeSpan IndexTransfer => Seconds(30);
+
     /// <summary>How long after its last read of the key log a process accepts keys.</summary>
     public static TimeSpan KeyLog => Seconds(60);
 

@@ -79,7 +79,7 @@ internal sealed partial class PendingBlock
         var effect = target.Effects[(int)(index - target.FirstIndex)];
         var transfers = (effect.Entry as TransactionEntry)?.Transfers ?? (effect.Entry as PendingPosted)?.Transfers;
         var accounts = effect.Accounts.Select(account => target.AccountOf(account.Id));
-        return new Executed { Preview = new Preview(transfers?.ToArray() ?? [], [.. accounts], IsRepeat: executed.Other is not null) };
+        return new Executed { Instead = new Preview(transfers?.ToArray() ?? [], [.. accounts], IsRepeat: executed.Other is not null) };
     }
 
     private sealed record Preview(Transfer[] Transfers, (Account Account, IReadOnlyList<Hold> Holds)[] Accounts, bool IsRepeat)

@@ -20,6 +20,9 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
     private readonly UnavailableException?[] _invalid = new UnavailableException?[taken.Count];
     private readonly List<Task> _hashing = [];
 
+    // The commands that are not executed, since their history cannot be read; null for none.
+    private Dictionary<(WaitingCommands Source, int Number), UnavailableException>? _leftOut;
+
     public BlockDraft Draft => draft;
 
     /// <summary>The commands.</summary>
@@ -36,6 +39,16 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
 
     /// <summary>True once an acceptor may have received the block.</summary>
     public bool IsProposed { get; private set; }
+
+    /// <summary>Refuses commands as unavailable, instead of executing them. Indivisible ones must be left out together.</summary>
+    public void LeaveOut(TakenCommands commands, StoreException why)
+    {
+        var unavailable = Unavailable(why);
+        for (var i = commands.First; i < commands.First + commands.Count; i++)
+        {
+            (_leftOut ??= [])[(commands.Source, i)] = unavailable;
+        }
+    }
 
     /// <summary>
     /// Executes as many of the commands as the block has room for, and puts the rest back. If a command must wait for the next block, the
@@ -63,7 +76,7 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
     {
         var (source, first, count) = taken[piece];
         _counts[piece] = 0;
-        if (source.Validity.IsIndivisible)
+        if (source.Validity.IsIndivisible && _leftOut?.ContainsKey((source, first)) != true)
         {
             return TryExecuteTogether(piece, history, entropy);
         }
@@ -138,11 +151,12 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
         {
             answers[i] = _executed[i].Other switch
             {
-                null when _executed[i].Preview is { } preview => new Answer(preview.On(shard)),
+                null when _executed[i].Instead is Preview preview => new Answer(preview.On(shard)),
+                null when _executed[i].Instead is CommandResult result => new Answer(result),
                 null => new Answer(block, _executed[i].Index),
                 Outcome.Repeated repeated when repeated.Index >= draft.FirstIndex =>
                     new Answer(block!.Done(repeated.Index) with { IsRepeat = true, NewIn = null }),
-                Outcome.Repeated repeated => new Answer(await earlier(repeated.Index)),
+                Outcome.Repeated repeated => new Answer(await RepeatAsync(earlier, repeated.Index)),
                 Outcome.Refused refused => new Answer(new CommandResult.Refused(refused.Why)),
                 var other => throw new InvalidOperationException($"Unknown outcome {other.GetType().Name}."),
             };
@@ -159,9 +173,28 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
         }
     }
 
+    private static UnavailableException Unavailable(StoreException why) => new(UnavailableReason.Stopped, why.Message, why);
+
+    private static async ValueTask<CommandResult> RepeatAsync(Func<ulong, ValueTask<CommandResult.Done>> earlier, ulong index)
+    {
+        try
+        {
+            return await earlier(index);
+        }
+        catch (StoreException e) when (e.IsOfBlobs)
+        {
+            return new CommandResult.Failed(Unavailable(e));
+        }
+    }
+
     private bool TryExecute(WaitingCommands source, int number, History history, IEntropy entropy, DrawnSalts salts, out Executed executed)
     {
-        if (source.Transactions is { } transactions)
+        if (_leftOut?.TryGetValue((source, number), out var why) == true)
+        {
+            executed = new Executed { Instead = new CommandResult.Failed(why!) };
+            return true;
+        }
+        else if (source.Transactions is { } transactions)
         {
             var isExecuted = draft.TryExecuteWith(salts, transactions, number, history, out var index, out var other);
             executed = new Executed(index, other);
@@ -207,7 +240,7 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
     /// <param name="Other">Its outcome if it has no entry of its own.</param>
     private readonly record struct Executed(ulong Index, Outcome? Other)
     {
-        /// <summary>Set in the place of a position, if the entry was only previewed.</summary>
-        public Preview? Preview { get; init; }
+        /// <summary>Set in the place of a position: a <see cref="Preview"/>, or the result of a command that was left out.</summary>
+        public object? Instead { get; init; }
     }
 }

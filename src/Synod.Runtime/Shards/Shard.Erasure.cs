@@ -98,8 +98,17 @@ public sealed partial class Shard
     private async ValueTask<Unerased> EraseEntriesAsync(IReadOnlyList<ulong> entries)
     {
         // The terms are erased first, since they are read from the metadata in the votes.
-        await _chain.Index.EraseTermsAsync(Key, await TermsOfAsync(entries), CancellationToken.None);
-        var blocks = await PositionsOfAsync(entries);
+        var terms = await TermsOfAsync(entries);
+        await _chain.Index.EraseTermsAsync(Key, terms, CancellationToken.None);
+        var unerased = await EraseVotesAsync(await PositionsOfAsync(entries));
+
+        // A rebuild of a shared index may have read the votes in between.
+        await (_chain.Index.IsShared ? _chain.Index.EraseTermsAsync(Key, terms, CancellationToken.None) : default);
+        return unerased;
+    }
+
+    private async ValueTask<Unerased> EraseVotesAsync(Dictionary<BlockRow, HashSet<int>> blocks)
+    {
         while (true)
         {
             var (plan, votes) = (_acceptors.Store.Plan, new VoteErasure(DrawProposerId(_ports.Entropy)));

@@ -83,12 +83,14 @@ public sealed partial class Shard : IShard, ILeadership
 
     /// <summary>The failure that keeps the shard from answering, if another process may not have it; otherwise null.</summary>
     public string? Failure =>
-        _life.Unavailable is { InnerException: NoQuorumException or (StoreException and not CorruptRecordException) } why
+        _life.Unavailable
+            is { InnerException: NoQuorumException or (StoreException { IsOfBlobs: false } and not CorruptRecordException) } why
             ? $"{Key} failed there: {why.Message}"
             : null;
 
     /// <summary>For how long the loop has worked on its current block or confirmation; zero while it waits for work.</summary>
-    public TimeSpan TurnTime => _life.TurnTime;
+    /// <remarks>Waiting for the index's blobs does not count, since another process would wait as long.</remarks>
+    public TimeSpan TurnTime => TimeSpan.FromTicks(Math.Min(_life.TurnTime.Ticks, _chain.TimeSinceIndexWait.Ticks));
 
     /// <summary>The members as this process sees them; null for a ledger of one organisation, and before block 1 is read.</summary>
     public ConsortiumView? Consortium => Role.Consortium

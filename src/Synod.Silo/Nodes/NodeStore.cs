@@ -130,9 +130,9 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
     /// <summary>The ports for repairing this node's votes.</summary>
     /// <param name="index">This node's index.</param>
     public MendingPorts Mending(SqliteShardIndex index) =>
-        MendingPorts.Of(_node, new CheckNotesFile(index), new CryptographicEntropy(), TimeProvider.System) with
+        MendingPorts.Of(_node, new CheckNotesFile(index.Directory), new CryptographicEntropy(), TimeProvider.System) with
         {
-            CopyNotes = new CopyNotesFile(index, Origin),
+            CopyNotes = new CopyNotesFile(index.Directory, Origin),
         };
 
     /// <summary>Has a listener told of the votes of this node's acceptor.</summary>

@@ -18,6 +18,9 @@ internal sealed class StoreTables
     /// <summary>The connection, which may hold a key: never show it.</summary>
     public string Connection { get; }
 
+    /// <summary>The name of the storage account.</summary>
+    public string AccountName => _service.AccountName;
+
     /// <summary>The table that identifies the store and its acceptors.</summary>
     public StoreTable Store { get; }
 

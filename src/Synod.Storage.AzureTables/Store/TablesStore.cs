@@ -2,18 +2,17 @@ using Synod.Storage.Sqlite;
 
 namespace Synod.Storage.AzureTables;
 
-/// <summary>The store with its votes in Azure tables, and an index on this machine's disk.</summary>
+/// <summary>The store with its votes in Azure tables, and its index in blobs or on this machine's disk.</summary>
 public sealed class TablesStore : Store
 {
     private readonly string[] _dangers;
     private readonly PemCheckpointSigner _signer;
 
-    private TablesStore(AzureTablesStore tables, string key, PemCheckpointSigner signer, string index, bool ownsIndex)
-    {
-        (Tables, _signer) = (tables, signer);
-        _dangers = [.. new[] { SigningKeyFile.Warning(key), NetworkShare.Warning(index, ownsIndex) }.OfType<string>()];
-        Index = IndexDirectory.Open(index, tables.StoreId, ownsIndex);
-    }
+    private TablesStore(AzureTablesStore tables, PemCheckpointSigner signer, IShardIndex index, string indexPath, string?[] dangers) =>
+        (Tables, _signer, Index, IndexPath, _dangers) = (tables, signer, index, indexPath, [.. dangers.OfType<string>()]);
+
+    /// <summary>The directory of the index, or of its cache.</summary>
+    public string IndexPath { get; }
 
     /// <summary>The tables.</summary>
     public AzureTablesStore Tables { get; }
@@ -31,7 +30,7 @@ public sealed class TablesStore : Store
     public override StoreAcceptors Acceptors => Tables.Sets;
 
     /// <inheritdoc/>
-    public override SqliteShardIndex Index { get; }
+    public override IShardIndex Index { get; }
 
     /// <inheritdoc/>
     public override ICheckpointSigner Signer => _signer;
@@ -47,16 +46,25 @@ public sealed class TablesStore : Store
 
     /// <inheritdoc/>
     public override MendingPorts Mending =>
-        Tables.Mending(new CheckNotesFile(Index)) with { CopyNotes = new CopyNotesFile(Index, Origin) };
+        Tables.Mending(new CheckNotesFile(IndexPath)) with { CopyNotes = new CopyNotesFile(IndexPath, Origin) };
 
     /// <inheritdoc/>
     public override IReadOnlyList<string> Warnings => [.. Tables.Warnings, .. _dangers];
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<string> IndexWarnings =>
+        LocalLimitMib is { } limit && IndexDirectory.SizeOf(IndexPath) > (long)limit << 20
+            ? [$"The index in '{IndexPath}' takes more than {limit} MiB (--index-cache-mib), and keeps growing. Use --index-blobs."]
+            : base.IndexWarnings;
 
     /// <inheritdoc/>
     public override IBackupNote? BackupNote => Tables.BackupNote;
 
     /// <inheritdoc/>
     public override IStoreProcesses Processes => Tables.Processes;
+
+    // A container may be evicted for the size of its files, while its disk shows the host's free space.
+    private int? LocalLimitMib { get; init; }
 
     /// <summary>Opens a store, or creates one as <see cref="AzureTablesStore.OpenOrCreateAsync"/> does.</summary>
     /// <remarks>The key is a PEM file, which is made for a new store. The index's directory is chosen by the store's id.</remarks>
@@ -65,16 +73,27 @@ public sealed class TablesStore : Store
     /// <exception cref="StoreDirectoryException">The directory of the index cannot be used.</exception>
     public static async Task<TablesStore> OpenAsync(
         IReadOnlyList<string> connections, int? acceptors, string? origin, string? serviceId, string key, Func<string, string> indexOf,
-        bool ownsIndex, CancellationToken cancellationToken)
+        bool ownsIndex, IndexSettings settings, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(indexOf);
+        ArgumentNullException.ThrowIfNull(settings);
+        var inBlobs = settings.Blobs is null ? null : new BlobIndexOpening(settings.Blobs, settings.CacheMib);
         PemCheckpointSigner? signer = null;
         try
         {
             var tables = await AzureTablesStore.OpenOrCreateAsync(
                 connections, acceptors, origin, serviceId, isNew => signer = SigningKeyFile.Open(key, isNew, KeyVaultKeys.Connect),
                 TimeProvider.System, cancellationToken);
-            return new TablesStore(tables, key, signer!, indexOf(tables.StoreId), ownsIndex);
+            var path = indexOf(tables.StoreId);
+            string?[] dangers =
+                [SigningKeyFile.Warning(key), inBlobs is null ? NetworkShare.Warning(path, ownsIndex) : IndexDirectory.FindLeftIndex(path)];
+            IShardIndex index = inBlobs is null
+                ? IndexDirectory.Open(path, tables.StoreId, ownsIndex)
+                : await inBlobs.OpenAsync(tables, path, cancellationToken);
+            return new TablesStore(tables, signer!, index, Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)), dangers)
+            {
+                LocalLimitMib = inBlobs is null ? settings.CacheMib : null,
+            };
         }
         catch
         {
@@ -86,7 +105,7 @@ public sealed class TablesStore : Store
     /// <inheritdoc/>
     public override async ValueTask DisposeAsync()
     {
-        await Index.DisposeAsync();
+        await ((IAsyncDisposable)Index).DisposeAsync();
         _signer.Dispose();
     }
 }

@@ -41,22 +41,18 @@ public static partial class TableServices
     /// <summary>Connects with a policy that sees each request once, and over another transport than the network.</summary>
     internal static TableServiceClient Connect(string connection, HttpPipelinePolicy? policy, HttpPipelineTransport? transport)
     {
-        ArgumentNullException.ThrowIfNull(connection);
-        var text = DevelopmentStorage().Replace(connection, "UseDevelopmentStorage=true").Trim();
-        var isAddress = text.Contains("://", StringComparison.Ordinal) && !text.Contains('=', StringComparison.Ordinal);
+        var (text, isAddress) = Normalize(connection);
         Require(
             !text.Contains("SharedAccessSignature", StringComparison.OrdinalIgnoreCase),
             "shared access signatures are not supported: give a key, or an address");
         try
         {
             var address = isAddress ? new Uri(text.TrimEnd('/')) : new TableServiceClient(text).Uri;
-            Require(address.Scheme is "http" or "https" && address.Query.Length == 0, "its address is no http or https address");
+            if (FaultOf(address, isAddress) is { } fault)
+            {
+                throw Wrong(fault);
+            }
 
-            // Signed requests are not encrypted, and an intercepted token can be reused. So http is allowed only on loopback, and without a
-            // token.
-            Require(
-                address.Scheme == "https" || (address.IsLoopback && !isAddress),
-                $"'{address}' is not encrypted; http is for an emulator on this machine, with its key");
             var options = Options(address, policy, transport ?? Network(address));
             return isAddress ? new TableServiceClient(address, Credential.Value, options) : new TableServiceClient(text, options);
         }
@@ -65,6 +61,21 @@ public static partial class TableServices
             throw Wrong("it is not made of name=value;name=value, or lacks AccountName or AccountKey", error);
         }
     }
+
+    /// <summary>A connection as the SDK reads it, and whether it is only an address.</summary>
+    internal static (string Text, bool IsAddress) Normalize(string connection)
+    {
+        ArgumentNullException.ThrowIfNull(connection);
+        var text = DevelopmentStorage().Replace(connection, "UseDevelopmentStorage=true").Trim();
+        return (text, text.Contains("://", StringComparison.Ordinal) && !text.Contains('=', StringComparison.Ordinal));
+    }
+
+    /// <summary>Why a service must not be asked at an address; null if it may.</summary>
+    /// <remarks>Signed requests are not encrypted, and a token can be reused. So http is only for loopback, without a token.</remarks>
+    internal static string? FaultOf(Uri address, bool usesToken) =>
+        address.Scheme is not ("http" or "https") || address.Query.Length > 0 ? "its address is no http or https address"
+        : address.Scheme == "https" || (address.IsLoopback && !usesToken) ? null
+        : $"'{address}' is not encrypted; http is for an emulator on this machine, with its key";
 
     private static TableClientOptions Options(Uri address, HttpPipelinePolicy? policy, HttpPipelineTransport transport)
     {
@@ -90,7 +101,7 @@ public static partial class TableServices
         : host.EndsWith(".usgovcloudapi.net", StringComparison.OrdinalIgnoreCase) ? TableAudience.AzureGovernment
         : TableAudience.AzurePublicCloud;
 
-    private static HttpClientTransport Network(Uri address)
+    internal static HttpClientTransport Network(Uri address)
     {
 #pragma warning disable CA2000 // The transport owns it, and lives as long as the process.
         return new HttpClientTransport(new HttpClient(new SocketsHttpHandler

@@ -7,10 +7,10 @@ namespace Synod.Storage.Sqlite;
 /// <summary>
 /// <c>checked.json</c> beside an index: the progress of the weekly check (docs/reference/formats.md, "Progress of the weekly check").
 /// </summary>
-/// <param name="index">The index.</param>
-public sealed class CheckNotesFile(SqliteShardIndex index) : ICheckNotes
+/// <param name="directory">The directory of the index.</param>
+public sealed class CheckNotesFile(string directory) : ICheckNotes
 {
-    private readonly string _path = Path.Combine(Path.GetDirectoryName(index.Path)!, "checked.json");
+    private readonly string _path = Path.Combine(directory, "checked.json");
 
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyDictionary<ShardKey, CheckNote>> ReadAsync()

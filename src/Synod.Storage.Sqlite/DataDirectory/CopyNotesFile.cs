@@ -10,11 +10,11 @@ namespace Synod.Storage.Sqlite;
 /// <c>copied.note</c> beside an index: a line with a hash, and the settled slots as JSON. The hash covers the origin, the change and the
 /// slots, since a wrong number would leave slots uncopied.
 /// </summary>
-/// <param name="index">The index.</param>
+/// <param name="directory">The directory of the index.</param>
 /// <param name="origin">The store's origin, with its timeline. A store that was set back may repeat the numbers of a change.</param>
-public sealed class CopyNotesFile(SqliteShardIndex index, string origin) : ICopyNotes
+public sealed class CopyNotesFile(string directory, string origin) : ICopyNotes
 {
-    private readonly string _path = Path.Combine(Path.GetDirectoryName(index.Path)!, "copied.note");
+    private readonly string _path = Path.Combine(directory, "copied.note");
 
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyDictionary<ShardKey, ulong>> ReadAsync(string change)

@@ -1,9 +1,10 @@
 using Synod.Hosting;
+using Synod.Ledger;
 
 namespace Synod.Storage.Sqlite;
 
 /// <summary>
-/// The index of a store whose votes are elsewhere: a directory that has <c>index.db</c> and <c>index/</c>, and no ledger.
+/// The index of a store whose votes are elsewhere: a directory with <c>index.db</c> and <c>index/</c>, or with <c>cache/</c>.
 /// </summary>
 public static class IndexDirectory
 {
@@ -52,7 +53,51 @@ public static class IndexDirectory
     /// <param name="storeId">The store's id: 32 hex digits.</param>
     /// <param name="isExclusive">True after <see cref="OwnAsync"/>. An I/O error of SQLite then ends the process.</param>
     /// <exception cref="StoreDirectoryException">The directory belongs to another store, or cannot be used.</exception>
-    public static SqliteShardIndex Open(string path, string storeId, bool isExclusive = false)
+    public static SqliteShardIndex Open(string path, string storeId, bool isExclusive = false) => Use(path, storeId, files =>
+    {
+        using var held = DirectoryLock.Take(files.Lock);
+        return SqliteShardIndex.Open(
+            files.Index, storeId, SqliteShardIndex.Options with { IsExclusive = isExclusive }, new SegmentOptions());
+    });
+
+    /// <summary>Opens an index in blobs, with its cache in a directory, which is made if it is missing.</summary>
+    /// <exception cref="StoreDirectoryException">The directory belongs to another store, or cannot be used.</exception>
+    public static BlobShardIndex OpenCache(string path, IIndexBlobs blobs, BlobIndexOptions options) =>
+        OpenCache(path, blobs, options, draft: null);
+
+    /// <summary>Writes a shard's index in blobs anew, while other processes may use it.</summary>
+    /// <returns>The height of the new index.</returns>
+    /// <exception cref="StoreException">The blobs or the votes fail, or the index is ahead of the votes and not forced.</exception>
+    public static Task<ulong> RebuildAsync(
+        string path, IIndexBlobs blobs, BlobIndexOptions options, ShardKey shard, Func<IShardIndex, ulong, Task> replay, bool force) =>
+        new IndexRebuild(draft => OpenCache(path, blobs, options, draft), options).RunAsync(shard, replay, force);
+
+    /// <summary>The size of the files in a directory and below it; 0 if they cannot be listed.</summary>
+    public static long SizeOf(string path)
+    {
+        try
+        {
+            return new DirectoryInfo(path).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Exists ? file.Length : 0);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return 0;
+        }
+    }
+
+    /// <summary>A warning if a directory that is now a cache still has a local index; otherwise null.</summary>
+    public static string? FindLeftIndex(string path) => StoreFiles.In(path) is var files && File.Exists(files.Index)
+        ? $"'{files.Root}' still has a local index, which erasures and purges no longer reach. Delete index.db* and index/ there."
+        : null;
+
+    private static BlobShardIndex OpenCache(string path, IIndexBlobs blobs, BlobIndexOptions options, string? draft)
+    {
+        ArgumentNullException.ThrowIfNull(blobs);
+        ArgumentNullException.ThrowIfNull(options);
+        return Use(path, options.StoreId, files => new BlobShardIndex(blobs, new CacheDirectory(files), options, draft));
+    }
+
+    private static T Use<T>(string path, string storeId, Func<StoreFiles, T> open)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
         var files = StoreFiles.In(path);
@@ -67,9 +112,7 @@ public static class IndexDirectory
                     + "Name another directory for the index, or none.");
             }
 
-            using var held = DirectoryLock.Take(files.Lock);
-            return SqliteShardIndex.Open(
-                files.Index, storeId, SqliteShardIndex.Options with { IsExclusive = isExclusive }, new SegmentOptions());
+            return open(files);
         }
         catch (Exception error) when (error is StoreException or IOException or UnauthorizedAccessException)
         {

@@ -81,9 +81,9 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
     /// <summary>The ports for repairing its votes.</summary>
     /// <param name="index">The index of the process, if that is not the directory's.</param>
     public MendingPorts Mending(SqliteShardIndex? index = null) =>
-        MendingPorts.Of(Sets, new CheckNotesFile(index ?? Index), new CryptographicEntropy(), TimeProvider.System) with
+        MendingPorts.Of(Sets, new CheckNotesFile((index ?? Index).Directory), new CryptographicEntropy(), TimeProvider.System) with
         {
-            CopyNotes = new CopyNotesFile(index ?? Index, Origin),
+            CopyNotes = new CopyNotesFile((index ?? Index).Directory, Origin),
         };
 
     /// <summary>Opens a store, or creates one in a directory that is missing or empty.</summary>

@@ -49,15 +49,17 @@ public sealed partial class SqliteShardIndex : IShardIndex, IAsyncDisposable
     /// <summary>The SQLite file.</summary>
     public string Path => _file.Path;
 
+    /// <summary>The directory of that file.</summary>
+    public string Directory => System.IO.Path.GetDirectoryName(Path)!;
+
     /// <inheritdoc/>
     public DiskSpace? Disk
     {
         get
         {
-            var directory = System.IO.Path.GetDirectoryName(Path)!;
             try
             {
-                return new DiskSpace(directory, new DriveInfo(directory).AvailableFreeSpace);
+                return new DiskSpace(Directory, new DriveInfo(Directory).AvailableFreeSpace);
             }
             catch (IOException)
             {

@@ -22,7 +22,7 @@ public sealed class CopyNotesTests : IDisposable
 
         Assert.Equal(settled, await notes.ReadAsync("one"));
         Assert.Empty(await notes.ReadAsync("another"));
-        Assert.Empty(await new CopyNotesFile(store.Index, "another.example").ReadAsync("one"));
+        Assert.Empty(await new CopyNotesFile(store.Index.Directory, "another.example").ReadAsync("one"));
         File.WriteAllText(path, File.ReadAllText(path).Replace("123456789", "923456789", StringComparison.Ordinal));
         Assert.Empty(await notes.ReadAsync("one"));
         notes.Delete();

@@ -28,7 +28,11 @@ public sealed class CorrectionRunTests : IDisposable
             random.Next(5), random.Next(50), (ulong)entry, random.Next(2) == 0, (ulong)random.Next(), UInt128.MaxValue - (uint)entry))
             .ToArray();
         var runs = records.Chunk(count).Select((some, i) => CorrectionRun.Write(_directory.Create(Name((uint)i + 1)), some)).ToList();
-        CorrectionRun.Merge(runs, _directory.Create(Name(4)), default).Dispose();
+        using (var merge = CorrectionRun.BeginMerge(runs, _directory.Create(Name(4))))
+        {
+            Enumerable.Range(0, records.Length).Select(_ => merge.Step()).First(run => run is not null)!.Dispose();
+        }
+
         runs.ForEach(run => run.Dispose());
 
         using var merged = CorrectionRun.Open(_directory, Name(4), records.Length);

@@ -185,7 +185,7 @@ public sealed class DiskFailureTests : IDisposable
         {
             await access.ReplaceAsync(await access.ReadAsync(default), "{}", default);
             await new BackupNoteFile(Data).WriteAsync(new Timestamp(1), default);
-            await new CheckNotesFile(follower.Store.Index).WriteAsync(new Dictionary<ShardKey, CheckNote>());
+            await new CheckNotesFile(follower.Store.Index.Directory).WriteAsync(new Dictionary<ShardKey, CheckNote>());
             await follower.KeepCheckpointsAsync(Sample.Shard, ["a note"]);
             await follower.KeepEvidenceAsync(new Discrepancy("a source", "bank/0", "A fault.", "ours", "theirs"));
         });

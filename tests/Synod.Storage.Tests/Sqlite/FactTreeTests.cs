@@ -192,7 +192,7 @@ public sealed class FactTreeTests : IDisposable
     {
         var keys = asked.Distinct().Order().ToArray();
         var known = new FoundFacts[keys.Length];
-        tree.Find(keys, known);
+        tree.FindLocal(keys, known);
         var mayBeKnown = tree.MayKnow(keys);
         for (var i = 0; i < keys.Length; i++)
         {

@@ -95,6 +95,7 @@ internal sealed class PaxosRole(Shard shard, ShardParts parts, ShardProposer pro
         _ahead = null;
         _prepared?.PutBack();
         _prepared = null;
+        await _chain.RefillIndexAsync(cancellationToken);
         await _chain.Index.DrainAsync();
         await _proposer.RecoverAsync(Yields, cancellationToken);
         _chain.CheckIndexIsNotAhead();
@@ -209,6 +210,7 @@ internal sealed class PaxosRole(Shard shard, ShardParts parts, ShardProposer pro
             {
                 _life.EndTurn();
                 await WaitAsync(cancellationToken);
+                await _chain.RefillIndexAsync(cancellationToken);
                 await SitOutPausesAsync(cancellationToken);
                 if (IsSignerDue)
                 {
@@ -346,11 +348,29 @@ internal sealed class PaxosRole(Shard shard, ShardParts parts, ShardProposer pro
             return await ExecuteAsync(cancellationToken);
         }
 
-        (var history, pending.LookUp) = await _earlier.ForAsync(taken, _chain.State, ahead, cancellationToken);
+        var history = await ReadHistoryAsync(pending, ahead, cancellationToken);
         _expectsNew = history.IsEmpty;
         ExpireDue(pending);
         pending.Execute(history, _ports.Entropy);
         return pending;
+    }
+
+    // While the index's blobs fail, only the commands that need them are refused. A failure of the loop would demote each silo in turn.
+    private async ValueTask<History> ReadHistoryAsync(PendingBlock pending, LookAhead? ahead, CancellationToken cancellationToken)
+    {
+        try
+        {
+            (var history, pending.LookUp) = await _earlier.ForAsync(pending.Taken, _chain.State, ahead, cancellationToken);
+            return history;
+        }
+        catch (StoreException e) when (e.IsOfBlobs)
+        {
+            var readable = new ReadableCommands(
+                async some => (await _earlier.ForAsync(some, _chain.State, ahead: null, cancellationToken)).History);
+            var history = await readable.ReadAsync(pending.Taken);
+            readable.LeftOut.ForEach(left => pending.LeaveOut(left.Commands, left.Why));
+            return history;
+        }
     }
 
     /// <summary>

@@ -11,7 +11,7 @@ internal sealed partial class CorrectionRun
     /// <summary>Writes a run.</summary>
     /// <param name="file">An empty file, which is deleted if this fails.</param>
     /// <param name="records">The corrections in any order, at least one, each with its own amounts.</param>
-    public static CorrectionRun Write(SegmentFile file, ReadOnlySpan<CorrectionRecord> records)
+    public static CorrectionRun Write(IndexFile file, ReadOnlySpan<CorrectionRecord> records)
     {
         // The keys are sorted, and not the records, which are larger and may be read meanwhile. All shards share the pool's arrays.
         var rented = ArrayPool<Key>.Shared.Rent(records.Length);
@@ -43,39 +43,54 @@ internal sealed partial class CorrectionRun
         }
     }
 
-    /// <summary>Writes the run of all records of some runs.</summary>
-    /// <param name="runs">The runs.</param>
-    /// <param name="file">An empty file, which is deleted if this fails.</param>
-    /// <param name="cancellationToken">Ends the writing.</param>
-    public static CorrectionRun Merge(IReadOnlyList<CorrectionRun> runs, SegmentFile file, CancellationToken cancellationToken)
+    /// <summary>Begins a merge into an empty file.</summary>
+    public static IMerge<CorrectionRun> BeginMerge(IReadOnlyList<CorrectionRun> runs, IndexFile file) => new Merge(runs, file);
+
+    private sealed class Merge(IReadOnlyList<CorrectionRun> runs, IndexFile file) : IMerge<CorrectionRun>
     {
-        try
+        private readonly Writer _writer = new(file);
+
+        // The scans that have a current record, and those that must read their next one first.
+        private readonly List<Scan> _scans = [];
+        private readonly Queue<Scan> _spent = new(runs.Select(run => new Scan(run)));
+        private IndexFile? _unfinished = file;
+
+        public CorrectionRun? Step()
         {
-            // There are few runs, so comparing all of them is cheaper than a heap.
-            var scans = runs.Select(run => new Scan(run, cancellationToken)).Where(scan => scan.MoveNext()).ToList();
-            var writer = new Writer(file);
-            while (scans.Count > 0)
+            for (var count = 0; count < PagesAtOnce * PageRecords; count++)
             {
-                var first = scans[0];
-                for (var i = 1; i < scans.Count; i++)
+                for (; _spent.TryPeek(out var scan); _spent.Dequeue())
                 {
-                    first = scans[i].Current.CompareTo(first.Current) < 0 ? scans[i] : first;
+                    if (scan.MoveNext())
+                    {
+                        _scans.Add(scan);
+                    }
                 }
 
-                writer.Add(first.Current);
-                if (!first.MoveNext())
+                if (_scans.Count == 0)
                 {
-                    scans.Remove(first);
+                    var run = _writer.End();
+                    _unfinished = null;
+                    return run;
                 }
+
+                // There are few runs, so comparing all of them is cheaper than a heap.
+                var first = 0;
+                for (var i = 1; i < _scans.Count; i++)
+                {
+                    first = _scans[i].Current.CompareTo(_scans[first].Current) < 0 ? i : first;
+                }
+
+                _writer.Add(_scans[first].Current);
+                _spent.Enqueue(_scans[first]);
+                _scans[first] = _scans[^1];
+                _scans.RemoveAt(_scans.Count - 1);
             }
 
-            return writer.End();
+            return null;
         }
-        catch
-        {
-            file.Discard();
-            throw;
-        }
+
+        public void Dispose() => _unfinished?.Discard();
     }
 
     /// <summary>The order of a record, as in <see cref="CorrectionRecord.CompareTo"/>, and its row among those to be sorted.</summary>
@@ -87,7 +102,7 @@ internal sealed partial class CorrectionRun
     }
 
     /// <summary>Reads a run from its beginning.</summary>
-    private sealed class Scan(CorrectionRun run, CancellationToken cancellationToken)
+    private sealed class Scan(CorrectionRun run)
     {
         private readonly byte[] _pages = new byte[PagesAtOnce * PageBytes];
         private CorrectionRecord _sums;
@@ -107,7 +122,6 @@ internal sealed partial class CorrectionRun
             var (page, row) = Math.DivRem(_next, PageRecords);
             if (row == 0 && page % PagesAtOnce == 0)
             {
-                cancellationToken.ThrowIfCancellationRequested();
                 ReadPages(run._file, page, _pages.AsSpan(0, (int)Math.Min(PagesAtOnce, PagesOf(run.Records) - page) * PageBytes));
             }
 
@@ -120,7 +134,7 @@ internal sealed partial class CorrectionRun
     }
 
     /// <summary>Writes records that come in order, each with the sums of its account up to it.</summary>
-    private sealed class Writer(SegmentFile file)
+    private sealed class Writer(IndexFile file)
     {
         private readonly byte[] _pages = new byte[PagesAtOnce * PageBytes];
         private CorrectionRecord _sums;

@@ -14,12 +14,15 @@ internal sealed partial class CorrectionRun : IRun
 
     private const int NewestAt = PageBytes - Checksum.Bytes - sizeof(ulong);
 
-    private readonly SegmentFile _file;
+    private readonly IndexFile _file;
 
-    private CorrectionRun(SegmentFile file, long records, ulong newest) => (_file, Records, Newest) = (file, records, newest);
+    public CorrectionRun(IndexFile file, long records, ulong newest) => (_file, Records, Newest) = (file, records, newest);
 
     /// <inheritdoc/>
     public SegmentName Name => _file.Name;
+
+    /// <inheritdoc/>
+    public IndexFile File => _file;
 
     /// <inheritdoc/>
     public long Records { get; }
@@ -29,7 +32,7 @@ internal sealed partial class CorrectionRun : IRun
 
     /// <summary>Opens a run.</summary>
     /// <exception cref="CorruptRecordException">The file is missing or damaged.</exception>
-    public static CorrectionRun Open(SegmentDirectory directory, SegmentName name, long records)
+    public static CorrectionRun Open(IndexFiles directory, SegmentName name, long records)
     {
         var file = directory.OpenToRead(name, PagesOf(records) * PageBytes);
         try
@@ -94,18 +97,18 @@ internal sealed partial class CorrectionRun : IRun
 
     private static long PagesOf(long records) => (records + PageRecords - 1) / PageRecords;
 
-    private static ulong SeedOf(SegmentFile file, long page) => BitOperations.RotateLeft(file.Seed, 17) ^ (ulong)page;
+    private static ulong SeedOf(IndexFile file, long page) => BitOperations.RotateLeft(file.Seed, 17) ^ (ulong)page;
 
     private static ulong NewestIn(byte[] page) => BinaryPrimitives.ReadUInt64LittleEndian(page.AsSpan(NewestAt));
 
-    private static byte[] ReadPage(SegmentFile file, long page)
+    private static byte[] ReadPage(IndexFile file, long page)
     {
         var bytes = new byte[PageBytes];
         ReadPages(file, page, bytes);
         return bytes;
     }
 
-    private static void ReadPages(SegmentFile file, long first, Span<byte> pages)
+    private static void ReadPages(IndexFile file, long first, Span<byte> pages)
     {
         var read = file.Read(pages, first * PageBytes);
         for (var at = 0; at < pages.Length; at += PageBytes)

@@ -10,7 +10,7 @@ namespace Synod.Storage.Sqlite;
 /// <param name="directory">Where the runs are.</param>
 /// <param name="names">Gives new runs their names.</param>
 /// <param name="runs">The runs that there are.</param>
-internal sealed class CorrectionTree(SegmentDirectory directory, Func<SegmentName> names, IEnumerable<CorrectionRun> runs)
+internal sealed class CorrectionTree(IndexFiles directory, Func<SegmentName> names, IEnumerable<CorrectionRun> runs)
 {
     // Fewer corrections than facts are kept in memory, since reads scan them linearly. A still lower limit would mean more runs, and one
     // more merge of each record.
@@ -20,7 +20,10 @@ internal sealed class CorrectionTree(SegmentDirectory directory, Func<SegmentNam
     private IReadOnlyList<Correction> _staged = [];
 
     /// <summary>The runs on disk.</summary>
-    public MergingRuns<CorrectionRun> Runs { get; } = new(directory, names, runs, CorrectionRun.Merge);
+    public MergingRuns<CorrectionRun> Runs { get; } = new(directory, names, runs, CorrectionRun.BeginMerge);
+
+    /// <summary>The runs in blobs. Their owner merges and closes them.</summary>
+    public CorrectionRun[] Published { get; set; } = [];
 
     /// <summary>True if the corrections in memory should be written as a run before more are added.</summary>
     /// <param name="more">How many are about to be added.</param>
@@ -39,6 +42,9 @@ internal sealed class CorrectionTree(SegmentDirectory directory, Func<SegmentNam
 
         _staged = [];
     }
+
+    /// <summary>Adds records, each with its own amounts.</summary>
+    public void Add(ReadOnlySpan<CorrectionRecord> records) => _newest.AddRange(records);
 
     /// <summary>
     /// Writes the corrections in memory as a run; null if there are none. Changes nothing yet, so other threads may read meanwhile.
@@ -71,7 +77,7 @@ internal sealed class CorrectionTree(SegmentDirectory directory, Func<SegmentNam
 
         var sums = default(CorrectionRecord);
         var dated = new List<CorrectionRecord>(inMemory.Where(record => !record.IsTakenBack));
-        foreach (var run in Runs)
+        foreach (var run in Runs.Concat(Published))
         {
             // Records are examined one by one only in the rare case that the run has corrections at or after `size`.
             sums = run.Newest < size
@@ -104,7 +110,7 @@ internal sealed class CorrectionTree(SegmentDirectory directory, Func<SegmentNam
             }
         }
 
-        foreach (var run in Runs)
+        foreach (var run in Runs.Concat(Published))
         {
             run.AddSums(accounts, before, size, sums);
         }

@@ -2,26 +2,30 @@ namespace Synod.Storage.Sqlite;
 
 /// <summary>Checks a block's facts about transactions against the stored facts.</summary>
 /// <param name="key">The index's key.</param>
-/// <param name="tree">The stored facts.</param>
-internal sealed class FactCheck(SipKey key, FactTree tree)
+/// <param name="isInBlobs">
+/// True for an index in blobs. It stores aborts as facts. An append reads no published run, so a creation may be missing.
+/// </param>
+internal sealed class FactCheck(SipKey key, bool isInBlobs = false)
 {
     private FactRecord[] _records = [];
 
-    /// <summary>The block's facts, sorted, and valid until the next call. Aborts are left out.</summary>
+    /// <summary>The block's facts, sorted, and valid until the next call.</summary>
+    /// <param name="tree">The stored facts.</param>
     /// <param name="facts">The facts.</param>
     /// <param name="lookUp">The look-up of the block's transactions, if there was one that found nothing.</param>
     /// <exception cref="FormatException">They contradict the stored facts.</exception>
     /// <exception cref="ArgumentOutOfRangeException">A position is too high.</exception>
-    public ReadOnlyMemory<FactRecord> Check(ReadOnlySpan<TransactionFact> facts, LookUp? lookUp)
+    public ReadOnlyMemory<FactRecord> Check(FactTree tree, ReadOnlySpan<TransactionFact> facts, LookUp? lookUp)
     {
         var lookedUp = lookUp?.TakeKeys(facts);
         using var keys = lookedUp ?? KeysOf(facts);
         var records = Take(facts, keys);
 
         // Almost all transactions of a block are new, and the filters show that without reading a file.
-        var asked = tree.MayKnow(keys.Keys, lookedUp is null ? null : lookUp!.UnknownAt(tree)).ConvertAll(at => keys.Keys[at]).ToArray();
+        var unknownAt = lookedUp is null ? null : lookUp!.UnknownAt(tree);
+        var asked = tree.MayKnow(keys.Keys, unknownAt, isLocalOnly: true).ConvertAll(at => keys.Keys[at]).ToArray();
         var known = new FoundFacts[asked.Length];
-        tree.Find(asked, known);
+        tree.FindLocal(asked, known);
         Check(records.Span, asked, known);
         return records;
     }
@@ -50,7 +54,7 @@ internal sealed class FactCheck(SipKey key, FactTree tree)
         for (var i = 0; i < facts.Length; i++)
         {
             ref readonly var fact = ref facts[keys.Places[i]];
-            if (fact.Kind == TransactionFactKind.Aborted)
+            if (fact.Kind == TransactionFactKind.Aborted && !isInBlobs)
             {
                 continue;
             }
@@ -70,7 +74,7 @@ internal sealed class FactCheck(SipKey key, FactTree tree)
     }
 
     // A transaction's facts are adjacent. Its creation, which the others require, comes first.
-    private static void Check(ReadOnlySpan<FactRecord> records, ReadOnlySpan<IdKey> asked, ReadOnlySpan<FoundFacts> known)
+    private void Check(ReadOnlySpan<FactRecord> records, ReadOnlySpan<IdKey> asked, ReadOnlySpan<FoundFacts> known)
     {
         var next = 0;
         var (last, creation) = (default(IdKey), default(ulong?));
@@ -93,7 +97,7 @@ internal sealed class FactCheck(SipKey key, FactTree tree)
                     ? throw new FormatException($"Entry {record.Position} makes a transaction that entry {made} has made already.")
                     : record.Position;
             }
-            else if (!(creation <= record.Position))
+            else if (record.Kind != TransactionFactKind.Aborted && (creation is null ? !isInBlobs : creation > record.Position))
             {
                 throw new FormatException($"Entry {record.Position} speaks of a transaction that is not in the index.");
             }

@@ -16,8 +16,11 @@ internal readonly record struct FactRecord(IdKey Key, ulong Value) : IComparable
     // Created, Resolved and Reversed are 2, 4 and 6: indexes that had two bits for the kind stay valid.
     private const ulong ChangedCode = 7;
 
+    // Only in blobs. A local index keeps aborts in a table.
+    private const ulong AbortedCode = 1;
+
     /// <summary>The record of a fact.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The position is too high, or facts of this kind are not stored in runs.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The position is too high.</exception>
     public static FactRecord Of(IdKey key, TransactionFactKind kind, ulong position)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(position, EndOfPositions);
@@ -25,7 +28,8 @@ internal readonly record struct FactRecord(IdKey Key, ulong Value) : IComparable
         {
             >= TransactionFactKind.Created and <= TransactionFactKind.Reversed => 2 * ((ulong)kind + 1),
             TransactionFactKind.Changed => ChangedCode,
-            _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "This kind of fact is not kept here."),
+            TransactionFactKind.Aborted => AbortedCode,
+            _ => throw new ArgumentOutOfRangeException(nameof(kind)),
         };
         return new FactRecord(key, code << KindShift | position);
     }
@@ -69,8 +73,12 @@ internal readonly record struct FactRecord(IdKey Key, ulong Value) : IComparable
 
     public int CompareTo(FactRecord other) => Key != other.Key ? Key.CompareTo(other.Key) : Value.CompareTo(other.Value);
 
-    public TransactionFactKind Kind =>
-        Value >> KindShift is var code and not ChangedCode ? (TransactionFactKind)((code / 2) - 1) : TransactionFactKind.Changed;
+    public TransactionFactKind Kind => (Value >> KindShift) switch
+    {
+        ChangedCode => TransactionFactKind.Changed,
+        AbortedCode => TransactionFactKind.Aborted,
+        var code => (TransactionFactKind)((code / 2) - 1),
+    };
 
     /// <summary>The entry's position in the tree.</summary>
     public ulong Position => Value & (EndOfPositions - 1);
@@ -84,6 +92,7 @@ internal struct FoundFacts
     private ulong _resolution;
     private ulong _reversedBy;
     private ulong _changed;
+    private ulong _aborted;
 
     public readonly ulong? Creation => _creation == 0 ? null : _creation - 1;
 
@@ -92,6 +101,12 @@ internal struct FoundFacts
     public readonly ulong? ReversedBy => _reversedBy == 0 ? null : _reversedBy - 1;
 
     public readonly ulong? Changed => _changed == 0 ? null : _changed - 1;
+
+    public readonly ulong? Aborted => _aborted == 0 ? null : _aborted - 1;
+
+    /// <summary>The transaction's place; null if it was not created.</summary>
+    public readonly TransactionPlace? Place =>
+        Creation is { } creation ? new TransactionPlace(creation, Resolution, ReversedBy) { Changed = Changed } : null;
 
     public void Add(TransactionFactKind kind, ulong position)
     {
@@ -105,6 +120,9 @@ internal struct FoundFacts
                 break;
             case TransactionFactKind.Changed:
                 _changed = Math.Max(_changed, position + 1);
+                break;
+            case TransactionFactKind.Aborted:
+                _aborted = Math.Max(_aborted, position + 1);
                 break;
             default:
                 _reversedBy = Math.Max(_reversedBy, position + 1);

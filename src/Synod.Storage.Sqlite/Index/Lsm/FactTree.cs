@@ -8,14 +8,17 @@ namespace Synod.Storage.Sqlite;
 /// <param name="directory">Where the runs are.</param>
 /// <param name="names">Gives new runs their names.</param>
 /// <param name="runs">The runs that there are.</param>
-internal sealed class FactTree(SegmentDirectory directory, Func<SegmentName> names, IEnumerable<RunFile> runs) : IAsyncDisposable
+internal sealed class FactTree(IndexFiles directory, Func<SegmentName> names, IEnumerable<RunFile> runs) : IAsyncDisposable
 {
     private const int AskedAtOnce = 256;
 
     private readonly NewestFacts _newest = new();
 
     /// <summary>The runs on disk.</summary>
-    public MergingRuns<RunFile> Runs { get; } = new(directory, names, runs, RunMerge.Merge);
+    public MergingRuns<RunFile> Runs { get; } = new(directory, names, runs, RunMerge.Begin);
+
+    /// <summary>The runs in blobs. Their owner merges and closes them.</summary>
+    public RunFile[] Published { get; set; } = [];
 
     /// <summary>True if the facts in memory should be written as a run before more are added.</summary>
     /// <param name="more">How many are about to be added.</param>
@@ -27,8 +30,9 @@ internal sealed class FactTree(SegmentDirectory directory, Func<SegmentName> nam
     /// <summary>The transactions that may have facts, according to the filters. Reads no file. Other threads may read meanwhile.</summary>
     /// <param name="keys">Their keys, in order.</param>
     /// <param name="unknownAt"><see cref="RunsWritten"/> at an earlier look-up that found none of them; null if there was none.</param>
+    /// <param name="isLocalOnly">True to leave out the published runs.</param>
     /// <returns>Their indexes among the keys.</returns>
-    public List<int> MayKnow(ReadOnlySpan<IdKey> keys, long? unknownAt = null)
+    public List<int> MayKnow(ReadOnlySpan<IdKey> keys, long? unknownAt = null, bool isLocalOnly = false)
     {
         var found = new List<int>();
         Span<bool> marks = stackalloc bool[AskedAtOnce];
@@ -49,6 +53,11 @@ internal sealed class FactTree(SegmentDirectory directory, Func<SegmentName> nam
                 }
             }
 
+            foreach (var run in isLocalOnly ? [] : Published)
+            {
+                run.MayHave(asked, marks);
+            }
+
             for (var at = 0; marks[at..].IndexOf(true) is >= 0 and var next; at++)
             {
                 at += next;
@@ -59,10 +68,10 @@ internal sealed class FactTree(SegmentDirectory directory, Func<SegmentName> nam
         return found;
     }
 
-    /// <summary>Adds the stored facts of transactions. Other threads may read meanwhile.</summary>
+    /// <summary>Adds the facts of transactions from memory and from the disk. Other threads may read meanwhile.</summary>
     /// <param name="keys">Their keys, in order.</param>
     /// <param name="known">For each key, the facts found so far.</param>
-    public void Find(ReadOnlySpan<IdKey> keys, Span<FoundFacts> known)
+    public void FindLocal(ReadOnlySpan<IdKey> keys, Span<FoundFacts> known)
     {
         for (var i = 0; i < keys.Length; i++)
         {
@@ -77,14 +86,15 @@ internal sealed class FactTree(SegmentDirectory directory, Func<SegmentName> nam
 
     /// <summary>The newest positions that a key has, each once, newest first. Other threads may read meanwhile.</summary>
     /// <param name="key">The key.</param>
+    /// <param name="from">The key has no position before this one.</param>
     /// <param name="before">Only positions before this one.</param>
     /// <param name="limit">The maximum number of positions.</param>
-    public IEnumerable<ulong> FindNewest(IdKey key, ulong before, int limit)
+    public IEnumerable<ulong> FindNewest(IdKey key, ulong from, ulong before, int limit)
     {
         var end = FactRecord.Of(key, TransactionFactKind.Created, before);
         var found = new List<ulong>();
         _newest.FindNewest(end, limit, found);
-        foreach (var run in Runs)
+        foreach (var run in Runs.Concat(Published).Where(run => run.Positions.First < before && run.Positions.Last >= from))
         {
             run.FindNewest(end, limit, found);
         }

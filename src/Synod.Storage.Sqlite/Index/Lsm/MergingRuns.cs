@@ -8,6 +8,9 @@ internal interface IRun : IDisposable
     /// <summary>The file's name.</summary>
     SegmentName Name { get; }
 
+    /// <summary>The file.</summary>
+    IndexFile File { get; }
+
     /// <summary>How many records it has.</summary>
     long Records { get; }
 
@@ -15,15 +18,24 @@ internal interface IRun : IDisposable
     void Flush();
 }
 
+/// <summary>A merge in steps. Disposing of an unfinished one deletes its file.</summary>
+internal interface IMerge<out TRun> : IDisposable
+    where TRun : class, IRun
+{
+    /// <summary>Does a small part of the merge. A step that failed to read its input may be repeated.</summary>
+    /// <returns>The merged run after the last step; null before.</returns>
+    TRun? Step();
+}
+
 /// <summary>A set of runs. Runs of similar size are merged in the background.</summary>
 /// <remarks>Changes need exclusive access, unless a member says otherwise.</remarks>
 /// <param name="directory">Where the runs are.</param>
 /// <param name="names">Gives new runs their names.</param>
 /// <param name="runs">The runs that there are.</param>
-/// <param name="mergeInto">Merges runs into an empty file.</param>
+/// <param name="mergeInto">Begins a merge of runs into an empty file.</param>
 internal sealed class MergingRuns<TRun>(
-    SegmentDirectory directory, Func<SegmentName> names, IEnumerable<TRun> runs,
-    Func<IReadOnlyList<TRun>, SegmentFile, CancellationToken, TRun> mergeInto) : IReadOnlyList<TRun>, IAsyncDisposable
+    IndexFiles directory, Func<SegmentName> names, IEnumerable<TRun> runs,
+    Func<IReadOnlyList<TRun>, IndexFile, IMerge<TRun>> mergeInto) : IReadOnlyList<TRun>, IAsyncDisposable
     where TRun : class, IRun
 {
     private readonly List<TRun> _runs = [.. runs];
@@ -49,6 +61,13 @@ internal sealed class MergingRuns<TRun>(
     public void Add(TRun run)
     {
         _runs.Add(run);
+        _due = null;
+    }
+
+    /// <summary>Removes runs without closing them. No merge may be under way.</summary>
+    public void Remove(IEnumerable<TRun> runs)
+    {
+        _runs.RemoveAll(runs.Contains);
         _due = null;
     }
 
@@ -87,7 +106,7 @@ internal sealed class MergingRuns<TRun>(
         {
             var name = names();
             _merging = due;
-            _merge = new Task<TRun>(() => mergeInto(due, directory.Create(name), _closing.Token), _closing.Token);
+            _merge = new Task<TRun>(() => Complete(mergeInto(due, directory.Create(name))), _closing.Token);
             if (due.Sum(run => run.Records) <= directory.Options.TableRecords)
             {
                 _merge.RunSynchronously(TaskScheduler.Default);
@@ -109,9 +128,10 @@ internal sealed class MergingRuns<TRun>(
     /// <summary>Stops a merge and closes the runs.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _closing.CancelAsync();
         if (_merge is { } merge)
         {
+            await _closing.CancelAsync();
+
             // No manifest names its file, which the next opening deletes.
             await ((Task)merge).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             (merge.IsCompletedSuccessfully ? merge.Result : null)?.Dispose();
@@ -119,5 +139,20 @@ internal sealed class MergingRuns<TRun>(
 
         _runs.ForEach(run => run.Dispose());
         _closing.Dispose();
+    }
+
+    private TRun Complete(IMerge<TRun> merge)
+    {
+        using (merge)
+        {
+            while (true)
+            {
+                _closing.Token.ThrowIfCancellationRequested();
+                if (merge.Step() is { } run)
+                {
+                    return run;
+                }
+            }
+        }
     }
 }

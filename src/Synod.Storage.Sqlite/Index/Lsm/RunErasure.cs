@@ -7,7 +7,7 @@ namespace Synod.Storage.Sqlite;
 /// <remarks>The run must not be read or merged meanwhile.</remarks>
 /// <param name="run">The run.</param>
 /// <param name="file">Its file, open to write.</param>
-internal sealed class RunErasure(RunFile run, SegmentFile file)
+internal sealed class RunErasure(RunFile run, IndexFile file)
 {
     private readonly byte[] _page = new byte[RunPage.Bytes];
     private long _number = -1;

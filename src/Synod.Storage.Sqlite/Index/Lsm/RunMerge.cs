@@ -2,8 +2,8 @@ using System.Numerics;
 
 namespace Synod.Storage.Sqlite;
 
-/// <summary>Merges runs. <see cref="Due"/> chooses them.</summary>
-internal static class RunMerge
+/// <summary>Merges runs of facts. <see cref="Due"/> chooses them.</summary>
+internal sealed class RunMerge : IMerge<RunFile>
 {
     /// <summary>
     /// How many runs of about the same size are merged. A search reads at most three of each size. A record is rewritten once
@@ -12,6 +12,24 @@ internal static class RunMerge
     private const int FanOut = 4;
 
     private const int RecordsAtOnce = 1 << 13;
+
+    private readonly RunWriter _writer;
+    private readonly RunCursor[] _cursors;
+
+    // Keys are uniformly distributed, so that equal parts of their range have about the same number of records. A part fits the
+    // processor's cache.
+    private readonly ulong _parts;
+    private ulong _part = 1;
+    private FactRecord[] _merged = [];
+    private FactRecord[] _other = [];
+
+    private RunMerge(IReadOnlyList<RunFile> runs, IndexFile file)
+    {
+        var records = runs.Sum(run => run.Records);
+        _writer = new RunWriter(file, records);
+        _cursors = [.. runs.Select(run => new RunCursor(run))];
+        _parts = 1 + ((ulong)records / RecordsAtOnce);
+    }
 
     /// <summary>
     /// The runs to merge now: those of the smallest size class that has enough runs. If the result would at once be merged again, the runs
@@ -35,41 +53,40 @@ internal static class RunMerge
         }
     }
 
-    /// <summary>Writes the merged run.</summary>
-    /// <exception cref="OperationCanceledException">The merge was cancelled; the file is deleted.</exception>
-    public static RunFile Merge(IReadOnlyList<RunFile> runs, SegmentFile file, CancellationToken cancellationToken)
+    /// <summary>Begins a merge into an empty file.</summary>
+    public static IMerge<RunFile> Begin(IReadOnlyList<RunFile> runs, IndexFile file) => new RunMerge(runs, file);
+
+    /// <inheritdoc/>
+    public RunFile? Step()
     {
-        var records = runs.Sum(run => run.Records);
-        using var writer = new RunWriter(file, records);
-        var cursors = runs.Select(run => new RunCursor(run)).ToArray();
-        var (merged, other) = (Array.Empty<FactRecord>(), Array.Empty<FactRecord>());
-
-        // Keys are uniformly distributed, so that equal parts of their range have about the same number of records. A part fits
-        // the processor's cache.
-        var parts = 1 + ((ulong)records / RecordsAtOnce);
-        for (ulong part = 1; part <= parts; part++)
+        if (_part > _parts)
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            var end = part < parts ? ulong.MaxValue / parts * part : ulong.MaxValue;
-            var count = 0;
-            foreach (var cursor in cursors)
-            {
-                var more = cursor.TakeUpTo(end);
-                if (other.Length < count + more.Length)
-                {
-                    other = new FactRecord[BitOperations.RoundUpToPowerOf2((uint)(count + more.Length))];
-                }
-
-                FactRecord.Merge(merged.AsSpan(0, count), more, other);
-                (merged, other) = (other, merged);
-                count += more.Length;
-            }
-
-            writer.Add(merged.AsSpan(0, count));
+            return _writer.FinishPart();
         }
 
-        return writer.Finish();
+        // All reads come first, so that a failed step has taken nothing.
+        var end = _part < _parts ? ulong.MaxValue / _parts * _part : ulong.MaxValue;
+        Array.ForEach(_cursors, cursor => cursor.LoadUpTo(end));
+        var count = 0;
+        foreach (var cursor in _cursors)
+        {
+            var more = cursor.TakeUpTo(end);
+            if (_other.Length < count + more.Length)
+            {
+                _other = new FactRecord[BitOperations.RoundUpToPowerOf2((uint)(count + more.Length))];
+            }
+
+            FactRecord.Merge(_merged.AsSpan(0, count), more, _other);
+            (_merged, _other) = (_other, _merged);
+            count += more.Length;
+        }
+
+        _writer.Add(_merged.AsSpan(0, count));
+        _part++;
+        return null;
     }
+
+    public void Dispose() => _writer.Dispose();
 
     private static int Size(long records) => BitOperations.Log2((ulong)records) / BitOperations.Log2(FanOut);
 }
@@ -88,16 +105,19 @@ internal sealed class RunCursor(RunFile run)
     private int _from;
     private int _to;
 
-    /// <summary>Takes the next records, up to the last whose key's high half is at most <paramref name="high"/>.</summary>
-    /// <returns>The records, valid until the next call.</returns>
+    /// <summary>Reads the records up to the last whose key's high half is at most <paramref name="high"/>.</summary>
     /// <exception cref="Runtime.CorruptRecordException">A page is damaged.</exception>
-    public ReadOnlySpan<FactRecord> TakeUpTo(ulong high)
+    public void LoadUpTo(ulong high)
     {
         while (_next < _end && (_from == _to || _records[_to - 1].Key.High <= high))
         {
             Load();
         }
+    }
 
+    /// <summary>Takes those records, after <see cref="LoadUpTo"/>. They are valid until the next call.</summary>
+    public ReadOnlySpan<FactRecord> TakeUpTo(ulong high)
+    {
         var from = _from;
         while (_from < _to && _records[_from].Key.High <= high)
         {

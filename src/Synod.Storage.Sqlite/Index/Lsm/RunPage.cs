@@ -16,6 +16,9 @@ internal static class RunPage
     public const int FilterBlocks = (Bytes - Checksum.Bytes) / BloomFilter.BlockBytes;
     public const int FilterBytes = FilterBlocks * BloomFilter.BlockBytes;
 
+    /// <summary>A run in blobs ends with a fence for each group of this many pages of records: see <see cref="RunFile.Fences"/>.</summary>
+    public const int PagesPerFence = 16;
+
     /// <summary>How many pages the records take.</summary>
     public static long RecordPages(long records) => (records + Records - 1) / Records;
 

@@ -78,8 +78,13 @@ internal sealed class RunSearch(RunFile run)
 
     private long FirstPageThatEndsAtOrAfter(in FactRecord record)
     {
-        var low = _from;
-        var high = _pages - 1;
+        var (low, high) = (_from, _pages - 1);
+        if (run.Fences is [_, ..] fences)
+        {
+            low = Math.Max(low, (FencesBefore(fences, record.Key.High, orAt: false) - 1L) * RunPage.PagesPerFence);
+            high = Math.Min(high, ((long)FencesBefore(fences, record.Key.High, orAt: true) * RunPage.PagesPerFence) - 1);
+        }
+
         var guess = _number >= 0 ? _number : PagesBetween(record.Key.High);
         for (var step = 1; low < high; step++)
         {
@@ -101,6 +106,18 @@ internal sealed class RunSearch(RunFile run)
                 high = at;
                 guess = at - 1 - PagesBetween(first.Key.High - record.Key.High);
             }
+        }
+
+        return low;
+    }
+
+    private static int FencesBefore(ulong[] fences, ulong key, bool orAt)
+    {
+        var (low, high) = (0, fences.Length);
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            (low, high) = fences[middle] < key || (orAt && fences[middle] == key) ? (middle + 1, high) : (low, middle);
         }
 
         return low;

@@ -12,20 +12,20 @@ namespace Synod.Storage.Sqlite;
 /// A process continues the files of earlier processes, even if one of them still writes: hashes never change, so both write the same bytes
 /// to the same places. Uncommitted hashes at the end are overwritten.
 /// </remarks>
-internal sealed class HashFiles(SegmentDirectory directory, long shard, uint epoch) : IDisposable
+internal sealed class HashFiles(IndexFiles directory, long shard, uint epoch) : IDisposable
 {
-    private const int RecordBytes = Hash256.Size + Checksum.Bytes;
+    public const int RecordBytes = Hash256.Size + Checksum.Bytes;
 
     // Enough for 2^64 entries: each level has 8 bits of a position.
-    private const int MaxLevels = 8;
+    public const int MaxLevels = 8;
 
     private readonly Level?[] _levels = new Level?[MaxLevels];
 
     /// <summary>The files that have hashes: the epoch that made them, their level, and the number of committed hashes.</summary>
     public IEnumerable<(uint Epoch, uint Level, long Count)> Parts =>
-        from level in _levels.OfType<Level>()
-        where level.Count > 0
-        select (level.File.Name.Epoch, level.File.Name.Sequence, level.Count);
+        from level in _levels.Index()
+        where level.Item?.Count > 0
+        select (level.Item!.File.Name.Epoch, (uint)level.Index, level.Item!.Count);
 
     /// <summary>The name of a level's file.</summary>
     public static SegmentName Name(long shard, uint epoch, uint level) => new(SegmentKind.Hashes, shard, epoch, level);
@@ -133,9 +133,9 @@ internal sealed class HashFiles(SegmentDirectory directory, long shard, uint epo
         ArrayPool<byte>.Shared.Return(buffer);
     }
 
-    private sealed class Level(SegmentFile file)
+    private sealed class Level(IndexFile file)
     {
-        public SegmentFile File => file;
+        public IndexFile File => file;
 
         /// <summary>How many hashes are committed.</summary>
         public long Count { get; set; }

@@ -13,6 +13,7 @@ namespace Synod.Storage.Sqlite;
 /// <param name="options">Sizes.</param>
 /// <param name="adviceOnDamage">The advice to operators about a damaged file: whole sentences.</param>
 internal sealed class SegmentDirectory(string path, SipKey key, SegmentOptions options, string adviceOnDamage)
+    : IndexFiles(key, options)
 {
     // The files that this process has created and not deleted, by shard.
     private readonly ConcurrentDictionary<long, ImmutableHashSet<SegmentName>> _created = new();
@@ -22,12 +23,8 @@ internal sealed class SegmentDirectory(string path, SipKey key, SegmentOptions o
     // The names of the files that were there when the first shard was taken over, by their prefixes. Used by the index's writer only.
     private Dictionary<string, string[]>? _inherited;
 
-    public SipKey Key => key;
-
     /// <summary>Those of its files that are open now.</summary>
     public OpenFiles OpenFiles { get; } = new(options.MaxOpenFiles);
-
-    public SegmentOptions Options => options;
 
     /// <summary>How many reads of files there were, for tests.</summary>
     public long Reads => Interlocked.Read(ref _reads);
@@ -52,9 +49,8 @@ internal sealed class SegmentDirectory(string path, SipKey key, SegmentOptions o
         }
     }
 
-    /// <summary>Creates a file, which must not exist.</summary>
-    /// <exception cref="StoreException">The file cannot be created.</exception>
-    public SegmentFile Create(SegmentName name)
+    /// <inheritdoc/>
+    public override SegmentFile Create(SegmentName name)
     {
         var file = new SegmentFile(this, name, FileAccess.ReadWrite);
         OpenFiles.Open(file, FileMode.CreateNew);
@@ -66,17 +62,13 @@ internal sealed class SegmentDirectory(string path, SipKey key, SegmentOptions o
     /// <summary>Returns the files that were created for a shard and still exist, and forgets them.</summary>
     public IEnumerable<SegmentName> TakeCreated(long shard) => _created.TryRemove(shard, out var names) ? names : [];
 
-    /// <summary>Opens a file that a manifest names, to read it.</summary>
-    /// <param name="name">The file.</param>
-    /// <param name="length">The bytes that must be there.</param>
-    /// <param name="mayBeLonger">True for a file that may have grown after the manifest was saved.</param>
-    /// <exception cref="CorruptRecordException">The file is missing, or has another length.</exception>
-    public SegmentFile OpenToRead(SegmentName name, long length, bool mayBeLonger = false) =>
+    /// <inheritdoc/>
+    public override SegmentFile OpenToRead(SegmentName name, long length, bool mayBeLonger = false) =>
         OpenNamed(name, length, mayBeLonger, FileAccess.Read);
 
-    /// <summary>Opens a file that a manifest names, to continue it after the bytes that must be there.</summary>
-    /// <exception cref="CorruptRecordException">The file is missing or too short.</exception>
-    public SegmentFile OpenToAppend(SegmentName name, long length) => OpenNamed(name, length, mayBeLonger: true, FileAccess.ReadWrite);
+    /// <inheritdoc/>
+    public override SegmentFile OpenToAppend(SegmentName name, long length) =>
+        OpenNamed(name, length, mayBeLonger: true, FileAccess.ReadWrite);
 
     /// <summary>Makes the creation of files durable.</summary>
     public void Flush() => RunIo(null, () =>
@@ -161,7 +153,7 @@ internal sealed class SegmentDirectory(string path, SipKey key, SegmentOptions o
     /// <summary>Fails like a full disk if a file would be longer than the options allow.</summary>
     public void RequireRoom(long length)
     {
-        if (length > options.MaxFileBytes)
+        if (length > Options.MaxFileBytes)
         {
             throw new IOException("the disk is full");
         }

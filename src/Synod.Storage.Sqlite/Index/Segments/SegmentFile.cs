@@ -3,8 +3,9 @@ using Synod.Hosting;
 
 namespace Synod.Storage.Sqlite;
 
-/// <summary>A file beside <c>index.db</c>, open while it is used. It throws the exceptions of the ports.</summary>
-internal sealed class SegmentFile(SegmentDirectory directory, SegmentName name, FileAccess access) : IDisposable
+/// <summary>A file beside <c>index.db</c>, open while it is used.</summary>
+internal sealed class SegmentFile(SegmentDirectory directory, SegmentName name, FileAccess access)
+    : IndexFile(name, name.Seed(directory.Key))
 {
     private const int StreamBufferBytes = 1 << 16;
 
@@ -26,13 +27,8 @@ internal sealed class SegmentFile(SegmentDirectory directory, SegmentName name, 
     private volatile bool _wasUsed;
     private volatile bool _disposed;
 
-    public SegmentName Name => name;
-
-    /// <summary>The seed of this file's checksums.</summary>
-    public ulong Seed { get; } = name.Seed(directory.Key);
-
-    /// <summary>The file's length, in bytes.</summary>
-    public long Length => directory.RunIo(Name, () => Use(RandomAccess.GetLength));
+    /// <inheritdoc/>
+    public override long Length => directory.RunIo(Name, () => Use(RandomAccess.GetLength));
 
     /// <summary>Null while the file is closed. Set by <see cref="OpenFiles"/> only.</summary>
     public SafeFileHandle? Handle
@@ -44,9 +40,8 @@ internal sealed class SegmentFile(SegmentDirectory directory, SegmentName name, 
     /// <summary>The file's node in the list of <see cref="OpenFiles"/>; null while it is closed.</summary>
     public LinkedListNode<SegmentFile>? NodeAmongOpen { get; set; }
 
-    /// <summary>Fills the buffer, and returns how many bytes were read: fewer at the end of the file.</summary>
-    /// <exception cref="StoreException">The disk failed.</exception>
-    public int Read(Span<byte> bytes, long offset)
+    /// <inheritdoc/>
+    public override int Read(Span<byte> bytes, long offset)
     {
         directory.CountRead();
         try
@@ -65,9 +60,8 @@ internal sealed class SegmentFile(SegmentDirectory directory, SegmentName name, 
         }
     }
 
-    /// <summary>Writes bytes; they are durable after <see cref="Flush"/>.</summary>
-    /// <exception cref="StoreException">The disk is full, or failed. Some of the bytes may have been written.</exception>
-    public void Write(ReadOnlySpan<byte> bytes, long offset)
+    /// <inheritdoc/>
+    public override void Write(ReadOnlySpan<byte> bytes, long offset)
     {
         lock (_writing)
         {
@@ -93,7 +87,7 @@ internal sealed class SegmentFile(SegmentDirectory directory, SegmentName name, 
     /// would wait behind one large flush.
     /// </summary>
     /// <exception cref="StoreException">The disk is full, or failed. Some of the bytes may have been written.</exception>
-    public void Append(ReadOnlySpan<byte> bytes, long offset)
+    public override void Append(ReadOnlySpan<byte> bytes, long offset)
     {
         Write(bytes, offset);
         if (offset / BytesPerFlush != (offset + bytes.Length) / BytesPerFlush)
@@ -108,7 +102,7 @@ internal sealed class SegmentFile(SegmentDirectory directory, SegmentName name, 
 
     /// <summary>Makes all earlier writes durable. Other threads may write meanwhile.</summary>
     /// <exception cref="StoreException">The disk failed. The next flush covers the same bytes.</exception>
-    public void Flush()
+    public override void Flush()
     {
         // A second caller waits for the first one's flush, so that it does not return before the bytes are durable.
         lock (_flushing)
@@ -138,17 +132,17 @@ internal sealed class SegmentFile(SegmentDirectory directory, SegmentName name, 
         }
     }
 
-    /// <summary>The exception for damaged bytes.</summary>
-    public CorruptRecordException Damaged(string words) => directory.Damaged(Name, words);
+    /// <inheritdoc/>
+    public override CorruptRecordException Damaged(string words) => directory.Damaged(Name, words);
 
-    /// <summary>Closes and deletes the file.</summary>
-    public void Discard()
+    /// <inheritdoc/>
+    public override void Discard()
     {
         Dispose();
         directory.Delete(Name);
     }
 
-    public void Dispose()
+    public override void Dispose()
     {
         _disposed = true;
         directory.OpenFiles.Close(this);

@@ -13,7 +13,7 @@ internal sealed partial class ShardSegments
 
     // Runs that the manifest under way names, which must not be merged until it is saved. Null if no save is under way.
     private IRun[]? _savedRuns;
-    private SegmentFile? _headsFile;
+    private IndexFile? _headsFile;
     private (uint Epoch, uint Sequence, long Length)? _heads;
     private (uint Epoch, uint Sequence, long Length)? _newHeads;
     private SnapshotFile? _snapshot;
@@ -24,7 +24,7 @@ internal sealed partial class ShardSegments
     private bool _isInDoubt;
 
     /// <summary>True if there are blocks after the last saved manifest.</summary>
-    public bool HasUnsaved => _height != _saved.Height;
+    public bool HasUnsaved => Height != _saved.Height;
 
     /// <summary>
     /// Waits until no other save is under way, and begins one. Disposing of the result ends it, whether it succeeded or not.
@@ -98,17 +98,17 @@ internal sealed partial class ShardSegments
         WriteHeads();
         _retiring.AddRange(_retired);
         _retired.Clear();
-        Volatile.Write(ref _savedRuns, [.. _facts.Runs, .. _corrections.Runs]);
+        Volatile.Write(ref _savedRuns, [.. Facts.Runs, .. Past.Runs]);
         return new ShardManifest(
-            _height,
-            PartsOf(_facts.Runs),
-            [.. _lines.Files.Parts],
-            [.. _hashes.Parts],
+            Height,
+            PartsOf(Facts.Runs),
+            [.. Lines.Files.Parts],
+            [.. Hashes.Parts],
             _newHeads,
             snapshot ?? _snapshot,
-            _termsFrom)
+            TermsFrom)
         {
-            Corrections = PartsOf(_corrections.Runs),
+            Corrections = PartsOf(Past.Runs),
         };
 
         static IReadOnlyList<(uint Epoch, uint Sequence, long Records)> PartsOf(IEnumerable<IRun> runs) =>
@@ -126,8 +126,8 @@ internal sealed partial class ShardSegments
             run.Flush();
         }
 
-        _lines.Files.Flush();
-        _hashes.Flush();
+        Lines.Files.Flush();
+        Hashes.Flush();
         _headsFile?.Flush();
         _directory.Flush();
     }
@@ -178,10 +178,10 @@ internal sealed partial class ShardSegments
         // A file that is still noted here belongs to a manifest whose commit failed or has an unknown outcome.
         Retire(_newHeads, _retired);
         _newHeads = null;
-        if (_lines.Heads.Count > 0)
+        if (Lines.Heads.Count > 0)
         {
             var name = NextName(SegmentKind.Heads);
-            _headsFile = HeadsFile.Write(_directory, name, _lines.Heads);
+            _headsFile = HeadsFile.Write(_directory, name, Lines.Heads);
             _newHeads = (name.Epoch, name.Sequence, _headsFile.Length);
         }
     }

@@ -14,14 +14,21 @@ internal static class HeadsFile
 
     /// <summary>Writes the heads; the file is durable after a flush.</summary>
     /// <exception cref="StoreException">The disk is full, or failed.</exception>
-    public static SegmentFile Write(SegmentDirectory directory, SegmentName name, HeadTable heads) =>
+    public static IndexFile Write(IndexFiles directory, SegmentName name, HeadTable heads) =>
         PartFile.Write(directory, name, Parts(heads));
 
     /// <summary>Reads the heads.</summary>
     /// <exception cref="CorruptRecordException">The file is damaged.</exception>
-    public static HeadTable Read(SegmentDirectory directory, SegmentName name, long length)
+    public static HeadTable Read(IndexFiles directory, SegmentName name, long length)
     {
         using var file = directory.OpenToRead(name, length);
+        return Read(file, length);
+    }
+
+    /// <summary>Reads the heads from an open file.</summary>
+    /// <exception cref="CorruptRecordException">The file is damaged.</exception>
+    public static HeadTable Read(IndexFile file, long length)
+    {
         var heads = new HeadTable();
         for (var offset = 0L; offset < length;)
         {
@@ -115,7 +122,7 @@ internal static class PartFile
 
     /// <summary>Writes a file, which is durable after a flush.</summary>
     /// <exception cref="StoreException">The disk is full, or failed. The file is deleted.</exception>
-    public static SegmentFile Write(SegmentDirectory directory, SegmentName name, IEnumerable<ReadOnlyMemory<byte>> parts)
+    public static IndexFile Write(IndexFiles directory, SegmentName name, IEnumerable<ReadOnlyMemory<byte>> parts)
     {
         var file = directory.Create(name);
         try
@@ -146,7 +153,7 @@ internal static class PartFile
     /// <param name="length">The file's length, in bytes.</param>
     /// <param name="offset">The part's offset; on return, that of the next one.</param>
     /// <exception cref="CorruptRecordException">The part is damaged.</exception>
-    public static ReadOnlyMemory<byte> Read(SegmentFile file, long length, ref long offset)
+    public static ReadOnlyMemory<byte> Read(IndexFile file, long length, ref long offset)
     {
         Span<byte> head = stackalloc byte[sizeof(uint)];
         var bytes = file.Read(head, offset) == head.Length ? BinaryPrimitives.ReadUInt32LittleEndian(head) : uint.MaxValue;

@@ -6,10 +6,10 @@ namespace Synod.Storage.Sqlite;
 /// The files of a shard's statement lines. Those of earlier processes are only read; this process appends to its own. Several
 /// threads may read while one appends.
 /// </summary>
-internal sealed class LineFiles(SegmentDirectory directory, long shard, uint epoch) : IDisposable
+internal sealed class LineFiles(IndexFiles directory, long shard, uint epoch) : IDisposable
 {
-    private readonly Dictionary<uint, (SegmentFile File, long Length)> _older = [];
-    private volatile SegmentFile? _own;
+    private readonly Dictionary<uint, (IndexFile File, long Length)> _older = [];
+    private volatile IndexFile? _own;
 
     /// <summary>The committed length of the process's own file. Bytes that a failed append left after them are overwritten.</summary>
     public long End { get; private set; }
@@ -26,9 +26,12 @@ internal sealed class LineFiles(SegmentDirectory directory, long shard, uint epo
     public void OpenOlder(uint of, long length) =>
         _older.Add(of, (directory.OpenToRead(Name(shard, of), length, mayBeLonger: true), length));
 
+    /// <summary>Continues the file of this epoch, which all holders of an index in blobs share.</summary>
+    public void Continue(long length) => (_own, End) = (directory.OpenToAppend(Name(shard, epoch), length), length);
+
     /// <summary>The file to append to, created at the first use.</summary>
     /// <exception cref="StoreException">The file cannot be created.</exception>
-    public SegmentFile Own() => _own ??= directory.Create(Name(shard, epoch));
+    public IndexFile Own() => _own ??= directory.Create(Name(shard, epoch));
 
     /// <summary>Checks that the process's own file has room for more bytes.</summary>
     /// <exception cref="StoreException">The file would be too long.</exception>
@@ -61,7 +64,7 @@ internal sealed class LineFiles(SegmentDirectory directory, long shard, uint epo
     public void Flush() => _own?.Flush();
 
     /// <summary>The file that a line is in; null if no line can be there.</summary>
-    public SegmentFile? Find(LinePosition line) =>
+    public IndexFile? Find(LinePosition line) =>
         line.Epoch == epoch ? _own : _older.TryGetValue(line.Epoch, out var older) ? older.File : null;
 
     public void Dispose()

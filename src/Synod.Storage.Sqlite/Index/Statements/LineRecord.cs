@@ -71,6 +71,9 @@ internal static class LineRecord
         }
     }
 
+    /// <summary>The length of a line that was read.</summary>
+    public static int LengthOf(ReadOnlySpan<byte> line) => BinaryPrimitives.ReadUInt16LittleEndian(line);
+
     /// <summary>Reads the line at the beginning of the bytes; false if there is none, or its checksum does not match.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, ulong seed, long offset, out StoredLine line)
     {

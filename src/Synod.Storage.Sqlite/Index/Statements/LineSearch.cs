@@ -13,15 +13,9 @@ internal static class LineSearch
     public static List<StatementLine> Page(LineFiles files, in NewestLines newest, ulong before, int limit)
     {
         // A sum reads only one line of each of many accounts, and needs no larger window.
-        var windowBytes = limit > 1 ? LineReader.ManyLines : LineRecord.MaxBytes;
+        var reader = new LineReader(files, newest.Place, limit > 1 ? LineReader.ManyLines : LineRecord.MaxBytes);
         var lines = new List<StatementLine>(Math.Min(limit, 4));
-        var reader = new LineReader(files, newest.Place, windowBytes);
-        var (position, number) = (newest.Head.Line, newest.Head.Count);
-        if (number > 0 && reader.Read(position, number).Entry >= before)
-        {
-            (position, number) = FindNewest(files, newest, line => line.Entry >= before, windowBytes);
-        }
-
+        var (position, number) = StartOfPage(files, reader, newest, before);
         for (; number > 0 && lines.Count < limit; number--)
         {
             var line = reader.Read(position, number);
@@ -31,6 +25,14 @@ internal static class LineSearch
 
         return lines;
     }
+
+    /// <summary>The account's newest line of an entry before a position; its number is 0 if there is none.</summary>
+    /// <exception cref="CorruptRecordException">A line is damaged.</exception>
+    public static (LinePosition Position, ulong Number) StartOfPage(
+        LineFiles files, LineReader reader, in NewestLines newest, ulong before) =>
+        newest.Head.Count > 0 && reader.Read(newest.Head.Line, newest.Head.Count).Entry >= before
+            ? FindNewest(files, newest, line => line.Entry >= before, reader.WindowBytes)
+            : (newest.Head.Line, newest.Head.Count);
 
     /// <summary>
     /// Finds the end of a page that begins with the account's first line at or after an entry. Returns the position after the entry of the
@@ -113,9 +115,11 @@ internal sealed class LineReader(LineFiles files, int account, int windowBytes =
     public const int ManyLines = 4096;
 
     private readonly byte[] _window = new byte[windowBytes];
-    private SegmentFile? _file;
+    private IndexFile? _file;
     private long _start;
     private int _count;
+
+    public int WindowBytes => windowBytes;
 
     /// <summary>Reads the account's line with this number.</summary>
     /// <exception cref="CorruptRecordException">The line is missing or damaged.</exception>

@@ -1,0 +1,90 @@
+using System.CommandLine;
+using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Hosting;
+using Synod.Runtime;
+using Synod.Storage.AzureTables;
+using Synod.Storage.Sqlite;
+
+namespace Synod.Cli;
+
+/// <summary><c>synod index rebuild</c>: writes a ledger's index in blobs anew from the votes.</summary>
+internal sealed class IndexCommands
+{
+    private readonly TablesOption _tables = new();
+
+    private readonly Argument<LedgerName> _ledger =
+        Parsed.Argument("LEDGER", "The ledger, or 'synod' for the list of ledgers.", LedgerName.Parse);
+
+    private readonly Option<string> _key = Parsed.Required("--key", "FILE", "The service's signing key.", Parsed.FileName);
+
+    private readonly Option<string> _blobs = Parsed.Required(
+        "--index-blobs", "CONNECTION", "The service's --index-blobs: a connection string, or an HTTPS URL.", text => text);
+
+    private readonly Option<bool> _force = new("--force")
+    {
+        Description = "Replace the index even if it has blocks that the votes lack.",
+    };
+
+    public Command Build(CommonOptions options)
+    {
+        var rebuild = new Command("rebuild", "Write a ledger's index in blobs anew from the votes, while the service runs.")
+        {
+            _ledger, _tables.Stores, _tables.ServiceId, _key, _blobs, _force,
+        };
+        return new Command("index", "Maintain an index in Azure Blob Storage.") { rebuild.Does(options, RebuildAsync) };
+    }
+
+    private async Task RebuildAsync(CommandSession session)
+    {
+        if (!_tables.IsGiven(session))
+        {
+            throw CliException.Usage("Give the store with --store.");
+        }
+
+        var (name, index) = (session.Get(_ledger), new BlobIndexOpening(session.Get(_blobs)));
+        var store = await _tables.OpenAsync(session);
+        using var signer = SigningKeyFile.Open(session.Get(_key), storeIsNew: false, KeyVaultKeys.Connect);
+        var readers = new AcceptorView(
+            store.Sets, (number, shard) => store.Sets.VotesOf(number) is { } votes ? new VoteReader(shard, votes) : null);
+        var ledger = name == ShardKey.Directory.Ledger ? null : await FindAsync(name, store, PortsOf, session);
+        var heights = new List<ulong>();
+        foreach (var shard in Enumerable.Range(0, ledger?.Shards ?? 1).Select(number => new ShardKey(name, number)))
+        {
+            heights.Add(await index.RebuildAsync(
+                store, IndexDirectory.Scratch(store.StoreId, "-rebuild"), shard,
+                (draft, height) => ChainReplay.RunAsync(
+                    shard, PortsOf(draft) with { FirstSet = ledger?.FirstSet ?? default }, height, NullLogger.Instance, session.Cancel),
+                session.Get(_force)));
+        }
+
+        var report = new RebuiltIndex(name.Value, heights.Count, heights.Aggregate((sum, height) => sum + height));
+        session.Output.Result(report, CliJson.Default.RebuiltIndex, console => console.WriteFields(
+            ("ledger", report.Ledger), ("shards", Texts.Number(report.Shards)), ("blocks", Texts.Number(report.Blocks))));
+
+        ShardPorts PortsOf(IShardIndex draft) => new(readers, draft, signer, new CryptographicEntropy(), TimeProvider.System);
+    }
+
+    // The directory is replayed into a throwaway index, since its own may be damaged too.
+    private static async Task<LedgerInfo> FindAsync(
+        LedgerName name, AzureTablesStore store, Func<IShardIndex, ShardPorts> portsOf, CommandSession session)
+    {
+        var scratch = Directory.CreateTempSubdirectory("synod-directory-");
+        try
+        {
+            await using var index = IndexDirectory.Open(scratch.FullName, store.StoreId);
+            var directory = new ShardStandby(ShardKey.Directory, portsOf(index), new ShardOptions(), NullLogger.Instance);
+            while (await directory.CatchUpAsync(session.Cancel))
+            {
+            }
+
+            await directory.EndAsync();
+            session.Cancel.ThrowIfCancellationRequested();
+            return directory.Ledgers.FirstOrDefault(ledger => ledger.Name == name && !ledger.IsDeleted)
+                ?? throw CliException.Usage($"The store in '{store.Place}' has no ledger '{name}'.");
+        }
+        finally
+        {
+            scratch.Delete(recursive: true);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using System.Security.Cryptography;
+using System.Text;
+using Azure.Data.Tables;
+using Synod.Ledger;
+using Synod.Storage.Sqlite;
+
+namespace Synod.Storage.AzureTables;
+
+/// <summary>Opens the index in blobs of a store on tables. Its keys derive from a secret in the store's home.</summary>
+public sealed class BlobIndexOpening
+{
+    private const string PartitionKey = "index";
+    private const string RowKey = "secret";
+    private const string Secret = "Secret";
+
+    private readonly AzureIndexBlobs _blobs;
+    private readonly int _cacheMib;
+
+    /// <summary>Checks the settings; nothing is sent yet.</summary>
+    /// <param name="connection">See <see cref="IndexSettings.Blobs"/>.</param>
+    /// <param name="cacheMib">See <see cref="IndexSettings.CacheMib"/>.</param>
+    /// <exception cref="AzureTablesStoreException">The connection or the size of the cache is invalid.</exception>
+    public BlobIndexOpening(string connection, int? cacheMib = null)
+    {
+        AzureTablesStoreException.ThrowIf(cacheMib is null or >= BlobIndexOptions.LeastCacheMib ? null
+            : $"--index-cache-mib is at least {BlobIndexOptions.LeastCacheMib}, not {cacheMib}.");
+        (_blobs, _cacheMib) = (new AzureIndexBlobs(connection), cacheMib ?? BlobIndexOptions.DefaultCacheMib);
+    }
+
+    /// <summary>Opens the index. It opens while the blobs are away too, and then warns.</summary>
+    /// <param name="store">The store.</param>
+    /// <param name="directory">The directory of the cache.</param>
+    /// <param name="cancellationToken">Cancels the opening.</param>
+    /// <exception cref="StoreException">The secret cannot be read or written.</exception>
+    /// <exception cref="StoreDirectoryException">The directory cannot be used.</exception>
+    public async Task<BlobShardIndex> OpenAsync(AzureTablesStore store, string directory, CancellationToken cancellationToken)
+    {
+        var index = IndexDirectory.OpenCache(directory, _blobs, await OptionsOfAsync(store, cancellationToken));
+
+        // The status shows a failure, and the index keeps trying.
+        await index.ProbeAsync().WaitAsync(Timeouts.Acceptor, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return index;
+    }
+
+    /// <inheritdoc cref="IndexDirectory.RebuildAsync"/>
+    public async Task<ulong> RebuildAsync(
+        AzureTablesStore store, string directory, ShardKey shard, Func<IShardIndex, ulong, Task> replay, bool force) =>
+        await IndexDirectory.RebuildAsync(directory, _blobs, await OptionsOfAsync(store, CancellationToken.None), shard, replay, force);
+
+    private async Task<BlobIndexOptions> OptionsOfAsync(AzureTablesStore store, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(store);
+        var home = new StoreTables(store.Home);
+        TableEntity? row;
+        while ((row = await home.Store.GetAsync(PartitionKey, RowKey, cancellationToken)) is null)
+        {
+            // The first insert wins.
+            await home.Store.WriteAsync(
+                new TableEntity(PartitionKey, RowKey) { [Secret] = RandomNumberGenerator.GetBytes(32) }, version: null, cancellationToken);
+        }
+
+        // Copied tables keep the store's id and its secret. Their account, or their timeline, gives their chains blobs of their own.
+        var history = Encoding.UTF8.GetBytes($"{home.AccountName}\n{store.Origin}");
+        return new BlobIndexOptions(store.StoreId, HMACSHA256.HashData(row.GetBinary(Secret), history))
+        {
+            CacheBytes = (long)_cacheMib << 20,
+        };
+    }
+}

@@ -1,0 +1,104 @@
+using System.Globalization;
+using Synod.Hosting;
+
+namespace Synod.Storage.Sqlite;
+
+/// <summary>
+/// The pages of an index in blobs, one file each, in a folder of <c>cache/</c>. Each process locks a folder of its own, since two servers
+/// may share a directory.
+/// </summary>
+internal sealed class CacheDirectory : IPageDisk
+{
+    private const string LockName = "owner.lock";
+
+    private readonly string _path;
+    private readonly FileStream _lock;
+
+    /// <summary>Makes a folder, and deletes those of processes that have ended.</summary>
+    /// <exception cref="IOException">The directory cannot be used.</exception>
+    /// <exception cref="UnauthorizedAccessException">The directory cannot be used.</exception>
+    public CacheDirectory(StoreFiles files)
+    {
+        var root = Path.Combine(files.Root, "cache");
+        DurableFile.CreateDirectory(root, secret: true);
+        using var starting = DirectoryLock.Take(files.Lock);
+        foreach (var left in Directory.GetDirectories(root, "synod-*").Where(one => !DirectoryLock.IsHeld(Path.Combine(one, LockName))))
+        {
+            Delete(left);
+        }
+
+        _path = Directory.CreateDirectory(Path.Combine(root, $"synod-{Guid.NewGuid():N}")).FullName;
+        _lock = DirectoryLock.Take(Path.Combine(_path, LockName));
+    }
+
+    public DiskSpace? Space
+    {
+        get
+        {
+            try
+            {
+                return new DiskSpace(Path.GetDirectoryName(Path.GetDirectoryName(_path))!, new DriveInfo(_path).AvailableFreeSpace);
+            }
+            catch (IOException)
+            {
+                return null;
+            }
+        }
+    }
+
+    public void Write(long number, ReadOnlySpan<byte> page)
+    {
+        try
+        {
+            using var file = File.OpenHandle(PathOf(number), FileMode.CreateNew, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+            DurableFile.Write(file, page, 0);
+        }
+        catch (Exception error) when (NoteFile.IsOfTheDisk(error))
+        {
+            Delete(number);
+            throw Failed(error);
+        }
+    }
+
+    public void Read(long number, Span<byte> bytes, int offset)
+    {
+        try
+        {
+            using var file = File.OpenHandle(PathOf(number), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            for (var done = 0; done < bytes.Length;)
+            {
+                done += RandomAccess.Read(file, bytes[done..], offset + done) is > 0 and var read ? read : throw new EndOfStreamException();
+            }
+        }
+        catch (Exception error) when (NoteFile.IsOfTheDisk(error))
+        {
+            throw Failed(error);
+        }
+    }
+
+    public void Delete(long number) => TryDelete(() => File.Delete(PathOf(number)));
+
+    public void Dispose()
+    {
+        _lock.Dispose();
+        Delete(_path);
+    }
+
+    private static void Delete(string folder) => TryDelete(() => Directory.Delete(folder, recursive: true));
+
+    private static void TryDelete(Action delete)
+    {
+        try
+        {
+            delete();
+        }
+        catch (Exception error) when (NoteFile.IsOfTheDisk(error))
+        {
+            // The next start tries again.
+        }
+    }
+
+    private string PathOf(long number) => Path.Combine(_path, number.ToString(CultureInfo.InvariantCulture));
+
+    private StoreException Failed(Exception error) => new($"The index's cache '{_path}' cannot be read or written: {error.Message}", error);
+}
