@@ -30,6 +30,7 @@ public static class BugCatalog
         .. SetbackBugs.All,
         .. DeletionBugs.All,
         .. WitnessBugs.All,
+        .. BlobBugs.All,
     ];
 
     /// <summary>Those that the simulator catches.</summary>

@@ -80,6 +80,15 @@ public static class Checkers
     /// <summary>A follower has every entry of a tree on its disk when it cosigns that tree.</summary>
     public const string CosignedIsStored = "cosigned is stored";
 
+    /// <summary>Every piece that the manifest of an index in blobs names exists.</summary>
+    public const string NamedPiecesExist = "named pieces exist";
+
+    /// <summary>No blob and no cache has a search term after its erasure.</summary>
+    public const string ErasedIsGone = "erased is gone";
+
+    /// <summary>Pages and pieces that were moved are refused, and reported.</summary>
+    public const string SealsHold = "seals hold";
+
     /// <summary>The code throws no unexpected exception, and no shard stops.</summary>
     public const string NoCrash = WorldCheckers.NoCrash;
 
@@ -108,5 +117,6 @@ public static class Checkers
         IndexFollowsTheChain, ChainAudits, ListsEnd, OneChangeAList, ChangesKeepBlocks, BallotsAgree, KeysHold, DeletionIsFinal,
         BooksBalance, AcknowledgedOnce, ReceiptsVerify, Linearizable, PastAddsUp, RulesHold, HoldsEndInTime, MemoryEqualsDisk,
         Progress, FailsOver, DoesNotFlap, DemotesFew, OneHistory, CosignedIsStored, Fences, NoCrash, Deterministic,
+        NamedPiecesExist, ErasedIsGone, SealsHold,
     ];
 }

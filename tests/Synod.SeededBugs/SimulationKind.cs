@@ -14,4 +14,5 @@ public enum SimulationKind
     Witnesses,
     Consortium,
     Failover,
+    Blobs,
 }

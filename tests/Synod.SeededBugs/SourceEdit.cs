@@ -10,9 +10,11 @@ namespace Synod.SeededBugs;
 public sealed record SourceEdit(string Place, string Original, string Replacement)
 {
     /// <summary>The assembly that the type belongs to.</summary>
-    public string Project => string.Join('.', Place.Split('.').Take(2));
+    public string Project => string.Join('.', Place.Split('.').Take(ProjectParts));
 
-    internal string? Type => Place.Split('.').ElementAtOrDefault(2);
+    internal string? Type => Place.Split('.').ElementAtOrDefault(ProjectParts);
 
-    internal string? Method => Place.Split('.').ElementAtOrDefault(3);
+    internal string? Method => Place.Split('.').ElementAtOrDefault(ProjectParts + 1);
+
+    private int ProjectParts => Place.StartsWith("Synod.Storage.", StringComparison.Ordinal) ? 3 : 2;
 }

@@ -39,6 +39,9 @@ public static class Simulations
         new(
             SimulationKind.Failover, "--failover", FailoverSimulation.Run,
             "Three or five silos with nothing but the rule that demotes them."),
+        new(
+            SimulationKind.Blobs, "--blobs", BlobsSimulation.Run,
+            "Two leaders and a standby that share an index in blobs."),
     ];
 
     /// <summary>The entry of a kind.</summary>

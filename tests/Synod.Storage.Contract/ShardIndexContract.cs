@@ -206,6 +206,9 @@ public abstract class ShardIndexContract : StoreContract<IShardIndex>
 
         await AssertAbortsAsync(index, ("a", 4));
         Assert.Equal(2ul, await index.HeightAsync(Shard, default));
+
+        // An index whose saves are costly keeps its blocks only with a snapshot.
+        await (index.HasCostlySnapshots ? index.SaveSnapshotAsync(Shard, 2, new byte[1], default) : default);
         await CloseAsync(index);
         await AssertAbortsAsync(await OpenAsync(), ("a", 4));
     }

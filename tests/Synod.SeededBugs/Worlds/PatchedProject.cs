@@ -121,11 +121,13 @@ internal sealed class PatchedProject
     private static string GlobalUsings(ProjectFile project) =>
         string.Join('\n', ImplicitUsings.Concat(project.Usings).Select(name => $"global using {name};"));
 
-    // The pure projects use only these libraries. The compiler would read and search every other assembly of the process too.
+    // The patched projects use only these libraries. The compiler would read and search every other assembly of the process too.
     private static MetadataReference[] LoadPlatform() =>
     [
         .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
             .Where(path => Path.GetFileName(path).StartsWith("System.", StringComparison.Ordinal)
+                || Path.GetFileName(path).StartsWith("SQLitePCLRaw.", StringComparison.Ordinal)
+                || Path.GetFileName(path) is "Microsoft.Data.Sqlite.dll"
                 || Path.GetFileName(path) is "Microsoft.Extensions.Logging.Abstractions.dll" or "BouncyCastle.Cryptography.dll")
             .Select(path => MetadataReference.CreateFromFile(path)),
     ];

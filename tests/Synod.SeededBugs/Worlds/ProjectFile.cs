@@ -25,6 +25,8 @@ internal sealed record ProjectFile(
             .Select(Checkout.Relative)
             .Where(f => !f.StartsWith($"src/{name}/obj/", StringComparison.Ordinal))
             .Where(f => !f.StartsWith($"src/{name}/bin/", StringComparison.Ordinal))
+            .Concat(project.Descendants("Compile").Select(linked => linked.Attribute("Include")?.Value).OfType<string>()
+                .Select(path => Checkout.Relative(Path.GetFullPath(path, folder))))
             .Order(StringComparer.Ordinal);
         var references = new HashSet<string>();
         AddReferences(project, references);

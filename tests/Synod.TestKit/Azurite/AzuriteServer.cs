@@ -7,7 +7,7 @@ using System.Text;
 namespace Synod.Azurite;
 
 /// <summary>
-/// An emulator of Azure's table service in a process of its own, on a port of its own, with everything in memory.
+/// An emulator of Azure's table or blob service in a process of its own, on a port of its own, with everything in memory.
 /// </summary>
 /// <remarks>
 /// It ends when this process does, however that ends: the shell that becomes the emulator leaves behind a watcher, which
@@ -19,7 +19,8 @@ public sealed class AzuriteServer : IAsyncDisposable
     private const string Account = "devstoreaccount1";
     private const string Key = "Eby8vdM02xNOcqFlqUwJPLlmEtlCDXJ1OUzFT50uSRZ6IFsuFq2UVErCz4I6tq/K1SZFPTOtr/KBHBeksoGMGw==";
 
-    private const string Started = "successfully started";
+    private const string Tables = "Table";
+    private const string Blobs = "Blob";
 
     // What a shell starts in the background has no standard input of its own, so another descriptor keeps it.
     private const string EndWithStandardInput =
@@ -36,17 +37,19 @@ public sealed class AzuriteServer : IAsyncDisposable
     private const int Tries = 5;
 
     private readonly Process _process;
+    private readonly string _service;
     private readonly string _folder;
     private readonly StringBuilder _output = new();
     private readonly TaskCompletionSource<bool> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private AzuriteServer(string program, int port)
+    private AzuriteServer(string service, int port)
     {
+        _service = service;
         _folder = Directory.CreateTempSubdirectory("synod-azurite-").FullName;
         Endpoint = new Uri(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{port}/{Account}"));
         _process = new Process
         {
-            StartInfo = new ProcessStartInfo("sh", ["-c", EndWithStandardInput, "sh", .. Command(program, port)])
+            StartInfo = new ProcessStartInfo("sh", ["-c", EndWithStandardInput, "sh", .. Command(service, port)])
             {
                 RedirectStandardInput = true,
                 RedirectStandardOutput = true,
@@ -56,7 +59,7 @@ public sealed class AzuriteServer : IAsyncDisposable
             EnableRaisingEvents = true,
         };
         var limits = Path.Combine(_folder, "limits.js");
-        File.WriteAllText(limits, MeasureAsAzureDoes);
+        File.WriteAllText(limits, service == Tables ? MeasureAsAzureDoes : "");
         _process.StartInfo.Environment["NODE_OPTIONS"] = "--require=" + limits;
         _process.OutputDataReceived += (_, line) => Hear(line.Data);
         _process.ErrorDataReceived += (_, line) => Hear(line.Data);
@@ -66,12 +69,12 @@ public sealed class AzuriteServer : IAsyncDisposable
         _process.BeginErrorReadLine();
     }
 
-    /// <summary>The address of its table service.</summary>
+    /// <summary>The address of its service.</summary>
     public Uri Endpoint { get; }
 
     /// <summary>What a client connects with.</summary>
     public string ConnectionString =>
-        $"DefaultEndpointsProtocol=http;AccountName={Account};AccountKey={Key};TableEndpoint={Endpoint}";
+        $"DefaultEndpointsProtocol=http;AccountName={Account};AccountKey={Key};{_service}Endpoint={Endpoint}";
 
     /// <summary>The id of its process.</summary>
     public int ProcessId => _process.Id;
@@ -86,12 +89,17 @@ public sealed class AzuriteServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts an emulator, and returns when it serves.</summary>
-    public static async Task<AzuriteServer> StartAsync()
+    /// <summary>Starts an emulator of tables, and returns when it serves.</summary>
+    public static Task<AzuriteServer> StartAsync() => StartAsync(Tables);
+
+    /// <summary>Starts an emulator of blobs, and returns when it serves.</summary>
+    public static Task<AzuriteServer> StartBlobsAsync() => StartAsync(Blobs);
+
+    private static async Task<AzuriteServer> StartAsync(string service)
     {
         for (var attempt = 1; ; attempt++)
         {
-            var server = new AzuriteServer(AzuritePackage.ProgramPath, FreePort());
+            var server = new AzuriteServer(service, FreePort());
             if (await server._started.Task)
             {
                 return server;
@@ -114,10 +122,12 @@ public sealed class AzuriteServer : IAsyncDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    private static string[] Command(string program, int port) =>
+    private static string[] Command(string service, int port) =>
     [
-        program, "--silent", "--disableTelemetry", "--skipApiVersionCheck", "--inMemoryPersistence",
-        "--tableHost", "127.0.0.1", "--tablePort", port.ToString(CultureInfo.InvariantCulture),
+        service == Tables ? AzuritePackage.ProgramPath : Path.Combine(Path.GetDirectoryName(AzuritePackage.ProgramPath)!, "azurite-blob"),
+        "--silent", "--disableTelemetry", "--skipApiVersionCheck", "--inMemoryPersistence",
+        service == Tables ? "--tableHost" : "--blobHost", "127.0.0.1",
+        service == Tables ? "--tablePort" : "--blobPort", port.ToString(CultureInfo.InvariantCulture),
     ];
 
     private static int FreePort()
@@ -139,7 +149,7 @@ public sealed class AzuriteServer : IAsyncDisposable
             _output.AppendLine(line);
         }
 
-        if (line.Contains(Started, StringComparison.Ordinal))
+        if (line.Contains(_service == Tables ? "successfully started" : "successfully listens", StringComparison.Ordinal))
         {
             _started.TrySetResult(true);
         }

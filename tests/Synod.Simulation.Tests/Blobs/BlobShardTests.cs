@@ -1,0 +1,301 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Consensus;
+using Synod.Storage.Memory;
+using Synod.Storage.Sqlite;
+
+namespace Synod.Simulation.Tests;
+
+/// <summary>A real shard with its index in blobs: restarts, outages, losses, erasures and purges.</summary>
+public sealed class BlobShardTests : IDisposable
+{
+    private static readonly ShardKey Key = MadeChain.Shard;
+
+    private readonly CountedBlobs _blobs = new();
+    private readonly MemorySlotStore _votes = new();
+    private readonly SimSigner _signer = new(new SimRandom(1), () => FaultMix.None);
+    private readonly HashSet<ulong> _readVotes = [];
+    private readonly List<BlobShardIndex> _opened = [];
+    private ulong _starts;
+    private int _paid;
+
+    private BlobChecker Contents => new(_blobs.Stored, _blobs.Options);
+
+    public void Dispose() => _signer.Dispose();
+
+    [SimulatedFact]
+    public async Task A_ledger_below_256_blocks_has_no_blob_and_opens_with_one_read()
+    {
+        await (await StartAsync(payments: 250)).StopAsync();
+        _blobs.Requests.Clear();
+
+        await StartAsync();
+
+        Assert.Empty(_blobs.Stored.All);
+        Assert.Equal("read", Assert.Single(_blobs.Requests).Operation);
+    }
+
+    [SimulatedTheory]
+    [Trait("Tier", "Thorough")]
+    [InlineData(true, 1_270, 300)]
+    [InlineData(true, 1_500, 300)]
+    [InlineData(false, 2_040, 1_400)]
+    public async Task A_new_process_reads_few_votes(bool isStopped, int payments, int most)
+    {
+        var first = await StartAsync(payments);
+        await (isStopped ? first.StopAsync() : Simulated.AdvanceAsync(TimeSpan.FromSeconds(1)));
+        _readVotes.Clear();
+
+        var second = await StartAsync();
+
+        Assert.InRange(_readVotes.Count, 1, most);
+        Assert.True(Assert.IsType<CommandResult.Done>(await second.SubmitAsync(Pay(1))).IsRepeat);
+    }
+
+    [SimulatedTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task During_an_outage_only_commands_that_need_a_blob_are_refused_and_the_shard_stays_sound(bool hangs)
+    {
+        var server = await StartColdAsync();
+        _blobs.HangsWhileAway = hangs;
+
+        var batch = server.Shard.SubmitAsync([Pay(9_001), Pay(1), Pay(9_002)], default).AsTask();
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(1.5));
+        Assert.Equal(TimeSpan.Zero, server.Shard.TurnTime);
+
+        Assert.Collection(
+            await batch, result => Assert.IsType<CommandResult.Done>(result),
+            result => Assert.IsType<UnavailableException>(Assert.IsType<CommandResult.Failed>(result).Why),
+            result => Assert.IsType<CommandResult.Done>(result));
+        Assert.Null(server.Shard.Unavailable);
+        Assert.Contains("cannot be read", Assert.Single(server.Index.Warnings), StringComparison.Ordinal);
+
+        _blobs.HangsWhileAway = null;
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(3));
+        Assert.Empty(server.Index.Warnings);
+        Assert.True(Assert.IsType<CommandResult.Done>(await server.SubmitAsync(Pay(1))).IsRepeat);
+    }
+
+    [SimulatedFact]
+    public async Task An_atomic_batch_that_needs_a_blob_during_an_outage_has_no_effect()
+    {
+        var server = await StartColdAsync();
+        var height = (await server.Shard.HeadAsync(default)).Seen.Height;
+        _blobs.HangsWhileAway = false;
+
+        var results = await server.Shard.SubmitAsync([Pay(9_001), Pay(1)], new Validity { IsAtomic = true }, default);
+
+        Assert.All(results, result => Assert.IsType<CommandResult.Failed>(result));
+        Assert.Equal(height, (await server.Shard.HeadAsync(default)).Seen.Height);
+    }
+
+    [SimulatedFact]
+    public async Task A_shard_that_opens_during_an_outage_replays_its_votes_and_knows_every_id()
+    {
+        await (await StartColdAsync()).StopAsync();
+        _blobs.HangsWhileAway = true;
+
+        var server = await StartAsync();
+
+        Assert.True(Assert.IsType<CommandResult.Done>(await server.SubmitAsync(Pay(1))).IsRepeat);
+        Assert.Equal(0UL, (await server.Shard.Recovered).SnapshotHeight);
+    }
+
+    [SimulatedFact]
+    [Trait("Tier", "Thorough")]
+    public async Task A_replay_skips_to_the_snapshot_once_the_outage_has_ended()
+    {
+        await (await StartAsync(payments: 5_200)).StopAsync();
+        _blobs.HangsWhileAway = false;
+        _readVotes.Clear();
+
+        var starting = StartAsync();
+        await Simulated.UntilAsync(() => _readVotes.Count > 0);
+        _blobs.HangsWhileAway = null;
+        await starting;
+
+        Assert.InRange(_readVotes.Count, 1, 2_000);
+    }
+
+    [SimulatedFact]
+    public async Task A_retry_is_not_booked_again_after_the_blobs_have_vanished_and_the_index_is_written_anew()
+    {
+        var server = await StartColdAsync();
+        _blobs.Stored.All = _blobs.Stored.All.Clear();
+
+        Assert.IsType<CommandResult.Failed>(await server.SubmitAsync(Pay(1)));
+
+        Assert.True(Assert.IsType<CommandResult.Done>(await server.SubmitAsync(Pay(1))).IsRepeat);
+        Assert.Empty(server.Index.Warnings);
+    }
+
+    [SimulatedFact]
+    public async Task Damage_is_reported_and_a_rebuild_repairs_it_while_the_shard_runs()
+    {
+        var server = await StartColdAsync();
+        var piece = Contents.Root + Contents.Manifest!.Facts[0].File.PieceAt(0);
+        _blobs.Stored.Put(piece, new byte[_blobs.Stored.All[piece].Bytes.Length]);
+
+        Assert.IsType<CommandResult.Failed>(await server.SubmitAsync(Pay(1)));
+        Assert.Contains("synod index rebuild bank", Assert.Single(server.Shard.Damage).Reason, StringComparison.Ordinal);
+        Assert.IsType<CommandResult.Done>(await server.SubmitAsync(Pay(9_001)));
+
+        await RebuildAsync(force: false);
+
+        Assert.True(Assert.IsType<CommandResult.Done>(await server.SubmitAsync(Pay(1))).IsRepeat);
+        Assert.Empty(server.Shard.Damage);
+        Assert.Empty(server.Index.Warnings);
+        Assert.Equal(Contents.Named.Append(Contents.Root + "manifest").Distinct().Order(StringComparer.Ordinal), _blobs.Stored.All.Keys);
+    }
+
+    [SimulatedFact]
+    public async Task A_rebuild_replaces_an_index_that_is_ahead_of_the_votes_only_by_force()
+    {
+        await (await StartAsync(payments: 3)).StopAsync();
+        var (shop, index) = (new ShopChain(1), _blobs.Open());
+        await shop.GrowAsync(index, 20);
+        await shop.SaveAsync(index);
+        var before = _blobs.Stored.All.Keys.ToArray();
+
+        var refusal = await Assert.ThrowsAsync<StoreException>(() => RebuildAsync(force: false));
+        Assert.Contains("--force", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(before, _blobs.Stored.All.Keys);
+
+        Assert.Equal(5UL, await RebuildAsync(force: true));
+    }
+
+    [SimulatedFact]
+    public async Task After_an_erasure_no_blob_and_no_cache_has_the_term_and_after_a_purge_none_has_the_ledger()
+    {
+        _blobs.Options = _blobs.Options with { PageBytes = 4096, PieceBytes = 8192 };
+        var (server, disk) = (await StartColdAsync(), new MemoryPages());
+        var standby = new ShardStandby(Key, PortsOf(_blobs.Open(disk)), new ShardOptions(), NullLogger.Instance);
+        var entry = (await server.Index.FindTransactionsAsync(Key, [Pay(7).Id], default)).Values.Single().Creation;
+        TermFact[] term = [new(SearchTerm.Of(Pay(7).Metadata.Pairs[0]), entry)];
+        await standby.CatchUpAsync(default);
+        foreach (var index in new[] { server.Index, _opened[^1] })
+        {
+            Assert.Equal([entry], (await index.FindEntriesAsync(Key, term[0].Term, entry + 1, 1, default)).Entries);
+        }
+
+        Assert.NotEmpty(Contents.With(term));
+        Assert.All([disk, server.Disk], cache => Assert.Contains(cache.Pages.Values, page => Contents.Has(page, term)));
+
+        await server.Shard.EraseMetadataAsync(new MetadataOwner(Pay(7).Id), default);
+        Assert.Empty(Contents.With(term));
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(62));
+        Assert.All([disk, server.Disk], cache => Assert.DoesNotContain(cache.Pages.Values, page => Contents.Has(page, term)));
+        Assert.True(Assert.IsType<CommandResult.Done>(await server.SubmitAsync(Pay(8))).IsRepeat);
+
+        await server.Index.DropAsync(Key, default);
+        await _opened[^1].DropAsync(Key, default);
+        Assert.Empty(_blobs.Stored.All);
+        Assert.All([disk, server.Disk], cache => Assert.Empty(cache.Pages));
+    }
+
+    [SimulatedFact]
+    public async Task An_erasure_during_an_outage_fails_before_it_erases_a_vote()
+    {
+        var server = await StartAsync(payments: 8);
+        _blobs.HangsWhileAway = false;
+
+        await Assert.ThrowsAsync<OutcomeUnknownException>(
+            () => server.Shard.EraseMetadataAsync(new MetadataOwner(Pay(7).Id), default).AsTask());
+
+        var view = await server.Shard.FindTransactionAsync(Pay(7).Id, ReadConsistency.Local, default);
+        Assert.Equal(Pay(7).Metadata, view!.Metadata);
+    }
+
+    [SimulatedFact]
+    [Trait("Tier", "Thorough")]
+    public async Task A_standby_leaves_publishing_to_its_leader()
+    {
+        var server = await StartColdAsync();
+        var standby = new ShardStandby(Key, PortsOf(_blobs.Open()), new ShardOptions(), NullLogger.Instance);
+        _blobs.Requests.Clear();
+        for (var round = 0; round < 21; round++)
+        {
+            await PayAsync(server, 100);
+            while (await standby.CatchUpAsync(default))
+            {
+            }
+
+            await Simulated.AdvanceAsync(TimeSpan.FromSeconds(20));
+        }
+
+        Assert.Equal(2, _blobs.Requests.Count(request => request.Operation == "write" && request.Name == Contents.Root + "manifest"));
+    }
+
+    private static SubmitTransaction Pay(int number) => new(
+        TransactionId.Parse($"t-{number}"), [new Transfer(AccountId.Parse("a"), AccountId.Parse("b"), new Amount(1))], null,
+        Metadata.TryCreate([new("name", $"person {number}")], out var metadata, out _) ? metadata : Metadata.None, default);
+
+    private static OpenAccount Open(string id) =>
+        new(AccountId.Parse(id), Asset.Parse("USD/2"), NormalSide.Credit, Overdraft.Unlimited, Metadata.None);
+
+    private ShardPorts PortsOf(IShardIndex index)
+    {
+        _opened.Add((BlobShardIndex)index);
+        return new(
+            [new WatchedAcceptor(new StoredAcceptor(Key, _votes), _readVotes)], index, _signer, new SimEntropy(new SimRandom(++_starts)),
+            Simulated.Time);
+    }
+
+    private Task<ulong> RebuildAsync(bool force) => new IndexRebuild(draft => _blobs.Open(draft: draft), _blobs.OfProcess()).RunAsync(
+        Key, (index, height) => ChainReplay.RunAsync(Key, PortsOf(index), height, NullLogger.Instance, default), force);
+
+    private async Task<Server> StartAsync(int payments = 0)
+    {
+        var disk = new MemoryPages();
+        var index = _blobs.Open(disk);
+        var shard = new Shard(Key, new ShardIdentity(1, "test.example/bank/0"), PortsOf(index), new ShardOptions(), NullLogger.Instance);
+        var server = new Server(shard, index, disk, shard.RunAsync(CancellationToken.None));
+        await shard.Recovered;
+        await shard.SubmitAsync(payments == 0 ? [] : [Open("a"), Open("b")], default);
+        await PayAsync(server, payments);
+        return server;
+    }
+
+    // A process that has opened the published index of 300 payments, and has read none of its pages.
+    private async Task<Server> StartColdAsync()
+    {
+        await (await StartAsync(payments: 300)).StopAsync();
+        return await StartAsync();
+    }
+
+    private async Task PayAsync(Server server, int payments)
+    {
+        for (var i = 0; i < payments; i++)
+        {
+            Assert.IsType<CommandResult.Done>(await server.SubmitAsync(Pay(++_paid)));
+            await Simulated.PassAsync(TimeSpan.FromMilliseconds(1));
+        }
+    }
+
+    private sealed record Server(Shard Shard, BlobShardIndex Index, MemoryPages Disk, Task Loop)
+    {
+        public async Task<CommandResult> SubmitAsync(Command command) => Assert.Single(await Shard.SubmitAsync([command], default));
+
+        public async Task StopAsync()
+        {
+            Shard.Drain();
+            await Loop;
+            await Index.DisposeAsync();
+        }
+    }
+
+    /// <summary>Notes the slots whose votes are read. Each read takes 5 ms for each slot.</summary>
+    private sealed class WatchedAcceptor(IAcceptor acceptor, HashSet<ulong> read) : IAcceptor
+    {
+        public ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken) =>
+            acceptor.AskAsync(request, cancellationToken);
+
+        public async ValueTask<IReadOnlyList<SlotState>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken)
+        {
+            var states = await acceptor.ReadAsync(first, limit, cancellationToken);
+            read.UnionWith(Enumerable.Range(0, states.Count).Select(at => first.Number + (ulong)at));
+            await Simulated.PassAsync(TimeSpan.FromMilliseconds(5) * states.Count);
+            return states;
+        }
+    }
+}

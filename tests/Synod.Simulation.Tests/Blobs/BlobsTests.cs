@@ -1,0 +1,29 @@
+using Synod.SeededBugs;
+
+namespace Synod.Simulation.Tests;
+
+/// <summary>The index in blobs, under faults.</summary>
+public class BlobsTests
+{
+    [Fact]
+    public void The_first_seeds_find_nothing() => Seeds.AssertFindNothing(new RunOptions(1, SimulationKind.Blobs), last: 3);
+
+    [Fact]
+    [Trait("Tier", "Thorough")]
+    public Task More_seeds_find_nothing() => Seeds.AssertFindNothingAsync(SimulationKind.Blobs, 4, 300);
+
+    [Fact]
+    [Trait("Tier", "Thorough")]
+    public void A_seed_always_leads_to_the_same_run() => Assert.Null(BuggyCampaign.CheckerOfTwo(1, (int)SimulationKind.Blobs));
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task The_seeded_bugs_are_caught()
+    {
+        string[] names = [.. BugCatalog.All.Where(bug => bug.Kind == SimulationKind.Blobs).Select(bug => bug.Name)];
+
+        var said = await Seeds.AssertSucceedsAsync("--bug", string.Join(',', names));
+
+        Assert.All(names, name => Assert.Contains($"{name}: caught by", said, StringComparison.Ordinal));
+    }
+}
