@@ -142,6 +142,7 @@ deploy() {
     consoleClientId="${SYNOD_CONSOLE_CLIENT_ID-}" \
     consoleScope="${SYNOD_CONSOLE_SCOPE-}" \
     warnBackupAge="${SYNOD_WARN_BACKUP_AGE-}" \
+    sleepAfter="${SYNOD_SLEEP_AFTER-}" \
     store="$SYNOD_STORE" \
     environmentName="$AZURE_ENV_NAME" \
     containerAppsEnvironmentName="$AZURE_CONTAINER_APPS_ENVIRONMENT_NAME" \

@@ -54,6 +54,9 @@ printf 'synod_%s' "$random" >"$folder/first-key"
 keep first-key
 give_hash_to_azd
 
+# Only a new environment: the option raises the store's format, which rules out a rollback to version 1.4.
+azd env set SYNOD_SLEEP_AFTER "${SYNOD_SLEEP_AFTER-10m}" --environment "$AZURE_ENV_NAME"
+
 # Last: what fails before it is done again by the next run. The LibreSSL of macOS names the curve only on request.
 openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -pkeyopt ec_param_enc:named_curve -out "$folder/signing-key"
 keep signing-key

@@ -52,6 +52,9 @@ param consoleScope string
 @description('The age of the last backup above which the status warns, such as 3h; empty for no warning.')
 param warnBackupAge string
 
+@description('How long after its last call a ledger falls asleep, such as 10m; empty for never.')
+param sleepAfter string
+
 param environmentName string
 param containerAppsEnvironmentName string
 param identityName string
@@ -175,6 +178,7 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
             { name: 'SYNOD_WARN_DISK_FREE', value: '10' }
             { name: 'SYNOD_WARN_BACKUP_AGE', value: warnBackupAge }
             { name: 'SYNOD_DELETION_GRACE', value: '30d' }
+            { name: 'SYNOD_SLEEP_AFTER', value: sleepAfter }
             { name: 'SYNOD_LOG', value: 'text' }
           ]
           probes: [

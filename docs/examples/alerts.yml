@@ -165,6 +165,12 @@ groups:
         annotations:
           summary: "The backup lacks a key, or retains erased data"
           action: "synod status says why."
+      - alert: SynodLedgersDoNotWake
+        expr: synod_background_trouble{work="sleep"} > 0
+        for: 5m
+        annotations:
+          summary: "Sleeping ledgers are not woken for their timed work, or idle ledgers cannot sleep"
+          action: "synod status says why."
       - alert: SynodIsNotWitnessed
         expr: synod_shard_unwitnessed_seconds > 300
         annotations:

@@ -98,7 +98,8 @@ internal sealed class LedgerHost : ILedgerHost, IAsyncDisposable, IDisposable
         }
 
         var monitor = store.StartMonitor(_options.WarnAt, _logs);
-        var ledgers = store.CreateLedgers(_time, _logs, witnesses: _witnesses, deletionGrace: _options.DeletionGrace);
+        var shards = new ShardOptions { DeletionGrace = _options.DeletionGrace, SleepAfter = _options.SleepAfter };
+        var ledgers = store.CreateLedgersWith(shards, _time, _logs, memberships: null, _witnesses);
         return new OpenLedgers(ledgers, store.Processes!, () =>
         {
             monitor.Dispose();

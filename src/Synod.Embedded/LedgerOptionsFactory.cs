@@ -51,6 +51,7 @@ internal sealed class LedgerOptionsFactory(
                 StoreOptions.Fault(null, options.Origin) is { } origin ? $"Origin is wrong. {origin}" : null,
                 options.WarnAt.Fault() is { } threshold ? "WarnAt:" + threshold : null,
                 GracePeriod.IsValid(options.DeletionGrace) ? null : $"DeletionGrace is {GracePeriod.Range}.",
+                options.SleepAfter <= TimeSpan.Zero ? $"SleepAfter is above 0, not {options.SleepAfter}. Leave it out for never." : null,
                 retry.MaxAttempts < 1 ? $"Client:Retry:MaxAttempts is at least 1, not {retry.MaxAttempts}." : null,
                 Negative(nameof(retry.TotalTime), retry.TotalTime),
                 Negative(nameof(retry.FirstDelay), retry.FirstDelay),

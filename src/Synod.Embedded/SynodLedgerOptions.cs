@@ -30,6 +30,9 @@ public sealed record SynodLedgerOptions
     /// <summary>How long a deleted ledger stays sealed before it can be purged: 30 days by default.</summary>
     public TimeSpan DeletionGrace { get; init; } = GracePeriod.Default;
 
+    /// <summary>How long after its last call a ledger falls asleep; null if all ledgers stay awake.</summary>
+    public TimeSpan? SleepAfter { get; init; }
+
     /// <summary>How the injected <see cref="ISynodClient"/> behaves.</summary>
     public SynodClientOptions Client { get; init; } = new();
 

@@ -140,7 +140,10 @@ public sealed partial class LeaderStandby(
         }
 
         var deposed = shards.FirstOrDefault(shard => shard.Unavailable is { Reason: UnavailableReason.Standby });
-        var leads = shards.Any(shard => shard.Unavailable is not { Reason: UnavailableReason.Standby or UnavailableReason.Stopped });
+
+        // Where ledgers sleep, the directory decides: without it this process wakes none, and the newer one opens only some.
+        var leads = shards.Take(ledgers.LetsLedgersSleep ? 1 : shards.Length)
+            .Any(shard => shard.Unavailable is not { Reason: UnavailableReason.Standby or UnavailableReason.Stopped });
         return hasNewer && leads ? null : deposed?.Unavailable;
     }
 

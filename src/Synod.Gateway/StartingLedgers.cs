@@ -104,6 +104,10 @@ public sealed partial class StartingLedgers : ILedgerService
     public ValueTask<ShardHeads> ReadHeadsAsync(CancellationToken cancellationToken) => Ledgers.ReadHeadsAsync(cancellationToken);
 
     /// <inheritdoc/>
+    public ValueTask<ShardHeads> ReadRecentHeadsAsync(CancellationToken cancellationToken) =>
+        Ledgers.ReadRecentHeadsAsync(cancellationToken);
+
+    /// <inheritdoc/>
     public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) => Ledgers.AcceptClockAsync(cancellationToken);
 
     /// <inheritdoc/>

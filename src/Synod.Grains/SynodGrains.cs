@@ -20,7 +20,11 @@ public static class SynodGrains
         ArgumentNullException.ThrowIfNull(silo);
 
         // A deposed activation recovers instead of retiring: the activation that gets the shard's calls is not always the newer one.
-        silo.Services.AddSingleton((options ?? new ShardOptions()) with { WhenDeposed = WhenDeposed.WalkAgain });
+        silo.Services.AddSingleton(services => (options ?? new ShardOptions()) with
+        {
+            WhenDeposed = WhenDeposed.WalkAgain,
+            SleepAfter = services.GetRequiredService<ClusterPorts>().SleepAfter ?? options?.SleepAfter,
+        });
         silo.Services.AddSingleton(ports);
         silo.Configure<GrainTypeOptions>(types => types.Classes.UnionWith(FrontClasses.Current));
         silo.AddIncomingGrainCallFilter<GrainAccess>();
@@ -47,6 +51,8 @@ public static class SynodGrains
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloFencing>());
         silo.Services.AddSingleton<SiloDeletions>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloDeletions>());
+        silo.Services.AddSingleton<SiloSleep>();
+        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloSleep>());
         silo.Services.AddSingleton<SiloReport>();
         silo.Services.AddSingleton<ClusterReport>();
         silo.Services.AddSingleton<ClusterLag>();

@@ -67,7 +67,12 @@ public abstract class Store : IAsyncDisposable
     /// <summary>Creates the ledgers of a process that leads all shards, and stands by when it is deposed. They are not started.</summary>
     public EmbeddedLedgers CreateLedgers(
         TimeProvider time, ILoggerFactory logs, IMemberships? memberships = null, IWitnesses? witnesses = null,
-        TimeSpan? deletionGrace = null) => new(
+        TimeSpan? deletionGrace = null) =>
+        CreateLedgersWith(new ShardOptions { DeletionGrace = deletionGrace ?? GracePeriod.Default }, time, logs, memberships, witnesses);
+
+    /// <summary>As <see cref="CreateLedgers"/>, with any options for their shards.</summary>
+    public EmbeddedLedgers CreateLedgersWith(
+        ShardOptions options, TimeProvider time, ILoggerFactory logs, IMemberships? memberships, IWitnesses? witnesses) => new(
         new EmbeddedPorts(Acceptors, Index, Signer, new CryptographicEntropy(), time, Origin)
         {
             Checkpoints = Checkpoints,
@@ -78,7 +83,7 @@ public abstract class Store : IAsyncDisposable
             PassingWarnings = () => AllWarnings,
             Witnesses = witnesses,
         },
-        new ShardOptions { WhenDeposed = WhenDeposed.StandBy, DeletionGrace = deletionGrace ?? GracePeriod.Default },
+        options with { WhenDeposed = WhenDeposed.StandBy },
         logs);
 
     /// <summary>Waits for running operations, then closes the store.</summary>

@@ -78,6 +78,9 @@ public static class SynodSiloBuilderExtensions
             options => GracePeriod.IsValid(options.DeletionGrace),
             $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.DeletionGrace)} is {GracePeriod.Range}.")
         .Validate(
+            options => !(options.SleepAfter <= TimeSpan.Zero),
+            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.SleepAfter)} is above 0. Leave it out for never.")
+        .Validate(
             options => options.WarnAt.Fault() is null,
             $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.WarnAt)} takes a percentage from 0 to 100, and an age above 0.");
 
@@ -94,6 +97,7 @@ public static class SynodSiloBuilderExtensions
         ListenToVotes = listener => (store as SiloStore)?.ListenToVotes(listener),
         Access = access,
         DeletionGrace = services.GetRequiredService<IOptions<SynodSiloOptions>>().Value.DeletionGrace,
+        SleepAfter = services.GetRequiredService<IOptions<SynodSiloOptions>>().Value.SleepAfter,
         FailoverAfter = services.GetRequiredService<IOptions<SynodSiloOptions>>().Value.FailoverAfter,
         Warnings = () => store.AllWarnings,
         Witnesses = HttpWitnesses.Open(

@@ -37,6 +37,9 @@ public sealed class SynodSiloOptions
     /// <summary>How long a deleted ledger stays sealed before it can be purged: 30 days by default.</summary>
     public TimeSpan DeletionGrace { get; set; } = GracePeriod.Default;
 
+    /// <summary>How long after its last call a ledger falls asleep; null if all ledgers stay awake. Give all silos the same.</summary>
+    public TimeSpan? SleepAfter { get; set; }
+
     /// <summary>Keeps the votes in another kind of store. Packages call this, such as <c>UseAzureTables</c>; the last call wins.</summary>
     /// <param name="open">Opens the store, once, when the silo starts.</param>
     public void UseStore(SiloStoreOpener open) => _open = open ?? throw new ArgumentNullException(nameof(open));

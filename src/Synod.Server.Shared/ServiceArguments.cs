@@ -74,6 +74,9 @@ internal sealed class ServiceArguments(OptionMaker make)
         "--deletion-grace", "How long a deleted ledger stays sealed before it can be purged. Must be the same on all silos. Default: 30d.",
         $"a duration {GracePeriod.Range}, such as 0s, 12h or 30d", GracePeriod.IsValid);
 
+    private readonly Option<TimeSpan?> _sleepAfter = make.Duration(
+        "--sleep-after", "Let a ledger sleep after this long without a call, such as 10m. Its next call wakes it. Default: never.");
+
     private readonly Option<LogFormat> _log = make.Format("--log", "The log format: text or JSON.");
 
     /// <summary>The options, in the order of the help text.</summary>
@@ -81,7 +84,7 @@ internal sealed class ServiceArguments(OptionMaker make)
     [
         _publicUrl, _certificate, _certificateKey, _privateWebhooks, _firstKey, _issuer, _audience, _permissionsClaim, _noConsole,
         _consoleClientId, _consoleScope, _rateLimit, _transactionRate, _maxReaders, _witnesses, _indexBlobs, _indexCacheMib,
-        _warnDiskFree, _warnBackupAge, _deletionGrace, _log,
+        _warnDiskFree, _warnBackupAge, _deletionGrace, _sleepAfter, _log,
     ];
 
     /// <summary>Adds their values to other options.</summary>
@@ -111,6 +114,7 @@ internal sealed class ServiceArguments(OptionMaker make)
                 BackupAge = parsed.GetValue(_warnBackupAge),
             },
             DeletionGrace = parsed.GetValue(_deletionGrace) ?? others.DeletionGrace,
+            SleepAfter = parsed.GetValue(_sleepAfter),
             Log = parsed.GetValue(_log),
         };
 }

@@ -65,6 +65,9 @@ public abstract record ServiceOptions
     /// <summary>How long a deleted ledger stays sealed before it can be purged: 30 days by default.</summary>
     public TimeSpan DeletionGrace { get; init; } = GracePeriod.Default;
 
+    /// <summary>How long after its last call a ledger falls asleep; null if all ledgers stay awake.</summary>
+    public TimeSpan? SleepAfter { get; init; }
+
     /// <summary>True if the process only follows another service.</summary>
     public virtual bool IsFollower => false;
 

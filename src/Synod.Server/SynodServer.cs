@@ -76,6 +76,7 @@ public sealed class SynodServer : IAsyncDisposable
             throw new ServerStartException("--index-blobs needs --store, and goes with neither --follow nor --member-port.");
         }
 
+        RequireThatLedgersMaySleep(options);
         var watch = Stopwatch.StartNew();
         SynodServer? server = null;
         try
@@ -147,6 +148,16 @@ public sealed class SynodServer : IAsyncDisposable
         await (Interlocked.Exchange(ref _follower, null)?.DisposeAsync() ?? default);
         await (_network?.DisposeAsync() ?? default);
         _memberships?.Dispose();
+    }
+
+    private static void RequireThatLedgersMaySleep(ServerOptions options)
+    {
+        if (options.SleepAfter is not null && (options.MemberPort is not null || options.IsFollower))
+        {
+            throw new ServerStartException(options.IsFollower
+                ? "--sleep-after does not go with --follow: a read replica keeps all its copies open. Give the option to its source."
+                : "--sleep-after does not go with --member-port: the ledgers of a consortium stay awake. Leave it out.");
+        }
     }
 
     private static void Configure(WebApplicationBuilder builder, LogFormat log)
@@ -268,7 +279,8 @@ public sealed class SynodServer : IAsyncDisposable
 
         _memberships ??= _network is null ? null : new MemberFiles(_store.Place, _network);
         var (store, logs) = (_store, _app.Services.GetRequiredService<ILoggerFactory>());
-        var ledgers = store.CreateLedgers(TimeProvider.System, logs, _memberships, _host.Witnesses, options.DeletionGrace);
+        var shards = new ShardOptions { DeletionGrace = options.DeletionGrace, SleepAfter = options.SleepAfter };
+        var ledgers = store.CreateLedgersWith(shards, TimeProvider.System, logs, _memberships, _host.Witnesses);
         var monitor = store.StartMonitor(options.WarnAt, logs);
         return new OpenLedgers(ledgers, store.Processes!, () =>
         {

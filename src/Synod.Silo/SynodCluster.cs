@@ -36,7 +36,7 @@ internal static class SynodCluster
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, UnlikeSilos>();
         WatchdogLog.AddTo(silo.Services);
         silo.Configure<SynodSiloOptions>(ledger => (ledger.Witnesses, ledger.WarnAt) = (options.Witnesses, options.WarnAt));
-        silo.Configure<SynodSiloOptions>(ledger => ledger.DeletionGrace = options.DeletionGrace);
+        silo.Configure<SynodSiloOptions>(ledger => (ledger.DeletionGrace, ledger.SleepAfter) = (options.DeletionGrace, options.SleepAfter));
 
         // After a step back of the wall clock, Orleans' collector of idle grains would refuse every new activation.
         silo.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.ActivationManagement, clock);

@@ -74,6 +74,11 @@ public sealed class SynodSilo : IAsyncDisposable
         IDisposable? indexLock = null;
         try
         {
+            if (options is { Machines: not null, SleepAfter: not null })
+            {
+                throw new SiloStartException("--sleep-after does not go with --machines: ledgers on nodes stay awake. Leave it out.");
+            }
+
             var machine = options.Machines is null && options.NodePort is null ? null : LocationOf(options);
             if (machine is not null)
             {

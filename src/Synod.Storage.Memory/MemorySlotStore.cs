@@ -14,6 +14,9 @@ public sealed class MemorySlotStore : ISlotStore
 {
     private readonly DamagedRecords _damaged = new();
 
+    /// <inheritdoc/>
+    public IAlarmStore Alarms { get; } = new MemoryAlarmStore();
+
     internal ConcurrentDictionary<(ShardKey Shard, ulong Slot), Row> Rows { get; } = new();
 
     /// <inheritdoc/>

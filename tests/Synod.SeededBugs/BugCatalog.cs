@@ -29,6 +29,7 @@ public static class BugCatalog
         .. CopyBugs.All,
         .. SetbackBugs.All,
         .. DeletionBugs.All,
+        .. SleepBugs.All,
         .. WitnessBugs.All,
         .. BlobBugs.All,
     ];

@@ -77,6 +77,15 @@ public static class Checkers
     /// <summary>Only a ledger with a chosen tombstone is purged. Nothing of it is left then, and nothing more is chosen in it.</summary>
     public const string DeletionIsFinal = "deletion is final";
 
+    /// <summary>While a chosen chain has timed work, every majority of the acceptors has an alarm that is no later.</summary>
+    public const string AlarmsCover = "alarms cover";
+
+    /// <summary>Without any call, reservations expire on time, and webhooks get every event.</summary>
+    public const string SleepersWake = "sleepers wake";
+
+    /// <summary>A ledger without calls and work falls asleep, and then causes no request.</summary>
+    public const string IdleIsFree = "idle is free";
+
     /// <summary>A follower has every entry of a tree on its disk when it cosigns that tree.</summary>
     public const string CosignedIsStored = "cosigned is stored";
 
@@ -117,6 +126,6 @@ public static class Checkers
         IndexFollowsTheChain, ChainAudits, ListsEnd, OneChangeAList, ChangesKeepBlocks, BallotsAgree, KeysHold, DeletionIsFinal,
         BooksBalance, AcknowledgedOnce, ReceiptsVerify, Linearizable, PastAddsUp, RulesHold, HoldsEndInTime, MemoryEqualsDisk,
         Progress, FailsOver, DoesNotFlap, DemotesFew, OneHistory, CosignedIsStored, Fences, NoCrash, Deterministic,
-        NamedPiecesExist, ErasedIsGone, SealsHold,
+        NamedPiecesExist, ErasedIsGone, SealsHold, AlarmsCover, SleepersWake, IdleIsFree,
     ];
 }

@@ -15,4 +15,5 @@ public enum SimulationKind
     Consortium,
     Failover,
     Blobs,
+    Sleep,
 }

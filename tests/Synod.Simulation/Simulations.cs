@@ -31,6 +31,9 @@ public static class Simulations
             SimulationKind.Deletion, "--deletion", DeletionSimulation.Run,
             "A ledger that is sealed and purged, beside another one, a follower and an old leader."),
         new(
+            SimulationKind.Sleep, "--sleep", SleepSimulation.Run,
+            "Ledgers that fall asleep with reservations and a webhook, beside a second leader."),
+        new(
             SimulationKind.Witnesses, "--witnesses", ForksSimulation.Run,
             "Forked servers with one key, and witnesses of which one lies."),
         new(

@@ -21,7 +21,7 @@ public class LayerTests
         ["Synod.Runtime"] =
         [
             "Ports", "Results", "Acceptors", "Chain", "Failover", "Shards", "Nodes", "Backup", "Repair", "Reconfiguration", "CrossShard",
-            "Ledgers", "Queries", "Webhooks", "Service", "Access", "Replicas",
+            "Ledgers", "Queries", "Webhooks", "Sleep", "Service", "Access", "Replicas",
         ],
         ["Synod.Hosting"] = ["Files", "Keys", "Process", "."],
         ["Synod.Storage.Sqlite"] = ["Database", "Index", "Slots", "Consortium", "DataDirectory"],
@@ -53,6 +53,7 @@ public class LayerTests
         ["Shards/ShardGrain -> Silos/SiloFencing"] = "a shard takes no command before its silo knows that it is not fenced",
         ["Silos/SiloDeletions -> Ledgers/ClusterLedgers"] = "the ledgers complete a deletion, and their status shows its troubles",
         ["Silos/SiloFencing -> Ledgers/ClusterLedgers"] = "the notes that fence a service are in its ledgers",
+        ["Silos/SiloSleep -> Ledgers/ClusterLedgers"] = "the ledgers wake by their alarms, and their status shows how many sleep",
         ["Options/GatewayOptions -> Input/BodyRegion"] = "the limit of all bodies together must leave room for one region of memory",
         ["Ports/ShardTracing -> Shards/PendingBlock"] = "the trace of a block is linked to the callers whose commands are in it",
     };

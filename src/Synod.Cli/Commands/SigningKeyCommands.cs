@@ -114,21 +114,49 @@ internal sealed class SigningKeyCommands
         };
         return Editing(options.Online(command), options, async (session, editor) =>
         {
-            var ledgers = (await session.Client.ListLedgersAsync(session.Cancel)).Select(ledger => ledger.Name);
-            foreach (var ledger in ledgers.Append(LedgerName.Directory).Distinct())
+            var signing = await RequireUnusedAsync(session, LedgerName.Directory, session.Get(id));
+            foreach (var ledger in await ListUnsweptAsync(session, signing))
             {
-                // An idle shard checks for a new key only once a minute, or when its newest block is read, as here.
-                await session.Client.ReadLedgerAsync(ledger, session.Cancel);
-                var keys = await session.Client.ReadKeysAsync(ledger, session.Cancel);
-                if (keys.FirstOrDefault(key => key.ToString().Contains($"+{session.Get(id)}+", StringComparison.Ordinal)) is { } used)
-                {
-                    throw new CliException(ExitCode.Refused, $"{used.Name} is still signed with it.");
-                }
+                await RequireUnusedAsync(session, ledger, session.Get(id));
             }
 
             editor.Forget(session.Get(id));
         });
     }
+
+    /// <returns>The keys that sign the ledger.</returns>
+    private static async Task<IEnumerable<string>> RequireUnusedAsync(CommandSession session, LedgerName ledger, string id)
+    {
+        // An idle shard checks for a new key only once a minute, or when its newest block is read, as here.
+        await session.Client.ReadLedgerAsync(ledger, session.Cancel);
+        var keys = await session.Client.ReadKeysAsync(ledger, session.Cancel);
+        return keys.FirstOrDefault(key => HasId(key.ToString(), id)) is { } used
+            ? throw new CliException(ExitCode.Refused, $"{used.Name} is still signed with it.")
+            : keys.Select(key => key.ToString());
+    }
+
+    /// <summary>The ledgers to check one by one. Where ledgers sleep, it waits for the sweep, and returns the awake ones.</summary>
+    private static async Task<IEnumerable<LedgerName>> ListUnsweptAsync(CommandSession session, IEnumerable<string> signing)
+    {
+        for (var hasWaited = false; await session.Client.ReadStatusAsync(session.Cancel) is { Sleep: { } sleep } status; hasWaited = true)
+        {
+            if (sleep.SweptKey is { } swept && signing.Any(key => HasId(key, swept)))
+            {
+                return status.Shards.Select(shard => shard.Ledger).Distinct();
+            }
+
+            if (!hasWaited)
+            {
+                await session.Host.Error.WriteLineAsync("Waiting for the sweep, which changes the key of each sleeping ledger.");
+            }
+
+            await Task.Delay(TimeSpan.FromSeconds(1), session.Cancel);
+        }
+
+        return (await session.Client.ListLedgersAsync(session.Cancel)).Select(ledger => ledger.Name);
+    }
+
+    private static bool HasId(string key, string id) => key.Contains($"+{id}+", StringComparison.Ordinal);
 
     /// <summary><c>synod witness</c>: the keys that witnesses know, which are derived from the signing keys.</summary>
     public static Command BuildWitness(CommonOptions options) => new("witness", "Set up witnesses, which cosign a ledger's checkpoints.")

@@ -30,6 +30,7 @@ internal static class StatusCommand
             ("copies", status.Copies?.Verdict),
             ("backup", status.LastBackup?.ToString() ?? "none is noted"),
             ("format", status.Format is { } format ? Texts.Number(format) : null),
+            ("ledgers", status.Sleep is { } sleep ? TextOf(sleep) : null),
             .. (status.Followers ?? []).Select(follower => ("follower", (string?)TextOf(follower))),
             .. (status.Witnessed ?? []).Select(line => ("witnessed", (string?)line)),
             .. (status.Mending ?? []).Select(line => ("mending", (string?)line)),
@@ -88,6 +89,10 @@ internal static class StatusCommand
             .OfType<string>().Distinct().ToArray();
         return all.Where(one => !all.Any(other => other != one && other.Contains(one, StringComparison.Ordinal)));
     }
+
+    private static string TextOf(SleepDetails sleep) =>
+        $"{Texts.Number(sleep.Awake)} awake, {Texts.Number(sleep.Asleep)} asleep, {Texts.Number(sleep.Overdue)} overdue"
+        + (sleep.SweptKey is null ? "; a sweep is waking each once" : "");
 
     private static string TextOf(NotedFollower follower) => follower.Address
         + (!follower.Answers ? " does not answer" : follower.NewestBlock is { } newest ? $", newest block {newest}" : "");

@@ -36,7 +36,18 @@ public sealed record ServiceDetails(
     /// <summary>The format of the store. Only versions that read it can open the store. Omitted while the store does not answer.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Format { get; init; }
+
+    /// <summary>How many ledgers sleep; omitted while all stay awake. The list of shards leaves the sleeping ones out.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SleepDetails? Sleep { get; init; }
 }
+
+/// <summary>The ledgers of a service that lets idle ones sleep.</summary>
+/// <param name="Awake">How many are awake.</param>
+/// <param name="Asleep">How many sleep.</param>
+/// <param name="Overdue">How many sleep although their timed work was due over a minute ago.</param>
+/// <param name="SweptKey">The id of the signing key that every ledger has changed to; null while a sweep wakes each ledger once.</param>
+public sealed record SleepDetails(int Awake, int Asleep, int Overdue, string? SweptKey);
 
 /// <summary>A read replica that keeps a copy of the service.</summary>
 /// <param name="Address">Where it listens.</param>

@@ -11,9 +11,11 @@ internal static class HeadEndpoints
     public static void Map(IEndpointRouteBuilder routes)
     {
         var parts = GatewayParts.From(routes.ServiceProvider);
-        var read = new PlainRead<ShardHeads>("read-heads", null, (ledgers, token) => ledgers.ReadHeadsAsync(token));
-        var heads = new CachedCall<ShardHeads>(() => parts.Mediator.Send(read), parts.Time);
-        routes.MapGet("/v1/heads", (GatewayCall call) => ReadAsync(heads, call)).Produces<HeadList>().Document(new()
+        var readRecent = new PlainRead<ShardHeads>("read-heads", null, (ledgers, token) => ledgers.ReadRecentHeadsAsync(token));
+        var readAll = new PlainRead<ShardHeads>("read-heads", null, (ledgers, token) => ledgers.ReadHeadsAsync(token));
+        var recent = new CachedCall<ShardHeads>(() => parts.Mediator.Send(readRecent), parts.Time);
+        var all = new CachedCall<ShardHeads>(() => parts.Mediator.Send(readAll), parts.Time);
+        routes.MapGet("/v1/heads", (GatewayCall call) => ReadAsync(recent, all, call)).Produces<HeadList>().Document(new()
         {
             Id = "ListHeads",
             Tag = "Blocks",
@@ -27,11 +29,12 @@ internal static class HeadEndpoints
         });
     }
 
-    private static async Task<IResult> ReadAsync(CachedCall<ShardHeads> heads, GatewayCall call)
+    private static async Task<IResult> ReadAsync(CachedCall<ShardHeads> recent, CachedCall<ShardHeads> whole, GatewayCall call)
     {
         var (since, (after, limit)) = (call.Query.Time("since"), call.Query.LedgerPage());
         call.Errors.ThrowIfAny();
-        var all = Details.Of((await heads.Ask().Answer.WaitAsync(call.Http.RequestAborted)).Since(since));
+        var heads = await recent.Ask().Answer.WaitAsync(call.Http.RequestAborted);
+        var all = Details.Of((heads.Covers(since) ? heads : await whole.Ask().Answer.WaitAsync(call.Http.RequestAborted)).Since(since));
         var found = all.Heads.Where(head => string.CompareOrdinal(head.Ledger.Value, after?.Value) > 0)
             .GroupBy(head => head.Ledger).Take(limit + 1).ToArray();
         return Answers.Json(new HeadList(all.Now, [.. found.Take(limit).SelectMany(shards => shards)])

@@ -68,7 +68,13 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
         AskAsync(call => call.EraseMetadataAsync(ledger, owner), cancellationToken);
 
     public Task<HeadList> ReadHeadsAsync(Timestamp? since, CancellationToken cancellationToken) =>
-        AskAsync(async call => Details.Of((await call.Ledgers.ReadHeadsAsync(cancellationToken)).Since(since)), cancellationToken);
+        AskAsync(
+            async call =>
+            {
+                var recent = await call.Ledgers.ReadRecentHeadsAsync(cancellationToken);
+                return Details.Of((recent.Covers(since) ? recent : await call.Ledgers.ReadHeadsAsync(cancellationToken)).Since(since));
+            },
+            cancellationToken);
 
     public async Task<string?> WhyNotReadyAsync(CancellationToken cancellationToken)
     {

@@ -15,6 +15,7 @@ internal sealed partial class WebhookService(
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        Webhooks.IsDelivering = true;
         using var http = WebhookTargets.Of(options).CreateClient();
         try
         {
@@ -43,7 +44,7 @@ internal sealed partial class WebhookService(
             await GuardAsync(ledger, () => StartNewAsync(webhooks, ledger, http, stop), stop);
         }
 
-        // These webhooks were deleted, or another process sends them.
+        // These webhooks were deleted, their ledger sleeps, or another process sends them.
         foreach (var (key, _) in _running.Where(one => one.Value is { Delivery.IsCompleted: true, Retries.IsCompleted: true }).ToArray())
         {
             _running.Remove(key);

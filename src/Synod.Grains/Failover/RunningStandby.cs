@@ -31,6 +31,9 @@ internal sealed class RunningStandby : IAsyncDisposable
 
     public ShardStandby Standby { get; }
 
+    /// <summary>When a poll found its ledger awake; null for a standby that was not started by a poll.</summary>
+    public long? WokenAt { get; init; }
+
     /// <summary>Completes when the first read of the chain has reached its end, or a fault that waiting does not mend.</summary>
     public Task FirstRead { get; }
 

@@ -10,7 +10,7 @@ internal sealed class ClusterLedgers(
     ILogger<GrainShard> log, ILogger<LedgerDeletions> deletionLog)
     : LedgerService
 {
-    private readonly ConcurrentDictionary<LedgerName, LedgerShards> _open = new();
+    private readonly ConcurrentDictionary<LedgerName, OpenLedger> _open = new();
     private readonly GrainShard _directory = new(grains, places, ShardKey.Directory, options, log);
     private readonly FormatGate _format = new(ports.Format, ClusterPorts.SiloTime);
 
@@ -40,7 +40,7 @@ internal sealed class ClusterLedgers(
     public override UnavailableException? WhyNotVoting => ports.Mending?.WhyNotVoting;
 
     public override async ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) =>
-        await cluster.ReadAsync(cancellationToken) with { Format = await _format.TryReadAsync() };
+        AddSleep(await cluster.ReadAsync(cancellationToken)) with { Format = await _format.TryReadAsync() };
 
     public override ValueTask RequireFormatAsync(int format, CancellationToken cancellationToken)
     {
@@ -54,6 +54,10 @@ internal sealed class ClusterLedgers(
 
     protected override IEnumerable<Shard> LedHere => shards.LedHere;
 
+    protected override AlarmWatch? Alarms => shards.Alarms;
+
+    protected override LedgerCensus? Census => shards.Census;
+
     protected override LedgerShards DirectoryShards =>
         new(new LedgerInfo(LedgerName.Directory, 1, default), [_directory], options, ports.Time);
 
@@ -63,13 +67,26 @@ internal sealed class ClusterLedgers(
             Checkpoints = ports.Checkpoints,
         };
 
-    protected override LedgerShards? FindOpen(LedgerName name) => _open.GetValueOrDefault(name);
+    protected override LedgerShards? FindOpen(LedgerName name) => _open.GetValueOrDefault(name)?.Use();
 
     protected override Task<LedgerShards> OpenAsync(LedgerInfo info) => Task.FromResult(_open.GetOrAdd(info.Name, _ =>
     {
         var all = Enumerable.Range(0, info.Shards).Select(NewShard(info)).ToArray();
-        return new LedgerShards(info, all, options, ports.Time, register: all[0]);
-    }));
+        return new OpenLedger(new LedgerShards(info, all, options, ports.Time, register: all[0]));
+    }).Use());
+
+    protected override Shard? FindLed(ShardKey shard) => shards.FindLed(shard);
+
+    protected override Task<(LedShard[] Heads, Timestamp CompleteAfter)> ListRecentAsync() => writes.ListRecentAsync();
+
+    protected override void ForgetUnused()
+    {
+        places.ForgetRanks();
+        foreach (var unused in _open.Where(one => one.Value.EndPeriod()))
+        {
+            _open.TryRemove(unused);
+        }
+    }
 
     protected override Task<LedShard[]> ListLedAsync() => writes.ListLedAsync();
 
@@ -92,4 +109,18 @@ internal sealed class ClusterLedgers(
 
     private Func<int, GrainShard> NewShard(LedgerInfo info) =>
         number => new GrainShard(grains, places, new ShardKey(info.Name, number), options, log);
+
+    private sealed class OpenLedger(LedgerShards router)
+    {
+        private bool _isUsed;
+
+        public LedgerShards Use()
+        {
+            _isUsed = true;
+            return router;
+        }
+
+        /// <summary>True if the ledger may sleep, and was not used since the last call.</summary>
+        public bool EndPeriod() => !Interlocked.Exchange(ref _isUsed, false) && router.Shards.Count == 1;
+    }
 }

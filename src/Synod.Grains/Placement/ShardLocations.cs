@@ -33,6 +33,12 @@ internal sealed class ShardLocations(LedgerSilos silos)
     /// <inheritdoc cref="LedgerSilos.HasOlder"/>
     public bool HasOlder => silos.HasOlder;
 
+    /// <summary>The silos that lead shards now. Shards move exactly when these change.</summary>
+    public SiloAddress[] Leaders => [.. silos.Active.Except(_demoted).Order()];
+
+    /// <summary>Drops the cached ranks, most of which may be those of sleeping ledgers.</summary>
+    public void ForgetRanks() => _view.Ranks.Clear();
+
     /// <summary>The silo that leads a shard; null while the cluster has no active silo.</summary>
     /// <param name="shard">The key of its grain.</param>
     public SiloAddress? LeaderOf(string shard) => RanksOf(shard) is [var first, ..] ranks

@@ -51,6 +51,9 @@ public sealed record ClusterPorts(
     /// <summary>How long a deleted ledger stays sealed before it can be purged: 30 days by default.</summary>
     public TimeSpan DeletionGrace { get; init; } = GracePeriod.Default;
 
+    /// <inheritdoc cref="ShardOptions.SleepAfter"/>
+    public TimeSpan? SleepAfter { get; init; }
+
     /// <summary>The cache of blocks that all shards share.</summary>
     internal BlockCache Cache { get; } = new();
 

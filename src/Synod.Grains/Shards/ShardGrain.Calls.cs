@@ -9,7 +9,11 @@ internal sealed partial class ShardGrain
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
         var isFence = commands is not (TransactionBatch or StepBatch) and [ChangeSetting { Name: Fencing.SettingName }];
-        if ((_shard is null ? RefuseAsDeleted() : isFence ? null : await fencing.FindRefusalAsync(cancellationToken)) is { } refusal)
+        var refusal = _shard is null ? RefuseAsDeleted() : isFence ? null : await fencing.FindRefusalAsync(cancellationToken);
+
+        // A result, not an exception, which the sender would take for a lost answer. Only this activation's thread closes the shard.
+        refusal ??= _shard!.Sleep is { IsClosed: true } ? FallingAsleep : null;
+        if (refusal is not null)
         {
             return new(commands.Select(CommandResult (_) => new CommandResult.Failed(refusal)).ToArray());
         }
@@ -86,8 +90,8 @@ internal sealed partial class ShardGrain
             : await AnswerAsync(s => s.EraseMetadataAsync(owner, cancellationToken), cancellationToken);
 
     private Task<T> AnswerAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) => question.IsLong
-        ? AnswerBesideAsync(s => s.AskAsync(question, cancellationToken), cancellationToken)
-        : AnswerAsync(s => s.AskAsync(question, cancellationToken), cancellationToken);
+        ? AnswerBesideAsync(s => s.AskAsync(question, cancellationToken), question.IsUse, cancellationToken)
+        : AnswerAsync(s => s.AskAsync(question, cancellationToken), cancellationToken, question.IsUse);
 
     private async Task<T> AnswerInTimeAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken)
     {
@@ -114,8 +118,8 @@ internal sealed partial class ShardGrain
         cancellationToken);
 
     // Long computations run on the thread pool, since the loop has only this activation's single thread.
-    private Task<T> AnswerBesideAsync<T>(Func<Shard, ValueTask<T>> ask, CancellationToken cancellationToken) =>
-        AnswerAsync(s => new ValueTask<T>(Task.Run(() => ask(s).AsTask(), cancellationToken)), cancellationToken);
+    private Task<T> AnswerBesideAsync<T>(Func<Shard, ValueTask<T>> ask, bool isUse, CancellationToken cancellationToken) =>
+        AnswerAsync(s => new ValueTask<T>(Task.Run(() => ask(s).AsTask(), cancellationToken)), cancellationToken, isUse);
 
     private static TransactionId? TransactionOf(Command command) => command switch
     {

@@ -21,7 +21,9 @@ namespace Synod.Grains;
 /// <para>
 /// Its activation calls no other silo: it needs only the chain that this silo has followed.
 /// </para>
-/// <para><see cref="SiloShards"/> activates it, and it is never collected: reservations expire without a request.</para>
+/// <para>
+/// It is never collected, since Orleans counts calls and not the loop's work. It ends when its shard moves or has fallen asleep.
+/// </para>
 /// </remarks>
 [GrainType(GrainTypes.Shard)]
 [GrainDirectory(ComputedDirectory.Name)]
@@ -42,6 +44,9 @@ internal sealed partial class ShardGrain(
     private Task _loop = Task.CompletedTask;
     private Task _keeper = Task.CompletedTask;
     private CheckpointKeeper? _checkpoints;
+
+    // The caller asks again, and so activates the grain anew.
+    private static UnavailableException FallingAsleep => new(UnavailableReason.Draining, "The ledger is falling asleep.");
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
@@ -95,6 +100,7 @@ internal sealed partial class ShardGrain(
 
         silo.Lead(_shard, _loop, _checkpoints);
         _ = ReportAsync(_shard);
+        _ = _shard.Sleep is { } sleep ? EndAfterSleepAsync(sleep) : null;
     }
 
     public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
@@ -171,6 +177,15 @@ internal sealed partial class ShardGrain(
             : new GrainShard(GrainFactory, places, new ShardKey(shard.Key.Ledger, number), options, _log)),
     ];
 
+    private async Task EndAfterSleepAsync(ShardSleep sleep)
+    {
+        await _loop;
+        if (sleep.IsClosed)
+        {
+            DeactivateOnIdle();
+        }
+    }
+
     private async Task ReportAsync(Shard shard)
     {
         try
@@ -184,10 +199,27 @@ internal sealed partial class ShardGrain(
         }
     }
 
-    /// <summary>Asks the shard once it has caught up.</summary>
-    private async Task<T> AnswerAsync<T>(Func<Shard, ValueTask<T>> ask, CancellationToken cancellationToken)
+    /// <summary>Asks the shard, which does not fall asleep meanwhile.</summary>
+    private async Task<T> AnswerAsync<T>(Func<Shard, ValueTask<T>> ask, CancellationToken cancellationToken, bool isUse = true)
     {
         var shard = _shard ?? throw RefuseAsDeleted();
+        if (shard.Sleep?.TryBeginCall() == false)
+        {
+            throw FallingAsleep;
+        }
+
+        try
+        {
+            return await AnswerWhenCurrentAsync(shard, ask, cancellationToken);
+        }
+        finally
+        {
+            shard.Sleep?.EndCall(isUse);
+        }
+    }
+
+    private async ValueTask<T> AnswerWhenCurrentAsync<T>(Shard shard, Func<Shard, ValueTask<T>> ask, CancellationToken cancellationToken)
+    {
         var confirmed = ConfirmedHeight.Receive();
         try
         {

@@ -50,11 +50,13 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     {
         (_grains, _ports, _options, _places, _readiness, _host, _logs) = (grains, ports, options, places, readiness, host, logs);
         _log = logs.CreateLogger<SiloShards>();
+        Alarms = options.SleepAfter is null ? null : new AlarmWatch(ports.Acceptors, options, ports.Clock, ports.Time);
         _gauges = new ShardGauges(() => LedHere, () => FollowedHere, () => places.Demoted.Contains(places.Here));
     }
 
-    /// <summary>The shards that are led here.</summary>
-    public IReadOnlyList<Shard> LedHere => Held(() => _led.Values.Select(led => led.Shard).OfType<Shard>());
+    /// <summary>The shards that are led here, without those that are waking or falling asleep.</summary>
+    public IReadOnlyList<Shard> LedHere =>
+        Held(() => _led.Values.Select(led => led.Shard).OfType<Shard>().Where(shard => !shard.IsInTransition));
 
     /// <summary>The status of the shards that are led here.</summary>
     public LedShard[] LedStatus => [.. LedHere.Select(shard => shard.Status)];
@@ -71,7 +73,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
             return new ShardsHealth(
                 led.Select(shard => shard.Failure).FirstOrDefault(why => why is not null),
                 led.Select(shard => shard.TurnTime).DefaultIfEmpty().Max(),
-                FollowedHere.All(standby => !standby.IsBehind) && !led.Any(shard => IsElsewhere(shard.Key)));
+                !Lagging.Any() && !led.Any(shard => IsElsewhere(shard.Key)));
         }
     }
 
@@ -79,14 +81,14 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     public TimeSpan AheadOfClock => LedHere.Select(shard => shard.AheadOfClock).DefaultIfEmpty().MaxBy(ahead => ahead.Duration());
 
     /// <summary>How many shards all ledgers have, as far as this silo has read the directory.</summary>
-    public int Known => _ledgers.Values.Where(ledger => !ledger.IsDeleted).Sum(ledger => ledger.Shards);
+    public int Known => Census is { } census ? census.Count + census.Spread.Sum(ledger => ledger.Shards - 1) : 0;
 
     /// <summary>The deletions in this silo's copy of the directory; null while it has none.</summary>
     public IReadOnlyDictionary<LedgerName, LedgerDeletion>? Deletions => FindFollowed(ShardKey.Directory)?.Standby.Deletions
         ?? Held<Led?>(() => [_led.GetValueOrDefault(ShardKey.Directory)])[0]?.Shard?.Deletions;
 
     /// <summary>A ledger; null if this silo has not read of it yet.</summary>
-    public LedgerInfo? Find(LedgerName ledger) => _ledgers.GetValueOrDefault(ledger);
+    public LedgerInfo? Find(LedgerName ledger) => LedgersSleep ? FindListed(ledger) : _ledgers.GetValueOrDefault(ledger);
 
     /// <summary>True if this silo has read a ledger's tombstone. Its shards must not be opened, since an empty one begins anew.</summary>
     public bool IsDeleted(LedgerName ledger)
@@ -212,6 +214,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     {
         Follow(ShardKey.Directory);
         await FirstReadsAsync(cancellationToken);
+        await PollFirstAsync(cancellationToken);
         await LookAsync(isHeld);
         await FirstReadsAsync(cancellationToken);
     }
@@ -256,6 +259,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         {
             await LookAsync(_places.IsHeldHere);
             WakeOwn();
+            NoteMoves();
             LookAtDisk();
         }
         catch (Exception e)
@@ -273,9 +277,10 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
             return;
         }
 
+        Array.ForEach([.. _waking.Where(call => call.Value.IsCompleted)], call => _waking.Remove(call.Key));
         foreach (var key in Held(() => _followed.Keys).Where(key => _places.Here.Equals(_places.LeaderOf(key.ToString()))))
         {
-            if (_waking.GetValueOrDefault(key) is null or { IsCompleted: true })
+            if (!_waking.ContainsKey(key))
             {
                 _waking[key] = WakeAsync(key);
             }
@@ -283,8 +288,9 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     }
 
     // After a failure the shard is still followed, and the next look tries again.
-    private async Task WakeAsync(ShardKey key) => await ((Task)_grains.GetGrain<IShardGrain>(key.ToString()).HeadAsync(_stopping.Token))
-        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    private async Task WakeAsync(ShardKey key) =>
+        await ((Task)_grains.GetGrain<IShardGrain>(key.ToString()).AskAsync(new VisitShard(), _stopping.Token))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>
     /// Makes the silo leave if it cannot write the index of a shard that it leads, and is not demoted for that. Leaving is safe: no vote
@@ -314,9 +320,8 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     /// <summary>Starts following the shards assigned to this silo, and gives up those assigned to others.</summary>
     private async Task LookAsync(Func<string, bool> isHeld)
     {
-        await ReadLedgersAsync();
-        var all = _ledgers.SelectMany(
-            ledger => Enumerable.Range(0, ledger.Value.Shards).Select(number => new ShardKey(ledger.Key, number)));
+        await (LedgersSleep ? Task.CompletedTask : ReadLedgersAsync());
+        var all = LedgersSleep ? ListAwake() : _ledgers.Values.SelectMany(ShardsOf);
         var held = all.Where(key => isHeld(key.ToString())).Append(ShardKey.Directory).ToHashSet();
         RunningStandby[] left;
         Led[] moved;
@@ -383,7 +388,10 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
                     FirstSet = Find(key.Ledger)?.FirstSet ?? default,
                 };
                 var standby = new ShardStandby(key, ports, _options, _logs.CreateLogger<ShardStandby>());
-                _followed[key] = new RunningStandby(standby, _replays, ClusterPorts.SiloTime);
+                _followed[key] = new RunningStandby(standby, _replays, ClusterPorts.SiloTime)
+                {
+                    WokenAt = _readiness.NotJoined is null && MaySleep(key) ? ClusterPorts.SiloTime.GetTimestamp() : null,
+                };
             }
         }
     }

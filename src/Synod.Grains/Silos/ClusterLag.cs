@@ -19,7 +19,7 @@ internal sealed class ClusterLag
     /// <summary>Why a failover would be slow now; null if it would not.</summary>
     public async ValueTask<UnavailableException?> FindAsync(CancellationToken cancellationToken) =>
         (await _lag.Ask().Answer.WaitAsync(cancellationToken)).Any?.Problem
-        ?? (_shards.FollowedHere.FirstOrDefault(standby => standby.IsBehind) is { } late
+        ?? (_shards.Lagging.FirstOrDefault() is { } late
             ? new UnavailableException(UnavailableReason.Starting, $"This silo has not caught up with {late.Key}.")
             : null);
 

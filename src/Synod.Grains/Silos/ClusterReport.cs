@@ -6,7 +6,7 @@ namespace Synod.Grains;
 /// <summary>Collects the status of the cluster from the reports of all silos.</summary>
 internal sealed class ClusterReport(
     IGrainFactory grains, LedgerSilos silos, ShardLocations places, SiloReadiness readiness, SiloReport own,
-    ClusterPorts ports, ShardOptions options)
+    SiloShards shards, ClusterPorts ports, ShardOptions options)
 {
     // A silo may itself wait for an acceptor that hangs.
     private readonly TimeSpan _timeout = options.AcceptorTimeout + TimeSpan.FromSeconds(1);
@@ -32,9 +32,18 @@ internal sealed class ClusterReport(
     }
 
     /// <summary>Asks each silo once. The report of a silo that does not answer has no version.</summary>
-    public Task<ProcessStatus[]> ReadReportsAsync(CancellationToken cancellationToken) => Task.WhenAll(
-        silos.Possible.OrderBy(member => member.SiloAddress.Endpoint.ToString(), StringComparer.Ordinal)
+    public async Task<ProcessStatus[]> ReadReportsAsync(CancellationToken cancellationToken)
+    {
+        var reports = await Task.WhenAll(silos.Possible.OrderBy(member => member.SiloAddress.Endpoint.ToString(), StringComparer.Ordinal)
             .Select(member => AskAsync(member, cancellationToken)));
+
+        // The standby of a ledger that has fallen asleep remains until the next poll. That ledger lacks no leader.
+        var led = reports.SelectMany(report => report.Led, (_, shard) => shard.Key).ToHashSet();
+        return Array.ConvertAll(reports, report => report with
+        {
+            Followed = [.. report.Followed.Where(one => led.Contains(one.Key) || !shards.MaySleep(one.Key))],
+        });
+    }
 
     private async Task<ProcessStatus> AskAsync(ClusterMember member, CancellationToken cancellationToken)
     {
@@ -89,6 +98,10 @@ internal interface ISiloGrain : IGrainWithStringKey
     [Alias("led")]
     Task<LedShard[]> LedAsync();
 
+    /// <summary>Those, and its <see cref="AlarmWatch.Remembered"/> ones. Only called while ledgers sleep, so no older silo is.</summary>
+    [Alias("recent")]
+    Task<(LedShard[] Heads, Timestamp CompleteAfter)> RecentAsync();
+
     /// <summary>Answers a heartbeat with the silo's own.</summary>
     [Alias("beat")]
     Task<Heartbeat> BeatAsync(Heartbeat beat, CancellationToken cancellationToken);
@@ -104,16 +117,24 @@ internal sealed class SiloGrain(SiloReport report, SiloShards shards, SiloHeartb
 
     public Task<LedShard[]> LedAsync() => Task.FromResult(shards.LedStatus);
 
+    public Task<(LedShard[] Heads, Timestamp CompleteAfter)> RecentAsync()
+    {
+        // In this order: a shard is remembered before it falls asleep.
+        var led = shards.LedStatus;
+        var (asleep, completeAfter) = shards.Alarms?.Remembered ?? ([], default);
+        return Task.FromResult<(LedShard[], Timestamp)>(([.. led, .. asleep], completeAfter));
+    }
+
     public Task<Heartbeat> BeatAsync(Heartbeat beat, CancellationToken cancellationToken) => Task.FromResult(heartbeats.Answer(beat));
 }
 
 /// <summary>The report of this silo for load balancers and operators.</summary>
 internal sealed class SiloReport(
     SiloShards shards, SiloReadiness readiness, SiloRepair repair, SiloHeartbeats heartbeats, ShardLocations places, ClusterPorts ports,
-    SiloFencing fencing, SiloDeletions deletions, ShardOptions options)
+    SiloFencing fencing, SiloDeletions deletions, SiloSleep sleep, ShardOptions options)
     : IDisposable
 {
-    private readonly TroubleGauge _gauge = new(() => TroublesOf(ports, repair, shards, fencing, deletions));
+    private readonly TroubleGauge _gauge = new(() => TroublesOf(ports, repair, shards, fencing, deletions, sleep));
     private readonly AcceptorCheck _quorum = new(
         ports.Acceptors, options.AcceptorTimeout, ports.Time, number => repair.Votes?.Lost.GetValueOrDefault(number));
 
@@ -124,10 +145,11 @@ internal sealed class SiloReport(
         .. shards.LedHere.SelectMany(shard => shard.Damage).Select(damage => $"{damage}"),
         .. WebhookTrouble.WarningsOf(shards.LedHere),
         .. heartbeats.Warnings,
+        .. LedgerService.AdviseSleep(ports.Acceptors, options, shards.FindLed(ShardKey.Directory)?.Census),
     ];
 
     /// <summary>The silo's work in the background that fails now.</summary>
-    public IReadOnlyList<Trouble> Troubles => TroublesOf(ports, repair, shards, fencing, deletions);
+    public IReadOnlyList<Trouble> Troubles => TroublesOf(ports, repair, shards, fencing, deletions, sleep);
 
     /// <summary>Why the silo does not answer requests; null if it does.</summary>
     public async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
@@ -159,13 +181,14 @@ internal sealed class SiloReport(
     public void Dispose() => _gauge.Dispose();
 
     private static IReadOnlyList<Trouble> TroublesOf(
-        ClusterPorts ports, SiloRepair repair, SiloShards shards, SiloFencing fencing, SiloDeletions deletions) =>
+        ClusterPorts ports, SiloRepair repair, SiloShards shards, SiloFencing fencing, SiloDeletions deletions, SiloSleep sleep) =>
     [
         .. ProcessTroubles.Of(
             ports.Acceptors, repair.Votes,
             [.. shards.LedHere.SelectMany(shard => shard.Troubles), .. shards.FollowedHere.SelectMany(standby => standby.Troubles)]),
         .. fencing.Fencing?.Troubles ?? [],
         .. deletions.Troubles,
+        .. sleep.Troubles,
     ];
 
     private async ValueTask<string?> FindSilentAcceptorAsync(CancellationToken cancellationToken) =>

@@ -29,6 +29,24 @@ internal sealed class ClusterWrites
         return [.. led.SelectMany(shards => shards), .. _shards.LedStatus];
     }
 
+    /// <summary>The awake shards of all silos, and those that have fallen asleep there: see <see cref="AlarmWatch.Remembered"/>.</summary>
+    public async Task<(LedShard[] Heads, Timestamp CompleteAfter)> ListRecentAsync()
+    {
+        var all = await Task.WhenAll(_silos.Active.Except(_places.Demoted).Union([_places.Here]).Select(async silo =>
+        {
+            try
+            {
+                return await _grains.GetGrain<ISiloGrain>(silo.ToParsableString()).RecentAsync().WaitAsync(Timeouts.Acceptor, _time);
+            }
+            catch (Exception)
+            {
+                // The stored heads stand in for those that it remembers.
+                return (Heads: [], CompleteAfter: Timestamp.Max);
+            }
+        }));
+        return ([.. all.SelectMany(one => one.Heads)], all.Max(one => one.CompleteAfter));
+    }
+
     private static bool IsOfLedger(LedShard shard) => shard.Key != ShardKey.Directory;
 
     private async Task<UnavailableException?> FindProblemAsync()

@@ -18,11 +18,14 @@ internal sealed record ShardLag(ShardKey Shard, string Silo, ulong Height, ulong
     /// <summary>Finds the lags in the reports of all silos.</summary>
     /// <param name="reports">The reports.</param>
     /// <param name="holdersOf">The addresses of a shard's leader and of its standby.</param>
+    /// <remarks>A shard that has just woken has none. Otherwise steady wakings would hold up a rolling update for ever.</remarks>
     public static ShardLag[] In(IReadOnlyList<ProcessStatus> reports, Func<ShardKey, IEnumerable<string>> holdersOf) =>
     [
         .. from report in reports
-           from held in report.Followed.Concat(report.Led.Select(led => (led.Key, led.Height)))
-           group (report.Name, held.Height) by held.Key into shard
+           from held in report.Followed.Select(one => (one.Key, one.Height, HasJustWoken: false))
+               .Concat(report.Led.Select(led => (led.Key, led.Height, led.HasJustWoken)))
+           group (report.Name, held.Height, held.HasJustWoken) by held.Key into shard
+           where !shard.Any(one => one.HasJustWoken)
            let tip = shard.Max(one => one.Height)
            from silo in holdersOf(shard.Key)
            let height = shard.FirstOrDefault(one => one.Name == silo).Height

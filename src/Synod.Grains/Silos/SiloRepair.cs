@@ -6,7 +6,8 @@ namespace Synod.Grains;
 internal sealed class SiloRepair(ClusterPorts ports, SiloShards shards, ILogger<VoteRepair> log) : SiloLoop
 {
     /// <summary>Null for a store that is not repaired.</summary>
-    public VoteRepair? Votes { get; } = ports.Mending is { } mending ? new(mending, () => shards.LedHere, log) : null;
+    public VoteRepair? Votes { get; } =
+        ports.Mending is { } mending ? new(mending, () => shards.LedHere, log) { LedgersSleep = shards.Alarms is not null } : null;
 
     protected override Task RunAsync(CancellationToken stop) => Votes?.RunAsync(stop) ?? Task.CompletedTask;
 }

@@ -24,7 +24,8 @@ internal record struct FollowedSurrogate(LedgerName Ledger, int Shard, ulong Hei
 
 [GenerateSerializer, Immutable, Alias("synod.LedShard")]
 internal record struct LedShardSurrogate(
-    LedgerName Ledger, int Shard, Trouble? Trouble, ulong Height, Timestamp Timestamp, TimeSpan AheadOfClock, int Waiting);
+    LedgerName Ledger, int Shard, Trouble? Trouble, ulong Height, Timestamp Timestamp, TimeSpan AheadOfClock, int Waiting,
+    bool HasJustWoken);
 
 [RegisterConverter]
 internal sealed class ProcessStatusConverter : IConverter<ProcessStatus, ProcessStatusSurrogate>
@@ -58,9 +59,12 @@ internal sealed class LedShardConverter : IConverter<LedShard, LedShardSurrogate
 {
     public LedShard ConvertFromSurrogate(in LedShardSurrogate surrogate) => new(
         new ShardKey(surrogate.Ledger, surrogate.Shard), surrogate.Trouble?.Exception, surrogate.Height, surrogate.Timestamp,
-        surrogate.AheadOfClock, surrogate.Waiting);
+        surrogate.AheadOfClock, surrogate.Waiting)
+    {
+        HasJustWoken = surrogate.HasJustWoken,
+    };
 
     public LedShardSurrogate ConvertToSurrogate(in LedShard value) => new(
         value.Key.Ledger, value.Key.Number, Trouble.Of(value.Unavailable), value.Height, value.Timestamp, value.AheadOfClock,
-        value.Waiting);
+        value.Waiting, value.HasJustWoken);
 }

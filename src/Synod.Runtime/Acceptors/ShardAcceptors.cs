@@ -38,6 +38,9 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
     /// <summary>The base set, and the next one if the change is binding.</summary>
     public IReadOnlyList<AcceptorSet> InUse => Current is var sets && sets.Next is { } next ? [sets.Base, next] : [sets.Base];
 
+    /// <summary>The last of the sets <see cref="InUse"/>.</summary>
+    public AcceptorSet Newest => Current is var sets && sets.Next is { } next ? next : sets.Base;
+
     private AcceptorSetId FirstSet { get; }
 
     private Sets Current => _sets is { } sets && ReferenceEquals(sets.Plan, store.Plan) ? sets : Rebuild();

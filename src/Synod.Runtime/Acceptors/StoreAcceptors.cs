@@ -20,6 +20,9 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
     /// <inheritdoc/>
     public AcceptorPlan Plan => _plan;
 
+    /// <inheritdoc/>
+    public virtual bool KeepsAlarms => false;
+
     /// <summary>How often a service reads the plan.</summary>
     public virtual TimeSpan PollInterval { get; } = TimeSpan.FromSeconds(0.5);
 
@@ -53,6 +56,9 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
 
     /// <summary>The votes of an acceptor; null if it is lost, or not in the plan.</summary>
     public abstract ISlotStore? VotesOf(int number);
+
+    /// <inheritdoc/>
+    public virtual IAlarmStore? AlarmsOf(int number) => VotesOf(number)?.Alarms;
 
     /// <summary>Why an acceptor of the plan is known to be lost, for an operator; null if it is not. It asks no network.</summary>
     public virtual string? WhyLost(int number) => null;
@@ -186,6 +192,8 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
     private sealed class FixedVotes(IReadOnlyList<ISlotStore?> votes) : StoreAcceptors("0", AcceptorPlan.First(votes.Count))
     {
         public override (string Store, string Place)? CommandArguments => null;
+
+        public override bool KeepsAlarms { get; } = votes.All(one => one is null || one.Alarms is not null);
 
         public override ISlotStore? VotesOf(int number) => votes[number - 1];
 

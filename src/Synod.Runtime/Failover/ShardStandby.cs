@@ -74,6 +74,9 @@ public sealed class ShardStandby
     /// <summary>The ledgers that the shard lists, if it is the directory's.</summary>
     public IReadOnlyList<LedgerInfo> Ledgers => Chain.Read(LedgerInfo.ListedIn);
 
+    /// <inheritdoc cref="Shard.Census"/>
+    public LedgerCensus Census => Chain.Read(LedgerCensus.In);
+
     /// <inheritdoc cref="ShardState.Deletions"/>
     public IReadOnlyDictionary<LedgerName, LedgerDeletion> Deletions => Chain.Read(state => state.Deletions);
 
@@ -86,6 +89,9 @@ public sealed class ShardStandby
 
     /// <summary>The state and the index.</summary>
     internal ShardChain Chain { get; }
+
+    /// <inheritdoc cref="Shard.FindListed"/>
+    public LedgerInfo? FindListed(LedgerName name) => Chain.Read(state => LedgerInfo.FindIn(state, name));
 
     /// <summary>Receives a block that the leader proposes. The block may never be chosen, and may be dropped here.</summary>
     public void Hear(ulong height, ReadOnlyMemory<byte> block)

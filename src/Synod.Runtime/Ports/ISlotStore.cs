@@ -21,6 +21,9 @@ namespace Synod.Runtime;
 /// </remarks>
 public interface ISlotStore
 {
+    /// <summary>The acceptor's alarms; null if it keeps none, so that its ledgers cannot sleep.</summary>
+    IAlarmStore? Alarms => null;
+
     /// <summary>Reads a slot's record; null if the slot was never written.</summary>
     /// <exception cref="CorruptRecordException">The record is there and its bytes are wrong.</exception>
     /// <exception cref="StoreException">The store cannot be read now.</exception>

@@ -12,6 +12,12 @@ public interface IStoreAcceptors
     /// <summary>The newest plan that this process has read. Its revision never goes back.</summary>
     AcceptorPlan Plan { get; }
 
+    /// <summary>True if the acceptors keep alarms. Leaders then write them, whether or not their own ledgers sleep.</summary>
+    bool KeepsAlarms => false;
+
+    /// <summary>The alarms of an acceptor of the plan; null if it is lost.</summary>
+    IAlarmStore? AlarmsOf(int number) => null;
+
     /// <summary>Opens an acceptor of the plan for a shard; null if it is lost.</summary>
     IAcceptor? Open(int number, ShardKey shard);
 
@@ -66,6 +72,12 @@ public sealed class AcceptorView(IStoreAcceptors store, Func<int, ShardKey, IAcc
 
     /// <inheritdoc/>
     public AcceptorPlan Plan => store.Plan;
+
+    /// <inheritdoc/>
+    public bool KeepsAlarms => store.KeepsAlarms;
+
+    /// <inheritdoc/>
+    public IAlarmStore? AlarmsOf(int number) => store.AlarmsOf(number);
 
     /// <inheritdoc/>
     public IAcceptor? Open(int number, ShardKey shard) => open(number, shard);

@@ -72,7 +72,7 @@ public sealed record ShardOptions
     /// <summary>How long after its seal a ledger cannot be purged.</summary>
     public TimeSpan DeletionGrace { get; init; } = GracePeriod.Default;
 
-    /// <summary>How long after its last call a ledger falls asleep; null if all ledgers stay awake.</summary>
+    /// <summary>How long after its last call a ledger falls asleep (docs/internals/sleeping.md); null if all ledgers stay awake.</summary>
     public TimeSpan? SleepAfter { get; init; }
 
     /// <summary>The reaction when another proposer has taken over.</summary>

@@ -65,7 +65,7 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
             for (var (pause, written) = (IdlePause, ports.Time.GetTimestamp()); ;)
             {
                 // Read before the pause: after it, the votes that were on their way to the slowest acceptor have arrived.
-                _decided = ports.Machine?.Decided ?? HeightsOfLed();
+                _decided = ports.Machine?.Decided ?? await AddSleepingAsync(HeightsOfLed(), stop);
                 await Task.Delay(pause, ports.Time, stop);
                 var cost = await RoundAsync(stop);
 
@@ -228,7 +228,7 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
         [
             .. Trouble.Of(BackgroundWork.Mending, Own.Select(own => FindingsOf(own).Undestroyed?.Why)),
             .. Trouble.Of(BackgroundWork.Mending, ports.Machine?.Failures ?? []),
-            .. Trouble.Of(BackgroundWork.Check, _unwritten, Overdue),
+            .. Trouble.Of(BackgroundWork.Check, _unwritten, _unwalked, Overdue),
         ];
 
         // A text may have a count that changes with each round, so a work is logged only when its failure begins.

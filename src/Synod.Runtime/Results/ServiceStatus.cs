@@ -15,6 +15,9 @@ public sealed record ServiceStatus(IReadOnlyList<ProcessStatus> Processes)
     /// <summary>The store's declared format; null if unknown.</summary>
     public int? Format { get; init; }
 
+    /// <summary>How many ledgers sleep; null unless they do. <see cref="Shards"/> leaves those out.</summary>
+    public SleepStatus? Sleep { get; init; }
+
     /// <summary>Warnings about its storage, for operators. With several processes, each warning names its process.</summary>
     public IReadOnlyList<string> Warnings { get; } = LinesOf(Processes, process => process.Warnings);
 
@@ -53,6 +56,13 @@ public sealed record ServiceStatus(IReadOnlyList<ProcessStatus> Processes)
         }
     }
 }
+
+/// <summary>The ledgers of a service that lets them sleep.</summary>
+/// <param name="Awake">How many are awake.</param>
+/// <param name="Asleep">How many sleep.</param>
+/// <param name="Overdue">How many sleep although their timed work was due over a minute ago.</param>
+/// <param name="SweptKey">The id of the signing key that every ledger has changed to; null while a sweep is under way.</param>
+public sealed record SleepStatus(int Awake, int Asleep, int Overdue, string? SweptKey);
 
 /// <summary>A process's report of its own status.</summary>
 /// <param name="Name">The address of a silo, or <see cref="Server"/>.</param>
@@ -114,6 +124,9 @@ public sealed record Copies(IReadOnlyList<(int Number, string? Problem)> Accepto
 public sealed record LedShard(
     ShardKey Key, UnavailableException? Unavailable, ulong Height, Timestamp Timestamp, TimeSpan AheadOfClock, int Waiting)
 {
+    /// <summary>True for a shard that has woken so recently that it may have no standby yet.</summary>
+    public bool HasJustWoken { get; init; }
+
     /// <summary>
     /// Why no ledger takes writes; null if one does, or is starting. If there are no ledgers, the directory's shard decides.
     /// </summary>

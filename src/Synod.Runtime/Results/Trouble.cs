@@ -47,6 +47,9 @@ public enum BackgroundWork
 
     /// <summary>The runs of <c>synod backup</c>: saving the keys, and removing erased data.</summary>
     Backup,
+
+    /// <summary>Waking the ledgers whose work is due, and the sweep over all ledgers.</summary>
+    Sleep,
 }
 
 /// <summary>Work in the background that fails now.</summary>

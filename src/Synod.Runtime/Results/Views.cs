@@ -43,6 +43,10 @@ public sealed record LedgerInfo(LedgerName Name, int Shards, Timestamp CreatedAt
     internal static IReadOnlyList<LedgerInfo> ListedIn(ShardState state) =>
         [.. state.LedgerNamesFrom("").Select(name => Of(state.Ledgers[LedgerName.Parse(name)], state))];
 
+    /// <summary>The ledger of a name that a shard lists; null for none.</summary>
+    internal static LedgerInfo? FindIn(ShardState state, LedgerName name) =>
+        state.Ledgers.TryGetValue(name, out var entry) ? Of(entry, state) : null;
+
     /// <summary>One of the ledgers that a shard lists.</summary>
     internal static LedgerInfo Of(LedgerCreated entry, ShardState state) => new(entry.Name, entry.Shards, entry.Timestamp)
     {

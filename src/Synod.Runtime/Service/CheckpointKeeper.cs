@@ -12,15 +12,27 @@ public sealed class CheckpointKeeper(Shard shard, ICheckpointLog log, TimeProvid
 
     private ulong _kept;
 
-    /// <summary>Runs until it is cancelled, and up to a minute longer.</summary>
+    /// <summary>Runs until it is cancelled. The shard does not fall asleep before its newest checkpoint is kept.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        while (!cancellationToken.IsCancellationRequested)
+        shard.Sleep?.PrepareAsync = async () =>
         {
             await KeepAsync();
+            return _kept >= shard.Status.Height;
+        };
+        try
+        {
+            while (true)
+            {
+                await KeepAsync();
 
-            // Without the token: a cancelled delay would continue on the thread pool, not on the caller's scheduler.
-            await Task.Delay(Period, time, CancellationToken.None);
+                // Awaited directly: after a cancellation, a continuation would run on the thread pool, not on the caller's scheduler.
+                await Task.Delay(Period, time, cancellationToken);
+            }
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            // The shard has ended.
         }
     }
 

@@ -104,6 +104,11 @@ internal sealed class DeletionKeeper(LedgerDeletions steps, DeletionPorts ports,
     {
         _purges.TryAdd(deletion.Name, new LedgerPurge(deletion, ports.Acceptors, ports.Options.AcceptorTimeout, ports.Time));
         await _purges[deletion.Name].RunAsync(stop);
+        if (ports.Acceptors.KeepsAlarms)
+        {
+            await new StoreAlarms(ports.Acceptors, ports.Options.AcceptorTimeout, ports.Time).DropAsync(deletion.Name, stop);
+        }
+
         await steps.TryWriteAsync(new ChangeLedgerState(deletion.Name, LedgerState.Purged, deletion.Step + 1), stop);
         _purges.Remove(deletion.Name);
 

@@ -22,7 +22,8 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     private readonly CancellationTokenSource _draining = new();
     private readonly ConcurrentDictionary<LedgerName, OpenLedger> _ledgers = new();
 
-    // Not a ConcurrentBag: its items are rooted in thread-local storage, which would keep everything that they refer to alive.
+    // The loops beside those of the ledgers. Not a ConcurrentBag: its items are rooted in thread-local storage, which would keep
+    // everything that they refer to alive.
     private readonly ConcurrentQueue<Task> _loops = [];
     private readonly ConcurrentDictionary<ShardKey, CheckpointKeeper> _keepers = new();
     private readonly SemaphoreSlim _opening = new(1);
@@ -47,10 +48,12 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         _logs = logs;
         _unavailable = _starting;
         _format = new FormatGate(ports.Format, ports.Time);
+        _alarms = options.SleepAfter is null ? null : new AlarmWatch(ports.Store, options, _clock, ports.Time);
         _directory = NewShard(ShardKey.Directory, new ShardLayout(1));
         _quorum = new AcceptorCheck(ports.Store, options.AcceptorTimeout, ports.Time, number => _repair?.Lost.GetValueOrDefault(number));
         _leadership = new CachedCall<UnavailableException?>(ConfirmLeadershipAsync, ports.Time);
         _repair = ports.Mending is { } mending ? new VoteRepair(mending, () => Shards, logs.CreateLogger<VoteRepair>()) : null;
+        _repair?.LedgersSleep = _alarms is not null;
         _fencing = ports.Followers is not { } probe ? null : new Fencing(
             ports.OriginPrefix, probe, () => LedHere.Prepend(_directory), () => [], _ => Task.FromResult<LedgerService>(this),
             logs.CreateLogger<Fencing>());
@@ -61,7 +64,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         _fencing?.Fence
         ?? _unavailable
         ?? Shards.Select(shard => shard.Unavailable).FirstOrDefault(ConcernsAll)
-        ?? LedShard.WhyNoWrites(Shards.Select(shard => shard.Status));
+        ?? FindWhyNoWrites();
 
     /// <inheritdoc/>
     public override TimeSpan AheadOfClock => Shards.Select(shard => shard.AheadOfClock).MaxBy(ahead => ahead.Duration());
@@ -71,14 +74,14 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     [
         .. _ports.Warnings, .. _ports.PassingWarnings().Union(Troubles.Select(trouble => trouble.Text)),
         .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()),
-        .. WebhookTrouble.WarningsOf(Shards),
+        .. WebhookTrouble.WarningsOf(Shards), .. AdviseSleep(_ports.Store, _options, Census),
     ];
 
     /// <inheritdoc/>
     public override IReadOnlyList<Trouble> Troubles =>
     [
         .. ProcessTroubles.Of(_ports.Store, _repair, Shards.SelectMany(shard => shard.Troubles)),
-        .. Trouble.Of(BackgroundWork.Members, Lies), .. _fencing?.Troubles ?? [], .. DeletionTroubles,
+        .. Trouble.Of(BackgroundWork.Members, Lies), .. _fencing?.Troubles ?? [], .. DeletionTroubles, .. SleepTroubles,
     ];
 
     /// <inheritdoc/>
@@ -100,7 +103,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         ?? await _leadership.Ask().Answer.WaitAsync(cancellationToken);
 
     /// <inheritdoc/>
-    public override async ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) => new([
+    public override async ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) => AddSleep(new([
         new ProcessStatus(ProcessStatus.Server, await CheckAsync(cancellationToken))
         {
             Copies = await _quorum.ReadAsync(cancellationToken),
@@ -112,29 +115,20 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         }])
     {
         Format = await _format.TryReadAsync(),
-    };
+    });
 
     /// <inheritdoc/>
     public override ValueTask RequireFormatAsync(int format, CancellationToken cancellationToken)
     {
         ThrowIfUnavailable();
-
-        // Servers do not tell each other their versions, so any other one may be older.
-        return _format.RequireAsync(
-            format,
-            async () => (Processes is null ? [] : await Processes.OthersAsync(cancellationToken))
-                .Where(other => other.IsAlive).Select(other => $"{ProcessStatus.Server} {other.Number}"),
-            cancellationToken);
+        return RaiseFormatAsync(format, cancellationToken);
     }
 
     /// <summary>The processes of the store, among which this one is registered; null if it is alone.</summary>
     public IStoreProcesses? Processes { get; set; }
 
-    /// <summary>All shards, the directory's first.</summary>
-    public IEnumerable<Shard> Shards => _ledgers.Values
-        .OrderBy(l => l.Router.Info.Name.Value, StringComparer.Ordinal)
-        .SelectMany(l => l.Shards)
-        .Prepend(_directory);
+    /// <summary>All awake shards, the directory's first.</summary>
+    public IEnumerable<Shard> Shards => OpenShards.Where(shard => !shard.IsInTransition);
 
     /// <inheritdoc/>
     protected override ICheckpointSigner Signer => _ports.Signer;
@@ -143,13 +137,21 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     protected override IShard Directory => _directory;
 
     /// <inheritdoc/>
-    protected override IEnumerable<Shard> LedHere => _ledgers.SelectMany(ledger => ledger.Value.Shards);
+    protected override IEnumerable<Shard> LedHere =>
+        _ledgers.SelectMany(ledger => ledger.Value.Shards).Where(shard => !shard.IsInTransition);
 
     /// <inheritdoc/>
     protected override LedgerShards DirectoryShards =>
         new(new LedgerInfo(LedgerName.Directory, 1, default), [_directory], _options, _ports.Time);
 
-    /// <summary>Recovers all shards of all ledgers, which fences their previous leader.</summary>
+    private IEnumerable<Shard> OpenShards => _ledgers.Values
+        .OrderBy(l => l.Router.Info.Name.Value, StringComparer.Ordinal)
+        .SelectMany(l => l.Shards)
+        .Prepend(_directory);
+
+    private IEnumerable<Task> Loops => _loops.Concat(_ledgers.Values.SelectMany(ledger => ledger.Loops));
+
+    /// <summary>Recovers the shards of all ledgers that cannot sleep, which fences their previous leader.</summary>
     /// <returns>How each shard was recovered, the directory's first.</returns>
     /// <exception cref="UnavailableException">A shard has a fault that needs an operator.</exception>
     public async Task<IReadOnlyList<KeyValuePair<ShardKey, ShardRecovery>>> StartAsync(CancellationToken cancellationToken)
@@ -159,15 +161,17 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         _loops.Enqueue(KeepAcceptorsAsync(
             _ports.Store, _ports.Mending?.CopyNotes, _ports.Format, _options, _ports.Entropy, _ports.Time, _logs.CreateLogger<Shard>(),
             _draining.Token));
-        _ = Run(_directory, _drained.Token);
+        _loops.Enqueue(Run(_directory, _drained.Token));
         await _directory.Recovered.WaitAsync(cancellationToken);
-        foreach (var info in (await _directory.LedgersAsync(cancellationToken)).Where(ledger => !ledger.IsDeleted))
+        var sleep = await PrepareSleepAsync(cancellationToken);
+        var ledgers = LetsLedgersSleep ? Census.AlwaysAwake : await _directory.LedgersAsync(cancellationToken);
+        foreach (var info in ledgers.Where(ledger => !ledger.IsDeleted))
         {
             Open(info);
         }
 
         var recovered = new List<KeyValuePair<ShardKey, ShardRecovery>>();
-        foreach (var shard in Shards)
+        foreach (var shard in OpenShards)
         {
             recovered.Add(new(shard.Key, await shard.Recovered.WaitAsync(cancellationToken)));
 
@@ -177,6 +181,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
 
         // Marks the service as available, unless a drain has begun in the meantime.
         Interlocked.CompareExchange(ref _unavailable, null, _starting);
+        _loops.Enqueue(sleep?.RunAsync(_ports.Time, _draining.Token) ?? Task.CompletedTask);
         if (_directory.Deletions.Count > 0)
         {
             WakeDeletions();
@@ -230,7 +235,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         await _opening.WaitAsync();
         try
         {
-            foreach (var shard in Shards)
+            foreach (var shard in OpenShards)
             {
                 shard.Drain();
             }
@@ -240,7 +245,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
             _opening.Release();
         }
 
-        await Task.WhenAll(_loops);
+        await Task.WhenAll(Loops);
         _drained.Cancel();
         await _mends;
     }
@@ -257,13 +262,13 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         _crash.Cancel();
         _draining.Cancel();
         _drained.Cancel();
-        await Task.WhenAll(_loops.Append(_mends)).ContinueWith(
+        await Task.WhenAll(Loops.Append(_mends)).ContinueWith(
             static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Current);
     }
 
     /// <inheritdoc/>
     protected override LedgerShards? FindOpen(LedgerName name) =>
-        _ledgers.TryGetValue(name, out var ledger) ? ledger.Router : null;
+        _ledgers.TryGetValue(name, out var ledger) && !ledger.IsClosed ? ledger.Router : null;
 
     /// <inheritdoc/>
     protected override async Task<LedgerShards> OpenAsync(LedgerInfo info)
@@ -282,7 +287,16 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
             _opening.Release();
         }
 
-        await Task.WhenAll(ledger.Shards.Select(s => s.Recovered));
+        if (ledger.IsClosed)
+        {
+            // It is falling asleep, and is forgotten when its loop has ended.
+            await Task.WhenAll(ledger.Loops);
+            return await OpenAsync(info);
+        }
+
+        await (ledger.Router.Shards[0] is WakingShard waking
+            ? waking.AskAsync(new VisitShard(), CancellationToken.None).AsTask()
+            : (Task)Task.WhenAll(ledger.Shards.Select(s => s.Recovered)));
         return ledger.Router;
     }
 
@@ -304,6 +318,13 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     private static bool ConcernsAll(UnavailableException? why) =>
         why is { Reason: UnavailableReason.NoQuorum or UnavailableReason.Fenced or UnavailableReason.Standby };
 
+    // Servers do not tell each other their versions, so any other one may be older.
+    private ValueTask RaiseFormatAsync(int format, CancellationToken cancellationToken) => _format.RequireAsync(
+        format,
+        async () => (Processes is null ? [] : await Processes.OthersAsync(cancellationToken))
+            .Where(other => other.IsAlive).Select(other => $"{ProcessStatus.Server} {other.Number}"),
+        cancellationToken);
+
     // A shard to which nothing is written does not notice by itself that another process has taken over.
     private async Task<UnavailableException?> ConfirmLeadershipAsync()
     {
@@ -323,11 +344,16 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         var shards = Enumerable.Range(0, info.Shards)
             .Select(n => NewShard(new ShardKey(info.Name, n), info.Layout, info.Members, info.FirstSet, info.TimeZone, info.Deletion))
             .ToArray();
-        var ledger = new LedgerShards(info, shards, _options, _ports.Time);
+        var maySleep = shards[0].Sleep is not null;
+        var ledger = new LedgerShards(info, maySleep ? [WakeOnCall(shards[0])] : (IReadOnlyList<IShard>)shards, _options, _ports.Time);
+
+        // The loop outlives the request that wakes the ledger, and must not keep its trace.
+        using var flow = maySleep ? ExecutionContext.SuppressFlow() : default(AsyncFlowControl?);
         var (end, loops) = (CancellationTokenSource.CreateLinkedTokenSource(_drained.Token), new List<Task>());
         foreach (var shard in shards)
         {
-            loops.Add(Run(shard, end.Token));
+            var loop = Run(shard, end.Token);
+            loops.Add(maySleep ? ForgetAfterAsync(loop, shard) : loop);
             if (shards.Length > 1)
             {
                 _ = ledger.KeepHoldsAsync(shard, _logs.CreateLogger<Shard>(), end.Token);
@@ -363,7 +389,6 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
     private Task Run(Shard shard, CancellationToken end)
     {
         var loop = shard.RunAsync(_crash.Token);
-        _loops.Enqueue(loop);
         if (_ports.Checkpoints is { } log)
         {
             var keeper = new CheckpointKeeper(shard, log, _ports.Time);
@@ -374,5 +399,8 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         return loop;
     }
 
-    private sealed record OpenLedger(LedgerShards Router, IReadOnlyList<Shard> Shards, List<Task> Loops, CancellationTokenSource End);
+    private sealed record OpenLedger(LedgerShards Router, IReadOnlyList<Shard> Shards, List<Task> Loops, CancellationTokenSource End)
+    {
+        public bool IsClosed => Shards[0].Sleep?.IsClosed == true;
+    }
 }

@@ -106,9 +106,12 @@ public partial interface ILedgerService
     async ValueTask<LedgerCalendar> ReadCalendarAsync(LedgerName name, CancellationToken cancellationToken) =>
         LedgerCalendars.Of(name, await ListLedgersAsync(cancellationToken));
 
-    /// <summary>The newest blocks of all shards, as their leaders have them in memory.</summary>
+    /// <summary>The newest blocks of all shards, as their leaders have them in memory, or as they were when they fell asleep.</summary>
     ValueTask<ShardHeads> ReadHeadsAsync(CancellationToken cancellationToken) =>
         throw new NotSupportedException("This service lists no heads.");
+
+    /// <summary>The same without reading the store. It may lack shards that sleep: see <see cref="ShardHeads.Covers"/>.</summary>
+    ValueTask<ShardHeads> ReadRecentHeadsAsync(CancellationToken cancellationToken) => ReadHeadsAsync(cancellationToken);
 
     /// <summary>Advances the time of all ledgers to their machines' clocks, however far ahead these are.</summary>
     /// <returns>The largest advance of any shard's time.</returns>

@@ -66,7 +66,7 @@ public abstract partial class LedgerService : ILedgerService
             return Directory.LedgersAsync(cancellationToken);
         },
         () => LedHere,
-        Leads,
+        SendsEventsOf,
         Signer);
 
     internal static RefusedException NoMember => new(new Refusal(
@@ -149,14 +149,10 @@ public abstract partial class LedgerService : ILedgerService
             name, FindOpen(name) is { } open ? [open.Info] : await FindLedgersAsync(ListLedgers.Named(name), cancellationToken)));
 
     /// <inheritdoc/>
-    public ValueTask<ShardHeads> ReadHeadsAsync(CancellationToken cancellationToken) =>
-        AnswerAsync(async () => new ShardHeads(Timestamp.From(DirectoryShards.Time.GetUtcNow()), await ListLedAsync()));
-
-    /// <inheritdoc/>
     public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) => AnswerAsync(async () =>
     {
         // Opening waits for a ledger that is being created. Its shards would refuse, and fail the request for all ledgers.
-        var ledgers = await Directory.LedgersAsync(cancellationToken);
+        var ledgers = await ListAwakeAsync(cancellationToken);
         var opened = await Task.WhenAll(ledgers.Where(one => !one.IsDeleted).Select(OpenAsync)).WaitAsync(cancellationToken);
         var shards = opened.SelectMany(ledger => ledger.Shards).Prepend(Directory).ToArray();
 
@@ -326,7 +322,7 @@ public abstract partial class LedgerService : ILedgerService
         }
 
         ThrowIfDeleted(name);
-        if (FindOpen(name) is { } ledger)
+        if ((FindForDelivery(name) ?? FindOpen(name)) is { } ledger)
         {
             return ledger;
         }

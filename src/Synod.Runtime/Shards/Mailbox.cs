@@ -78,6 +78,15 @@ internal sealed class Mailbox(int maxCommands)
         }
     }
 
+    /// <summary>Ends the loop's wait, although there is no work.</summary>
+    public void Wake()
+    {
+        lock (_lock)
+        {
+            _signal.TrySetResult();
+        }
+    }
+
     /// <summary>True if there are commands that can be taken.</summary>
     public bool HasMore
     {

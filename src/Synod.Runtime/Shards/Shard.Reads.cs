@@ -17,9 +17,15 @@ public sealed partial class Shard
         get
         {
             var (height, timestamp) = Read(state => (state.Height, state.HeadTimestamp));
-            return new LedShard(Key, _life.Unavailable ?? Role.FindClockDoubt(), height, timestamp, AheadOfClock, Waiting);
+            return new LedShard(Key, _life.Unavailable ?? Role.FindClockDoubt(), height, timestamp, AheadOfClock, Waiting)
+            {
+                HasJustWoken = Sleep?.HasJustWoken == true,
+            };
         }
     }
+
+    /// <summary>The census of the ledgers, if this is the directory's shard.</summary>
+    public LedgerCensus Census => Read(LedgerCensus.In);
 
     /// <inheritdoc cref="ShardState.Deletions"/>
     public IReadOnlyDictionary<LedgerName, LedgerDeletion> Deletions => Read(state => state.Deletions);
@@ -51,7 +57,10 @@ public sealed partial class Shard
 
     /// <inheritdoc/>
     public ValueTask<LedgerInfo?> FindListedAsync(LedgerName name, CancellationToken cancellationToken) =>
-        ReadStateAsync(state => state.Ledgers.TryGetValue(name, out var entry) ? LedgerInfo.Of(entry, state) : null);
+        ReadStateAsync(state => LedgerInfo.FindIn(state, name));
+
+    /// <summary>A ledger in this process's state of the directory, which may be behind; null for none.</summary>
+    public LedgerInfo? FindListed(LedgerName name) => Read(state => LedgerInfo.FindIn(state, name));
 
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<Setting>> SettingsAsync(CancellationToken cancellationToken)

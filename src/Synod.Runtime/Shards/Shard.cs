@@ -25,6 +25,7 @@ public sealed partial class Shard : IShard, ILeadership
     private readonly EarlierTransactions _earlier;
     private readonly ShardReads _reads;
     private readonly SubmitDeadline _deadline;
+    private readonly ShardAlarm? _alarm;
     private readonly ConcurrentDictionary<BackgroundWork, string?> _troubles = new(concurrencyLevel: 1, capacity: 2);
 
     /// <summary>A shard that does nothing until <see cref="RunAsync"/> is called.</summary>
@@ -62,7 +63,9 @@ public sealed partial class Shard : IShard, ILeadership
         _reads = new ShardReads(key, _chain, _blocks, _earlier, this, pauses, ports.Time);
 
         var parts = new ShardParts(identity, ports, options, log, _life, _mailbox, _acceptors, _chain, _blocks, _earlier, _reads);
-        var proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain);
+        _alarm = NewAlarm();
+        Sleep = _alarm is not null && options.SleepAfter is { } after ? new ShardSleep(after, ports.Time, follower is not null) : null;
+        var proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain, _alarm);
         Role = identity.Members is not null ? member = new MemberRole(this, parts, proposer)
             : ports.CopiedSignature is not null ? new CopyRole(this, parts)
             : new PaxosRole(this, parts, proposer, pauses);
@@ -134,10 +137,12 @@ public sealed partial class Shard : IShard, ILeadership
         await (Role.Witnesses?.RunAsync(life) ?? life);
 
         // Waits for all writes, since the host closes the stores next.
+        await (_alarm?.EndAsync() ?? Task.CompletedTask);
         await _chain.CloseAsync();
         await (_abandoned?.CloseAsync() ?? default);
         _blocks.Forget();
         Role.OnEnded();
+        Sleep?.EndOffer();
     }
 
     /// <summary>Ends the loop after all waiting commands are answered, with a snapshot for a quick start.</summary>

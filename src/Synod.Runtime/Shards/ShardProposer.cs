@@ -6,13 +6,16 @@ namespace Synod.Runtime;
 /// Drives the slots of a shard for one incarnation: recovers the chain as a new leader, then fills one slot after another.
 /// It keeps the slot's proposer across recoveries, since a round must never be used twice.
 /// </summary>
-internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, ShardChain chain)
+internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, ShardChain chain, ShardAlarm? alarm = null)
 {
     // The proposer of the newest slot, and the set that it counts.
     private SlotProposer? _slot;
     private AcceptorSet? _set;
 
     public ProposerId Self => self;
+
+    /// <summary>The alarm that goes with each prepare; null for a shard that needs none.</summary>
+    public ShardAlarm? Alarm => alarm;
 
     /// <summary>
     /// True from a recovery until the next proposal, if there are several acceptors. An acceptor outside the recovery's majority may have a
@@ -47,9 +50,10 @@ internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, S
 
             // A rejection here concerns only this attempt, and says nothing of a block that may be in doubt.
             slot.Observe(seen);
-            await RunAsync(slot, slot.Prepare(), cancellationToken);
+            await PrepareAsync(slot, cancellationToken);
             if (slot.Adopted is null)
             {
+                alarm?.CleanUp(_set!, cancellationToken);
                 return;
             }
 
@@ -63,6 +67,7 @@ internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, S
     /// <exception cref="NoQuorumException">The outcome is unknown until the next recovery.</exception>
     public async ValueTask ProposeAsync(ReadOnlyMemory<byte> value, CancellationToken cancellationToken)
     {
+        await (alarm?.FollowChangeAsync(cancellationToken) ?? default);
         var slot = CurrentSlot();
         SlotRequest request = slot.Phase == ProposerPhase.Prepared
             ? slot.ProposeOwn(value)
@@ -91,6 +96,13 @@ internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, S
     private bool IsAnothers(Ballot seen, SlotProposer slot) => seen > slot.Ballot && seen.Proposer != self;
 
     private bool IsOurs(UInt128 maker) => maker == self.Value;
+
+    private async ValueTask PrepareAsync(SlotProposer slot, CancellationToken cancellationToken)
+    {
+        var prepare = slot.Prepare();
+        var preparing = RunAsync(slot, prepare, cancellationToken);
+        await (alarm is null ? preparing : new(Task.WhenAll(preparing.AsTask(), alarm.ArmAsync(prepare, _set!, cancellationToken))));
+    }
 
     private async ValueTask RunAsync(
         SlotProposer slot, SlotRequest request, CancellationToken cancellationToken, bool isOwnBlock = false)

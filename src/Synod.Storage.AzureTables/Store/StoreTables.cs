@@ -13,6 +13,7 @@ internal sealed class StoreTables
     {
         (Connection, _service) = (connection, TableServices.Connect(connection, new RepeatedWrites(), transport: null));
         (Store, Votes) = (new(_service, StoreRow.TableName), new(_service, AzureTablesSlotStore.TableName));
+        Alarms = new(_service, AzureTablesAlarmStore.TableName);
     }
 
     /// <summary>The connection, which may hold a key: never show it.</summary>
@@ -26,6 +27,9 @@ internal sealed class StoreTables
 
     /// <summary>The votes.</summary>
     public StoreTable Votes { get; }
+
+    /// <summary>The alarms.</summary>
+    public StoreTable Alarms { get; }
 
     /// <summary>The tables of the services that the connections lead to.</summary>
     /// <exception cref="AzureTablesStoreException">A connection is invalid.</exception>

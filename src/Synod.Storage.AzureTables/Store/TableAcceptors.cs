@@ -16,6 +16,8 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
     private TableAcceptors(StoreSearch search, StoreTables home, StoreRow row)
         : base(row.StoreId, row.PlanOrFirst) => (_search, _home, _row) = (search, home, row);
 
+    public override bool KeepsAlarms => true;
+
     // Each read is a request that costs money.
     public override TimeSpan PollInterval { get; } = TimeSpan.FromSeconds(5);
 
@@ -55,6 +57,10 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
     }
 
     public override ISlotStore? VotesOf(int number) => Find(number)?.Store;
+
+    public override IAlarmStore? AlarmsOf(int number) => Plan.Find(number) is { } place && Find(place).Store is not null
+        ? new AzureTablesAlarmStore(ServiceOf(place).Alarms, _row.ServiceId, number)
+        : null;
 
     public override string? WhyLost(int number) => Find(number)?.Lost;
 

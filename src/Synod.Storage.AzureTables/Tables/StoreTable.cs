@@ -90,6 +90,26 @@ internal sealed class StoreTable(TableServiceClient service, string name)
         }
     }
 
+    /// <summary>Inserts a row, or replaces it regardless of its version.</summary>
+    public async ValueTask PutAsync(TableEntity row, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await AskAsync(() => _table.UpsertEntityAsync(row, TableUpdateMode.Replace, cancellationToken), cancellationToken);
+        }
+        catch (RepeatedWriteConflictException error)
+        {
+            throw new StoreException($"The store {Where} has refused a write that was sent again.", error);
+        }
+    }
+
+    /// <summary>Reads the rows that match a filter, in the order of their keys. Fewer than the limit means that no more match.</summary>
+    public async ValueTask<IReadOnlyList<TableEntity>> QueryAsync(string filter, int limit, CancellationToken cancellationToken)
+    {
+        var rows = _table.QueryAsync<TableEntity>(filter, cancellationToken: cancellationToken).Take(limit);
+        return await AskAsync(() => rows.ToListAsync(cancellationToken).AsTask(), cancellationToken);
+    }
+
     /// <summary>Deletes a row, regardless of its version.</summary>
     public async ValueTask DeleteAsync(TableEntity row, CancellationToken cancellationToken)
     {
@@ -104,12 +124,8 @@ internal sealed class StoreTable(TableServiceClient service, string name)
     }
 
     /// <summary>Reads all rows of a partition. The service may end a page anywhere, also before its first row.</summary>
-    public async ValueTask<IReadOnlyList<TableEntity>> ReadPartitionAsync(string partitionKey, CancellationToken cancellationToken)
-    {
-        var filter = TableClient.CreateQueryFilter($"PartitionKey eq {partitionKey}");
-        var rows = _table.QueryAsync<TableEntity>(filter, cancellationToken: cancellationToken);
-        return await AskAsync(() => rows.ToListAsync(cancellationToken).AsTask(), cancellationToken);
-    }
+    public ValueTask<IReadOnlyList<TableEntity>> ReadPartitionAsync(string partitionKey, CancellationToken cancellationToken) =>
+        QueryAsync(TableClient.CreateQueryFilter($"PartitionKey eq {partitionKey}"), int.MaxValue, cancellationToken);
 
     /// <summary>
     /// Reads the first non-empty page of rows that match a filter. It has at most the limit, and may be shorter even if more rows match.

@@ -32,6 +32,9 @@ public sealed class DirectoryAcceptors : StoreAcceptors, IAsyncDisposable
     /// <inheritdoc/>
     public override (string Store, string Place)? CommandArguments => ($"--data {_files.Root}", "DIR");
 
+    /// <inheritdoc/>
+    public override bool KeepsAlarms => true;
+
     /// <summary>The acceptors of the base set in the order of their numbers, the lost ones too.</summary>
     public IReadOnlyList<SqliteAcceptor> Base => [.. Plan.Acceptors.Select(Find)];
 

@@ -123,6 +123,7 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
             ? SqliteSlotStore.Open(path, IdentityOf(description))
             : throw new CorruptRecordException($"Its file '{path}' is missing.");
         _votes.IndexShortRecords();
+        _votes.DeleteSweepNotes();
         return _votes;
     }
 

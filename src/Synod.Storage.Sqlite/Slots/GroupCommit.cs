@@ -4,21 +4,21 @@ using Synod.Ledger;
 namespace Synod.Storage.Sqlite;
 
 /// <summary>
-/// Group commit (DeWitt et al. 1984): the votes that arrive while the file is busy are committed together, and one flush makes all of them
+/// Group commit (DeWitt et al. 1984): the writes that arrive while the file is busy are committed together, and one flush makes all of them
 /// durable.
 /// </summary>
 /// <param name="file">The file, which is flushed at every commit.</param>
-/// <param name="commit">Writes votes atomically, and returns the outcome of each.</param>
-internal sealed class GroupCommit(SqliteFile file, Func<SqliteSession, IReadOnlyList<SlotChange>, SlotWrite[]> commit)
+/// <param name="commit">Makes changes atomically, and returns the outcome of each.</param>
+internal sealed class GroupCommit<TChange, TOutcome>(SqliteFile file, Func<SqliteSession, IReadOnlyList<TChange>, TOutcome[]> commit)
 {
     private readonly Lock _lock = new();
 
     // Guarded by _lock: the writes of the next commit. The first waiting writer commits for all.
     private List<Waiting> _next = [];
 
-    /// <summary>Writes a vote; it is durable when this returns. Once the write has begun, cancellation does not stop it.</summary>
+    /// <summary>Makes a change; it is durable when this returns. Once the write has begun, cancellation does not stop it.</summary>
     /// <exception cref="StoreException">The disk or SQLite failed; the outcome of the write is unknown.</exception>
-    public async ValueTask<SlotWrite> WriteAsync(SlotChange change, CancellationToken cancellationToken)
+    public async ValueTask<TOutcome> WriteAsync(TChange change, CancellationToken cancellationToken)
     {
         var waiting = new Waiting(change, cancellationToken);
         bool isFirst;
@@ -72,15 +72,15 @@ internal sealed class GroupCommit(SqliteFile file, Func<SqliteSession, IReadOnly
         }
     }
 
-    private sealed class Waiting(SlotChange change, CancellationToken cancellationToken)
+    private sealed class Waiting(TChange change, CancellationToken cancellationToken)
     {
-        public SlotChange Change => change;
+        public TChange Change => change;
 
         /// <summary>True if the caller has cancelled; the write must then not begin.</summary>
         public bool IsGivenUp() => cancellationToken.IsCancellationRequested && Outcome.TrySetCanceled(cancellationToken);
 
         // Asynchronous continuations: the next commit must not wait for the callers of this one.
-        public TaskCompletionSource<SlotWrite> Outcome { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource<TOutcome> Outcome { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }
 

@@ -62,7 +62,8 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
 
     private readonly SqliteFile _file;
     private readonly ValueLog _values;
-    private readonly GroupCommit _votes;
+    private readonly GroupCommit<SlotChange, SlotWrite> _votes;
+    private readonly SqliteAlarmStore _alarms;
     private readonly DamagedRecords _damaged = new();
     private readonly int _minOutsideBytes;
 
@@ -71,11 +72,15 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
         _file = file;
         _values = new ValueLog(System.IO.Path.ChangeExtension(System.IO.Path.GetFullPath(file.Path), null), acceptor, options);
         _minOutsideBytes = options.MinBytes;
-        _votes = new GroupCommit(file, Commit);
+        _votes = new(file, Commit);
+        _alarms = new SqliteAlarmStore(file);
     }
 
     /// <summary>The file.</summary>
     public string Path => _file.Path;
+
+    /// <inheritdoc/>
+    public IAlarmStore Alarms => _alarms;
 
     /// <summary>Creates an acceptor's file, with no votes in it. One process at a time creates a file.</summary>
     /// <exception cref="StoreException">The file cannot be created.</exception>
@@ -260,6 +265,9 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
             // A full disk must not cost the acceptor. Erasures work without the index, and the next opening tries again.
         }
     }
+
+    /// <inheritdoc cref="SqliteAlarmStore.DeleteNotes"/>
+    internal void DeleteSweepNotes() => _alarms.DeleteNotes();
 
     /// <summary>Closes a store that is not in use yet.</summary>
     internal void Close()

@@ -423,6 +423,9 @@ public sealed class FollowerTests : IDisposable
     [InlineData("serve --follow SOURCE --trust TRUST", "cannot be used as a file of trusted keys")]
     [InlineData("serve --follow SOURCE --trust TRUST --acceptors 3", "--acceptors does not go with --follow")]
     [InlineData("serve --trust TRUST", "--trust is for --follow")]
+    [InlineData("serve --follow SOURCE --trust TRUST --sleep-after 1m", "--sleep-after does not go with --follow")]
+    [InlineData("serve --member-port 7447 --sleep-after 1m", "--sleep-after does not go with --member-port")]
+    [InlineData("serve --sleep-after 0s", "--sleep-after")]
     [InlineData("promote", "Give the original's signing key")]
     [InlineData("promote --lost", "is no follower's directory")]
     public async Task A_command_line_that_cannot_be_meant_is_refused(string line, string message)

@@ -42,7 +42,8 @@ public partial class Scenario
         await Eventually.ReadAsync(() => bank.GetAsync("/health/timeline"), answer => answer.Status != 503);
         var origin = (await bank.GetAsync("/health/timeline").Is(200))["origin"];
         Assert.Equal(origin.Contains("/timeline-", StringComparison.Ordinal), (await bank.TextAsync("/health/key-changes")).Length > 0);
-        Assert.Equal(bank.Shards, (await bank.GetAsync("/v1/status").Is(200)).At("shards.*.ledger").Count(name => name == bank.Name));
+        var listed = (await bank.GetAsync("/v1/status").Is(200)).At("shards.*.ledger").Count(name => name == bank.Name);
+        Assert.InRange(listed, setting.LedgersSleep ? 0 : bank.Shards, bank.Shards);
         Assert.Matches("^(key|anyone)$", (await bank.GetAsync("/v1/caller").Is(200))["kind"]);
         await bank.GetAsync("/.well-known/oauth-protected-resource").Refuses("404 not-found");
     });

@@ -46,6 +46,15 @@ public sealed class OnFourShards(FourShards setting) : Scenario(setting), IClass
 public sealed class AmongHundredsOfLedgers(ManyLedgers setting) : Scenario(setting), IClassFixture<ManyLedgers>;
 
 [Trait("Tier", "Thorough")]
+public sealed class AsleepOnAServer(SleepingServer setting) : Scenario(setting), IClassFixture<SleepingServer>;
+
+[Trait("Tier", "Long")]
+public sealed class AsleepOnSilosOfTables(SleepingTables setting) : Scenario(setting), IClassFixture<SleepingTables>
+{
+    public static string? SkipReason => ThisMachine.Lacks(Has.Azurite);
+}
+
+[Trait("Tier", "Thorough")]
 public sealed class AfterASetback(SetBack setting) : Scenario(setting), IClassFixture<SetBack>;
 
 [Trait("Tier", "Thorough")]

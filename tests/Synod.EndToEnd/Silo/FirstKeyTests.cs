@@ -43,6 +43,8 @@ public sealed class FirstKeyTests : IDisposable
         await RunHookAsync();
         Assert.Equal(key, await File.ReadAllTextAsync(Path.Combine(Vault, "first-key")));
 
+        Assert.Equal("10m", await File.ReadAllTextAsync(_scratch["SYNOD_SLEEP_AFTER"]));
+
         await using var azurite = await AzuriteServer.StartAsync();
         await using var silo = await SiloProcess.StartAsync(
             azurite.ConnectionString, Path.Combine(Vault, "signing-key"), "--alone", "--first-key", await File.ReadAllTextAsync(Hash));

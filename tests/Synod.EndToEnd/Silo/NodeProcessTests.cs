@@ -125,6 +125,7 @@ public sealed class NodeProcessTests
     [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --key k --acceptors 3", "--acceptors does not go with --machines")]
     [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --key k --failover-after 0,5", "from 0.1 to 5 seconds, written like")]
     [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --key k --failover-after 500", "from 0.1 to 5 seconds")]
+    [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --key k --sleep-after 1m", "--sleep-after does not go with")]
     [InlineData("serve --failover-after 1", "--failover-after is for --machines")]
     [InlineData("serve --silo-port 1", "--silo-port is for --machines")]
     [InlineData("restore folder --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --data d --key k", "--machines needs --replace")]

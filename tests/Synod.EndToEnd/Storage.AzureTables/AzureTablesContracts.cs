@@ -6,6 +6,18 @@ using Synod.Storage.Contract;
 
 namespace Synod.Storage.AzureTables.Tests;
 
+/// <summary>A table that does not exist yet keeps the contract of alarms.</summary>
+[Collection(AzuriteTests.Name)]
+[Trait("Tier", "Thorough")]
+public sealed class AzureTablesAlarmStoreContract(AzuriteTables azurite) : AlarmStoreContract
+{
+    private readonly string _name = AzuriteTables.NewName();
+
+    public static string? SkipReason => ThisMachine.Lacks(Has.Azurite);
+
+    protected override ValueTask<IAlarmStore> OpenInstanceAsync() => new(new AzureTablesAlarmStore(azurite.Table(_name), "synod", 2));
+}
+
 /// <summary>A table keeps the contract of slots.</summary>
 [Collection(AzuriteTests.Name)]
 [Trait("Tier", "Thorough")]

@@ -14,6 +14,8 @@ internal sealed class FaultySlotStore : ISlotStore
     private int _reads;
     private int _writes;
 
+    public IAlarmStore Alarms => _rows.Alarms;
+
     public int Reads => _reads;
 
     public int Writes => _writes;

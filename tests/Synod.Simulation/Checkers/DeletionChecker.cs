@@ -17,6 +17,9 @@ internal sealed class DeletionChecker(ReadOnlyMemory<byte> key, Action<LedgerSta
     private readonly List<LedgerState> _steps = [LedgerState.Open];
     private readonly Dictionary<ShardKey, int> _taken = [];
 
+    /// <summary>Called with each entry when its block is chosen.</summary>
+    public Action<ShardKey, Entry>? OnChosen { get; init; }
+
     /// <summary>The state that the directory has chosen.</summary>
     public LedgerState State => _steps[^1];
 
@@ -131,6 +134,7 @@ internal sealed class DeletionChecker(ReadOnlyMemory<byte> key, Action<LedgerSta
         foreach (var entry in chain.Blocks[^1].Block.Entries)
         {
             Take(shard, entry);
+            OnChosen?.Invoke(shard, entry);
         }
     }
 

@@ -12,6 +12,9 @@ public sealed record SlotDisk(int Acceptor)
     /// <summary>The rows.</summary>
     public MemorySlotStore Rows { get; } = new();
 
+    /// <summary>The alarms. A restored store has the votes without them.</summary>
+    public IAlarmStore Alarms { get; set; } = new MemorySlotStore().Alarms;
+
     /// <summary>How much of the mix's faults it has, 0 to 1.</summary>
     public double Badness { get; init; } = 1;
 
@@ -25,7 +28,7 @@ public sealed record SlotDisk(int Acceptor)
 /// <param name="client">Who asks.</param>
 /// <param name="faults">The faults at present.</param>
 /// <param name="written">Called for every write that becomes durable.</param>
-public sealed class SimSlotStore(
+public sealed partial class SimSlotStore(
     World world, SlotDisk disk, SimProcess client, Func<FaultMix> faults, Action<int, ShardKey, Slot, SlotState> written)
     : ISlotStore
 {
@@ -59,29 +62,27 @@ public sealed class SimSlotStore(
     public ValueTask<SlotWrite> WriteAsync(
         ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken)
     {
-        var answer = NewAnswer<SlotWrite>(cancellationToken);
         var record = SlotRecord.Encode(state);
         var what = $"{shard}/{slot} promised {state.Promised} vote {state.Vote?.Ballot.ToString() ?? "none"}";
-        SlotWrite Apply()
-        {
-            if (disk.IsLost)
+        return WriteAsync(
+            () =>
             {
-                throw Gone();
-            }
+                var write = disk.Rows.Write(shard, slot, record, expected);
+                world.Log($"{client} store {disk.Acceptor + 1} {(write.Written ? "durable" : "conflict")}: {what}");
+                if (write.Written)
+                {
+                    written(disk.Acceptor, shard, slot, state);
+                }
 
-            var write = disk.Rows.Write(shard, slot, record, expected);
-            if (write.Written)
-            {
-                world.Log($"{client} store {disk.Acceptor + 1} durable: {what}");
-                written(disk.Acceptor, shard, slot, state);
-            }
-            else
-            {
-                world.Log($"{client} store {disk.Acceptor + 1} conflict: {what}");
-            }
+                return write;
+            },
+            cancellationToken);
+    }
 
-            return write;
-        }
+    private ValueTask<T> WriteAsync<T>(Func<T> write, CancellationToken cancellationToken)
+    {
+        var answer = NewAnswer<T>(cancellationToken);
+        T Apply() => disk.IsLost ? throw Gone() : write();
 
         var mix = faults();
         if (HasFault(mix.StoreFailure))

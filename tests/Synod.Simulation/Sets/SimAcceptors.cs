@@ -34,11 +34,18 @@ internal sealed class SimAcceptors(
     /// <summary>Finds the votes of a retired acceptor; null if they are gone.</summary>
     public Func<int, ISlotStore?> FindRetired { get; init; } = _ => null;
 
+    /// <summary>Finds the alarms of an acceptor; null for a store that keeps none.</summary>
+    public Func<int, IAlarmStore?>? FindAlarms { get; init; }
+
+    public override bool KeepsAlarms => FindAlarms is not null;
+
     public override IReadOnlyList<IMovingChain> Texts => Chains;
 
     protected override TimeProvider Time => process.Time;
 
     public override IAcceptor? Open(int number, ShardKey shard) => Plan.Find(number) is not null ? open(number, shard) : null;
+
+    public override IAlarmStore? AlarmsOf(int number) => Plan.Find(number) is not null ? FindAlarms!(number) : null;
 
     public override ISlotStore? VotesOf(int number) => throw new NotSupportedException("Simulated acceptors may be behind the network.");
 

@@ -18,6 +18,13 @@ public sealed class MemorySlotStoreContract : SlotStoreContract
     }
 }
 
+public sealed class MemoryAlarmStoreContract : AlarmStoreContract
+{
+    private readonly MemorySlotStore _store = new();
+
+    protected override ValueTask<IAlarmStore> OpenInstanceAsync() => new(_store.Alarms);
+}
+
 public sealed class MemoryShardIndexContract : ShardIndexContract
 {
     private readonly MemoryShardIndex _index = new();

@@ -1,6 +1,7 @@
 using Synod.Consensus;
 using Synod.Runtime;
 using Synod.Storage.Contract;
+using VoteCommit = Synod.Storage.Sqlite.GroupCommit<Synod.Storage.Sqlite.SlotChange, Synod.Runtime.SlotWrite>;
 
 namespace Synod.Storage.Sqlite.Tests;
 
@@ -31,7 +32,7 @@ public sealed class GroupCommitTests : IAsyncLifetime
     [Fact]
     public async Task What_waits_for_the_file_is_one_commit()
     {
-        var votes = new GroupCommit(_file, Commit);
+        var votes = new VoteCommit(_file, Commit);
         var answers = await WhileBusyAsync(() => Enumerable.Range(1, 5).Select(number => WriteAsync(votes, number)).ToArray());
 
         Assert.Equal(["1", "2", "3", "4", "5"], (await Task.WhenAll(answers)).Select(write => write.Version.Value));
@@ -44,7 +45,7 @@ public sealed class GroupCommitTests : IAsyncLifetime
     [Fact]
     public async Task One_that_fails_fails_alone()
     {
-        var votes = new GroupCommit(_file, (session, changes) => changes.Any(change => change.Number == 2)
+        var votes = new VoteCommit(_file, (session, changes) => changes.Any(change => change.Number == 2)
             ? throw new StoreException("no room for 2") : Commit(session, changes));
         var answers = await WhileBusyAsync(() => Enumerable.Range(1, 3).Select(number => WriteAsync(votes, number)).ToArray());
 
@@ -56,7 +57,7 @@ public sealed class GroupCommitTests : IAsyncLifetime
     [Fact]
     public async Task A_write_that_is_given_up_before_it_begins_is_left_out()
     {
-        var votes = new GroupCommit(_file, Commit);
+        var votes = new VoteCommit(_file, Commit);
         using var limit = new CancellationTokenSource();
         var answers = await WhileBusyAsync(() =>
         {
@@ -74,7 +75,7 @@ public sealed class GroupCommitTests : IAsyncLifetime
     [Fact]
     public async Task Whoever_waits_for_a_file_that_is_closed_hears_of_it()
     {
-        var votes = new GroupCommit(_file, Commit);
+        var votes = new VoteCommit(_file, Commit);
         var closed = Task.CompletedTask;
         var answers = await WhileBusyAsync(() =>
         {
@@ -129,7 +130,7 @@ public sealed class GroupCommitTests : IAsyncLifetime
         return [.. changes.Select(change => new SlotWrite(true, new SlotVersion($"{change.Number}")))];
     }
 
-    private static Task<SlotWrite> WriteAsync(GroupCommit votes, int number, CancellationToken cancellationToken = default) =>
+    private static Task<SlotWrite> WriteAsync(VoteCommit votes, int number, CancellationToken cancellationToken = default) =>
         votes.WriteAsync(new SlotChange(Sample.Shard, number, SlotState.Empty, null), cancellationToken).AsTask();
 
     // Starts an operation while another connection writes to the file.

@@ -105,6 +105,12 @@ public sealed class ShardState
     /// <summary>The names of the <see cref="Ledgers"/> in ordinal order, without those before a text.</summary>
     public IEnumerable<string> LedgerNamesFrom(string first) => DirectoryBook.NamesFrom(first);
 
+    /// <summary>The <see cref="Ledgers"/> in the order of their creation.</summary>
+    public IReadOnlyList<LedgerCreated> LedgersByAge => DirectoryBook.ByAge;
+
+    /// <summary>Those of the <see cref="Ledgers"/> that have several shards, or belong to a consortium.</summary>
+    public IReadOnlyList<LedgerCreated> SpreadLedgers => DirectoryBook.Spread;
+
     /// <summary>The date before which the books are closed.</summary>
     public Closing Closing { get; internal set; }
 
@@ -305,9 +311,12 @@ internal sealed class DirectoryBook
 
     public IReadOnlyDictionary<LedgerName, LedgerCreated> Ledgers => _ledgers;
 
+    public List<LedgerCreated> ByAge { get; } = [];
+
+    public List<LedgerCreated> Spread { get; } = [];
+
     /// <summary>In the order of creation.</summary>
-    public IEnumerable<(LedgerCreated Entry, ulong Position)> InOrder =>
-        _ledgers.Values.Select(entry => (Entry: entry, Position: _positions[entry.Name])).OrderBy(item => item.Position);
+    public IEnumerable<(LedgerCreated Entry, ulong Position)> InOrder => ByAge.Select(entry => (entry, _positions[entry.Name]));
 
     public ulong PositionOf(LedgerName name) => _positions[name];
 
@@ -321,6 +330,12 @@ internal sealed class DirectoryBook
     {
         _ledgers.Add(entry.Name, entry);
         _positions.Add(entry.Name, position);
+        ByAge.Add(entry);
+        if (entry.Shards > 1 || entry.Additions?.Members is not null)
+        {
+            Spread.Add(entry);
+        }
+
         _names?.Add(entry.Name.Value);
     }
 }

@@ -16,6 +16,9 @@ public abstract record ShardQuestion
 
     /// <summary>True if question and answer are small and quick, so that it may share a message (<see cref="CallBatcher"/>).</summary>
     public virtual bool IsSmall => false;
+
+    /// <summary>False for the service's own work. It wakes a ledger, and does not keep it awake.</summary>
+    public virtual bool IsUse => true;
 }
 
 /// <summary>A question to a shard.</summary>

@@ -19,6 +19,7 @@ internal sealed class PaxosRole(Shard shard, ShardParts parts, ShardProposer pro
 {
     // The clock is read at least this often, to notice a wrong clock, and reservations that have expired.
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(1);
 
     private readonly ShardIdentity _identity = parts.Identity;
     private readonly ShardPorts _ports = parts.Ports;
@@ -50,6 +51,9 @@ internal sealed class PaxosRole(Shard shard, ShardParts parts, ShardProposer pro
     // False after a block with known transactions, such as a repeated batch. Executing the next one as new would probably be wasted.
     private bool _expectsNew = true;
     private bool _hasLed;
+
+    // The size of the tree with which the shard has begun to fall asleep; null if it has not.
+    private ulong? _sleepsAt;
 
     // A lower bound of the store's declared format. Stores begin with 1.
     private int _storeFormat = StoreFormats.First;
@@ -209,6 +213,7 @@ internal sealed class PaxosRole(Shard shard, ShardParts parts, ShardProposer pro
             if (_prepared is null)
             {
                 _life.EndTurn();
+                await ConsiderSleepAsync(cancellationToken);
                 await WaitAsync(cancellationToken);
                 await _chain.RefillIndexAsync(cancellationToken);
                 await SitOutPausesAsync(cancellationToken);
@@ -231,9 +236,49 @@ internal sealed class PaxosRole(Shard shard, ShardParts parts, ShardProposer pro
             }
             else if (_life.IsDraining)
             {
-                await _chain.SnapshotAsync(cancellationToken);
+                await EndCleanlyAsync(cancellationToken);
                 return;
             }
+        }
+    }
+
+    /// <summary>Answers an offer to fall asleep. The snapshot comes first, so that a shard stays awake if it fails.</summary>
+    private async ValueTask ConsiderSleepAsync(CancellationToken cancellationToken)
+    {
+        if (shard.Sleep is not { } sleep || sleep.FindOffer() is not { } size)
+        {
+            return;
+        }
+
+        if (size == _chain.State.TreeSize && shard.IsAtRest)
+        {
+            await _chain.SnapshotAsync(cancellationToken);
+            if (_chain.SnapshotTrouble is not null)
+            {
+                sleep.Postpone();
+            }
+            else if (sleep.TryClose())
+            {
+                _sleepsAt = size;
+                _life.Drain();
+                return;
+            }
+        }
+
+        sleep.EndOffer();
+    }
+
+    /// <summary>Ends a drain that has left no block in doubt. After any other end the alarm stays due at once.</summary>
+    private async ValueTask EndCleanlyAsync(CancellationToken cancellationToken)
+    {
+        _life.EndTurn();
+        await _chain.SnapshotAsync(cancellationToken);
+
+        // A later entry may be an event, which the offer has not accounted for.
+        if (_sleepsAt == _chain.State.TreeSize)
+        {
+            await _proposer.Alarm!.FallAsleepAsync(_chain.State, cancellationToken);
+            shard.Sleep!.HasFallenAsleep = true;
         }
     }
 
@@ -256,7 +301,9 @@ internal sealed class PaxosRole(Shard shard, ShardParts parts, ShardProposer pro
         }
 
         var wait = expiry.ToDateTimeOffset() - now.ToDateTimeOffset();
-        return wait < TimeSpan.Zero ? TimeSpan.Zero : wait > LongestWait ? LongestWait : wait;
+
+        // Timers count whole milliseconds: a shorter wait would end at once, again and again.
+        return wait <= TimeSpan.Zero ? TimeSpan.Zero : wait < ShortestWait ? ShortestWait : wait > LongestWait ? LongestWait : wait;
     }
 
     /// <summary>Waits until no pause lasts. Meanwhile it confirms leadership for the reads that need no new block.</summary>
@@ -675,7 +722,7 @@ internal sealed class PaxosRole(Shard shard, ShardParts parts, ShardProposer pro
     public async ValueTask AwaitMoveAsync(CancellationToken cancellationToken)
     {
         // A confirmation wakes the loop.
-        while (_chain.Read(IsMoveDue))
+        while (_chain.Read(state => IsMoveDue(state) || _proposer.Alarm?.IsIn(_acceptors.NamedIn(state)) == false))
         {
             await shard.ConfirmByRoleAsync(default, cancellationToken);
         }

@@ -28,6 +28,7 @@ internal sealed class WitnessCollector(ShardReads shard, IWitnesses port, ILogge
     private volatile WitnessLink[]? _links;
     private volatile WitnessRound? _witnessed;
     private volatile Trouble[] _troubles = [];
+    private volatile bool _hasPolicy;
     private long _behindSince = Never;
 
     // Waiting receipts wake the loop, and the loop tells them of a new quorum, a new policy or its end.
@@ -39,6 +40,9 @@ internal sealed class WitnessCollector(ShardReads shard, IWitnesses port, ILogge
 
     /// <summary>For how long this leader has had entries without a quorum.</summary>
     public TimeSpan Unwitnessed => Volatile.Read(ref _behindSince) is not Never and var since ? port.Time.GetElapsedTime(since) : default;
+
+    /// <summary>True if the newest entry lacks a quorum, or the policy has not been read yet.</summary>
+    public bool IsBehind => !_hasPolicy || (_links is not null && _witnessed?.Size != TreeSize);
 
     /// <summary>How far the witnesses are, for the status; null if the policy does not list the shard.</summary>
     public string? Summary => _links is not { } links ? null
@@ -161,6 +165,7 @@ internal sealed class WitnessCollector(ShardReads shard, IWitnesses port, ILogge
             (_misfit, _adopted) = (FindMisfit(policy, signer.Origin), (policy, signer));
             _links = !policy.Origins.Contains(signer.Origin) ? null : [.. policy.Witnesses.Where(witness => witness.Address is not null)
                 .Select(witness => _links?.FirstOrDefault(link => link.Witness == witness) ?? new WitnessLink(witness, shard, port))];
+            _hasPolicy = true;
             Announce();
         }
 

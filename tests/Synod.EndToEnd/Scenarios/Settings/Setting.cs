@@ -37,6 +37,9 @@ public abstract class Setting : IAsyncLifetime
     /// <summary>The shards of a ledger whose scenario names no number.</summary>
     internal virtual int Shards => 1;
 
+    /// <summary>True if a ledger may be asleep at any time, and so missing from the status.</summary>
+    internal virtual bool LedgersSleep => false;
+
     private protected Scratch Scratch { get; } = new();
 
     /// <summary>The file of its policy of witnesses, which lists no ledger at first.</summary>

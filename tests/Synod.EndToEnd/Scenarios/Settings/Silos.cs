@@ -18,7 +18,7 @@ public abstract class Silos : Setting
     internal override async Task<Answer> CreateAsync(string ledger, string terms)
     {
         var created = await base.CreateAsync(ledger, terms);
-        if (created.Status == 201)
+        if (created.Status == 201 && !LedgersSleep)
         {
             // A shard has a leader from its first use on.
             await SendAsync(new Request("GET", "/v1/ledgers/" + ledger)).Is(200);

@@ -1,0 +1,95 @@
+using Microsoft.Extensions.Logging;
+
+namespace Synod.Grains;
+
+/// <content>
+/// The shards that a silo holds while ledgers sleep: those that never do, and those that the last poll has found awake or about to be.
+/// </content>
+internal sealed partial class SiloShards
+{
+    // A ledger that has just woken gets its standby from the next poll. Until that one has read the chain, the silo is not to blame.
+    private static readonly TimeSpan TimeForStandby = TimeSpan.FromMinutes(2);
+
+    // The silos at the last look. Used only by the periodic check.
+    private SiloAddress[] _leaders = [];
+
+    /// <summary>The alarms; null without the option that lets ledgers sleep.</summary>
+    public AlarmWatch? Alarms { get; }
+
+    /// <summary>The census in this silo's copy of the directory; null while it has none.</summary>
+    public LedgerCensus? Census => FindFollowed(ShardKey.Directory)?.Standby.Census ?? FindLed(ShardKey.Directory)?.Census;
+
+    /// <summary>The standbys that are behind, without those of ledgers that have just woken.</summary>
+    public IEnumerable<ShardStandby> Lagging => Held(() => _followed.Values)
+        .Where(one => one.Standby.IsBehind && !(one.WokenAt is { } at && ClusterPorts.SiloTime.GetElapsedTime(at) < TimeForStandby))
+        .Select(one => one.Standby);
+
+    private bool LedgersSleep => Alarms is { IsOn: true };
+
+    /// <summary>True for a shard that needs no leader while it is idle.</summary>
+    public bool MaySleep(ShardKey shard) => LedgersSleep && Find(shard.Ledger) is { Shards: 1 };
+
+    /// <summary>The shard, if it is led here and is neither waking nor falling asleep.</summary>
+    public Shard? FindLed(ShardKey shard)
+    {
+        lock (_lock)
+        {
+            return _led.GetValueOrDefault(shard)?.Shard is { IsInTransition: false } led ? led : null;
+        }
+    }
+
+    private LedgerInfo? FindListed(LedgerName ledger) =>
+        FindFollowed(ShardKey.Directory)?.Standby.FindListed(ledger) ?? FindLed(ShardKey.Directory)?.FindListed(ledger);
+
+    // Reading all ledgers instead may take more memory than there is, so the start waits for the alarms.
+    private async Task PollFirstAsync(CancellationToken cancellationToken)
+    {
+        while (Alarms is not null)
+        {
+            try
+            {
+                await Alarms.PollAsync(cancellationToken);
+                return;
+            }
+            catch (Exception e) when (e is NoQuorumException or StoreException)
+            {
+                _readiness.Starting($"The silo cannot read the alarms of sleeping ledgers: {e.Message}");
+                LogNoAlarms(e.Message);
+                await Task.Delay(LookPeriod, ClusterPorts.SiloTime, cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>The shards to follow while ledgers sleep, whichever silo holds them.</summary>
+    private IEnumerable<ShardKey> ListAwake()
+    {
+        _ledgers = [];
+        var followed = Held(() => _followed.Keys).ToHashSet();
+        if (Census is not { } census)
+        {
+            return followed;
+        }
+
+        // The silo that is to lead a ledger wakes it at a limited rate, and needs no standby for that.
+        var due = Alarms!.Due.Select(ledger => new ShardKey(ledger, 0)).Where(key => followed.Contains(key)
+            || ((_readiness.NotJoined is not null || IsElsewhere(key)) && Find(key.Ledger) is not null));
+
+        // A new standby of the directory has an older list at first.
+        return [.. census.AlwaysAwake.SelectMany(ShardsOf), .. due, .. followed.Where(key => Find(key.Ledger) is null)];
+    }
+
+    private static IEnumerable<ShardKey> ShardsOf(LedgerInfo ledger) =>
+        Enumerable.Range(0, ledger.Shards).Select(number => new ShardKey(ledger.Name, number));
+
+    private void NoteMoves()
+    {
+        if (Alarms is not null && _places.Leaders is var leaders && !leaders.SequenceEqual(_leaders))
+        {
+            _leaders = leaders;
+            Alarms.NoteMove();
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The alarms cannot be read, so the start waits: {Reason}")]
+    private partial void LogNoAlarms(string reason);
+}

@@ -1,0 +1,174 @@
+using System.Text.Json;
+using Synod.Consensus;
+
+namespace Synod.Runtime;
+
+/// <summary>
+/// The alarms, heads and notes of all acceptors of a store. A write goes to all, and ends when a majority has it. A read returns the union
+/// of a majority, so it finds every write that has ended. Too few answers are a <see cref="NoQuorumException"/>.
+/// </summary>
+/// <param name="store">The acceptors.</param>
+/// <param name="timeout">How long one acceptor may take.</param>
+/// <param name="time">The clock for the time-out.</param>
+internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeProvider time)
+{
+    private const int HeadsPerPage = 1_000;
+
+    /// <inheritdoc cref="AcceptorSet.Requests"/>
+    public WorkCount? Requests { get; init; }
+
+    // While a change is binding, some ledgers have their rows in the base set, and others in the next one.
+    private int[][] SetsInUse => store.Plan is var plan && plan.Stage == ChangeStage.Binding
+        ? [NumbersOf(plan.Acceptors), NumbersOf(plan.Next)]
+        : [NumbersOf(plan.Acceptors)];
+
+    public Task SetAsync(Alarm alarm, AcceptorSet set, CancellationToken cancellationToken) =>
+        WriteAsync([[.. set.Numbers]], (rows, token) => rows.SetAsync(alarm, token), cancellationToken);
+
+    public Task DeleteAsync(Alarm alarm, AcceptorSet set, CancellationToken cancellationToken) =>
+        WriteAsync([[.. set.Numbers]], (rows, token) => rows.DeleteAsync(alarm, token), cancellationToken);
+
+    /// <summary>Deletes the alarms of a ledger that are below one of them.</summary>
+    public Task DeleteBelowAsync(Alarm alarm, AcceptorSet set, CancellationToken cancellationToken) => WriteAsync(
+        [[.. set.Numbers]], (rows, token) => DeleteAsync(rows, alarm.Ledger, other => other.IsBelow(alarm), token), cancellationToken);
+
+    public Task RaiseHeadAsync(SleepingHead head, AcceptorSet set, CancellationToken cancellationToken) =>
+        WriteAsync([[.. set.Numbers]], (rows, token) => rows.RaiseHeadAsync(head, token), cancellationToken);
+
+    /// <summary>Deletes the alarms and the head of a ledger that has a tombstone.</summary>
+    public Task DropAsync(LedgerName ledger, CancellationToken cancellationToken) => WriteAsync(
+        SetsInUse,
+        async (rows, token) =>
+        {
+            await rows.DeleteHeadAsync(ledger, token);
+            await DeleteAsync(rows, ledger, _ => true, token);
+        },
+        cancellationToken);
+
+    /// <summary>The earliest alarm of each ledger that has one due by a time, in the order of their times.</summary>
+    public async Task<Alarm[]> ReadDueAsync(Timestamp until, CancellationToken cancellationToken) =>
+    [
+        .. (await ReadAsync((rows, token) => rows.ReadDueAsync(until, token), cancellationToken)).SelectMany(alarms => alarms)
+            .OrderBy(alarm => alarm.Due).ThenBy(alarm => alarm.Ledger.Value, StringComparer.Ordinal).DistinctBy(alarm => alarm.Ledger),
+    ];
+
+    /// <summary>A ledger's head when it last fell asleep; null if it never has. It may have woken and grown since.</summary>
+    public async Task<SleepingHead?> FindHeadAsync(LedgerName ledger, CancellationToken cancellationToken) =>
+        (await ReadAsync((rows, token) => rows.FindHeadAsync(ledger, token), cancellationToken)).MaxBy(head => head?.Height);
+
+    /// <summary>A page of heads in the order of their names; empty after the last one.</summary>
+    public async Task<SleepingHead[]> ReadHeadsAsync(LedgerName? after, CancellationToken cancellationToken)
+    {
+        var pages = await ReadAsync((rows, token) => rows.ReadHeadsAsync(after, HeadsPerPage, token), cancellationToken);
+
+        // No further than one page: beyond its end, an acceptor with more rows has not been read.
+        return [.. pages.SelectMany(page => page).OrderBy(head => head.Ledger.Value, StringComparer.Ordinal)
+            .ThenByDescending(head => head.Height).DistinctBy(head => head.Ledger).Take(HeadsPerPage)];
+    }
+
+    /// <summary>Reads a note; null if there is none, or it is damaged. Its pass then begins anew.</summary>
+    public async Task<T?> ReadNoteAsync<T>(string name, CancellationToken cancellationToken)
+        where T : class
+    {
+        try
+        {
+            return await FindNoteAsync(name, cancellationToken) is { } note ? JsonSerializer.Deserialize<T>(note.Text) : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Writes a note. If two processes do so at once, either note may remain.</summary>
+    public async Task WriteNoteAsync<T>(string name, T value, CancellationToken cancellationToken)
+    {
+        var before = await FindNoteAsync(name, cancellationToken);
+        var note = new StoreNote(name, (before?.Revision ?? 0) + 1, JsonSerializer.Serialize(value));
+        await WriteAsync(SetsInUse, (rows, token) => rows.WriteNoteAsync(note, token), cancellationToken);
+    }
+
+    private static int[] NumbersOf(IEnumerable<AcceptorPlace> places) => [.. places.Select(place => place.Number)];
+
+    private static async ValueTask DeleteAsync(IAlarmStore rows, LedgerName ledger, Func<Alarm, bool> fits, CancellationToken token)
+    {
+        foreach (var alarm in (await rows.ReadAsync(ledger, token)).Where(fits))
+        {
+            await rows.DeleteAsync(alarm, token);
+        }
+    }
+
+    private async Task<StoreNote?> FindNoteAsync(string name, CancellationToken cancellationToken) =>
+        (await ReadAsync((rows, token) => rows.ReadNoteAsync(name, token), cancellationToken)).MaxBy(note => note?.Revision);
+
+    private Task<List<T>> ReadAsync<T>(Func<IAlarmStore, CancellationToken, ValueTask<T>> read, CancellationToken cancellationToken) =>
+        AskAsync(SetsInUse, [], read, cancellationToken);
+
+    private Task<List<bool>> WriteAsync(
+        int[][] sets, Func<IAlarmStore, CancellationToken, ValueTask> write, CancellationToken cancellationToken) => AskAsync(
+        sets, NumbersOf(store.Plan.All),
+        async (rows, token) =>
+        {
+            await write(rows, token);
+            return true;
+        },
+        cancellationToken);
+
+    /// <summary>Asks the acceptors of some sets and some others, until a majority of each set has answered.</summary>
+    private async Task<List<T>> AskAsync<T>(
+        int[][] sets, int[] others, Func<IAlarmStore, CancellationToken, ValueTask<T>> ask, CancellationToken cancellationToken)
+    {
+        var pending = sets.SelectMany(set => set).Union(others).Select(number => AskOneAsync(number, ask, cancellationToken)).ToList();
+        var (answered, answers, failures) = (new HashSet<int>(), new List<T>(), new List<Exception>());
+        while (!sets.All(set => set.Count(answered.Contains) >= Quorum.Majority(set.Length)))
+        {
+            if (pending.Count == 0)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                throw new NoQuorumException(failures);
+            }
+
+            var done = await Task.WhenAny(pending);
+            pending.Remove(done);
+            if (await done is var (number, answer, failure) && failure is null)
+            {
+                answered.Add(number);
+                answers.Add(answer!);
+            }
+            else
+            {
+                failures.Add(failure!);
+            }
+        }
+
+        return answers;
+    }
+
+    // Returns its failure: a majority may answer without this task, and an exception would go unobserved.
+    private async Task<(int Number, T? Answer, Exception? Failure)> AskOneAsync<T>(
+        int number, Func<IAlarmStore, CancellationToken, ValueTask<T>> ask, CancellationToken cancellationToken)
+    {
+        using var limit = new CancellationTokenSource(timeout, time);
+        using var caller = cancellationToken.UnsafeRegister(static limit => ((CancellationTokenSource)limit!).Cancel(), limit);
+        Requests?.Begin();
+        try
+        {
+            var rows = store.AlarmsOf(number) ?? throw new StoreException($"Acceptor {number} is lost.");
+
+            // A store that hangs on its disk ignores the token, so the wait is cancelled instead.
+            return (number, await ask(rows, limit.Token).AsTask().WaitAsync(limit.Token), null);
+        }
+        catch (OperationCanceledException e)
+        {
+            return (number, default, new StoreException($"Acceptor {number} did not answer in {timeout.TotalSeconds:0.#} s.", e));
+        }
+        catch (Exception e) when (e is StoreException or ObjectDisposedException)
+        {
+            return (number, default, e);
+        }
+        finally
+        {
+            Requests?.End();
+        }
+    }
+}

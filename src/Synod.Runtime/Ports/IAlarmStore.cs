@@ -1,0 +1,64 @@
+using Synod.Consensus;
+
+namespace Synod.Runtime;
+
+/// <summary>The rows that one acceptor keeps beside its votes, so that ledgers can sleep (docs/internals/sleeping.md).</summary>
+/// <remarks>
+/// A write is durable when it returns. Any method may throw a <see cref="StoreException"/>. The outcome of a write is unknown then: it may
+/// even take effect after later writes.
+/// </remarks>
+public interface IAlarmStore
+{
+    /// <summary>Writes an alarm, in place of the one with the same ledger, slot and ballot.</summary>
+    ValueTask SetAsync(Alarm alarm, CancellationToken cancellationToken);
+
+    /// <summary>Deletes the alarm with this one's ledger, slot and ballot, if there is one.</summary>
+    ValueTask DeleteAsync(Alarm alarm, CancellationToken cancellationToken);
+
+    /// <summary>All alarms of a ledger, in any order.</summary>
+    ValueTask<IReadOnlyList<Alarm>> ReadAsync(LedgerName ledger, CancellationToken cancellationToken);
+
+    /// <summary>All alarms that are due at a time or before it, in any order.</summary>
+    ValueTask<IReadOnlyList<Alarm>> ReadDueAsync(Timestamp until, CancellationToken cancellationToken);
+
+    /// <summary>Writes a ledger's head, unless the stored one is higher.</summary>
+    ValueTask RaiseHeadAsync(SleepingHead head, CancellationToken cancellationToken);
+
+    /// <summary>A ledger's head; null if it has none.</summary>
+    ValueTask<SleepingHead?> FindHeadAsync(LedgerName ledger, CancellationToken cancellationToken);
+
+    /// <summary>The heads after a name, or from the first on, in ordinal order. Fewer than the limit means that no more follow.</summary>
+    ValueTask<IReadOnlyList<SleepingHead>> ReadHeadsAsync(LedgerName? after, int limit, CancellationToken cancellationToken);
+
+    /// <summary>Deletes a ledger's head, if it has one.</summary>
+    ValueTask DeleteHeadAsync(LedgerName ledger, CancellationToken cancellationToken);
+
+    /// <summary>The note with a name; null if there is none.</summary>
+    ValueTask<StoreNote?> ReadNoteAsync(string name, CancellationToken cancellationToken);
+
+    /// <summary>Writes a note, in place of the one with the same name.</summary>
+    ValueTask WriteNoteAsync(StoreNote note, CancellationToken cancellationToken);
+}
+
+/// <summary>Says that a ledger must be awake at a time. It belongs to the leader that sent one prepare.</summary>
+/// <param name="Ledger">The ledger, which has one shard.</param>
+/// <param name="Slot">The slot of the prepare.</param>
+/// <param name="Ballot">Its ballot.</param>
+/// <param name="Due">The time; the default for "at once".</param>
+public sealed record Alarm(LedgerName Ledger, Slot Slot, Ballot Ballot, Timestamp Due)
+{
+    /// <summary>True if this alarm's prepare is for an earlier slot, or has a lower ballot in the same slot.</summary>
+    internal bool IsBelow(Alarm other) => Slot == other.Slot ? Ballot < other.Ballot : Slot.Number < other.Slot.Number;
+}
+
+/// <summary>The newest block of a ledger when it last fell asleep.</summary>
+/// <param name="Ledger">The ledger, which has one shard.</param>
+/// <param name="Height">The block's height.</param>
+/// <param name="Time">The block's time.</param>
+public sealed record SleepingHead(LedgerName Ledger, ulong Height, Timestamp Time);
+
+/// <summary>The progress of a pass over all ledgers.</summary>
+/// <param name="Name">Names the pass: lower-case letters.</param>
+/// <param name="Revision">Rises with each write. Where acceptors differ, the highest counts.</param>
+/// <param name="Text">The progress.</param>
+public sealed record StoreNote(string Name, long Revision, string Text);

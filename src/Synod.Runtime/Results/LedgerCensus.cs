@@ -1,0 +1,24 @@
+namespace Synod.Runtime;
+
+/// <summary>The facts about the list of ledgers that a process needs while ledgers sleep. They take no pass over the list.</summary>
+/// <param name="Count">How many ledgers there are, without the deleted ones.</param>
+/// <param name="OldestOpen">The oldest ledger whose purge has not begun, and that is no consortium's; null for none.</param>
+/// <param name="Spread">The ledgers that have several shards or belong to a consortium, without the deleted ones.</param>
+/// <param name="Signer">The key and the origin that sign the list; null before its first block.</param>
+public sealed record LedgerCensus(int Count, LedgerInfo? OldestOpen, IReadOnlyList<LedgerInfo> Spread, ShardSigner? Signer)
+{
+    /// <summary>The ledgers that never sleep. The oldest open one has the notes of read replicas.</summary>
+    public IEnumerable<LedgerInfo> AlwaysAwake => OldestOpen is { Shards: 1 } oldest ? Spread.Prepend(oldest) : Spread;
+
+    /// <summary>Takes the census in the state of the directory.</summary>
+    internal static LedgerCensus In(ShardState state)
+    {
+        var oldest = state.LedgersByAge.FirstOrDefault(
+            entry => entry.Additions?.Members is null && state.DeletionOf(entry.Name).State < LedgerState.Ending);
+        return new(
+            state.Ledgers.Count - state.Deletions.Values.Count(deletion => deletion.IsDeleted),
+            oldest is null ? null : LedgerInfo.Of(oldest, state),
+            [.. state.SpreadLedgers.Select(entry => LedgerInfo.Of(entry, state)).Where(ledger => !ledger.IsDeleted)],
+            state.Signers.Newest);
+    }
+}

@@ -1,0 +1,89 @@
+using Microsoft.Extensions.Logging;
+
+namespace Synod.Runtime;
+
+/// <content>Ledgers that sleep. Such a ledger is not open, and the next call opens it as it would open a new one.</content>
+public sealed partial class EmbeddedLedgers
+{
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
+
+    private readonly AlarmWatch? _alarms;
+
+    /// <summary>True if idle ledgers sleep. A new process then takes over the directory and the awake ledgers only.</summary>
+    public bool LetsLedgersSleep => _alarms?.IsOn == true;
+
+    /// <inheritdoc/>
+    protected override AlarmWatch? Alarms => _alarms;
+
+    /// <inheritdoc/>
+    protected override LedgerCensus Census => _directory.Census;
+
+    /// <inheritdoc/>
+    protected override Shard? FindLed(ShardKey shard) =>
+        _ledgers.GetValueOrDefault(shard.Ledger)?.Shards[shard.Number] is { IsInTransition: false } led ? led : null;
+
+    /// <summary>Finds out whether ledgers may sleep.</summary>
+    /// <returns>The keeper, which does not run yet; null if this process has no option to let them.</returns>
+    private async Task<SleepKeeper?> PrepareSleepAsync(CancellationToken cancellationToken)
+    {
+        var log = _logs.CreateLogger<Shard>();
+        if (CreateSleepKeeper(token => RaiseFormatAsync(StoreFormats.WithSleeping, token), ulong.MaxValue, log) is not { } keeper)
+        {
+            return null;
+        }
+
+        while (true)
+        {
+            try
+            {
+                await _alarms!.PollAsync(cancellationToken);
+                await keeper.TryTurnOnAsync(cancellationToken);
+                _alarms.PollWithin(TimeSpan.Zero);
+                return keeper;
+            }
+            catch (Exception e) when (e is NoQuorumException or StoreException)
+            {
+                // Opening all ledgers instead may take more memory than there is.
+                log.LogWarning("The alarms cannot be read, so the start waits: {Reason}", e.Message);
+                await Task.Delay(RetryPause, _ports.Time, cancellationToken);
+            }
+        }
+    }
+
+    // A sleeping ledger may take writes although no awake one does, unless the directory fails too.
+    private UnavailableException? FindWhyNoWrites() =>
+        LetsLedgersSleep && _directory.Status.Unavailable is null ? null : LedShard.WhyNoWrites(Shards.Select(shard => shard.Status));
+
+    private WakingShard WakeOnCall(Shard shard) => new(
+        shard,
+        async cancellationToken =>
+        {
+            await FindAsync(shard.Key.Ledger, cancellationToken);
+            return _ledgers.GetValueOrDefault(shard.Key.Ledger)?.Shards[0] ?? shard;
+        },
+        _options.SubmitTimeout, _ports.Time);
+
+    /// <summary>
+    /// Forgets a ledger once its shard has fallen asleep, or another process has taken it. In that case the directory decides at the next
+    /// call whether this process still leads: an older one may have woken the ledger just before it was deposed.
+    /// </summary>
+    private async Task ForgetAfterAsync(Task loop, Shard shard)
+    {
+        await loop;
+        if (shard.IsDeposed)
+        {
+            shard.Sleep!.Close();
+            _alarms!.PollWithin(RetryPause);
+        }
+
+        if (shard.Sleep!.IsClosed && _ledgers.GetValueOrDefault(shard.Key.Ledger) is { } open && open.Shards[0] == shard)
+        {
+            _keepers.TryRemove(shard.Key, out _);
+            if (_ledgers.TryRemove(KeyValuePair.Create(shard.Key.Ledger, open)))
+            {
+                using var end = open.End;
+                end.Cancel();
+            }
+        }
+    }
+}

@@ -1,0 +1,112 @@
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
+
+namespace Synod.Runtime;
+
+/// <content>The service's part in the sleep of ledgers (docs/internals/sleeping.md).</content>
+public abstract partial class LedgerService
+{
+    private const int MostAwakeWithoutAdvice = 1_000;
+
+    // The ledgers as the senders of webhooks see them: each is one awake shard, whose calls are not counted.
+    private readonly ConditionalWeakTable<Shard, LedgerShards> _forDelivery = [];
+    private volatile SleepKeeper? _sleep;
+
+    /// <summary>The work for sleeping ledgers that fails now.</summary>
+    public IEnumerable<Trouble> SleepTroubles => _sleep?.Troubles ?? [];
+
+    /// <summary>The alarms; null if the ledgers of this process do not sleep.</summary>
+    protected virtual AlarmWatch? Alarms => null;
+
+    /// <summary>The census in this process's state of the directory; null while it has none.</summary>
+    protected virtual LedgerCensus? Census => null;
+
+    /// <summary>The advice to let ledgers sleep, for a store that could, and has many; otherwise nothing.</summary>
+    public static IEnumerable<string> AdviseSleep(IStoreAcceptors store, ShardOptions options, LedgerCensus? census) =>
+        store is { KeepsAlarms: true } && options is { SleepAfter: null } && census is { Count: > MostAwakeWithoutAdvice and var count }
+            ? [$"All {count} ledgers are awake, and each takes memory and files. Give --sleep-after, such as 10m, to let idle ones sleep."]
+            : [];
+
+    /// <inheritdoc/>
+    public ValueTask<ShardHeads> ReadRecentHeadsAsync(CancellationToken cancellationToken) => AnswerAsync(async () =>
+    {
+        var now = Timestamp.From(DirectoryShards.Time.GetUtcNow());
+        if (Alarms is not { IsOn: true })
+        {
+            return new ShardHeads(now, await ListLedAsync());
+        }
+
+        var (heads, completeAfter) = await ListRecentAsync();
+        return new ShardHeads(now, [.. heads.Where(head => !_deleted.ContainsKey(head.Key.Ledger))]) { CompleteAfter = completeAfter };
+    });
+
+    /// <inheritdoc/>
+    public ValueTask<ShardHeads> ReadHeadsAsync(CancellationToken cancellationToken) => AnswerAsync(async () =>
+    {
+        // In this order: a shard that falls asleep in between has stored its head.
+        var recent = await ReadRecentHeadsAsync(cancellationToken);
+        var all = new List<LedShard>(recent.Led);
+        for (LedgerName? after = null;
+            recent.CompleteAfter is not null && await Alarms!.Rows.ReadHeadsAsync(after, cancellationToken) is [.., var last] page;
+            after = last.Ledger)
+        {
+            all.AddRange(page.Where(head => !_deleted.ContainsKey(head.Ledger))
+                .Select(head => new LedShard(new ShardKey(head.Ledger, 0), null, head.Height, head.Time, TimeSpan.Zero, Waiting: 0)));
+        }
+
+        return new ShardHeads(recent.Now, all);
+    });
+
+    /// <summary>Lets idle ledgers fall asleep, and wakes those whose work is due. It ends at once if they do not sleep here.</summary>
+    /// <param name="mostBlocks">A longer chain stays awake.</param>
+    /// <param name="time">The clock for pauses.</param>
+    /// <param name="log">Gets a warning when a trouble begins.</param>
+    /// <param name="stop">Ends it, without an exception.</param>
+    public Task KeepSleepAsync(ulong mostBlocks, TimeProvider time, ILogger log, CancellationToken stop) =>
+        CreateSleepKeeper(token => RequireFormatAsync(StoreFormats.WithSleeping, token), mostBlocks, log)?.RunAsync(time, stop)
+        ?? Task.CompletedTask;
+
+    /// <summary>Adds the numbers of awake and sleeping ledgers to a status, if they sleep.</summary>
+    protected ServiceStatus AddSleep(ServiceStatus status)
+    {
+        ArgumentNullException.ThrowIfNull(status);
+        return status with { Sleep = _sleep?.StatusOf(status.Shards.Count(one => one.Key.Number == 0 && one.Key != ShardKey.Directory)) };
+    }
+
+    /// <summary>The awake shard that this process leads; null if there is none.</summary>
+    protected virtual Shard? FindLed(ShardKey shard) => null;
+
+    /// <summary>The awake shards of all processes, then their <see cref="AlarmWatch.Remembered"/> ones.</summary>
+    protected virtual async Task<(LedShard[] Heads, Timestamp CompleteAfter)> ListRecentAsync()
+    {
+        var led = await ListLedAsync();
+        var (heads, completeAfter) = Alarms!.Remembered;
+        return ([.. led, .. heads], completeAfter);
+    }
+
+    /// <summary>Called once a minute while ledgers sleep, to free what is kept about those that are not in use.</summary>
+    protected virtual void ForgetUnused()
+    {
+    }
+
+    private protected SleepKeeper? CreateSleepKeeper(
+        Func<CancellationToken, ValueTask> requireFormatAsync, ulong mostBlocks, ILogger log) =>
+        _sleep = Alarms is not { } watch ? null : new SleepKeeper(watch, new SleepHost(
+            Directory, () => Census, () => LedHere.Where(shard => shard.Key != ShardKey.Directory), Leads, FindAsync, requireFormatAsync,
+            ForgetUnused, mostBlocks, log));
+
+    private bool SendsEventsOf(ShardKey shard) => Leads(shard) && (Alarms is null || FindLed(shard) is not null);
+
+    /// <summary>A ledger for the sender of its events; null if it never sleeps, or the caller is no sender.</summary>
+    /// <exception cref="UnavailableException">It is not awake here.</exception>
+    private LedgerShards? FindForDelivery(LedgerName name) => Alarms is not { } watch || !Webhooks.IsDelivering ? null
+        : FindLed(new ShardKey(name, 0)) is not { } shard ? throw new UnavailableException(UnavailableReason.Starting, $"'{name}' sleeps.")
+        : shard.Sleep is null ? null
+        : _forDelivery.GetValue(shard, only => new LedgerShards(new LedgerInfo(name, 1, default), [only], watch.Options, watch.Time));
+
+    /// <summary>The ledgers that have an awake shard.</summary>
+    private async Task<IEnumerable<LedgerInfo>> ListAwakeAsync(CancellationToken cancellationToken) => Alarms is { IsOn: true }
+        ? await Directory.AskAsync(
+            new ListLedgers(int.MaxValue, Among: [.. (await ListLedAsync()).Select(shard => shard.Key.Ledger)]), cancellationToken)
+        : await Directory.LedgersAsync(cancellationToken);
+}

@@ -1,0 +1,71 @@
+using Synod.Consensus;
+
+namespace Synod.Runtime;
+
+/// <summary>
+/// A leader's alarm (docs/internals/sleeping.md). It is due at once for as long as the leader may make blocks, so the ledger is opened
+/// again if the leader ends in any other way than by falling asleep. Only the loop writes it.
+/// </summary>
+internal sealed class ShardAlarm(LedgerName ledger, ShardAcceptors acceptors, StoreAlarms alarms)
+{
+    private const int NoSet = -1;
+
+    private Alarm? _own;
+    private Task _cleaning = Task.CompletedTask;
+
+    // The newest set of which a majority has the alarm. Any thread may read it.
+    private volatile int _set = NoSet;
+
+    /// <summary>True if a majority of this set of acceptors, or of a newer one, has the alarm.</summary>
+    public bool IsIn(int set) => _set >= set;
+
+    /// <summary>Stores the alarm of a prepare. No accept of that ballot may be sent before this has ended.</summary>
+    public async Task ArmAsync(PrepareRequest prepare, AcceptorSet set, CancellationToken cancellationToken)
+    {
+        (_own, _set) = (new Alarm(ledger, prepare.Slot, prepare.Ballot, Due: default), NoSet);
+        await alarms.SetAsync(_own, set, cancellationToken);
+        _set = set.Number;
+    }
+
+    /// <summary>Copies the alarm to the next set of acceptors, in which this leader would go on without a prepare.</summary>
+    public async ValueTask FollowChangeAsync(CancellationToken cancellationToken)
+    {
+        if (acceptors.Newest is var newest && !IsIn(newest.Number))
+        {
+            await alarms.SetAsync(_own!, newest, cancellationToken);
+            _set = newest.Number;
+        }
+    }
+
+    /// <summary>Deletes the alarms of earlier prepares in the background. Call it at the tip: their leaders are fenced then.</summary>
+    public void CleanUp(AcceptorSet set, CancellationToken cancellationToken)
+    {
+        _cleaning = CleanAsync(_cleaning, _own!);
+
+        async Task CleanAsync(Task before, Alarm own)
+        {
+            await before;
+            try
+            {
+                await alarms.DeleteBelowAsync(own, set, cancellationToken);
+            }
+            catch (Exception e) when (e is NoQuorumException or OperationCanceledException)
+            {
+                // A surplus alarm costs one waking, which deletes it.
+            }
+        }
+    }
+
+    /// <summary>Stores the head, and moves the alarm to the first timed work. The leader must have no block in doubt, and end.</summary>
+    public async Task FallAsleepAsync(ShardState state, CancellationToken cancellationToken)
+    {
+        var set = acceptors.After(state);
+        await alarms.RaiseHeadAsync(new SleepingHead(ledger, state.Height, state.HeadTimestamp), set, cancellationToken);
+        await (state.NextExpiry is { } due
+            ? alarms.SetAsync(_own! with { Due = due }, set, cancellationToken)
+            : alarms.DeleteAsync(_own!, set, cancellationToken));
+    }
+
+    /// <summary>Waits for the work in the background.</summary>
+    public Task EndAsync() => _cleaning;
+}

@@ -1,0 +1,116 @@
+namespace Synod.Runtime;
+
+/// <summary>A local shard that may sleep. Each call is counted, and wakes the shard if it has fallen asleep since the last one.</summary>
+/// <param name="first">The shard as it was opened.</param>
+/// <param name="wakeAsync">Opens it again.</param>
+/// <param name="timeout">How long a call waits for the shard to recover.</param>
+/// <param name="time">The clock for the time-out.</param>
+internal sealed class WakingShard(Shard first, Func<CancellationToken, Task<Shard>> wakeAsync, TimeSpan timeout, TimeProvider time) : IShard
+{
+    private volatile Shard _shard = first;
+
+    public ShardKey Key => _shard.Key;
+
+    public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
+        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken) =>
+        CallAsync(shard => shard.SubmitAsync(commands, validity, cancellationToken), cancellationToken);
+
+    public ValueTask ConfirmAsync(CancellationToken cancellationToken) =>
+        RunAsync(shard => shard.ConfirmAsync(cancellationToken), cancellationToken);
+
+    public ValueTask ReachAsync(Timestamp time, CancellationToken cancellationToken) =>
+        RunAsync(shard => shard.ReachAsync(time, cancellationToken), cancellationToken);
+
+    public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) =>
+        CallAsync(shard => shard.AcceptClockAsync(cancellationToken), cancellationToken);
+
+    public ValueTask<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) =>
+        CallAsync(shard => shard.AskAsync(question, cancellationToken), cancellationToken, question.IsUse);
+
+    public ValueTask<ShardHead> HeadAsync(CancellationToken cancellationToken) =>
+        CallAsync(shard => shard.HeadAsync(cancellationToken), cancellationToken);
+
+    public ValueTask<IReadOnlyList<LedgerInfo>> LedgersAsync(CancellationToken cancellationToken) =>
+        CallAsync(shard => shard.LedgersAsync(cancellationToken), cancellationToken);
+
+    public ValueTask<TransactionView?> FindTransactionAsync(
+        TransactionId id, ReadConsistency consistency, CancellationToken cancellationToken) =>
+        CallAsync(shard => shard.FindTransactionAsync(id, consistency, cancellationToken), cancellationToken);
+
+    public ValueTask<IReadOnlyList<Setting>> SettingsAsync(CancellationToken cancellationToken) =>
+        CallAsync(shard => shard.SettingsAsync(cancellationToken), cancellationToken);
+
+    public ValueTask<IReadOnlyList<TransactionId>> KnownAmongAsync(
+        IReadOnlyList<TransactionId> ids, ulong height, CancellationToken cancellationToken) =>
+        CallAsync(shard => shard.KnownAmongAsync(ids, height, cancellationToken), cancellationToken);
+
+    public ValueTask<IReadOnlyList<Asset?>> AssetsAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
+        CallAsync(shard => shard.AssetsAsync(accounts, cancellationToken), cancellationToken);
+
+    public ValueTask<IReadOnlyList<AccountVersion>> ReadAccountsAsync(
+        IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
+        CallAsync(shard => shard.ReadAccountsAsync(accounts, cancellationToken), cancellationToken);
+
+    public ValueTask<IReadOnlyList<Hold>> HoldsOfAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
+        CallAsync(shard => shard.HoldsOfAsync(accounts, cancellationToken), cancellationToken);
+
+    public ValueTask<Hold?> FindHoldAsync(TransactionId id, CancellationToken cancellationToken) =>
+        CallAsync(shard => shard.FindHoldAsync(id, cancellationToken), cancellationToken);
+
+    public ValueTask<IReadOnlyList<Hold>> HoldsAsync(CancellationToken cancellationToken) =>
+        CallAsync(shard => shard.HoldsAsync(cancellationToken), cancellationToken);
+
+    public ValueTask<IReadOnlyList<HoldDecision>> DecisionsAsync(
+        int participant, IReadOnlyList<Hold> holds, CancellationToken cancellationToken) =>
+        CallAsync(shard => shard.DecisionsAsync(participant, holds, cancellationToken), cancellationToken);
+
+    public ValueTask<IReadOnlyList<int>> LastAbortsAsync(IReadOnlyList<TransactionId> ids, CancellationToken cancellationToken) =>
+        CallAsync(shard => shard.LastAbortsAsync(ids, cancellationToken), cancellationToken);
+
+    public ValueTask<MetadataErasure?> EraseMetadataAsync(MetadataOwner owner, CancellationToken cancellationToken) =>
+        CallAsync(shard => shard.EraseMetadataAsync(owner, cancellationToken), cancellationToken);
+
+    private async ValueTask RunAsync(Func<Shard, ValueTask> step, CancellationToken cancellationToken) => await CallAsync(
+        async shard =>
+        {
+            await step(shard);
+            return true;
+        },
+        cancellationToken);
+
+    private async ValueTask<T> CallAsync<T>(Func<Shard, ValueTask<T>> call, CancellationToken cancellationToken, bool isUse = true)
+    {
+        var shard = _shard;
+        while (!shard.Sleep!.TryBeginCall())
+        {
+            _shard = shard = await wakeAsync(cancellationToken);
+        }
+
+        try
+        {
+            // A shard whose acceptors fail, such as on a full disk, refuses at once.
+            if (!shard.IsRecovered && shard.Unavailable?.Reason != UnavailableReason.NoQuorum)
+            {
+                await AwaitRecoveryAsync(shard, cancellationToken);
+            }
+
+            return await call(shard);
+        }
+        finally
+        {
+            shard.Sleep.EndCall(isUse);
+        }
+    }
+
+    private async Task AwaitRecoveryAsync(Shard shard, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await shard.Recovered.WaitAsync(timeout, time, cancellationToken);
+        }
+        catch (Exception e) when (e is TimeoutException or UnavailableException)
+        {
+            // The call then fails with the reason.
+        }
+    }
+}

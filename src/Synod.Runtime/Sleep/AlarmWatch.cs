@@ -1,0 +1,175 @@
+using System.Collections.Concurrent;
+
+namespace Synod.Runtime;
+
+/// <summary>
+/// A process's knowledge of the ledgers that sleep: the alarms of its last poll, and the heads of the ledgers that have fallen asleep here.
+/// Any thread may use it, but polls must not overlap.
+/// </summary>
+public sealed class AlarmWatch
+{
+    // Beyond this many, all remembered heads are dropped.
+    private const int MostRemembered = 100_000;
+
+    private static readonly TimeSpan PollPeriod = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Memory = TimeSpan.FromHours(1);
+
+    private readonly ProcessClock _clock;
+    private readonly ConcurrentDictionary<LedgerName, LedShard> _remembered = new();
+    private readonly Lock _lock = new();
+    private volatile Alarm[] _due = [];
+    private volatile SweepNote? _sweep;
+    private volatile bool _isOn;
+
+    // All guarded by _lock.
+    private Timestamp _completeAfter;
+    private DateTimeOffset _polledAt;
+    private TimeSpan _pause = TimeSpan.Zero;
+
+    /// <summary>A watch that has not polled yet.</summary>
+    /// <param name="store">The acceptors.</param>
+    /// <param name="options">How long one acceptor may take.</param>
+    /// <param name="clock">The time of the process. It is told of the newest block of any ledger.</param>
+    /// <param name="time">The ledgers' clock.</param>
+    /// <exception cref="NotSupportedException">The acceptors keep no alarms.</exception>
+    public AlarmWatch(IStoreAcceptors store, ShardOptions options, ProcessClock clock, TimeProvider time)
+    {
+        ArgumentNullException.ThrowIfNull(store);
+        ArgumentNullException.ThrowIfNull(options);
+        ArgumentNullException.ThrowIfNull(time);
+        Store = store.KeepsAlarms ? store : throw new NotSupportedException(
+            $"{nameof(options.SleepAfter)} needs a store that keeps alarms: a data directory, or Azure tables. Leave the option out.");
+        (_clock, Time, Options) = (clock, time, options);
+
+        // A list of alarms may take many requests.
+        Rows = new StoreAlarms(store, options.AcceptorTimeout + PollPeriod, time);
+        _completeAfter = Timestamp.From(time.GetUtcNow());
+    }
+
+    /// <summary>True once every process of the store is known to write alarms. Until then all ledgers stay awake.</summary>
+    public bool IsOn => _isOn;
+
+    /// <summary>The ledgers that were awake at the last poll, or due to wake, the most urgent first.</summary>
+    public IEnumerable<LedgerName> Due => _due.Select(alarm => alarm.Ledger);
+
+    /// <summary>The heads of the ledgers that have fallen asleep here. It has all whose newest block is after the time.</summary>
+    public (LedShard[] Heads, Timestamp CompleteAfter) Remembered
+    {
+        get
+        {
+            // In this order: the time rises before a head is forgotten.
+            var heads = _remembered.Select(one => one.Value).ToArray();
+            lock (_lock)
+            {
+                return (heads, _completeAfter);
+            }
+        }
+    }
+
+    /// <summary>How many ledgers had timed work at the last two polls that was due over a minute ago.</summary>
+    public int Overdue { get; private set; }
+
+    internal IStoreAcceptors Store { get; }
+
+    internal StoreAlarms Rows { get; }
+
+    internal ShardOptions Options { get; }
+
+    internal TimeProvider Time { get; }
+
+    /// <summary>The newest block of any ledger, as far as this process knows.</summary>
+    internal Timestamp NewestBlock => _clock.NewestBlock;
+
+    /// <summary>The sweep as of the last poll, or as this process has written it since; null if there never was one.</summary>
+    internal SweepNote? Sweep { get => _sweep; set => _sweep = value; }
+
+    // By the wall clock, since alarms are: a step in either direction makes a poll due.
+    internal bool IsPollDue
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return (Time.GetUtcNow() - _polledAt).Duration() >= _pause;
+            }
+        }
+    }
+
+    /// <summary>Reads the note of the sweep, and the alarms that are due soon.</summary>
+    /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
+    /// <exception cref="StoreException">The plan of the acceptors cannot be read.</exception>
+    public async Task PollAsync(CancellationToken cancellationToken)
+    {
+        var now = Time.GetUtcNow();
+        lock (_lock)
+        {
+            (_polledAt, _pause) = (now, PollPeriod);
+        }
+
+        Forget(Timestamp.From(now - Memory));
+        await Store.RefreshAsync(cancellationToken);
+        _sweep = await Rows.ReadNoteAsync<SweepNote>(SweepNote.Name, cancellationToken);
+        _clock.Note(new Timestamp(_sweep?.NewestBlock ?? 0));
+
+        // The first sweep began only after the format was raised, which keeps older programs out.
+        if (_isOn || _sweep is not null)
+        {
+            var due = await Rows.ReadDueAsync(Timestamp.From(now + ShardSleep.Lookahead), cancellationToken);
+            Overdue = due.Intersect(_due).Count(alarm => alarm.Due != default && alarm.Due.ToDateTimeOffset() < now - PollPeriod);
+            (_due, _isOn) = (due, true);
+        }
+    }
+
+    /// <summary>Notes that shards have moved between processes: their alarms are needed now, and remembered heads may be gone.</summary>
+    public void NoteMove()
+    {
+        PollWithin(TimeSpan.Zero);
+        Forget(Timestamp.From(Time.GetUtcNow()));
+    }
+
+    /// <summary>Notes that every process of the store writes alarms.</summary>
+    internal void TurnOn()
+    {
+        _isOn = true;
+        PollWithin(TimeSpan.Zero);
+    }
+
+    /// <summary>Brings the next poll forward, to this long after the last one began.</summary>
+    internal void PollWithin(TimeSpan pause)
+    {
+        lock (_lock)
+        {
+            _pause = pause < _pause ? pause : _pause;
+        }
+    }
+
+    /// <summary>Remembers the head of a shard that is about to fall asleep.</summary>
+    internal void Remember(LedShard shard)
+    {
+        if (_remembered.Count >= MostRemembered)
+        {
+            Forget(Timestamp.From(Time.GetUtcNow()));
+        }
+
+        lock (_lock)
+        {
+            if (shard.Timestamp > _completeAfter)
+            {
+                _remembered[shard.Key.Ledger] = shard;
+            }
+        }
+    }
+
+    private void Forget(Timestamp upTo)
+    {
+        lock (_lock)
+        {
+            _completeAfter = upTo > _completeAfter ? upTo : _completeAfter;
+        }
+
+        foreach (var old in _remembered.Where(one => one.Value.Timestamp <= upTo))
+        {
+            _remembered.TryRemove(old);
+        }
+    }
+}

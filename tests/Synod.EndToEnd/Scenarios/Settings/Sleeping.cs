@@ -1,0 +1,74 @@
+using Synod.Azurite;
+using Synod.Server;
+
+namespace Synod.Scenarios;
+
+/// <summary>Lets a scenario's ledger fall asleep before each of its requests.</summary>
+/// <param name="sendAsync">Sends a request at once.</param>
+internal sealed class Lull(Func<Request, Task<Answer>> sendAsync)
+{
+    // A ledger with several shards, a reservation, an unsent event or a waiting reader stays awake. So the looks are limited.
+    private const int MostLooks = 20;
+
+    public static TimeSpan SleepAfter { get; } = TimeSpan.FromMilliseconds(5);
+
+    /// <summary>Creates the oldest ledger, which stays awake, and checks that a second one does not.</summary>
+    public async Task BeginAsync()
+    {
+        foreach (var ledger in new[] { "oldest", "second" })
+        {
+            await sendAsync(new Request("PUT", "/v1/ledgers/" + ledger)).Is(201);
+        }
+
+        await Eventually.ReadAsync(ReadStatusAsync, status => status.At("sleep.asleep").SequenceEqual(["1"]));
+    }
+
+    public async Task<Answer> SendAsync(Request request)
+    {
+        if (request.Path.Split('/', '?') is [_, "v1", "ledgers", var ledger, ..])
+        {
+            var looks = 0;
+            await Eventually.ReadAsync(ReadStatusAsync, status => ++looks == MostLooks || !status.At("shards.*.ledger").Contains(ledger));
+        }
+
+        return await sendAsync(request);
+    }
+
+    private Task<Answer> ReadStatusAsync() => sendAsync(new Request("GET", "/v1/status")).Is(200);
+}
+
+/// <summary>A server with keys, whose ledgers fall asleep between requests.</summary>
+public sealed class SleepingServer : Setting
+{
+    private Lull Lull => field ??= new(base.SendAsync);
+
+    internal override bool LedgersSleep => true;
+
+    public override async Task InitializeAsync()
+    {
+        Directory.CreateDirectory(Scratch.Data);
+        await LockAsync(Scratch.Data);
+        Url = await ServeAsync(new ServerOptions(Scratch.Data, AnyPort) { SleepAfter = Lull.SleepAfter });
+        await Lull.BeginAsync();
+    }
+
+    internal override Task<Answer> SendAsync(Request request) => Lull.SendAsync(request);
+}
+
+/// <summary>Two silos on Azurite, whose ledgers fall asleep between requests. One silo gets the requests, whichever leads.</summary>
+public sealed class SleepingTables : Silos
+{
+    private Lull Lull => field ??= new(base.SendAsync);
+
+    internal override bool LedgersSleep => true;
+
+    public override async Task InitializeAsync()
+    {
+        var azurite = await AzuriteServer.StartAsync();
+        AtTheEnd(azurite.DisposeAsync);
+        await StartAsync(2, [azurite.ConnectionString], (_, silo) => silo with { SleepAfter = Lull.SleepAfter });
+        await Lull.BeginAsync();
+    }
+
+    internal override Task<Answer> SendAsync(Request request) => Lull.SendAsync(request);
+}

@@ -1,0 +1,54 @@
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.TestingHost;
+using Synod.Ledger;
+using Synod.Orleans.Tests;
+using Synod.Runtime;
+
+namespace Synod.Grains.Tests;
+
+/// <summary>Ledgers that sleep in a test cluster.</summary>
+[Trait("Tier", "Thorough")]
+public class SleepTests
+{
+    private static readonly ShardKey Shard = new(Bank.Name, 0);
+
+    [Fact]
+    public async Task A_ledger_sleeps_wakes_for_calls_and_is_woken_by_the_successor_of_its_leader()
+    {
+        var builder = new InProcessTestClusterBuilder(2).AddSynodLedger();
+        builder.ConfigureSilo((_, silo) => silo.AddSynodLedger(options => options.SleepAfter = TimeSpan.FromMilliseconds(20)));
+        await using var cluster = builder.Build();
+        await cluster.DeployAsync();
+        await cluster.Client.GetGrain<ILedgerGrain>("oldest").CreateAsync(1, default);
+        await Bank.OpenAsync(cluster.Client);
+
+        for (var payment = 0; payment < 3; payment++)
+        {
+            await Eventually.TrueAsync(() => !cluster.Silos.Any(Leads));
+            await Bank.SubmitAsync(cluster.Client, Bank.Pay("t-0"), Bank.Pay($"t-{payment}"));
+        }
+
+        await Eventually.TrueAsync(() => !cluster.Silos.Any(Leads));
+        var status = await Eventually.ReadAsync(
+            () => LedgersOf(cluster.Silos[0]).StatusAsync(default).AsTask(), read => read.Sleep is { Asleep: 1, SweptKey: not null });
+        Assert.DoesNotContain(status.Shards, shard => shard.Key == Shard);
+        await Eventually.TrueAsync(async () => await HeightAsync(cluster.Silos[0]) == 5);
+
+        await Bank.SubmitAsync(cluster.Client, Bank.Pay("held") with { Pending = new PendingTerms(TimeoutSeconds: 2) });
+        var places = cluster.Silos[0].ServiceProvider.GetRequiredService<ShardLocations>();
+        await cluster.StopSiloAsync(cluster.Silos.Single(silo => silo.SiloAddress.Equals(places.LeaderOf(Shard.ToString()))));
+
+        // Neither wait calls the ledger.
+        var left = cluster.Silos.Single(silo => silo.IsActive);
+        await Eventually.TrueAsync(async () => await HeightAsync(left) == 7);
+        await Eventually.TrueAsync(() => !Leads(left));
+        Assert.Equal(3, await Bank.TillAsync(left.ServiceProvider.GetRequiredService<IGrainFactory>()));
+    }
+
+    private static ILedgerService LedgersOf(InProcessSiloHandle silo) => silo.ServiceProvider.GetRequiredService<ILedgerService>();
+
+    private static bool Leads(InProcessSiloHandle silo) => silo.ServiceProvider.GetRequiredService<SiloShards>().FindLed(Shard) is not null;
+
+    private static async Task<ulong> HeightAsync(InProcessSiloHandle silo) =>
+        (await LedgersOf(silo).ReadHeadsAsync(default)).Since(null).Heights.GetValueOrDefault(Shard);
+}

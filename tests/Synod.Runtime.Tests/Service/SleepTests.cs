@@ -1,0 +1,259 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Consensus;
+using Synod.Ledger;
+using Synod.Storage.Memory;
+using static Synod.Runtime.Tests.Machine;
+
+namespace Synod.Runtime.Tests;
+
+/// <summary>Ledgers that sleep on a server. The simulation covers faults and second leaders.</summary>
+public sealed class SleepTests : IAsyncLifetime
+{
+    private static readonly TimeSpan After = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Asleep = After + TimeSpan.FromSeconds(2);
+
+    private readonly Machine _machine = new(acceptors: 3);
+    private readonly List<EmbeddedLedgers> _servers = [];
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await CrashAsync();
+        await _machine.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Only_the_directory_the_oldest_ledger_and_those_of_several_shards_stay_awake()
+    {
+        var server = await StartWithBankAsync();
+        await server.CreateLedgerAsync(LedgerName.Parse("wide"), 2, default);
+        await Simulated.AdvanceAsync(After / 2);
+        Assert.Equal("synod/0 bank/0 oldest/0 wide/0 wide/1", Awake(server));
+
+        await Simulated.AdvanceAsync(After);
+        Assert.Equal("synod/0 oldest/0 wide/0 wide/1", Awake(server));
+        Assert.Equal((2, 1), (await server.StatusAsync(default)).Sleep is { } sleep ? (sleep.Awake, sleep.Asleep) : default);
+
+        await CrashAsync();
+        server = await StartAsync();
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(1));
+        Assert.Equal("synod/0 oldest/0 wide/0 wide/1", Awake(server));
+        Assert.True(Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay("first", "world", "a", 1))).IsRepeat);
+    }
+
+    [Fact]
+    public async Task Reservations_of_sleeping_ledgers_expire_on_time_without_a_call_after_a_crash()
+    {
+        var server = await StartWithBankAsync();
+        var ledgers = Enumerable.Range(0, 60).Select(i => LedgerName.Parse($"tenant-{i}")).ToArray();
+        foreach (var (i, ledger) in ledgers.Index())
+        {
+            await CreateAsync(server, ledger);
+            await server.SubmitAsync(ledger, [Pay("held", "world", "a", 1, new PendingTerms(TimeoutSeconds: 300 + (uint)i))], default);
+        }
+
+        var start = Simulated.Time.GetUtcNow();
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(100));
+        Assert.Equal("synod/0 oldest/0", Awake(server));
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(195));
+        await CrashAsync();
+        server = await StartAsync();
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(70));
+
+        Assert.Equal("synod/0 oldest/0", Awake(server));
+        var heads = (await server.ReadHeadsAsync(default)).Led.ToLookup(head => head.Key.Ledger, head => head.Timestamp.ToDateTimeOffset());
+        Assert.All(ledgers.Index(), one => Assert.InRange((heads[one.Item].Max() - start).TotalSeconds - one.Index, 300, 301));
+    }
+
+    [Fact]
+    public async Task A_call_that_meets_a_ledger_falling_asleep_waits_and_wakes_it()
+    {
+        var server = await StartWithBankAsync();
+        var (closing, closed) = (false, new TaskCompletionSource());
+        _machine.Index.OnClose = _ =>
+        {
+            closing = true;
+            return closed.Task;
+        };
+        var router = await server.FindAsync(Bank, default);
+        await Simulated.UntilAsync(() => closing);
+
+        var calls = Task.WhenAll(
+            server.SubmitAsync(Bank, [Pay("new", "world", "a", 1)], default).AsTask(),
+            router.SubmitAsync([Pay("routed-before", "world", "a", 1)], default).AsTask());
+        await Simulated.RunUntilIdleAsync();
+        Assert.False(calls.IsCompleted);
+        Assert.Null(await server.CheckAsync(default));
+        closed.SetResult();
+
+        Assert.All(await calls, results => Assert.IsType<CommandResult.Done>(results[0]));
+        Assert.Equal("3", await server.BalanceAsync("a"));
+    }
+
+    [Fact]
+    public async Task A_waiting_reader_keeps_its_ledger_awake()
+    {
+        var server = await StartWithBankAsync();
+        var reading = server.AskAsync(Bank, new ReadEvents(new("", EventKinds.All), null, 1, 5 * After), default).AsTask();
+
+        await Simulated.AdvanceAsync(4 * After);
+
+        Assert.Contains("bank/0", Awake(server), StringComparison.Ordinal);
+        await server.SubmitOneAsync(Pay("second", "world", "a", 1));
+        Assert.Single((await reading).Events);
+    }
+
+    [Fact]
+    public async Task A_ledger_whose_snapshot_fails_stays_awake_until_one_is_saved()
+    {
+        var server = await StartWithBankAsync();
+        await server.SubmitAsync(Bank, [.. Enumerable.Range(0, 4_096).Select(i => Pay($"t-{i}", "world", "a", 1))], default);
+        _machine.Index.BeforeSnapshot = (_, _) => throw new StoreException("The disk is full.");
+
+        await Simulated.AdvanceAsync(Asleep);
+        Assert.Contains("bank/0", Awake(server), StringComparison.Ordinal);
+        Assert.Equal(BackgroundWork.Snapshots, Assert.Single(server.Troubles).Work);
+
+        _machine.Index.BeforeSnapshot = (_, _) => Task.CompletedTask;
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(62));
+        Assert.DoesNotContain("bank/0", Awake(server), StringComparison.Ordinal);
+        Assert.NotNull(await _machine.Index.SnapshotAsync(BankShard, default));
+    }
+
+    [Fact]
+    public async Task Beside_a_process_that_may_be_older_nothing_sleeps_and_the_status_says_why()
+    {
+        var (others, server) = (new OtherProcess(), NewServer());
+        server.Processes = others;
+        await server.StartAsync(default);
+        await CreateAsync(server, LedgerName.Parse("oldest"));
+        await CreateAsync(server, Bank);
+
+        await Simulated.AdvanceAsync(Asleep);
+        Assert.Contains("bank/0", Awake(server), StringComparison.Ordinal);
+        Assert.Matches("^All ledgers stay awake.*server 7", Assert.Single(server.Warnings));
+
+        others.IsAlive = false;
+        await Simulated.AdvanceAsync(Asleep);
+        Assert.DoesNotContain("bank/0", Awake(server), StringComparison.Ordinal);
+        Assert.Empty(server.Warnings);
+    }
+
+    [Fact]
+    public async Task Recent_heads_have_the_ledgers_that_fell_asleep_within_an_hour_and_all_heads_have_the_others()
+    {
+        var server = await StartWithBankAsync();
+        var since = Timestamp.From(Simulated.Time.GetUtcNow());
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(1));
+        await server.SubmitOneAsync(Pay("second", "world", "a", 1));
+        await Simulated.AdvanceAsync(Asleep);
+
+        var recent = await server.ReadRecentHeadsAsync(default);
+        Assert.Equal((true, false, 4ul), (recent.Covers(since), recent.Covers(null), recent.Since(since).Heights[BankShard]));
+
+        await Simulated.AdvanceAsync(TimeSpan.FromMinutes(62));
+        Assert.False((await server.ReadRecentHeadsAsync(default)).Covers(since));
+        Assert.Equal(4ul, (await server.ReadHeadsAsync(default)).Since(since).Heights[BankShard]);
+        Assert.DoesNotContain("bank/0", Awake(server), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_start_judges_the_clock_by_the_newest_block_of_a_sleeping_ledger()
+    {
+        // The directory and the oldest ledger get no block for more than a year.
+        var server = await StartWithBankAsync();
+        for (var half = 0; half < 3; half++)
+        {
+            await CrashAsync();
+            await Simulated.AdvanceAsync(TimeSpan.FromDays(182));
+            server = await StartAsync();
+            Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay($"half-{half}", "world", "a", 1)));
+            await Simulated.AdvanceAsync(Asleep);
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Votes_that_an_acceptor_has_missed_are_repaired_while_their_ledger_sleeps(bool isRestarted)
+    {
+        var server = await StartWithBankAsync();
+        var absent = _machine.Stores[2];
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(5));
+        absent.BeforeWrite = (_, _, _) => throw new StoreException("It is away.");
+        await server.SubmitOneAsync(Pay("missed", "world", "a", 1));
+        await Simulated.AdvanceAsync(Asleep);
+        if (isRestarted)
+        {
+            // Only the weekly walk through the heads finds the gap then.
+            await CrashAsync();
+            await Simulated.AdvanceAsync(TimeSpan.FromDays(7));
+        }
+
+        absent.BeforeWrite = (_, _, _) => Task.CompletedTask;
+        server = isRestarted ? await StartAsync() : server;
+        var promised = (await _machine.Stores[0].ReadAsync(BankShard, new Slot(5), default))?.State;
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(70));
+
+        Assert.NotNull((await absent.ReadAsync(BankShard, new Slot(4), default))?.State.Vote);
+        Assert.Equal(promised, (await _machine.Stores[0].ReadAsync(BankShard, new Slot(5), default))?.State);
+    }
+
+    [Fact]
+    public void A_store_without_alarms_refuses_the_option()
+    {
+        _machine.Options = new() { SleepAfter = After };
+
+        Assert.StartsWith("SleepAfter needs", Assert.Throws<NotSupportedException>(_machine.NewServer).Message, StringComparison.Ordinal);
+    }
+
+    private static string Awake(EmbeddedLedgers server) => string.Join(' ', server.Shards.Select(shard => shard.Key));
+
+    private static async Task CreateAsync(EmbeddedLedgers server, LedgerName ledger)
+    {
+        await server.CreateLedgerAsync(ledger, 1, default);
+        await server.SubmitAsync(ledger, [Open("world", Overdraft.Unlimited), Open("a", Overdraft.None)], default);
+    }
+
+    private EmbeddedLedgers NewServer()
+    {
+        var (store, entropy) = (StoreAcceptors.Fixed(_machine.Stores), new SeededEntropy(_servers.Count));
+        var ports = new EmbeddedPorts(store, _machine.Index, _machine.Signer, entropy, Simulated.Time, "test.example")
+        {
+            Mending = MendingPorts.Of(store, new MemoryCheckNotes(), entropy, Simulated.Time),
+        };
+        _servers.Add(new EmbeddedLedgers(ports, new ShardOptions { SleepAfter = After }, NullLoggerFactory.Instance));
+        return _servers[^1];
+    }
+
+    private async Task<EmbeddedLedgers> StartAsync()
+    {
+        var server = NewServer();
+        await server.StartAsync(default);
+        return server;
+    }
+
+    /// <summary>A server whose ledger "bank" has three blocks, and is not the oldest.</summary>
+    private async Task<EmbeddedLedgers> StartWithBankAsync()
+    {
+        var server = await StartAsync();
+        await CreateAsync(server, LedgerName.Parse("oldest"));
+        await CreateAsync(server, Bank);
+        await server.SubmitOneAsync(Pay("first", "world", "a", 1));
+        return server;
+    }
+
+    private Task CrashAsync() => Task.WhenAll(_servers.Select(server => server.DisposeAsync().AsTask()));
+
+    private sealed class OtherProcess : IStoreProcesses
+    {
+        public bool IsAlive { get; set; } = true;
+
+        public ValueTask<long> EnterAsync(CancellationToken cancellationToken) => new(8);
+
+        public ValueTask<IReadOnlyList<StoreProcess>> OthersAsync(CancellationToken cancellationToken) => new([new(7, IsAlive)]);
+
+        public ValueTask DisposeAsync() => default;
+    }
+}

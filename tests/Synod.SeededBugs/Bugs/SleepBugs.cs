@@ -1,0 +1,77 @@
+namespace Synod.SeededBugs;
+
+/// <summary>Synod.Runtime: ledgers that sleep.</summary>
+internal static class SleepBugs
+{
+    private const string Proposer = "Synod.Runtime.ShardProposer";
+    private const string Alarms = "Synod.Runtime.StoreAlarms";
+    private const string Service = "Synod.Runtime.LedgerService";
+
+    public static IReadOnlyList<SeededBug> All { get; } =
+    [
+        Of(
+            "armed-only-once", Checkers.AlarmsCover, "A leader arms with its first prepare only, and a rival deletes that alarm.",
+            new SourceEdit(Proposer, "alarm is null ? preparing", "alarm is null || alarm.IsIn(_set!.Number) ? preparing")),
+        Of(
+            "adopted-block-not-armed", Checkers.AlarmsCover, "A leader completes a hidden reservation before it has an alarm.",
+            new(Proposer, "alarm is null ? preparing", "alarm is null or not null ? preparing"),
+            new(
+                Proposer, "alarm?.CleanUp(_set!, cancellationToken);",
+                """
+                await (alarm?.ArmAsync(new PrepareRequest(slot.Slot, slot.Ballot), _set!, cancellationToken) ?? Task.CompletedTask);
+                alarm?.CleanUp(_set!, cancellationToken);
+                """)),
+        Of(
+            "accepts-before-the-alarm", Checkers.AlarmsCover, "A leader makes blocks while only one acceptor has its alarm.",
+            new SourceEdit(
+                "Synod.Runtime.StoreAlarms.SetAsync", "WriteAsync([[.. set.Numbers]],", "WriteAsync([[set.Numbers[0]]],")),
+        Of(
+            "higher-alarms-deleted", Checkers.AlarmsCover, "A deposed leader deletes the alarm of its successor.",
+            new SourceEdit(Alarms, "other.IsBelow(alarm)", "other.IsBelow(alarm) || alarm.IsBelow(other)")),
+        Of(
+            "asleep-with-a-block-in-doubt", Checkers.AlarmsCover, "A drain that ends after a failure takes the alarm back.",
+            new SourceEdit(
+                "Synod.Runtime.PaxosRole", "_life.EndDrained();",
+                """
+                try
+                {
+                    await (_hasLed && _proposer.Alarm is { } own ? own.FallAsleepAsync(_chain.State, default) : Task.CompletedTask);
+                }
+                catch (NoQuorumException)
+                {
+                }
+
+                _life.EndDrained();
+                """)),
+        Of(
+            "alarm-left-in-the-old-set", Checkers.AlarmsCover, "A leader goes on with new acceptors that lack its alarm.",
+            new SourceEdit("Synod.Runtime.ShardAlarm", "await alarms.SetAsync(_own!, newest, cancellationToken);", "await Task.Yield();")),
+        Of(
+            "one-acceptor-polled", Checkers.SleepersWake, "The poll reads one acceptor, which may lack an alarm.",
+            new SourceEdit(Alarms, "AskAsync(SetsInUse, [], read,", "AskAsync([[SetsInUse[^1][0]]], [], read,")),
+        Of(
+            "restore-skips-the-sweep", Checkers.SleepersWake, "A store without alarms counts as swept.",
+            new SourceEdit(
+                "Synod.Runtime.LedgerSweep", "known?.IsOf(signer) == true ? known : fresh", "known ?? fresh with { IsDone = true }")),
+        Of(
+            "asleep-with-an-unsent-event", Checkers.SleepersWake, "A ledger falls asleep before its webhook has got an event.",
+            new SourceEdit("Synod.Runtime.Webhooks", "|| await HasEventAsync(shard, state, cancellationToken)", "")),
+        Of(
+            "woken-after-the-tombstone", Checkers.DeletionIsFinal, "A call opens a ledger that has a tombstone.",
+            new($"{Service}.ThrowIfDeleted", "_deleted.ContainsKey(ledger)", "_deleted.Count < 0"),
+            new($"{Service}.TryFindAsync", "info.IsDeleted ?", "info.Shards < 0 ?")),
+        Of(
+            "idle-webhook-is-use", Checkers.IdleIsFree, "The sender of a webhook keeps an idle ledger awake.",
+            new SourceEdit(Service, "(FindForDelivery(name) ?? FindOpen(name))", "FindOpen(name)")),
+    ];
+
+    private static SeededBug Of(string name, string checker, string harm, params SourceEdit[] edits) => new()
+    {
+        Name = name,
+        Checker = checker,
+        MaxSeeds = 1_000,
+        Kind = SimulationKind.Sleep,
+        Harm = harm,
+        Edits = edits,
+    };
+}

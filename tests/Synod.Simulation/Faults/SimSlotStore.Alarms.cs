@@ -1,0 +1,59 @@
+using Synod.Ledger;
+using Synod.Runtime;
+
+namespace Synod.Simulation;
+
+/// <content>The acceptor's alarms, which have the faults of its votes.</content>
+public sealed partial class SimSlotStore
+{
+    /// <summary>The process's access to the alarms.</summary>
+    /// <param name="changed">Called with the ledger of every write that becomes durable.</param>
+    public IAlarmStore OpenAlarms(Action<LedgerName> changed) => new SimAlarms(this, changed);
+
+    private ValueTask<T> ReadAlarmsAsync<T>(Func<IAlarmStore, ValueTask<T>> read, CancellationToken cancellationToken) =>
+        ReadAsync(_ => read(disk.Alarms).AsTask().Result, cancellationToken);
+
+    private async ValueTask WriteAlarmsAsync(
+        string what, Func<IAlarmStore, ValueTask> write, Action written, CancellationToken cancellationToken) => await WriteAsync(
+        () =>
+        {
+            write(disk.Alarms).AsTask().Wait(CancellationToken.None);
+            world.Log($"{client} store {disk.Acceptor + 1} durable: {what}");
+            written();
+            return true;
+        },
+        cancellationToken);
+
+    private sealed class SimAlarms(SimSlotStore store, Action<LedgerName> changed) : IAlarmStore
+    {
+        public ValueTask SetAsync(Alarm alarm, CancellationToken cancellationToken) => store.WriteAlarmsAsync(
+            $"{alarm} is set", rows => rows.SetAsync(alarm, default), () => changed(alarm.Ledger), cancellationToken);
+
+        public ValueTask DeleteAsync(Alarm alarm, CancellationToken cancellationToken) => store.WriteAlarmsAsync(
+            $"{alarm} is deleted", rows => rows.DeleteAsync(alarm, default), () => changed(alarm.Ledger), cancellationToken);
+
+        public ValueTask<IReadOnlyList<Alarm>> ReadAsync(LedgerName ledger, CancellationToken cancellationToken) =>
+            store.ReadAlarmsAsync(rows => rows.ReadAsync(ledger, default), cancellationToken);
+
+        public ValueTask<IReadOnlyList<Alarm>> ReadDueAsync(Timestamp until, CancellationToken cancellationToken) =>
+            store.ReadAlarmsAsync(rows => rows.ReadDueAsync(until, default), cancellationToken);
+
+        public ValueTask RaiseHeadAsync(SleepingHead head, CancellationToken cancellationToken) =>
+            store.WriteAlarmsAsync($"{head}", rows => rows.RaiseHeadAsync(head, default), () => changed(head.Ledger), cancellationToken);
+
+        public ValueTask<SleepingHead?> FindHeadAsync(LedgerName ledger, CancellationToken cancellationToken) =>
+            store.ReadAlarmsAsync(rows => rows.FindHeadAsync(ledger, default), cancellationToken);
+
+        public ValueTask<IReadOnlyList<SleepingHead>> ReadHeadsAsync(LedgerName? after, int limit, CancellationToken cancellationToken) =>
+            store.ReadAlarmsAsync(rows => rows.ReadHeadsAsync(after, limit, default), cancellationToken);
+
+        public ValueTask DeleteHeadAsync(LedgerName ledger, CancellationToken cancellationToken) => store.WriteAlarmsAsync(
+            $"{ledger} has no head", rows => rows.DeleteHeadAsync(ledger, default), () => changed(ledger), cancellationToken);
+
+        public ValueTask<StoreNote?> ReadNoteAsync(string name, CancellationToken cancellationToken) =>
+            store.ReadAlarmsAsync(rows => rows.ReadNoteAsync(name, default), cancellationToken);
+
+        public ValueTask WriteNoteAsync(StoreNote note, CancellationToken cancellationToken) =>
+            store.WriteAlarmsAsync($"{note}", rows => rows.WriteNoteAsync(note, default), () => { }, cancellationToken);
+    }
+}

@@ -1,0 +1,80 @@
+using Synod.Consensus;
+using Synod.Ledger;
+using Synod.Runtime;
+
+namespace Synod.Storage.Contract;
+
+/// <summary>The contract of every <see cref="IAlarmStore"/>.</summary>
+public abstract class AlarmStoreContract : StoreContract<IAlarmStore>
+{
+    private static readonly LedgerName Bank = LedgerName.Parse("bank");
+
+    // Its name begins like the other one's.
+    private static readonly LedgerName Neighbour = LedgerName.Parse("bank-1");
+
+    [ContractFact]
+    public async Task A_new_store_has_nothing_and_deletes_without_complaint()
+    {
+        var rows = await OpenAsync();
+        Assert.Empty(await rows.ReadAsync(Bank, default));
+        Assert.Empty(await rows.ReadDueAsync(Timestamp.Max, default));
+        Assert.Empty(await rows.ReadHeadsAsync(null, 10, default));
+        Assert.Null(await rows.FindHeadAsync(Bank, default));
+        Assert.Null(await rows.ReadNoteAsync("sweep", default));
+
+        await rows.DeleteAsync(AlarmOf(Bank, 1, 0), default);
+        await rows.DeleteHeadAsync(Bank, default);
+    }
+
+    [ContractFact]
+    public async Task Each_prepare_has_its_own_alarm_which_another_process_finds_by_ledger_and_by_time()
+    {
+        var (rows, other) = (await OpenAsync(), await OpenAsync());
+        Assert.Empty(await other.ReadAsync(Bank, default));
+        Alarm[] alarms = [AlarmOf(Bank, 1, 0), AlarmOf(Bank, 2, 0), AlarmOf(Bank, 3, 0), AlarmOf(Neighbour, 1, 1L << 51)];
+        await Task.WhenAll(alarms.Select(alarm => rows.SetAsync(alarm, default).AsTask()));
+
+        var moved = alarms[1] with { Due = new Timestamp((1L << 51) + 1) };
+        await rows.SetAsync(moved, default);
+        await rows.DeleteAsync(alarms[2] with { Due = Timestamp.Max }, default);
+
+        Assert.Equal([alarms[0], moved], (await other.ReadAsync(Bank, default)).OrderBy(alarm => alarm.Due));
+        Assert.Equal([alarms[0], alarms[3]], (await other.ReadDueAsync(alarms[3].Due, default)).OrderBy(alarm => alarm.Due));
+    }
+
+    [ContractFact]
+    public async Task A_head_never_falls_and_heads_are_read_in_pages()
+    {
+        var rows = await OpenAsync();
+        SleepingHead[] heads = [HeadOf(LedgerName.Parse("0"), 1), HeadOf(Bank, 7), HeadOf(Neighbour, 2)];
+        foreach (var head in new[] { heads[2], HeadOf(Bank, 5), heads[1], HeadOf(Bank, 6), heads[0] })
+        {
+            await rows.RaiseHeadAsync(head, default);
+        }
+
+        Assert.Equal(heads[1], await rows.FindHeadAsync(Bank, default));
+        Assert.Equal(heads[..2], await rows.ReadHeadsAsync(null, 2, default));
+        Assert.Equal(heads[2..], await rows.ReadHeadsAsync(Bank, 2, default));
+
+        await rows.DeleteHeadAsync(Bank, default);
+        Assert.Equal([heads[0], heads[2]], await rows.ReadHeadsAsync(null, 10, default));
+    }
+
+    [ContractFact]
+    public async Task A_note_replaces_the_one_of_its_name()
+    {
+        var rows = await OpenAsync();
+        StoreNote[] notes = [new("sweep", 1, "begun"), new("check", 1, "begun"), new("sweep", 2, "done")];
+        foreach (var note in notes)
+        {
+            await rows.WriteNoteAsync(note, default);
+        }
+
+        Assert.Equal((notes[2], notes[1]), (await rows.ReadNoteAsync("sweep", default), await rows.ReadNoteAsync("check", default)));
+    }
+
+    private static Alarm AlarmOf(LedgerName ledger, uint round, long due) =>
+        new(ledger, new Slot(4), new Ballot(round, new ProposerId(UInt128.MaxValue - round)), new Timestamp(due));
+
+    private static SleepingHead HeadOf(LedgerName ledger, ulong height) => new(ledger, height, new Timestamp((long)height << 40));
+}
