@@ -5,7 +5,7 @@ namespace Synod.Cli.Tests;
 
 /// <summary>The only copy of a record of the key log rots.</summary>
 [Trait("Tier", "Thorough")]
-public sealed class DamagedKeyLogTests : IAsyncLifetime
+public sealed class DamagedKeyLogTests : IAsyncLifetime, IDisposable
 {
     private readonly Scratch _scratch = new();
     private RunningServer _server = null!;
@@ -29,8 +29,9 @@ public sealed class DamagedKeyLogTests : IAsyncLifetime
     public async Task DisposeAsync()
     {
         await _server.DisposeAsync();
-        _scratch.Dispose();
     }
+
+    public void Dispose() => _scratch.Dispose();
 
     [Fact]
     public async Task An_audit_finds_it_and_a_backup_repairs_it_without_a_name_that_was_erased_since()

@@ -241,16 +241,16 @@ public sealed partial class UsersGrainTests(UsersGrainTests.Hosts hosts) : IClas
 internal sealed class Box<T>
 {
     [ThreadStatic]
-    private static T? _initial;
+    private static T? Initial;
 
     [Id(0)]
-    public T? Value { get; set; } = _initial;
+    public T? Value { get; set; } = Initial;
 
     public static string Save(IGrainStorageSerializer state, T value) => state.Serialize(new Box<T> { Value = value }).ToString();
 
     public static T? Load(IGrainStorageSerializer state, string json, T? initial)
     {
-        _initial = initial;
+        Initial = initial;
         return state.Deserialize<Box<T>>(new BinaryData(json))!.Value;
     }
 }
