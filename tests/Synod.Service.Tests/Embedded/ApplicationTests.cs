@@ -26,6 +26,22 @@ public sealed class ApplicationTests : IDisposable
     }
 
     [Fact]
+    public async Task An_idle_ledger_falls_asleep_and_a_call_wakes_it()
+    {
+        await using var services = new ServiceCollection()
+            .AddSynodLedger(new SynodLedgerOptions { Data = _data, SleepAfter = TimeSpan.FromMilliseconds(5) }).BuildServiceProvider();
+        var client = services.GetRequiredService<ISynodClient>();
+        await client.CreateLedgerAsync(LedgerName.Parse("oldest"));
+        await client.CreateLedgerAsync(Shop);
+        var cash = new OpenAccount(AccountId.Parse("cash"), Asset.Parse("USD/2"));
+        await client.OpenAccountAsync(Shop, cash);
+
+        await Eventually.ReadAsync(() => client.ReadStatusAsync(), status => status.Sleep is { Awake: 1, Asleep: 1 });
+
+        Assert.False((await client.OpenAccountAsync(Shop, cash)).IsNew);
+    }
+
+    [Fact]
     public async Task A_directory_that_cannot_be_used_ends_the_start_with_the_reason()
     {
         var file = Path.Combine(_data, "file");

@@ -50,6 +50,7 @@ public sealed class OptionsTests : IDisposable
     [InlineData("\"Gateway\": {\"MaxItem\": 5}", "'MaxItem'")]
     [InlineData("\"Client\": {\"Retry\": {\"MaxAttempts\": 0}}", "Synod:Client:Retry:MaxAttempts is at least 1, not 0.")]
     [InlineData("\"WarnAt\": {\"DiskFreePercent\": 101}", "Synod:WarnAt:DiskFreePercent is from 0 to 100, not 101.")]
+    [InlineData("\"SleepAfter\": \"00:00:00\"", "Synod:SleepAfter is above 0")]
     [InlineData("\"Client\": {\"TrustedKeys\": [\"none\"]}", "Synod:Client:TrustedKeys:0")]
     [InlineData("\"Date\": \"/var/ledger\"", "'Date'")]
     public async Task A_wrong_value_ends_the_start_by_its_name_before_a_file_is_made(string values, string expected)
