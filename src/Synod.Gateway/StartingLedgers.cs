@@ -108,6 +108,19 @@ public sealed partial class StartingLedgers : ILedgerService
         Ledgers.ReadRecentHeadsAsync(cancellationToken);
 
     /// <inheritdoc/>
+    public ValueTask<ShardHeads> ReadHeadPageAsync(LedgerName? after, int ledgers, CancellationToken cancellationToken) =>
+        Ledgers.ReadHeadPageAsync(after, ledgers, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<bool> NoteFollowerAsync(LedgerName ledger, NoteFollower note, bool readsAll, CancellationToken cancellationToken) =>
+        Ledgers.NoteFollowerAsync(ledger, note, readsAll, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<IReadOnlyList<KnownFollower>> ListFollowersAsync(
+        LedgerName ledger, ListFollowers list, CancellationToken cancellationToken) =>
+        Ledgers.ListFollowersAsync(ledger, list, cancellationToken);
+
+    /// <inheritdoc/>
     public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) => Ledgers.AcceptClockAsync(cancellationToken);
 
     /// <inheritdoc/>

@@ -49,8 +49,12 @@ internal sealed class HttpBlockSource(HttpClient http, FollowedService source, s
     {
         try
         {
-            return JsonSerializer.Deserialize(body, SynodJson.Default.HeadList) is (var now, { } heads) && heads.All(one => one is not null)
+            return JsonSerializer.Deserialize(body, SynodJson.Default.HeadList) is (var now, { } heads) list
+                && heads.All(one => one is not null)
                 ? new ShardHeights(now, heads.ToDictionary(head => new ShardKey(head.Ledger, head.Shard), head => head.Height))
+                {
+                    Sleeps = list.Sleeps == true,
+                }
                 : null;
         }
         catch (Exception e) when (e is JsonException or ArgumentException)

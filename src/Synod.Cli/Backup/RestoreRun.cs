@@ -19,7 +19,8 @@ internal sealed class RestoreRun(BackupFolder folder)
     private readonly Dictionary<ShardKey, ulong> _aheadOfList = [];
     private readonly List<ShardKey> _listed = [];
     private readonly Dictionary<ShardKey, ulong[]> _unrecorded = [];
-    private readonly HashSet<(string Address, LedgerName Ledger)> _followers = [];
+    // A note without a ledger stands for all.
+    private readonly HashSet<(string Address, LedgerName? Ledger)> _followers = [];
 
     /// <summary>The encrypted signing key, if the backup has one.</summary>
     public string KeyFile { get; } = Path.Combine(folder.Root, SigningKeyFile.Name);
@@ -34,7 +35,11 @@ internal sealed class RestoreRun(BackupFolder folder)
     public IReadOnlyList<BlockHeader> SignerChanges => _signerChanges;
 
     /// <summary>The addresses of read replicas, each with the ledgers that have noted it.</summary>
-    public ILookup<string, LedgerName> Followers => _followers.ToLookup(one => one.Address, one => one.Ledger);
+    public ILookup<string, LedgerName> Followers => _followers
+        .SelectMany(
+            one => one.Ledger is { } ledger ? [ledger] : _signers.Keys.Select(shard => shard.Ledger).Except([LedgerName.Directory]),
+            (one, ledger) => (one.Address, Ledger: ledger))
+        .Distinct().ToLookup(one => one.Address, one => one.Ledger);
 
     /// <summary>The time of the newest block.</summary>
     public Timestamp NewestBlock { get; private set; }
@@ -238,7 +243,8 @@ internal sealed class RestoreRun(BackupFolder folder)
         if (session.AuditOf(shard) is { Signers.Members: null } audit)
         {
             _signers.Add(shard, audit.Signers);
-            _followers.UnionWith(KnownFollower.In(audit.Settings).Select(known => (known.Follower.Address, shard.Ledger)));
+            _followers.UnionWith(KnownFollower.In(audit.Settings)
+                .Select(known => (known.Follower.Address, known.Follower.IsOfAll ? default(LedgerName?) : shard.Ledger)));
         }
 
         // A cut may end before the saved state. The audit before the cut has compared them.

@@ -137,6 +137,10 @@ public sealed record ChartDetails(int Revision, bool Complete, IReadOnlyList<Cha
 /// <param name="Heads">The shards, by ledger and number.</param>
 public sealed record HeadList(Timestamp Now, IReadOnlyList<HeadSummary> Heads)
 {
+    /// <summary>True if the service lets idle ledgers sleep, so that a request for a shard may wake it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Sleeps { get; init; }
+
     /// <summary>The cursor of the next page; absent at the end.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Next { get; init; }

@@ -38,7 +38,7 @@ internal static class ErasureEndpoints
         IReadOnlyList<KnownFollower> known;
         try
         {
-            known = await call.AskAsync(ledger, new ListFollowers(OnlyRecent: true));
+            known = await call.ListFollowersAsync(ledger, new ListFollowers(OnlyRecent: true));
         }
         catch (UnavailableException e)
         {

@@ -74,7 +74,7 @@ public static class FollowerEndpoints
 
         if (follower is not null && number == 0)
         {
-            await call.AskAsync(name, new NoteFollower(follower));
+            await call.NoteFollowerAsync(name, new NoteFollower(follower), readsAll: call.Caller.May(Right.Read, null));
         }
 
         var poll = new LongPoll(call, name, wait);

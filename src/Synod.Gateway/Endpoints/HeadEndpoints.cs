@@ -34,12 +34,14 @@ internal static class HeadEndpoints
         var (since, (after, limit)) = (call.Query.Time("since"), call.Query.LedgerPage());
         call.Errors.ThrowIfAny();
         var heads = await recent.Ask().Answer.WaitAsync(call.Http.RequestAborted);
-        var all = Details.Of((heads.Covers(since) ? heads : await whole.Ask().Answer.WaitAsync(call.Http.RequestAborted)).Since(since));
-        var found = all.Heads.Where(head => string.CompareOrdinal(head.Ledger.Value, after?.Value) > 0)
-            .GroupBy(head => head.Ledger).Take(limit + 1).ToArray();
-        return Answers.Json(new HeadList(all.Now, [.. found.Take(limit).SelectMany(shards => shards)])
+        if (!heads.Covers(since))
         {
-            Next = found.Length > limit ? found[limit - 1].Key.Value : null,
-        });
+            heads = await (limit > ReadStatement.MaxLimit
+                ? whole.Ask().Answer.WaitAsync(call.Http.RequestAborted)
+                : call.ReadHeadPageAsync(after, limit + 1));
+        }
+
+        var (page, next) = heads.Page(after, limit);
+        return Answers.Json(Details.Of(page.Since(since)) with { Next = next?.Value });
     }
 }

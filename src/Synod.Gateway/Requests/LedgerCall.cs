@@ -37,6 +37,15 @@ internal abstract partial class LedgerCall
     public Task<LedgerCalendar> ReadCalendarAsync(LedgerName ledger) =>
         ReadAsync("read-calendar", ledger, (ledgers, token) => ledgers.ReadCalendarAsync(ledger, token));
 
+    public Task<ShardHeads> ReadHeadPageAsync(LedgerName? after, int count) =>
+        ReadAsync("read-heads", null, (ledgers, token) => ledgers.ReadHeadPageAsync(after, count, token));
+
+    public Task<bool> NoteFollowerAsync(LedgerName ledger, NoteFollower note, bool readsAll) =>
+        ReadAsync(note.Kind, ledger, (ledgers, token) => ledgers.NoteFollowerAsync(ledger, note, readsAll, token));
+
+    public Task<IReadOnlyList<KnownFollower>> ListFollowersAsync(LedgerName ledger, ListFollowers list) =>
+        ReadAsync(list.Kind, ledger, (ledgers, token) => ledgers.ListFollowersAsync(ledger, list, token));
+
     public Task<LedgerCreation> JoinAsync(LedgerName ledger, Membership membership) =>
         WriteAsync("join-consortium", ledger, (ledgers, token) => ledgers.JoinAsync(membership, token));
 

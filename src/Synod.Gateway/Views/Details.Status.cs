@@ -29,7 +29,10 @@ internal static partial class Details
 
     public static HeadList Of(ShardHeights heights) => new(heights.Now, [.. heights.Heights
         .Select(head => new HeadSummary(head.Key.Ledger, head.Key.Number, head.Value))
-        .OrderBy(head => head.Ledger.Value, StringComparer.Ordinal).ThenBy(head => head.Shard)]);
+        .OrderBy(head => head.Ledger.Value, StringComparer.Ordinal).ThenBy(head => head.Shard)])
+    {
+        Sleeps = heights.Sleeps ? true : null,
+    };
 
     public static NotedFollower Of(FollowerAnswer answer) =>
         new(answer.Address, answer.Role is not null || answer.KeyChanges is not null, answer.Role?.NewestBlock);

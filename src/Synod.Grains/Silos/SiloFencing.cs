@@ -20,6 +20,9 @@ internal sealed class SiloFencing : SiloLoop
         (_services, _options) = (services, options);
         Fencing = ports.Followers is { } probe
             ? new Fencing(ports.OriginPrefix, probe, () => shards.LedHere, () => shards.FollowedHere, ReachAsync, log)
+            {
+                LedgersMaySleep = options.SleepAfter is not null,
+            }
             : null;
     }
 

@@ -23,6 +23,9 @@ public sealed record FollowerPorts(
     /// <summary>With more shards, each is still fetched and compared once in this time.</summary>
     internal TimeSpan LongestUncompared { get; init; } = TimeSpan.FromHours(1);
 
+    /// <summary>The same for a ledger that has not grown, and that a request would wake.</summary>
+    internal TimeSpan LongestUncomparedAsleep { get; init; } = TimeSpan.FromDays(7);
+
     /// <summary>The store's declared format; null for a store that declares none.</summary>
     public IStoreFormat? Format { get; init; }
 
@@ -71,7 +74,11 @@ public interface IBlockSource
 /// <summary>The heights of some shards of a service.</summary>
 /// <param name="Now">The service's clock, before it read them.</param>
 /// <param name="Heights">The newest block of each.</param>
-public sealed record ShardHeights(Timestamp Now, IReadOnlyDictionary<ShardKey, ulong> Heights);
+public sealed record ShardHeights(Timestamp Now, IReadOnlyDictionary<ShardKey, ulong> Heights)
+{
+    /// <summary>True if the service lets idle ledgers sleep, so that a request for a shard may wake it.</summary>
+    public bool Sleeps { get; init; }
+}
 
 /// <summary>A source cannot be used now. That is no proof of a lie. The message is a sentence for an operator.</summary>
 public sealed class SourceException(string message, Exception? inner = null) : Exception(message, inner);

@@ -11,9 +11,11 @@ public sealed record ListFollowers(bool OnlyRecent = false) : ILedgerQuestion<IR
 
     async ValueTask<IReadOnlyList<KnownFollower>> ILedgerQuestion<IReadOnlyList<KnownFollower>>.AnswerAsync(
         LedgerShards ledger, CancellationToken cancellationToken) =>
+        SelectFrom(await ledger.Shards[0].SettingsAsync(cancellationToken), ledger.Time.GetUtcNow());
+
+    internal KnownFollower[] SelectFrom(IEnumerable<Setting> settings, DateTimeOffset now) =>
     [
-        .. KnownFollower.In(await ledger.Shards[0].SettingsAsync(cancellationToken))
-            .Select(known => known.Follower).Where(follower => !OnlyRecent || follower.IsRecent(ledger.Time.GetUtcNow()))
+        .. KnownFollower.In(settings).Select(known => known.Follower).Where(follower => !OnlyRecent || follower.IsRecent(now))
             .OrderBy(follower => follower.Address, StringComparer.Ordinal).ThenByDescending(follower => follower.Seen)
             .DistinctBy(follower => follower.Address),
     ];
@@ -34,6 +36,9 @@ public sealed record NoteFollower(string Address) : ILedgerQuestion<bool>
 
     /// <inheritdoc/>
     public string Kind => "note-follower";
+
+    /// <inheritdoc cref="KnownFollower.IsOfAll"/>
+    internal bool IsOfAll { get; init; }
 
     async ValueTask<bool> ILedgerQuestion<bool>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
@@ -66,7 +71,7 @@ public sealed record NoteFollower(string Address) : ILedgerQuestion<bool>
     {
         var settings = await ledger.Shards[0].SettingsAsync(cancellationToken);
         var (now, caller) = (ledger.Time.GetUtcNow(), Authorship.Current);
-        var follower = new KnownFollower(Address, DateOnly.FromDateTime(now.UtcDateTime));
+        var follower = new KnownFollower(Address, DateOnly.FromDateTime(now.UtcDateTime)) { IsOfAll = IsOfAll };
         var (name, known) = (follower.SettingOf(caller), KnownFollower.In(settings).OrderBy(one => one.Setting.Position).ToList());
         var (before, setting) = known.Find(one => one.Setting.Name == name);
         var note = new ChangeSetting(name, follower.Text, setting?.Position);

@@ -10,6 +10,9 @@ public sealed record ReadBlocks(int Shard, ulong From, TimeSpan Wait = default)
     /// <inheritdoc/>
     public string Kind => "read-blocks";
 
+    /// <summary>False, since a read replica asks it of every ledger.</summary>
+    public override bool IsUse => false;
+
     /// <inheritdoc/>
     public override bool ReadsHistory => true;
 

@@ -51,6 +51,8 @@ internal sealed class FollowedLedger
     public IEnumerable<Trouble> Troubles =>
         [.. Trouble.Of(BackgroundWork.Following, _stopped), .. Shards.SelectMany(shard => shard.Troubles)];
 
+    private long Blocks => Shards.Sum(shard => (long)shard.Read(state => state.Height));
+
     /// <summary>Reads the copy. Its shards answer only when all are read, since a part of them is no consistent cut.</summary>
     public async ValueTask LoadAsync()
     {
@@ -129,12 +131,16 @@ internal sealed class FollowedLedger
     {
         var random = new byte[sizeof(ushort)];
         _ports.Entropy.Fill(random);
-        var left = _ports.LongestUncompared * (1 - (0.5 * BitConverter.ToUInt16(random) / ushort.MaxValue));
+        var (share, blocks) = (1 - (0.5 * BitConverter.ToUInt16(random) / ushort.MaxValue), Blocks);
         await Task.Delay(Period, _ports.Time, stop);
-        while ((left -= Period) > TimeSpan.Zero && mayGoOn())
+        for (var passed = Period; (Longest() * share) - passed is { Ticks: > 0 } left && mayGoOn(); passed += Period)
         {
             await Task.Delay(left < Period ? left : Period, _ports.Time, stop);
         }
+
+        TimeSpan Longest() => Blocks == blocks && _sources.Usable.Any(source => _sources.WatchOf(source).WakesLedgers)
+            ? _ports.LongestUncomparedAsleep
+            : _ports.LongestUncompared;
     }
 
     /// <summary>Follows a source for one period.</summary>

@@ -88,6 +88,9 @@ public sealed partial class Follower : LedgerService
     /// <inheritdoc/>
     protected override LedgerShards DirectoryShards => _directory.Router;
 
+    /// <inheritdoc/>
+    protected override LedgerCensus Census => List.Census;
+
     private string[] Problems => Ledgers.SelectMany(ledger => ledger.Problems).Distinct().ToArray() is var all && all.Length > MostProblems
         ? [.. all[..MostProblems], $"Further problems with sources: {all.Length - MostProblems}."]
         : all;

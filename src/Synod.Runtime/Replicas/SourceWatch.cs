@@ -19,14 +19,22 @@ internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
     private static readonly TimeSpan Overlap = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan PeriodOfAll = TimeSpan.FromMinutes(1);
 
+    // A source whose ledgers sleep reads all heads from its store. So it is asked each minute only for a longer overlap.
+    private static readonly TimeSpan LongOverlap = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan PeriodOfAllAsleep = TimeSpan.FromHours(1);
+
     private readonly ConcurrentDictionary<ShardKey, (ulong Height, TaskCompletionSource Woken)> _sleeping = new();
     private readonly SemaphoreSlim _turns = new(MostAtOnce);
     private volatile bool _isOn;
+    private volatile bool _wakesLedgers;
     private volatile string? _problem;
     private long _answeredAt = time.GetTimestamp();
 
     /// <summary>False while shards poll for themselves: before <see cref="RunAsync"/>, and if the source lists no heads.</summary>
     public bool IsOn => _isOn;
+
+    /// <summary>True if the source's ledgers sleep, so that a request for an idle one wakes it.</summary>
+    public bool WakesLedgers => _wakesLedgers;
 
     /// <summary>Why the last request for heads has failed; null if it has not.</summary>
     public string? Problem => _problem;
@@ -94,25 +102,28 @@ internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
         }
     }
 
-    /// <summary>Reads all heads, and then for a minute those that have changed.</summary>
+    /// <summary>Reads all heads, and then for a minute or an hour those that have changed.</summary>
     private async Task PollAsync(CancellationToken stop)
     {
         var (start, since) = (time.GetTimestamp(), default(Timestamp?));
+        var lookedBackAt = start;
         try
         {
-            while (await source.ReadHeadsAsync(since, stop) is var (now, heights))
+            while (await source.ReadHeadsAsync(since, stop) is (var now, var heights) { Sleeps: var sleeps })
             {
-                (_isOn, _problem) = (true, null);
+                (_isOn, _problem, _wakesLedgers) = (true, null, sleeps);
                 Volatile.Write(ref _answeredAt, time.GetTimestamp());
 
                 // A shard that is missing from the whole list asks for itself, and so finds out what is wrong.
                 Wake((shard, own) => heights.TryGetValue(shard, out var height) ? height > own : since is null);
-                if (time.GetElapsedTime(start) >= PeriodOfAll)
+                if (time.GetElapsedTime(start) >= (sleeps ? PeriodOfAllAsleep : PeriodOfAll))
                 {
                     return;
                 }
 
-                since = new Timestamp(Math.Max(0, now.Microseconds - (long)Overlap.TotalMicroseconds));
+                var looksBack = time.GetElapsedTime(lookedBackAt) >= PeriodOfAll;
+                lookedBackAt = looksBack ? time.GetTimestamp() : lookedBackAt;
+                since = new Timestamp(Math.Max(0, now.Microseconds - (long)(looksBack ? LongOverlap : Overlap).TotalMicroseconds));
                 await Task.Delay(Period, time, stop);
             }
 

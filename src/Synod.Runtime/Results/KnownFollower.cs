@@ -13,7 +13,11 @@ public sealed record KnownFollower(string Address, DateOnly Seen)
     public const int MostOfLedger = 256;
 
     private const string Folder = "followers/";
+    private const string FolderOfAll = Folder + "all/";
     private const int DaysOfMonth = 31;
+
+    /// <summary>True if the note stands for all ledgers. Where ledgers sleep, the oldest one keeps such notes.</summary>
+    public bool IsOfAll { get; init; }
 
     internal string Text => string.Create(CultureInfo.InvariantCulture, $"{Seen:O} {Address}");
 
@@ -21,7 +25,7 @@ public sealed record KnownFollower(string Address, DateOnly Seen)
     internal bool IsRecent(DateTimeOffset now) => Seen.AddDays(DaysOfMonth) >= DateOnly.FromDateTime(now.UtcDateTime);
 
     /// <summary>The name of the setting in which it is noted for a caller.</summary>
-    internal string SettingOf(AuthorId caller) => Folder + (caller == AuthorId.None ? "" : $"{caller}/")
+    internal string SettingOf(AuthorId caller) => (IsOfAll ? FolderOfAll : Folder) + (caller == AuthorId.None ? "" : $"{caller}/")
         + Convert.ToHexStringLower(Hash256.Of(Encoding.UTF8.GetBytes(Address)).ToArray().AsSpan(0, 8));
 
     /// <summary>The read replicas among a ledger's settings (docs/reference/formats.md, "Read replicas").</summary>
@@ -32,7 +36,8 @@ public sealed record KnownFollower(string Address, DateOnly Seen)
             if (setting.Value.Split(' ') is [var day, var address]
                 && DateOnly.TryParseExact(day, "O", CultureInfo.InvariantCulture, DateTimeStyles.None, out var seen))
             {
-                yield return (new KnownFollower(address, seen), setting);
+                var isOfAll = setting.Name.StartsWith(FolderOfAll, StringComparison.Ordinal);
+                yield return (new KnownFollower(address, seen) { IsOfAll = isOfAll }, setting);
             }
         }
     }

@@ -11,14 +11,14 @@ public sealed record LedgerCensus(int Count, LedgerInfo? OldestOpen, IReadOnlyLi
     public IEnumerable<LedgerInfo> AlwaysAwake => OldestOpen is { Shards: 1 } oldest ? Spread.Prepend(oldest) : Spread;
 
     /// <summary>Takes the census in the state of the directory.</summary>
-    internal static LedgerCensus In(ShardState state)
-    {
-        var oldest = state.LedgersByAge.FirstOrDefault(
-            entry => entry.Additions?.Members is null && state.DeletionOf(entry.Name).State < LedgerState.Ending);
-        return new(
-            state.Ledgers.Count - state.Deletions.Values.Count(deletion => deletion.IsDeleted),
-            oldest is null ? null : LedgerInfo.Of(oldest, state),
-            [.. state.SpreadLedgers.Select(entry => LedgerInfo.Of(entry, state)).Where(ledger => !ledger.IsDeleted)],
-            state.Signers.Newest);
-    }
+    internal static LedgerCensus In(ShardState state) => new(
+        state.Ledgers.Count - state.Deletions.Values.Count(deletion => deletion.IsDeleted),
+        OpenByAge(state).FirstOrDefault(),
+        [.. state.SpreadLedgers.Select(entry => LedgerInfo.Of(entry, state)).Where(ledger => !ledger.IsDeleted)],
+        state.Signers.Newest);
+
+    /// <summary>The candidates for <see cref="OldestOpen"/>, oldest first; none in another shard than the directory's.</summary>
+    internal static IEnumerable<LedgerInfo> OpenByAge(ShardState state) => state.LedgersByAge
+        .Where(entry => entry.Additions?.Members is null && state.DeletionOf(entry.Name).State < LedgerState.Ending)
+        .Select(entry => LedgerInfo.Of(entry, state));
 }

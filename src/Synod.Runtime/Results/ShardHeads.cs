@@ -8,10 +8,25 @@ public sealed record ShardHeads(Timestamp Now, IReadOnlyList<LedShard> Led)
     /// <summary>Sleeping shards whose newest block is not after this time may be missing; null if none is.</summary>
     public Timestamp? CompleteAfter { get; init; }
 
+    /// <inheritdoc cref="ShardHeights.Sleeps"/>
+    public bool Sleeps { get; init; }
+
     /// <summary>True if <see cref="Since"/> misses no sleeping shard for this time.</summary>
     public bool Covers(Timestamp? time) => CompleteAfter is null || time >= CompleteAfter;
 
     /// <summary>The heights of the shards whose newest block is later than a time; of all, for null.</summary>
     public ShardHeights Since(Timestamp? time) => new(Now, Led.Where(led => time is null || led.Timestamp > time)
-        .GroupBy(led => led.Key, led => led.Height).ToDictionary(shard => shard.Key, heights => heights.Max()));
+        .GroupBy(led => led.Key, led => led.Height).ToDictionary(shard => shard.Key, heights => heights.Max()))
+    {
+        Sleeps = Sleeps,
+    };
+
+    /// <summary>The heads of so many ledgers after a name, or from the first on, and the last of these ledgers if more follow.</summary>
+    public (ShardHeads Heads, LedgerName? Next) Page(LedgerName? after, int ledgers)
+    {
+        var found = Led.Where(led => string.CompareOrdinal(led.Key.Ledger.Value, after?.Value) > 0).GroupBy(led => led.Key.Ledger)
+            .OrderBy(ledger => ledger.Key.Value, StringComparer.Ordinal).ToArray();
+        var page = this with { Led = [.. found.Take(ledgers).SelectMany(shards => shards)] };
+        return (page, found.Length > ledgers ? found[ledgers - 1].Key : null);
+    }
 }

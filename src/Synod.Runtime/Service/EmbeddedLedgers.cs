@@ -56,7 +56,10 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         _repair?.LedgersSleep = _alarms is not null;
         _fencing = ports.Followers is not { } probe ? null : new Fencing(
             ports.OriginPrefix, probe, () => LedHere.Prepend(_directory), () => [], _ => Task.FromResult<LedgerService>(this),
-            logs.CreateLogger<Fencing>());
+            logs.CreateLogger<Fencing>())
+        {
+            LedgersMaySleep = options.SleepAfter is not null,
+        };
     }
 
     /// <inheritdoc/>

@@ -9,7 +9,7 @@ namespace Synod.Runtime;
 /// </summary>
 /// <remarks>
 /// A round reads this process's memory, and needs the other shards only to confirm a suspicion. So a silo asks before it joins. A read
-/// replica is noted in every ledger, so the ledgers that a process holds stand for all.
+/// replica is noted in every ledger, so the ledgers that a process holds stand for all. Where ledgers sleep, only the oldest one does.
 /// </remarks>
 /// <param name="origin">The prefix of the store's origins.</param>
 /// <param name="probe">Asks the read replicas.</param>
@@ -40,6 +40,9 @@ public sealed class Fencing(
 
     // The addresses in memory at the last round.
     private string[] _noted = [];
+
+    /// <summary>True if this process has the option that lets ledgers sleep.</summary>
+    public bool LedgersMaySleep { get; init; }
 
     /// <summary>Completes when a round has found the process free to take commands, or has fenced it.</summary>
     public Task Asked => _asked.Task;
@@ -86,10 +89,9 @@ public sealed class Fencing(
     public async Task AskAsync(CancellationToken cancellationToken)
     {
         var ledgers = ReadLedgers();
-        _noted = AddressesIn(ledgers.SelectMany(ledger => ledger.Settings.Values));
-        IReadOnlyList<Setting> settings = ledgers.Length > 0
-            ? [.. ledgers.SelectMany(ledger => ledger.Settings.Values)]
-            : await ReadElsewhereAsync(cancellationToken);
+        Setting[] settings = [.. ledgers.SelectMany(ledger => ledger.Settings.Values)];
+        _noted = AddressesIn(settings);
+        settings = [.. settings, .. ledgers.Length == 0 || LedgersMaySleep ? await ReadOldestAsync(ledgers, cancellationToken) : []];
         if (settings.Any(IsNoteOfThisTimeline))
         {
             SetFence("This store was replaced: a follower has shown a signed change of its key, which its ledgers have saved.");
@@ -196,14 +198,14 @@ public sealed class Fencing(
             .Where(chain => chain is { Shard.Number: 0, Signers.Members: null } && chain.Shard != ShardKey.Directory),
     ];
 
-    // For a silo that holds the first shard of no ledger.
-    private async Task<IReadOnlyList<Setting>> ReadElsewhereAsync(CancellationToken cancellationToken)
+    // The settings of the oldest ledger, unless this process holds it.
+    private async Task<IReadOnlyList<Setting>> ReadOldestAsync(ChainSummary[] held, CancellationToken cancellationToken)
     {
-        var listed = Held.SelectMany(chain => chain.Read(LedgerInfo.ListedIn))
-            .Where(ledger => ledger.Members is null && ledger.State < LedgerState.Ending);
+        var oldest = Held.Select(chain => chain.Read(state => LedgerCensus.OpenByAge(state).FirstOrDefault()))
+            .FirstOrDefault(ledger => ledger is not null);
         try
         {
-            return listed.MinBy(ledger => ledger.CreatedAt) is { } oldest
+            return oldest is not null && !Array.Exists(held, ledger => ledger.Shard.Ledger == oldest.Name)
                 ? await (await reachAsync(cancellationToken)).ReadSettingsAsync(oldest, cancellationToken)
                 : [];
         }

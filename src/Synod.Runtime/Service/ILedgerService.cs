@@ -113,6 +113,22 @@ public partial interface ILedgerService
     /// <summary>The same without reading the store. It may lack shards that sleep: see <see cref="ShardHeads.Covers"/>.</summary>
     ValueTask<ShardHeads> ReadRecentHeadsAsync(CancellationToken cancellationToken) => ReadHeadsAsync(cancellationToken);
 
+    /// <summary>As <see cref="ReadHeadsAsync"/>, but complete only for so many ledgers after a name, or from the first on.</summary>
+    ValueTask<ShardHeads> ReadHeadPageAsync(LedgerName? after, int ledgers, CancellationToken cancellationToken) =>
+        ReadHeadsAsync(cancellationToken);
+
+    /// <summary>Notes a read replica that asks for a ledger's blocks; false if it cannot be noted now.</summary>
+    /// <param name="ledger">The ledger.</param>
+    /// <param name="note">The read replica.</param>
+    /// <param name="readsAll">True if the caller may read all ledgers. Where they sleep, one note then stands for all.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    ValueTask<bool> NoteFollowerAsync(LedgerName ledger, NoteFollower note, bool readsAll, CancellationToken cancellationToken) =>
+        AskAsync(ledger, note, cancellationToken);
+
+    /// <summary>The read replicas of a ledger, including those that are noted for all ledgers.</summary>
+    ValueTask<IReadOnlyList<KnownFollower>> ListFollowersAsync(
+        LedgerName ledger, ListFollowers list, CancellationToken cancellationToken) => AskAsync(ledger, list, cancellationToken);
+
     /// <summary>Advances the time of all ledgers to their machines' clocks, however far ahead these are.</summary>
     /// <returns>The largest advance of any shard's time.</returns>
     ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken);

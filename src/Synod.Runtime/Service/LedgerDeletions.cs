@@ -23,8 +23,8 @@ public sealed class LedgerDeletions
     /// <summary>A ledger's deletion, at step 0 if it was never sealed.</summary>
     public ValueTask<DeletionStatus> FindAsync(LedgerName ledger, CancellationToken cancellationToken) => ServiceAnswer.OfAsync(async () =>
     {
-        var all = await ListAsync(cancellationToken);
-        return await StatusOfAsync(DeletionIn(all, ledger), await FollowersAsync(all, ledger, cancellationToken), cancellationToken);
+        var listed = await ReadAsync(ledger, cancellationToken);
+        return await StatusOfAsync(DeletionOf(listed), await FollowersAsync(listed, cancellationToken), cancellationToken);
     });
 
     /// <summary>Seals a ledger, and begins its grace period. It returns when all shards refuse new commands.</summary>
@@ -86,26 +86,34 @@ public sealed class LedgerDeletions
 
     private static RefusedException Conflict(string why) => new(new Refusal(RefusalCode.LedgerConflict, why));
 
-    private static LedgerDeletion DeletionIn(IReadOnlyList<LedgerInfo> all, LedgerName name) =>
-        all.FirstOrDefault(ledger => ledger.Name == name) switch
+    private static LedgerDeletion DeletionOf(LedgerInfo ledger) => ledger.Deletion ?? new(ledger.Name, LedgerState.Open, 0);
+
+    /// <summary>Reads a ledger that can be deleted, in any state.</summary>
+    private async Task<LedgerInfo> ReadAsync(LedgerName name, CancellationToken cancellationToken) =>
+        await _service.FindLedgersAsync(ListLedgers.Named(name), cancellationToken) switch
         {
             _ when name == LedgerName.Directory => throw Conflict($"The ledger '{name}' lists the ledgers, and cannot be deleted."),
-            null => throw new LedgerNotFoundException(name.Value),
-            { Members: not null } => throw Conflict($"The ledger '{name}' belongs to a consortium, and cannot be deleted."),
-            var ledger => ledger.Deletion ?? new(name, LedgerState.Open, 0),
+            [{ Members: not null }] => throw Conflict($"The ledger '{name}' belongs to a consortium, and cannot be deleted."),
+            [var ledger] => ledger,
+            _ => throw new LedgerNotFoundException(name.Value),
         };
+
+    // The whole list is read only while all ledgers are open: one of them may have been sealed, and opened again.
+    private async Task<bool> IsFirstSealAsync(CancellationToken cancellationToken) =>
+        await _service.FindLedgersAsync(new ListLedgers(1, States: ListLedgers.AllStates[1..]), cancellationToken) is []
+        && (await ListAsync(cancellationToken)).All(ledger => ledger.Deletion is null);
 
     private ValueTask<DeletionStatus> RequestAsync(LedgerName name, LedgerState wish, CancellationToken cancellationToken) =>
         _ports is null ? throw Shard.OnlyFollows : ServiceAnswer.OfAsync(async () =>
         {
-            var all = await ListAsync(cancellationToken);
-            var followers = await FollowersAsync(all, name, cancellationToken);
+            var listed = await ReadAsync(name, cancellationToken);
+            var followers = await FollowersAsync(listed, cancellationToken);
             try
             {
                 ShardStage? chosen;
-                while ((chosen = await TryChooseAsync(all, name, wish, cancellationToken)) is null)
+                while ((chosen = await TryChooseAsync(listed, wish, cancellationToken)) is null)
                 {
-                    all = await ListAsync(cancellationToken);
+                    listed = await ReadAsync(name, cancellationToken);
                 }
 
                 return await ServiceAnswer.AfterWriteAsync($"The change of '{name}' has begun: repeat it to wait for its end.", async () =>
@@ -115,7 +123,7 @@ public sealed class LedgerDeletions
                         await CompleteAsync(name, step, cancellationToken);
                     }
 
-                    return await StatusOfAsync(DeletionIn(await ListAsync(cancellationToken), name), followers, cancellationToken);
+                    return await StatusOfAsync(DeletionOf(await ReadAsync(name, cancellationToken)), followers, cancellationToken);
                 });
             }
             finally
@@ -125,10 +133,9 @@ public sealed class LedgerDeletions
         });
 
     /// <summary>Returns the directory's step that meets a wish, and writes it if need be; null if another step came first.</summary>
-    private async Task<ShardStage?> TryChooseAsync(
-        IReadOnlyList<LedgerInfo> all, LedgerName name, LedgerState wish, CancellationToken cancellationToken)
+    private async Task<ShardStage?> TryChooseAsync(LedgerInfo ledger, LedgerState wish, CancellationToken cancellationToken)
     {
-        var (_, state, step) = DeletionIn(all, name);
+        var (name, state, step) = DeletionOf(ledger);
         var next = new ChangeLedgerState(name, wish, step + 1);
         switch (wish, state)
         {
@@ -139,7 +146,7 @@ public sealed class LedgerDeletions
             case (LedgerState.Open, LedgerState.Sealed):
                 break;
             case (LedgerState.Sealed, LedgerState.Open):
-                if (all.All(ledger => ledger.Deletion is null))
+                if (await IsFirstSealAsync(cancellationToken))
                 {
                     await _service.RequireFormatAsync(StoreFormats.WithDeletion, cancellationToken);
                 }
@@ -163,6 +170,7 @@ public sealed class LedgerDeletions
         {
             var ledger = await SpreadAsync(name, seal, cancellationToken);
             await Task.WhenAll(ledger.Shards.Select(shard => ledger.ResolveAsync(shard, cancellationToken)));
+            await _service.PassOnNotesAsync(ledger.Info, cancellationToken);
         }
         catch (Exception e) when (IsTombstone(e))
         {
@@ -182,14 +190,11 @@ public sealed class LedgerDeletions
         return ledger;
     }
 
-    // A read replica is noted in every ledger. So the oldest one that is left stands in for a deleted one.
-    private async Task<string[]> FollowersAsync(IReadOnlyList<LedgerInfo> all, LedgerName name, CancellationToken cancellationToken)
+    private async Task<string[]> FollowersAsync(LedgerInfo ledger, CancellationToken cancellationToken)
     {
-        var noting = all.Where(one => one is { Members: null, IsDeleted: false }).MinBy(one => (one.Name != name, one.CreatedAt));
         try
         {
-            var known = KnownFollower.In(noting is null ? [] : await _service.ReadSettingsAsync(noting, cancellationToken));
-            return [.. known.Select(one => one.Follower.Address).Distinct().Order(StringComparer.Ordinal)];
+            return await _service.ListCopiesAsync(ledger, cancellationToken);
         }
         catch (Exception e) when (e is UnavailableException or LedgerNotFoundException)
         {

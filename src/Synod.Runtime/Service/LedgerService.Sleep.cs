@@ -37,24 +37,33 @@ public abstract partial class LedgerService
         }
 
         var (heads, completeAfter) = await ListRecentAsync();
-        return new ShardHeads(now, [.. heads.Where(head => !_deleted.ContainsKey(head.Key.Ledger))]) { CompleteAfter = completeAfter };
+        return new ShardHeads(now, [.. heads.Where(head => !_deleted.ContainsKey(head.Key.Ledger))])
+        {
+            CompleteAfter = completeAfter,
+            Sleeps = true,
+        };
     });
 
     /// <inheritdoc/>
-    public ValueTask<ShardHeads> ReadHeadsAsync(CancellationToken cancellationToken) => AnswerAsync(async () =>
+    public ValueTask<ShardHeads> ReadHeadsAsync(CancellationToken cancellationToken) =>
+        ReadHeadPageAsync(null, int.MaxValue, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<ShardHeads> ReadHeadPageAsync(
+        LedgerName? after, int ledgers, CancellationToken cancellationToken) => AnswerAsync(async () =>
     {
         // In this order: a shard that falls asleep in between has stored its head.
         var recent = await ReadRecentHeadsAsync(cancellationToken);
         var all = new List<LedShard>(recent.Led);
-        for (LedgerName? after = null;
-            recent.CompleteAfter is not null && await Alarms!.Rows.ReadHeadsAsync(after, cancellationToken) is [.., var last] page;
-            after = last.Ledger)
+        while (recent.Sleeps && all.Count - recent.Led.Count < ledgers
+            && await Alarms!.Rows.ReadHeadsAsync(after, cancellationToken) is [.., var last] page)
         {
+            after = last.Ledger;
             all.AddRange(page.Where(head => !_deleted.ContainsKey(head.Ledger))
                 .Select(head => new LedShard(new ShardKey(head.Ledger, 0), null, head.Height, head.Time, TimeSpan.Zero, Waiting: 0)));
         }
 
-        return new ShardHeads(recent.Now, all);
+        return recent with { Led = all, CompleteAfter = null };
     });
 
     /// <summary>Lets idle ledgers fall asleep, and wakes those whose work is due. It ends at once if they do not sleep here.</summary>

@@ -215,28 +215,6 @@ public abstract partial class LedgerService : ILedgerService
             Unavailable?.Reason is not (UnavailableReason.Starting or UnavailableReason.Draining) && Leads(ShardKey.Directory);
     }
 
-    /// <summary>The key that signs the list of ledgers, by a strong read.</summary>
-    internal async Task<VerifierKey> ConfirmKeyAsync(CancellationToken cancellationToken) =>
-        VerifierKey.Parse(await Directory.AskAsync(new ConfirmKey(), cancellationToken));
-
-    /// <summary>The settings of a ledger.</summary>
-    internal async Task<IReadOnlyList<Setting>> ReadSettingsAsync(LedgerInfo ledger, CancellationToken cancellationToken) =>
-        await (await FirstShardOfAsync(ledger)).SettingsAsync(cancellationToken);
-
-    /// <summary>Gives a setting the same text in all ledgers but a consortium's, also while fenced; false if one fails.</summary>
-    internal async Task<bool> SetInEachLedgerAsync(string name, string value, CancellationToken cancellationToken)
-    {
-        var ledgers = (await Directory.LedgersAsync(cancellationToken))
-            .Where(ledger => ledger.Members is null && ledger.State < LedgerState.Ending);
-        var results = await Task.WhenAll(ledgers.Select(async ledger =>
-        {
-            var before = (await ReadSettingsAsync(ledger, cancellationToken)).FirstOrDefault(setting => setting.Name == name);
-            return await (await FirstShardOfAsync(ledger))
-                .SubmitAsync([new ChangeSetting(name, value, before?.Position)], cancellationToken);
-        }));
-        return results.All(result => result is [CommandResult.Done]);
-    }
-
     /// <summary>A ledger that is open here; null if it is not, whether or not there is one.</summary>
     protected abstract LedgerShards? FindOpen(LedgerName name);
 
@@ -260,8 +238,6 @@ public abstract partial class LedgerService : ILedgerService
         ThrowIfUnavailable();
         return answer();
     });
-
-    private async Task<IShard> FirstShardOfAsync(LedgerInfo ledger) => (FindOpen(ledger.Name) ?? await OpenAsync(ledger)).Shards[0];
 
     private async IAsyncEnumerable<IMovingChain> ListShardsAsync(
         Func<LedgerDeletion, LedgerPurge> purgeOf, [EnumeratorCancellation] CancellationToken cancellationToken)

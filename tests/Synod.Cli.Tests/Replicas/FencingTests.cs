@@ -16,6 +16,7 @@ public sealed class FencingTests : IDisposable
     private readonly Scratch _scratch = new();
     private readonly string _service = "http://127.0.0.1:" + Ports.Free();
     private readonly string _follower = "http://127.0.0.1:" + Ports.Free();
+    private TimeSpan? _sleepAfter;
 
     private string Copy => _scratch["copy"];
 
@@ -36,6 +37,38 @@ public sealed class FencingTests : IDisposable
         await AssertRefusedAsync(Restore + " --after-loss", $"The follower {_follower} has block 4 of bank/0", ExitCode.Refused);
 
         Assert.False(Directory.Exists(_scratch["again"]));
+    }
+
+    [Fact]
+    public async Task Where_ledgers_sleep_the_note_in_the_oldest_one_guards_a_restore_and_fences()
+    {
+        _sleepAfter = TimeSpan.FromHours(1);
+        await using (await ServeAsync(_scratch.Data))
+        {
+            await RunAsync(_service, "ledger create oldest");
+        }
+
+        await using (await BeginAsync())
+        {
+            await using (await ServeAsync(_scratch.Data))
+            {
+                await PayAsync(_service, "later", 1);
+                await CaughtUpAsync(_follower, _service);
+                Assert.Contains(_follower, (await RunAsync(_service, "erase account a0 --json")).Out, StringComparison.Ordinal);
+                await CaughtUpAsync(_follower, _service);
+            }
+
+            await AssertRefusedAsync(Restore + " --after-loss", "of bank/0, and this backup ends with block 2.", ExitCode.Refused);
+        }
+
+        await RunAsync("", $"promote --data {Copy} --after-loss --key {_scratch["safe.key"]}");
+        await using (await RunningServer.StartAsync(new ServerOptions(Copy, _follower)))
+        {
+            await Assert.ThrowsAsync<ServerStartException>(() => ServeAsync(_scratch.Data));
+        }
+
+        var refused = await Assert.ThrowsAsync<ServerStartException>(() => ServeAsync(_scratch.Data));
+        Assert.Contains("which its ledgers have saved", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -186,7 +219,8 @@ public sealed class FencingTests : IDisposable
         return follower;
     }
 
-    private Task<RunningServer> ServeAsync(string data) => RunningServer.StartAsync(new ServerOptions(data, _service));
+    private Task<RunningServer> ServeAsync(string data) =>
+        RunningServer.StartAsync(new ServerOptions(data, _service) { SleepAfter = _sleepAfter });
 
     private Task<RunningServer> FollowAsync() =>
         RunningServer.StartAsync(new ServerOptions(Copy, _follower) { Follows = [new(new Uri(_service))], Trust = _scratch["trust"] });

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Ledger;
+using Synod.Storage.Memory;
 using static Synod.Runtime.Tests.Machine;
 
 namespace Synod.Runtime.Tests;
@@ -80,6 +81,48 @@ public class KnownFollowersTests
         await succession.AskAsync(default);
 
         Assert.Equal("http://a", Assert.Single(succession.Followers).Address);
+    }
+
+    [Fact]
+    public async Task Where_ledgers_sleep_the_oldest_one_has_the_notes_for_all_and_passes_them_on()
+    {
+        await using var machine = new Machine();
+        var ports = new EmbeddedPorts(
+            StoreAcceptors.Fixed(machine.Stores), machine.Index, machine.Signer, new SeededEntropy(1), Simulated.Time, "test.example");
+        var options = new ShardOptions { SleepAfter = TimeSpan.FromSeconds(5), DeletionGrace = TimeSpan.Zero };
+        await using var server = new EmbeddedLedgers(ports, options, NullLoggerFactory.Instance);
+        await server.StartAsync(default);
+        var (oldest, next) = (LedgerName.Parse("oldest"), LedgerName.Parse("next"));
+        foreach (var ledger in new[] { oldest, next, Bank })
+        {
+            await server.CreateLedgerAsync(ledger, 1, default);
+        }
+
+        Assert.True(await server.NoteFollowerAsync(Bank, new NoteFollower("http://all"), readsAll: true, default));
+        Assert.True(await server.NoteFollowerAsync(oldest, new NoteFollower("http://tenant"), readsAll: false, default));
+        Assert.Empty(await ListAsync(server, onlyRecent: false));
+        Assert.Equal(["http://all"], (await server.Deletions.FindAsync(Bank, default)).Followers);
+        Assert.Equal(["http://all", "http://tenant"], await AskedByASiloWithOnlyTheBankAsync());
+        Assert.True(await server.SetInEachLedgerAsync("seen", "yes", default));
+        Assert.Equal(oldest, server.Shards.Single(shard => shard.Read(state => state.Settings).ContainsKey("seen")).Key.Ledger);
+
+        await server.Deletions.DeleteAsync(oldest, default);
+        await server.Deletions.PurgeAsync(oldest, default);
+
+        Assert.Equal(["http://all"], await AskedByASiloWithOnlyTheBankAsync());
+        Assert.Equal(["http://all"], (await server.Deletions.FindAsync(oldest, default)).Followers);
+
+        async Task<IEnumerable<string>> AskedByASiloWithOnlyTheBankAsync()
+        {
+            Shard[] held = [server.Shards.First(), server.Shards.Single(shard => shard.Key.Ledger == Bank)];
+            var fencing = new Fencing(
+                "test", new SilentFollowers(), () => held, () => [], _ => Task.FromResult<LedgerService>(server), NullLogger.Instance)
+            {
+                LedgersMaySleep = true,
+            };
+            await fencing.AskAsync(default);
+            return fencing.Followers.Select(follower => follower.Address);
+        }
     }
 
     private static async Task<bool> NoteAsync(EmbeddedLedgers server, string address, uint caller = 0)

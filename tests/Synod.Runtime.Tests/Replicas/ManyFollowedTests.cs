@@ -51,6 +51,40 @@ public sealed class ManyFollowedTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Ledgers_that_sleep_stay_asleep_and_their_blocks_arrive()
+    {
+        var ports = new EmbeddedPorts(
+            StoreAcceptors.Fixed(_machine.Stores), _machine.Index, _machine.Signer, new SeededEntropy(2), Simulated.Time, "test.example");
+        await using var server = _server = new(ports, new() { SleepAfter = TimeSpan.FromMinutes(1) }, NullLoggerFactory.Instance);
+        await server.StartAsync(default);
+        await server.CreateLedgerAsync(LedgerName.Parse("a"), 1, default);
+        await server.CreateLedgerAsync(Bank, 1, default);
+        await server.SubmitAsync(Bank, [Open("world", Overdraft.Unlimited), Open("a", Overdraft.None)], default);
+        var source = new Source("first", server);
+        await FollowAsync(source);
+        await Simulated.AdvanceAsync(Uncompared + Moment);
+        Assert.Contains("prove bank/0", source.Requests);
+        Assert.DoesNotContain(server.Shards, shard => shard.Key.Ledger == Bank);
+
+        source.Requests.Clear();
+        var asked = new List<Timestamp?>();
+        source.Shown = (heads, since) =>
+        {
+            asked.Add(since);
+            return heads.Since(since > Timestamp.From(Simulated.Time.GetUtcNow().AddMinutes(-1)) ? Timestamp.Max : since);
+        };
+        await Simulated.AdvanceAsync(3 * Uncompared);
+        Assert.Empty(source.Requests);
+
+        // This source hides the block from the requests of each second.
+        await server.SubmitOneAsync(Pay("new", "world", "a", 1));
+        var height = server.Shards.Last().Status.Height;
+        await Simulated.AdvanceAsync(TimeSpan.FromMinutes(1) + Moment);
+        Assert.Equal(height, _follower.Heads[^1].Height);
+        Assert.DoesNotContain(null, asked);
+    }
+
+    [Fact]
     public async Task Shards_that_wait_for_another_leave_it_a_turn()
     {
         var source = await StartAsync(shards: SourceWatch.MostAtOnce + 2);

@@ -43,6 +43,22 @@ public sealed class SleepTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_page_of_heads_has_the_ledgers_that_sleep()
+    {
+        var server = await StartWithBankAsync();
+        await CreateAsync(server, LedgerName.Parse("zoo"));
+        await Simulated.AdvanceAsync(Asleep);
+        await CrashAsync();
+        server = await StartAsync();
+
+        var (first, next) = (await server.ReadHeadPageAsync(null, 3, default)).Page(null, 2);
+        var (second, end) = (await server.ReadHeadPageAsync(next, 3, default)).Page(next, 2);
+
+        Assert.Equal(["bank", "oldest", "synod", "zoo"], first.Led.Concat(second.Led).Select(led => led.Key.Ledger.Value));
+        Assert.Equal((null, true), (end, second.Sleeps));
+    }
+
+    [Fact]
     public async Task Reservations_of_sleeping_ledgers_expire_on_time_without_a_call_after_a_crash()
     {
         var server = await StartWithBankAsync();

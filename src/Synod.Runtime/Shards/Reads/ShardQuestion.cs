@@ -17,7 +17,7 @@ public abstract record ShardQuestion
     /// <summary>True if question and answer are small and quick, so that it may share a message (<see cref="CallBatcher"/>).</summary>
     public virtual bool IsSmall => false;
 
-    /// <summary>False for the service's own work. It wakes a ledger, and does not keep it awake.</summary>
+    /// <summary>False for the service's own work, and a read replica's. It wakes a ledger, and does not keep it awake.</summary>
     public virtual bool IsUse => true;
 }
 
