@@ -64,8 +64,10 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
 
     // In a dedicated silo, Orleans' grain that manages silos is for administrators, like methods of ours that name no right.
     // IApiGrain hands every call to the gateway, which checks the key or token in it. The secret of silos opens nothing there.
+    // A subscriber is a grain of the application, and silos without the ledger host and wake subscriptions too.
     private bool IsGuarded(IGrainCallContext context) =>
         context.InterfaceMethod.DeclaringType is { } called && called != typeof(IApiGrain)
+        && called != typeof(ISynodSubscriber) && called != typeof(ISubscriptionGrain)
         && (called.Assembly == typeof(GrainAccess).Assembly || called.Assembly == typeof(ILedgerGrain).Assembly
             || (called == typeof(IManagementGrain) && silo.Value.IsDedicated));
 

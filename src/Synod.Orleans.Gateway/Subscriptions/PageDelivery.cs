@@ -1,0 +1,42 @@
+using Synod.Client;
+
+namespace Synod.Orleans;
+
+/// <summary>The calls that a page of events still needs: those of different grains in parallel, and those of one grain in order.</summary>
+internal sealed class PageDelivery(Subscription subscription, EventSlice page)
+{
+    private readonly Dictionary<string, Queue<LedgerEvent>> _left = page.Events
+        .SelectMany(subscription.KeysOf, (happened, key) => (happened, key)).GroupBy(call => call.key, call => call.happened)
+        .ToDictionary(events => events.Key, events => new Queue<LedgerEvent>(events));
+
+    public EventSlice Page => page;
+
+    public int CallsLeft => _left.Values.Sum(events => events.Count);
+
+    /// <summary>Makes the remaining calls. A grain that fails gets no further event, and holds up no other grain.</summary>
+    /// <exception cref="SubscriberException">The first failure, after all other grains are done.</exception>
+    public Task DeliverAsync(IGrainFactory grains, CancellationToken stop) =>
+        Task.WhenAll(_left.Select(left => DeliverAsync(grains, left.Key, left.Value, stop)));
+
+    private async Task DeliverAsync(IGrainFactory grains, string key, Queue<LedgerEvent> events, CancellationToken stop)
+    {
+        while (events.TryPeek(out var happened))
+        {
+            stop.ThrowIfCancellationRequested();
+            try
+            {
+                await subscription.FindGrain(grains, key).OnEventAsync(happened).WaitAsync(stop);
+            }
+            catch (Exception e) when (!stop.IsCancellationRequested)
+            {
+                throw new SubscriberException(
+                    $"The grain '{key}' fails at the event {happened.Id} ({happened.Subject}): {e.Message}", e);
+            }
+
+            events.Dequeue();
+        }
+    }
+}
+
+/// <summary>A call to a grain of the application has failed.</summary>
+internal sealed class SubscriberException(string message, Exception cause) : Exception(message, cause);

@@ -1,0 +1,206 @@
+using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Orleans.Placement;
+using Orleans.Storage;
+using Synod.Client;
+using Synod.Gateway;
+using Synod.Grains;
+
+namespace Synod.Orleans;
+
+/// <summary>Reads a page of events, delivers it, and then saves its cursor. A failed step is repeated, so no event is skipped.</summary>
+/// <remarks>
+/// Two activations can overlap until the storage's ETag stops one. Each delivers in order from a saved cursor, so they only cause repeats.
+/// </remarks>
+[SuppressMessage("Reliability", "CA1001", Justification = "The source is disposed of at the deactivation.")]
+internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
+{
+    // A narrow query has many empty pages, and after a crash they are only read again.
+    private static readonly TimeSpan SaveEmptyAfter = TimeSpan.FromMinutes(1);
+
+    private static readonly Counter<long> Failures = new Meter(GatewayTelemetry.Name).CreateCounter<long>(
+        "synod.subscription.failures", "{failure}", "Failed attempts to deliver events to grains, by subscription.");
+
+    private readonly Subscription _subscription;
+    private readonly SubscriptionPace _pace;
+    private readonly SynodClient _client;
+    private readonly ILogger _log;
+    private readonly IPersistentState<SubscriptionPosition> _position;
+    private readonly CancellationTokenSource _stop;
+
+    private Task? _loop;
+    private SubscriptionStatus _status = new();
+    private long _grownAt = Stopwatch.GetTimestamp();
+    private long? _savedAt;
+    private bool _hasGrownDuringRead;
+
+    // The end of the last page that is done, which may be ahead of the saved cursor; and the page after it.
+    private string _cursor = "";
+    private PageDelivery? _delivery;
+
+    private SubscriptionGrain(IGrainContext context)
+    {
+        var (services, key) = (context.ActivationServices, context.GrainId.Key.ToString());
+        _subscription = services.GetServices<Subscription>().SingleOrDefault(one => one.Key == key)
+            ?? throw new InvalidOperationException($"This silo does not have the subscription '{key}'.");
+        _pace = services.GetRequiredService<SubscriptionPace>();
+        _client = (SynodClient)services.GetRequiredService<ISynodClient>();
+        _log = services.GetRequiredService<ILogger<SubscriptionGrain>>();
+        _position = services.GetRequiredService<IPersistentStateFactory>()
+            .Create<SubscriptionPosition>(context, new PersistentStateAttribute("synodposition", _subscription.Options.StorageName));
+        _stop = CancellationTokenSource.CreateLinkedTokenSource(
+            services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
+    }
+
+    /// <summary>The grain's class. It is private, so that Orleans hosts it only on silos that have a subscription.</summary>
+    public static Type Class => typeof(Hosted);
+
+    public override Task OnActivateAsync(CancellationToken cancellationToken)
+    {
+        _cursor = _position.State.Cursor ?? _subscription.Options.After;
+        return Task.CompletedTask;
+    }
+
+    public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
+    {
+        await _stop.CancelAsync();
+        await (_loop ?? Task.CompletedTask).WaitAsync(cancellationToken);
+        _stop.Dispose();
+    }
+
+    public Task<SubscriptionStatus> WakeAsync(bool hasGrown)
+    {
+        if (hasGrown)
+        {
+            (_grownAt, _hasGrownDuringRead) = (Stopwatch.GetTimestamp(), true);
+        }
+
+        if (_loop is null || (hasGrown && _status.IsResting))
+        {
+            _status = new SubscriptionStatus();
+            _loop = RunAsync(_stop.Token);
+        }
+
+        return Task.FromResult(_status);
+    }
+
+    private async Task RunAsync(CancellationToken stop)
+    {
+        // The loop outlives the call that starts it. Nothing of that call may reach the application's grains.
+        RequestContext.Clear();
+        Activity.Current = null;
+        var (failures, failedAt) = (0, (Cursor: "", CallsLeft: default(int?)));
+        while (!_status.IsResting && !stop.IsCancellationRequested)
+        {
+            try
+            {
+                await StepAsync(stop);
+                failures = 0;
+            }
+            catch (InconsistentStateException)
+            {
+                // Another activation has saved a cursor, or an earlier write that seemed to fail. The next activation reads it.
+                DeactivateOnIdle();
+                return;
+            }
+            catch (Exception e) when (!stop.IsCancellationRequested)
+            {
+                Report(e);
+
+                // The wait grows while nothing is delivered. Many applications create their ledger just after they have started.
+                var at = (_cursor, _delivery?.CallsLeft);
+                (failures, failedAt) = (at == failedAt && !IsMissingLedger(e) ? failures + 1 : 1, at);
+                await Task.Delay(_pace.Retries.DelayAfter(failures, TimeSpan.Zero, Random.Shared.NextDouble()), stop)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            }
+            catch (Exception) when (stop.IsCancellationRequested)
+            {
+                return;
+            }
+        }
+    }
+
+    private async Task StepAsync(CancellationToken stop)
+    {
+        var isIdle = _delivery is null && Stopwatch.GetElapsedTime(_grownAt) >= _pace.RestAfter;
+        if (_delivery is null)
+        {
+            // A new subscription does not wait: until "now" is saved as a cursor, a crash would lose events.
+            var waits = !isIdle && _position.State.Cursor is not null && _status.Problem is null;
+            _hasGrownDuringRead = false;
+            var read = await _client.WatchPagesAsync(_subscription.Ledger, _cursor, _subscription.Options.Query, waits, stop)
+                .FirstAsync(stop);
+            _delivery = new PageDelivery(_subscription, read);
+        }
+
+        await _delivery.DeliverAsync(GrainFactory, stop);
+
+        // An empty page may have more behind it. Only one that does not move the cursor is the end.
+        var page = _delivery.Page;
+        var mayRest = isIdle && page.Next == _cursor;
+        if (page.Events.Count > 0 || mayRest || _savedAt is not { } savedAt || Stopwatch.GetElapsedTime(savedAt) >= SaveEmptyAfter)
+        {
+            await SaveAsync(page.Next);
+        }
+
+        (_cursor, _delivery) = (page.Next, null);
+        _status = new SubscriptionStatus(IsResting: mayRest && !_hasGrownDuringRead);
+    }
+
+    private async Task SaveAsync(string cursor)
+    {
+        var saved = _position.State.Cursor;
+        if (cursor == saved)
+        {
+            return;
+        }
+
+        try
+        {
+            _position.State.Cursor = cursor;
+            await _position.WriteStateAsync();
+            (saved, _savedAt) = (cursor, Stopwatch.GetTimestamp());
+        }
+        finally
+        {
+            _position.State.Cursor = saved;
+        }
+    }
+
+    private void Report(Exception e)
+    {
+        var (problem, isPassing) = e switch
+        {
+            SubscriberException => (e.Message, false),
+            _ when _delivery is not null => ($"The position cannot be saved: {e.Message}", false),
+            SynodProblemException { Status: 410, Problem.After: { } after } => (
+                $"{e.Message} Undo the lost events. Then give the subscription a new Name, and After = \"{after}\".", false),
+
+            // A wrong key, cursor, query or function for keys is not cured by waiting.
+            not SynodException or SynodProblemException { Status: 400 or 401 or 403 or 410 } =>
+                ($"The events cannot be read: {e.Message}", false),
+            _ => ($"It waits for the ledger: {e.Message}", true),
+        };
+        Failures.Add(1, new KeyValuePair<string, object?>("subscription", _subscription.Key));
+        if (problem != _status.Problem)
+        {
+            var level = IsMissingLedger(e) ? LogLevel.Information : isPassing ? LogLevel.Warning : LogLevel.Error;
+            LogFailure(_log, level, _subscription.Key, problem, e);
+        }
+
+        _status = new SubscriptionStatus(IsResting: false, problem, isPassing);
+    }
+
+    private static bool IsMissingLedger(Exception e) => e is SynodProblemException { Problem.Code: "ledger-not-found" };
+
+    [LoggerMessage(Message = "The subscription '{Subscription}' has failed, and tries again. {Problem}")]
+    private static partial void LogFailure(ILogger log, LogLevel level, string subscription, string problem, Exception exception);
+
+    // It stays on a silo that has called it, because other silos may have only other subscriptions.
+    [GrainType("synod.subscription"), PreferLocalPlacement, Immovable]
+    private sealed class Hosted(IGrainContext context) : SubscriptionGrain(context);
+}
