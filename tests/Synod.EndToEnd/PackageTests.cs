@@ -17,17 +17,4 @@ public sealed class PackageTests(PackedPackages packages) : IClassFixture<Packed
             "Ada owes after the refund: 95.00", await packages.RunAsync("dotnet", "run", "--project", "marketplace"),
             StringComparison.Ordinal);
     }
-
-    [Fact]
-    [Trait("Tier", "Long")]
-    public async Task They_are_all_that_a_silo_and_its_test_cluster_need()
-    {
-        packages.CopySample("own-silo");
-
-        Assert.Matches("Failed: +0, Passed: +1,", await packages.RunAsync("dotnet", "test", "own-silo"));
-        Assert.Contains(
-            "Ada has 70.00, and Bob has 30.00",
-            await packages.RunAsync("dotnet", "own-silo/Wallets/bin/Debug/net10.0/Wallets.dll", "--SiloPort", Ports.Free()),
-            StringComparison.Ordinal);
-    }
 }

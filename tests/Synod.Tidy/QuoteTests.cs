@@ -12,7 +12,7 @@ public partial class QuoteTests
     [Theory]
     [InlineData("README.md")]
     [InlineData("docs/guides/dotnet.md")]
-    [InlineData("docs/guides/own-silo.md")]
+    [InlineData("docs/guides/orleans-tutorial.md")]
     [InlineData("src/Synod.Client/README.md")]
     [InlineData("src/Synod.Embedded/README.md")]
     [InlineData("src/Synod.Testing/README.md")]
