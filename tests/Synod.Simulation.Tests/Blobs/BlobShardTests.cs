@@ -102,7 +102,7 @@ public sealed class BlobShardTests : IDisposable
     }
 
     [SimulatedFact]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task A_replay_skips_to_the_snapshot_once_the_outage_has_ended()
     {
         await (await StartAsync(payments: 5_200)).StopAsync();

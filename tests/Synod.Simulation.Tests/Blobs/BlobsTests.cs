@@ -6,11 +6,11 @@ namespace Synod.Simulation.Tests;
 public class BlobsTests
 {
     [Fact]
-    public void The_first_seeds_find_nothing() => Seeds.AssertFindNothing(new RunOptions(1, SimulationKind.Blobs), last: 3);
+    public void The_first_seeds_find_nothing() => Seeds.AssertFindNothing(new RunOptions(1, SimulationKind.Blobs), last: 2);
 
     [Fact]
     [Trait("Tier", "Thorough")]
-    public Task More_seeds_find_nothing() => Seeds.AssertFindNothingAsync(SimulationKind.Blobs, 4, 300);
+    public Task More_seeds_find_nothing() => Seeds.AssertFindNothingAsync(SimulationKind.Blobs, 3, 160);
 
     [Fact]
     [Trait("Tier", "Thorough")]

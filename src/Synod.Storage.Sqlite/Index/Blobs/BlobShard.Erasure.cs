@@ -73,11 +73,20 @@ internal sealed partial class BlobShard
                 erasure.Erase(record);
             }
 
+            // A fence is a copy of the first eight bytes of its page, and so may be a part of an erased key.
+            const int GroupBytes = RunPage.PagesPerFence * RunPage.Bytes;
+            foreach (var offset in file.Offsets.Where(offset => offset % GroupBytes == 0).ToArray())
+            {
+                var fence = new byte[sizeof(ulong)];
+                file.Read(fence, offset);
+                file.Write(fence, RunPage.FileBytes(run.Records) + (offset / GroupBytes * fence.Length));
+            }
+
             return file;
         }
     }
 
-    /// <summary>A run's file with some of its pages of 4 KiB changed in memory.</summary>
+    /// <summary>A run's file with some pages or fences changed in memory. A read begins at one of them, or before it.</summary>
     private sealed class PatchedFile(IndexFile file) : IndexFile(file.Name, file.Seed)
     {
         private readonly SortedDictionary<long, byte[]> _changed = [];
@@ -91,7 +100,7 @@ internal sealed partial class BlobShard
             var count = file.Read(bytes, offset);
             foreach (var (at, page) in _changed.Where(page => page.Key >= offset && page.Key < offset + count))
             {
-                page.CopyTo(bytes[(int)(at - offset)..]);
+                page.AsSpan(0, (int)Math.Min(page.Length, offset + count - at)).CopyTo(bytes[(int)(at - offset)..]);
             }
 
             return count;
