@@ -23,7 +23,7 @@ public static class SynodClientBuilderExtensions
             configure?.Invoke(options);
         });
 
-    /// <summary>Connects to the silos on a store or on machines, and registers <see cref="ISynodClient"/>.</summary>
+    /// <summary>Connects to the silos on a store, on machines or at gateways, and registers <see cref="ISynodClient"/>.</summary>
     /// <exception cref="ArgumentException">The options contradict each other.</exception>
     /// <exception cref="AzureTablesStoreException">The store is malformed.</exception>
     public static IClientBuilder UseSynod(this IClientBuilder client, Action<SynodClusterOptions> configure)
@@ -37,7 +37,7 @@ public static class SynodClientBuilderExtensions
             throw new ArgumentException(problem, nameof(configure));
         }
 
-        FindSilos(client, options);
+        SiloDiscovery.AddTo(client, options);
         client.Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = (options.ClusterId, options.ServiceId));
         if (options.TlsHost is { } host)
         {
@@ -76,26 +76,13 @@ public static class SynodClientBuilderExtensions
 
     private static string? ProblemOf(SynodClusterOptions options) => options switch
     {
-        { Store: null, Machines.Count: 0 } or { Store: not null, Machines.Count: > 0 } =>
-            "Name either a Store, such as UseDevelopmentStorage=true, or Machines.",
+        _ when new[] { options.Store is not null, options.Machines.Count > 0, options.Gateways.Count > 0 }.Count(isSet => isSet) != 1 =>
+            "Name either a Store, such as UseDevelopmentStorage=true, or Machines, or Gateways.",
+        _ when options.Gateways.Where(gateway => NamedGateways.Parse(gateway) is null).ToArray() is [var gateway, ..] =>
+            $"'{gateway}' is no address of a gateway. Each of Gateways is one host:port, such as 10.0.0.4:30000.",
+        _ when options.StartTimeout < TimeSpan.Zero && options.StartTimeout != Timeout.InfiniteTimeSpan =>
+            $"StartTimeout is {options.StartTimeout}, and must not be negative.",
         { ValidateCertificate: not null, TlsHost: null } => "ValidateCertificate needs TlsHost, which turns TLS on.",
         _ => null,
     };
-
-    private static void FindSilos(IClientBuilder client, SynodClusterOptions options)
-    {
-        if (options.Store is null)
-        {
-            client.UseSynodMachines(options.Machines, options.ValidateCertificate is { } validate
-                ? new SocketsHttpHandler { UseProxy = false, SslOptions = { RemoteCertificateValidationCallback = validate } }
-                : null);
-            return;
-        }
-
-        var tables = TableServices.Connect(options.Store);
-        client.UseAzureStorageClustering(members => (members.TableServiceClient, members.TableName) = (tables, "SynodMembers"));
-
-        // By default an app would keep a dead silo for a minute.
-        client.Configure<GatewayOptions>(gateways => gateways.GatewayListRefreshPeriod = ReadyGateways.Period);
-    }
 }

@@ -4,14 +4,20 @@ using Synod.Grains;
 
 namespace Synod.Orleans;
 
-/// <summary>How a client app reaches a cluster. It has either a <see cref="Store"/> or <see cref="Machines"/>.</summary>
+/// <summary>How an app reaches a cluster. Set one of <see cref="Store"/>, <see cref="Machines"/> and <see cref="Gateways"/>.</summary>
 public sealed class SynodClusterOptions
 {
-    /// <summary>The tables that list the silos: their <c>--cluster</c>, or else their first <c>--store</c>.</summary>
+    /// <summary>The tables that list the silos: their <c>--cluster</c>, or else their first <c>--store</c>. They are only read.</summary>
     public string? Store { get; set; }
 
     /// <summary>The machines of <c>synod serve --machines</c>.</summary>
     public IReadOnlyList<SynodMachine> Machines { get; set; } = [];
+
+    /// <summary>The silos' gateways, each as <c>host:port</c>. The app then needs no access to a store.</summary>
+    public IReadOnlyList<string> Gateways { get; set; } = [];
+
+    /// <summary>How long the start retries when it finds no silo. It does not apply to an app with its own retry filter.</summary>
+    public TimeSpan StartTimeout { get; set; } = TimeSpan.FromMinutes(3);
 
     /// <summary>The access key, for <see cref="ISynodClient"/> and <see cref="ILedgerGrain"/>; null for a cluster without keys.</summary>
     public string? Key { get; set; }

@@ -1,0 +1,46 @@
+using Orleans.Runtime.Messaging;
+
+namespace Synod.Orleans;
+
+/// <summary>Repeats a client's start every second until a timeout, which counts from the first failure.</summary>
+internal sealed class StartRetries(TimeSpan timeout, DiscoveryLog log, TimeProvider time) : IClientConnectionRetryFilter
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    private long? _firstFailure;
+    private bool _hasLoggedConnection;
+
+    public async Task<bool> ShouldRetryConnectionAttempt(Exception exception, CancellationToken cancellationToken)
+    {
+        if (exception is not (OrleansMessageRejectionException or ConnectionFailedException)
+            || TableGateways.IsRefusal(exception.InnerException))
+        {
+            return false;
+        }
+
+        Log(exception);
+        _firstFailure ??= time.GetTimestamp();
+        if (timeout != Timeout.InfiniteTimeSpan && time.GetElapsedTime(_firstFailure.Value) >= timeout)
+        {
+            return false;
+        }
+
+        await Task.Delay(Pause, time, cancellationToken);
+        return true;
+    }
+
+    // A list of gateways has logged its own failures already.
+    private void Log(Exception exception)
+    {
+        if (exception is ConnectionFailedException && !_hasLoggedConnection)
+        {
+            _hasLoggedConnection = true;
+            log.FoundNoSilo($"No gateway accepts a connection: {exception.GetBaseException().Message.TrimEnd('.')}. "
+                + "Check that the silos run, that ClusterId is theirs, and that TlsHost is set if they have --gateway-tls.");
+        }
+        else if (exception is SiloUnavailableException && log.IsEmpty)
+        {
+            log.FoundNoSilo(exception.Message);
+        }
+    }
+}
