@@ -27,6 +27,7 @@ public partial class ReadmeTests
             .Replace("http://127.0.0.1:5080", server.Url, StringComparison.Ordinal)
             .Replace("dotnet run ", $"dotnet run --no-build -c {Checkout.Configuration} ", StringComparison.Ordinal)
             .Replace("/bin/Debug/", $"/bin/{Checkout.Configuration}/", StringComparison.Ordinal)
+            .Replace(" samples/", " \"$CHECKOUT\"/samples/", StringComparison.Ordinal)
             .Replace(" src/", " \"$CHECKOUT\"/src/", StringComparison.Ordinal);
         var output = await Tool.RunAsync(new ProcessStartInfo("bash", ["-e", "-c", script])
         {

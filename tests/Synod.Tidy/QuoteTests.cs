@@ -11,6 +11,7 @@ public partial class QuoteTests
 
     [Theory]
     [InlineData("README.md")]
+    [InlineData("docs/quickstart.md")]
     [InlineData("docs/guides/dotnet.md")]
     [InlineData("docs/guides/orleans-tutorial.md")]
     [InlineData("src/Synod.Client/README.md")]
@@ -27,7 +28,7 @@ public partial class QuoteTests
         var quotes = Code().Matches(Repository.Read(page)).Select(match => Flat(match.Groups[1].Value)).ToArray();
 
         Assert.NotEmpty(quotes);
-        Assert.All(quotes, quote => Assert.Contains(samples, sample => sample.Contains(quote, StringComparison.Ordinal)));
+        Assert.All(quotes, quote => Assert.Contains(samples, sample => IsQuoted(quote, sample)));
     }
 
     [Fact]
@@ -41,9 +42,17 @@ public partial class QuoteTests
         Assert.All(quotes, quote => Assert.Contains(source, file => file.Contains(quote, StringComparison.Ordinal)));
     }
 
+    // A quote from the middle of a file may begin with some of the file's imports.
+    private static bool IsQuoted(string quote, string file) => Imports().Matches(quote).Select(import => import.Value)
+        .Append(Imports().Replace(quote, "").TrimStart('\n'))
+        .All(part => file.Contains(part, StringComparison.Ordinal));
+
     // Ignores indentation.
     private static string Flat(string code) => string.Join('\n', code.Split('\n').Select(line => line.Trim())) + "\n";
 
     [GeneratedRegex("```csharp\n(.*?)\n *```", RegexOptions.Singleline)]
     private static partial Regex Code();
+
+    [GeneratedRegex(@"^using [\w.]+;\n", RegexOptions.Multiline)]
+    private static partial Regex Imports();
 }
