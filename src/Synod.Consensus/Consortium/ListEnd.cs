@@ -1,6 +1,6 @@
 namespace Synod.Consensus;
 
-/// <summary>One member's rules for the last block of a member list (docs/operate/members.md, "The protocol"). Pure.</summary>
+/// <summary>One member's rules for the last block of a member list (docs/internals/consortium.md). Pure.</summary>
 /// <param name="IsAgreed">True if a quorum has asked for the same next list, in the member's chain.</param>
 /// <param name="IsStopped">True if its operator has stopped it, for a change after a stop.</param>
 /// <param name="LastSize">The tree size of the change that it has signed, or has a quorum's signatures of; null for none.</param>

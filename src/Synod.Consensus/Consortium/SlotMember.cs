@@ -8,7 +8,7 @@ namespace Synod.Consensus;
 /// </summary>
 /// <remarks>
 /// The host verifies all signatures first, and that members' numbers are in range. A host that fails to do an effect drops this object, and
-/// begins again from its journal. The proof of safety is in docs/operate/consortium.md, "The protocol".
+/// begins again from its journal. The proof of safety is in docs/internals/consortium.md.
 /// </remarks>
 /// <param name="committee">The members.</param>
 /// <param name="self">This member's number.</param>

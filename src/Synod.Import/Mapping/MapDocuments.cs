@@ -6,7 +6,7 @@ namespace Synod.Import;
 /// <summary>The version of a mapping, whatever else is in it.</summary>
 internal sealed record MapVersion([property: JsonRequired] int Version);
 
-/// <summary>A mapping of version 1 as it is written (docs/guides/import.md). It is converted to an <see cref="ImportMap"/>.</summary>
+/// <summary>A version 1 mapping as written (docs/reference/import-mapping.md). It is converted to an <see cref="ImportMap"/>.</summary>
 internal sealed record MapDocument1(
     [property: JsonRequired] int Version,
     [property: JsonRequired] string Asset,

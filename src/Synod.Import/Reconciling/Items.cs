@@ -89,7 +89,7 @@ internal sealed record Pairing(MatchRule Rule, MatchState State, BankLine[] Line
     public BigInteger Difference => Rule == MatchRule.Cleared ? 0 : Item.Sum(Lines) - Item.Sum(Postings);
 }
 
-/// <summary>The origin of a match: a rule (docs/guides/reconcile.md, "Matching rules"), a person's choice, or the ledger.</summary>
+/// <summary>The origin of a match: a rule (docs/reference/matching.md), a person's choice, or the ledger.</summary>
 internal enum MatchRule
 {
     Reference,

@@ -5,7 +5,7 @@ using Candidate = (Synod.Import.Item One, System.ArraySegment<Synod.Import.Item>
 namespace Synod.Import;
 
 /// <summary>
-/// Pairs lines with postings (docs/guides/reconcile.md, "Matching rules"). Each rule sees the items that the earlier ones left.
+/// Pairs lines with postings (docs/reference/matching.md). Each rule sees the items that the earlier ones left.
 /// </summary>
 internal sealed class Matcher
 {

@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace Synod.Import;
 
-/// <summary>Finds the matches that a ledger has (docs/guides/reconcile.md, "How matches are stored").</summary>
+/// <summary>Finds the matches that a ledger has (docs/reference/matching.md, "How matches are stored").</summary>
 internal static class SavedMatches
 {
     /// <summary>

@@ -17,7 +17,7 @@ internal static class MapText
     /// <summary>The mapping's text.</summary>
     public static string Write(Suggestion suggestion)
     {
-        var text = new StringBuilder("// Found by `synod import --suggest`. docs/guides/import.md explains every field.\n");
+        var text = new StringBuilder("// Found by `synod import --suggest`. docs/reference/import-mapping.md explains every field.\n");
         foreach (var question in suggestion.Questions)
         {
             text.Append("// OPEN: ").Append(OfOneLine(question.Text)).Append('\n');

@@ -3,7 +3,7 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Says which set of acceptors decides a slot of a chain (docs/operate/acceptors.md, "How it works"). Any thread may use it.
+/// Says which set of acceptors decides a slot of a chain (docs/internals/acceptors.md, "Changing the set"). Any thread may use it.
 /// </summary>
 /// <remarks>
 /// A slot is decided by the newest set that the values below it name, or by the store's base set if that is newer. A proposer asks a slot

@@ -4,7 +4,7 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Erases metadata from the votes for chosen blocks (docs/operate/erasure.md). Each block gets another round of Paxos, which finds the
+/// Erases metadata from the votes for chosen blocks (docs/internals/acceptors.md). Each block gets another round of Paxos, which finds the
 /// chosen block and proposes it again without the metadata.
 /// </summary>
 /// <remarks>

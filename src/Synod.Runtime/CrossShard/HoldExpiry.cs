@@ -90,7 +90,7 @@ internal sealed class HoldExpiry(IShard shard, CrossShardLedger ledger, ShardOpt
         {
             _watched[hold.Position].WaitLonger();
             _watched[hold.Position].Trouble = $"{shard.Key} refuses its leg of '{hold.Id}', which shard {hold.Home} has posted. "
-                + $"{open.Refused[hold.Position].Detail} See docs/operate/backup.md, \"A store from an inconsistent copy\".";
+                + $"{open.Refused[hold.Position].Detail} See docs/operate/repair.md, \"A store from an inconsistent copy\".";
         }
     }
 

@@ -2,7 +2,7 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// A shard's time. It advances with the steady clock and converges on the wall clock. So a wrong step of the wall clock neither expires
-/// reservations early nor keeps them too long (docs/operate/monitoring.md, "Ledger time and clock changes").
+/// reservations early nor keeps them too long (docs/concepts/time.md).
 /// </summary>
 /// <param name="start">A time that is known to be right (<see cref="ProcessClock"/>).</param>
 internal sealed class ShardClock(DateTimeOffset start)

@@ -4,7 +4,7 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>Carries out the changes of a store's acceptors (docs/operate/acceptors.md, "How it works").</summary>
+/// <summary>Carries out the changes of a store's acceptors (docs/internals/acceptors.md, "Changing the set").</summary>
 /// <remarks>
 /// Every step may be repeated, and each stage is written on condition of the one before. So a change may be interrupted anywhere, and
 /// several processes may work on it at once.

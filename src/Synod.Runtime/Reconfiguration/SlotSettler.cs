@@ -3,7 +3,7 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>Settles the decided slots of one chain for the next set of acceptors (docs/operate/acceptors.md, "How it works").</summary>
+/// <summary>Settles the decided slots of one chain for the next set of acceptors (docs/internals/acceptors.md).</summary>
 /// <remarks>
 /// A slot is settled when a majority of the next set has voted on a ballot on which the value was chosen, or on a higher one. All that was
 /// ever proposed there is the same value, so every later attempt and every late message ends with it. A copy on a lower ballot would not

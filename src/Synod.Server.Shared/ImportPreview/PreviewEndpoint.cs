@@ -11,7 +11,7 @@ using Problem = Synod.Gateway.Problem;
 namespace Synod.Server.Shared;
 
 /// <summary>
-/// The previews of a bank's file (docs/guides/import.md and docs/guides/reconcile.md, "Preview over HTTP"). They write nothing.
+/// The previews of a bank's file (docs/reference/api/imports.md). They write nothing.
 /// </summary>
 public static class PreviewEndpoint
 {

@@ -15,7 +15,7 @@ public sealed partial class LimitsPageTests
     [Fact]
     public void Each_figure_is_that_of_the_constant_that_it_names()
     {
-        string[] projects = ["Consensus", "Proofs", "Ledger", "Runtime", "Hosting", "Import", "Gateway", "Serving", "Server"];
+        string[] projects = ["Consensus", "Proofs", "Ledger", "Runtime", "Hosting", "Import", "Gateway", "Server.Shared", "Server"];
         var types = projects.Select(name => Assembly.Load("Synod." + name)).Append(typeof(ExitCode).Assembly)
             .SelectMany(assembly => assembly.GetTypes()).Append(typeof(ushort)).ToLookup(type => type.Name);
         var figures = Page.Split('\n').Where(line => line.StartsWith('|'))

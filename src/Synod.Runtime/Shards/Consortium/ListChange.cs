@@ -6,7 +6,7 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// The host of <see cref="ListEnd"/>: it reports, signs the change of the list, collects the others' signatures, and so knows which list
-/// decides the next slot (docs/operate/members.md, "The protocol"). The loop and the operator's requests use it in turn.
+/// decides the next slot (docs/internals/consortium.md). The loop and the operator's requests use it in turn.
 /// </summary>
 internal sealed partial class ListChange(GivenLists given, ShardChain chain)
 {

@@ -4,7 +4,7 @@ namespace Synod.Runtime;
 /// <remarks>
 /// Between silos it travels as the name of its record and the values of the constructor, in their order. A new value goes to the end and
 /// has a default. Any other change of a name, an order or a type changes the silos' protocol (docs/internals/orleans.md,
-/// "Versions beside each other").
+/// "Mixed versions").
 /// </remarks>
 public abstract record ShardQuestion
 {
