@@ -91,7 +91,7 @@ public sealed class SubscriptionTests
         Assert.Equal(["pay-7", "pay-57"], _app.SubjectsOf("wallets:7"));
         Assert.Equal(2 * Wallets, _app.Calls.Count);
 
-        Task WaitForHealthAsync(HealthStatus status, string text) => Eventually.ReadAsync(
+        Task<HealthReportEntry> WaitForHealthAsync(HealthStatus status, string text) => Eventually.ReadAsync(
             () => Subscribers.HealthAsync(cluster.Silos[0].ServiceProvider, "shop:IWatcher"),
             health => health.Status == status && (health.Description ?? "").StartsWith(text, StringComparison.Ordinal));
     }
