@@ -23,7 +23,7 @@ public sealed class TheirSiloTests : IDisposable
         await using var silo = await TheirSilo.WithLedgerAsync(_scratch.Data);
         await Bank.OpenAsync(silo.Grains);
 
-        foreach (var name in new[] { "Ledger", "Directory", "Shard", "Slot", "Follower", "Silo" })
+        foreach (var name in new[] { "Ledger", "Directory", "Shard", "Slot", "Standby", "Silo" })
         {
             var theirs = silo.Grains.GetGrain<INamesake>(GrainId.Create(name.ToLowerInvariant(), "bank/0"));
             Assert.Equal(name + "Grain", await theirs.ClassAsync());

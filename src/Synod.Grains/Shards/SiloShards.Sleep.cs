@@ -61,7 +61,7 @@ internal sealed partial class SiloShards
     }
 
     /// <summary>The shards to follow while ledgers sleep, whichever silo holds them.</summary>
-    private IEnumerable<ShardKey> ListAwake()
+    private HashSet<ShardKey> ListAwake()
     {
         _ledgers = [];
         var followed = Held(() => _followed.Keys).ToHashSet();

@@ -50,7 +50,7 @@ public sealed class IndexBlobsTests : IDisposable
             Assert.DoesNotContain(await ListAsync(), name => name.Contains("/bank/0/1/", StringComparison.Ordinal));
             await RequireKnownAsync(http);
 
-            foreach (var step in new[] { "delete bank", "purge bank --yes" })
+            foreach (var step in (string[])["delete bank", "purge bank --yes"])
             {
                 var deletion = await CliRun.Of($"ledger {step} --server {http.BaseAddress}");
                 Assert.True(deletion.Code == ExitCode.Ok, deletion.ToString());

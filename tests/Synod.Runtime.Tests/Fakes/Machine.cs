@@ -40,12 +40,17 @@ internal sealed class Machine(int acceptors = 1) : IAsyncDisposable
 
     public EmbeddedLedgers NewServer()
     {
-        var ports = new EmbeddedPorts(
-            [.. Stores.Select((store, i) => LostAcceptors.Contains(i) ? null : AcceptorOver(store))], Index, Signer,
-            new SeededEntropy(++_starts), Clock ?? Time, "test.example")
-        {
-            Format = Format,
-        };
+        var (entropy, time) = (new SeededEntropy(++_starts), Clock ?? Time);
+
+        // Sleeping needs the stores' alarms.
+        var ports = Options.SleepAfter is not null
+            ? new EmbeddedPorts(StoreAcceptors.Fixed(Stores), Index, Signer, entropy, time, "test.example") { Format = Format }
+            : new EmbeddedPorts(
+                [.. Stores.Select((store, i) => LostAcceptors.Contains(i) ? null : AcceptorOver(store))], Index, Signer, entropy, time,
+                "test.example")
+            {
+                Format = Format,
+            };
         var server = new EmbeddedLedgers(ports, Options, NullLoggerFactory.Instance);
         _servers.Add(server);
         return server;

@@ -7,7 +7,7 @@ using static Synod.Runtime.Tests.Machine;
 namespace Synod.Runtime.Tests;
 
 /// <summary>Ledgers that sleep on a server. The simulation covers faults and second leaders.</summary>
-public sealed class SleepTests : IAsyncLifetime
+public sealed class SleepTests : IAsyncLifetime, IAsyncDisposable
 {
     private static readonly TimeSpan After = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Asleep = After + TimeSpan.FromSeconds(2);
@@ -17,7 +17,9 @@ public sealed class SleepTests : IAsyncLifetime
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync()
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+
+    public async ValueTask DisposeAsync()
     {
         await CrashAsync();
         await _machine.DisposeAsync();

@@ -46,8 +46,9 @@ internal static class FollowerBugs
                     """),
                 new(
                     Shard,
-                    "var proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain);",
-                    "var proposer = new ShardProposer(DrawProposerId(ports.Entropy), isWarm ? _chain.Acceptors : _acceptors, _chain);"),
+                    "var proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain, _alarm);",
+                    "var proposer = new ShardProposer(DrawProposerId(ports.Entropy), "
+                        + "isWarm ? _chain.Acceptors : _acceptors, _chain, _alarm);"),
             ],
         },
 

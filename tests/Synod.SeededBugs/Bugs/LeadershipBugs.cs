@@ -14,7 +14,7 @@ internal static class LeadershipBugs
     private const string Proposer = "Synod.Runtime.ShardProposer";
 
     private const string DrawnAtTheStart =
-        "var proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain);";
+        "var proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain, _alarm);";
 
     private const string Complete = """
         await RunAsync(slot, slot.ProposeAdopted(), cancellationToken);
@@ -38,7 +38,7 @@ internal static class LeadershipBugs
                     """
                     var stable = System.Security.Cryptography.SHA256.HashData(ports.Signer.PublicKey.Span);
                     var self = new ProposerId(BinaryPrimitives.ReadUInt128BigEndian(stable));
-                    var proposer = new ShardProposer(self, _acceptors, _chain);
+                    var proposer = new ShardProposer(self, _acceptors, _chain, _alarm);
                     """),
             ],
         },
@@ -56,7 +56,7 @@ internal static class LeadershipBugs
                     DrawnAtTheStart,
                     """
                     var self = new ProposerId((UInt128)(ports.Time.GetUtcNow().ToUnixTimeSeconds() + 1));
-                    var proposer = new ShardProposer(self, _acceptors, _chain);
+                    var proposer = new ShardProposer(self, _acceptors, _chain, _alarm);
                     """),
             ],
         },

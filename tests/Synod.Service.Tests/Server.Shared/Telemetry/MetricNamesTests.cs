@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Hosting;
 using Synod.Ledger;
 using Synod.Runtime;
+using Synod.Simulation;
 using Synod.Storage.Memory;
 using Synod.Storage.Sqlite;
 
@@ -91,7 +92,7 @@ public sealed partial class MetricNamesTests : IDisposable
 
     public void Dispose() => Directory.Delete(_data, recursive: true);
 
-    /// <summary>The metrics of a server on which something happened, with those of a silo that stands by, a follower and tokens.</summary>
+    /// <summary>The metrics of a server on which something happened, with those of a standby, a replica, tokens and blobs.</summary>
     private async Task<string> ReadMetricsAsync()
     {
         var (bank, key) = (LedgerName.Parse("bank"), new ShardKey(LedgerName.Parse("bank"), 0));
@@ -109,6 +110,9 @@ public sealed partial class MetricNamesTests : IDisposable
         using var backedUp = new StoreMonitor(() => [], note, new WarningThresholds(), TimeProvider.System, NullLogger.Instance);
         using var tokens = new TroubleGauge(BackgroundWork.Tokens, () => null);
         using var gauges = new ShardGauges(() => [], () => [follower], () => false);
+        await using var index = IndexDirectory.OpenCache(
+            Path.Combine(_data, "cache"), new MemoryBlobs(), new BlobIndexOptions(new string('a', 32), new byte[32]));
+        await index.HeightAsync(key, default);
         using var http = new HttpClient { BaseAddress = new Uri(server.Addresses.Single()) };
         await Patient.Client(http).CreateLedgerAsync(bank);
         await http.GetStringAsync("/v1/ledgers/bank/events?wait=0");
