@@ -16,7 +16,7 @@ param principalId string
 @allowed([1, 3])
 param acceptorAccounts int = 1
 
-@description('The size of the share for the indexes of all silos, 100 GiB or more. With 0, each index is on its replica\'s own disk.')
+@description('Deprecated: the size of a share for the indexes of all silos, 100 GiB or more. With 0, the index is in blobs.')
 @minValue(0)
 param indexGib int = 0
 
@@ -125,6 +125,12 @@ module names 'names.bicep' = {
   }
 }
 
+module indexBlobs 'index-blobs.bicep' = if (indexGib == 0) {
+  scope: group
+  name: 'index-blobs'
+  params: { name: 'stblobs${token}', location: location, tags: tags, siloPrincipalId: identity.outputs.principalId }
+}
+
 module index 'index.bicep' = if (indexGib > 0) {
   scope: group
   name: 'index'
@@ -149,6 +155,7 @@ output AZURE_KEY_VAULT_NAME string = vault.outputs.name
 output SYNOD_IDENTITY_NAME string = identity.outputs.name
 output SYNOD_BACKUP_IDENTITY_NAME string = backupIdentity.outputs.name
 output SYNOD_BLOBS string = backup.outputs.endpoint
+output SYNOD_INDEX_BLOBS string = indexGib == 0 ? indexBlobs!.outputs.endpoint : ''
 output SYNOD_INDEX_STORAGE string = indexGib > 0 ? index!.outputs.storageName : ''
 output SYNOD_STORE string = join(
   map(accounts, account => 'https://${account}.table.${az.environment().suffixes.storage}'),

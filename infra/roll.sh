@@ -131,6 +131,7 @@ deploy() {
     revisionSuffix="$suffix" \
     image="$SERVICE_JOBS_IMAGE_NAME" \
     siloCpus="${SYNOD_SILO_CPUS:-1}" \
+    indexBlobs="${SYNOD_INDEX_BLOBS-}" \
     indexStorage="${SYNOD_INDEX_STORAGE-}" \
     origin="${SYNOD_ORIGIN-}" \
     serviceId="${SYNOD_SERVICE_ID:-synod}" \
@@ -171,7 +172,7 @@ start() {
 }
 
 clear_index() {
-  # Without a share, the index has ended with its replica.
+  # Without a share, a silo's copy of the index has ended with its replica.
   [ -n "${SYNOD_INDEX_STORAGE-}" ] || return 0
   echo "Deleting the index of silo-$1"
   azure deployment group create --name clear-index --template-file infra/clear-index.bicep --parameters \
@@ -251,6 +252,12 @@ suffix=r$(date -u +%Y%m%d%H%M%S)-$$
 mkdir -p .azure
 job_file=.azure/health-$suffix.json
 trap 'rm -f "$job_file"' EXIT
+
+if [ -n "${SYNOD_INDEX_STORAGE-}" ]; then
+  echo "The file share for the index is deprecated. To move the index to blobs, run 'azd env set SYNOD_INDEX_GIB 0' and 'azd up'."
+elif [ -z "${SYNOD_INDEX_BLOBS-}" ]; then
+  echo "The index is on the silos' own disks, which hold about 8 million payments. To move it to blobs, run 'azd up'."
+fi
 
 # A wrong setting must show before a silo is stopped.
 deploy validate 0

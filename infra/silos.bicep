@@ -11,7 +11,10 @@ param number int
 @description('New in each rollout, so that a stopped silo starts even if nothing else has changed.')
 param revisionSuffix string
 
-@description('The environment\'s name for the share of the indexes; empty to keep the index on the replica\'s own disk.')
+@description('The blob service of the index; empty to keep the whole index on the share, or else on the replica\'s own disk.')
+param indexBlobs string
+
+@description('The environment\'s name for the share of the indexes; empty for none.')
 param indexStorage string
 
 @description('CPUs of each silo, with 2 GiB of memory for each. Its own disk has 4 GiB with one CPU, and 8 GiB with more.')
@@ -68,6 +71,8 @@ var gatewayPort = 30000 + number
 var keyFolder = '/keys'
 var indexFolder = '/index'
 var keyFile = 'signing-key.pem'
+// Half of the replica's own disk. Azure evicts a replica that exceeds that disk, although df shows the host's larger one.
+var cacheMib = siloCpus == 1 ? 2048 : 4096
 var stores = split(store, ' ')
 var tags = { 'azd-env-name': environmentName }
 
@@ -137,6 +142,8 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
             { name: 'SYNOD_MACHINE_PORT', value: '' }
             { name: 'SYNOD_KEY', value: '${keyFolder}/${keyFile}' }
             { name: 'SYNOD_DATA', value: '${indexFolder}/silo-${number}' }
+            { name: 'SYNOD_INDEX_BLOBS', value: indexBlobs }
+            { name: 'SYNOD_INDEX_CACHE_MIB', value: empty(indexStorage) ? string(cacheMib) : '' }
             { name: 'SYNOD_EXCLUSIVE_INDEX', value: empty(indexStorage) ? 'false' : 'true' }
             { name: 'SYNOD_URLS', value: 'http://0.0.0.0:${httpPort}' }
             // The ingress ends TLS, so a silo would take its own address for http.
@@ -173,8 +180,6 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
             { name: 'SYNOD_TRANSACTION_RATE', value: '' }
             { name: 'SYNOD_MAX_READERS', value: '1024' }
             { name: 'SYNOD_WITNESSES', value: '' }
-            { name: 'SYNOD_INDEX_BLOBS', value: '' }
-            { name: 'SYNOD_INDEX_CACHE_MIB', value: '' }
             { name: 'SYNOD_WARN_DISK_FREE', value: '10' }
             { name: 'SYNOD_WARN_BACKUP_AGE', value: warnBackupAge }
             { name: 'SYNOD_DELETION_GRACE', value: '30d' }

@@ -12,8 +12,9 @@ public static class SynodClusterAppHost
     private const string Key = "Eby8vdM02xNOcqFlqUwJPLlmEtlCDXJ1OUzFT50uSRZ6IFsuFq2UVErCz4I6tq/K1SZFPTOtr/KBHBeksoGMGw==";
 
     /// <summary>
-    /// Adds Azurite and silos. It needs Node.js and the .NET tool <c>Synod.Cli</c>. A project that refers to the cluster <c>ledger</c> gets
-    /// the connection string <c>ledger</c> for <c>AddSynodClient</c>, and the setting <c>LEDGER_STORE</c> for <c>UseSynod</c>.
+    /// Adds Azurite and silos, which keep their index in its blobs. It needs Node.js and the .NET tool <c>Synod.Cli</c>. A project that
+    /// refers to the cluster <c>ledger</c> gets the connection string <c>ledger</c> for <c>AddSynodClient</c>, and the setting
+    /// <c>LEDGER_STORE</c> for <c>UseSynod</c>.
     /// </summary>
     /// <param name="builder">The app host.</param>
     /// <param name="name">The resource's name.</param>
@@ -40,10 +41,11 @@ public static class SynodClusterAppHost
         }
 
         var folder = AddScratchFolder(builder);
-        var azurite = AddAzurite(builder, $"{name}-tables", folder);
-        var tables = azurite.GetEndpoint("http");
-        var store = ReferenceExpression.Create(
-            $"DefaultEndpointsProtocol=http;AccountName={Account};AccountKey={Key};TableEndpoint={tables}/{Account}");
+        var (tables, store) = AddAzurite(builder, $"{name}-tables", "table", folder);
+        var (blobs, index) = AddAzurite(builder, $"{name}-blobs", "blob", folder);
+
+        // Two downloads of the emulator at once would damage npm's cache.
+        blobs.WaitFor(tables);
         var (all, addresses) = (new List<IResourceBuilder<T>>(), new ReferenceExpressionBuilder());
         while (all.Count < silos)
         {
@@ -54,12 +56,13 @@ public static class SynodClusterAppHost
                 .WithEnvironment("SYNOD_URLS", $"http://127.0.0.1:{http.Property(EndpointProperty.TargetPort)}")
                 .WithEnvironment("SYNOD_ADVERTISE", "127.0.0.1")
                 .WithEnvironment("SYNOD_STORE", store)
+                .WithEnvironment("SYNOD_INDEX_BLOBS", index)
                 .WithEnvironment("SYNOD_KEY", Path.Combine(folder, "signing.key"))
                 .WithEnvironment("SYNOD_DATA", Path.Combine(folder, silo.Resource.Name));
             addresses.Append($"{(all.Count == 0 ? "" : ",")}{http}");
 
             // The first silo makes the tables and the key.
-            all.Add(all is [var first, ..] ? silo.WaitFor(first) : silo.WaitFor(azurite));
+            all.Add(all is [var first, ..] ? silo.WaitFor(first) : silo.WaitFor(blobs));
         }
 
         var cluster = builder.AddConnectionString(name, addresses.Build()).WithConnectionProperty("Store", store);
@@ -67,15 +70,20 @@ public static class SynodClusterAppHost
         return cluster;
     }
 
-    private static IResourceBuilder<ExecutableResource> AddAzurite(IDistributedApplicationBuilder builder, string name, string folder)
+    // The service is "table" or "blob".
+    private static (IResourceBuilder<ExecutableResource> Emulator, ReferenceExpression Connection) AddAzurite(
+        IDistributedApplicationBuilder builder, string name, string service, string folder)
     {
         var azurite = builder
             .AddExecutable(
-                name, "npx", folder, "--yes", "--package", "azurite@3.37.0", "azurite-table",
-                "--inMemoryPersistence", "--disableTelemetry", "--skipApiVersionCheck", "--tableHost", "127.0.0.1")
+                name, "npx", folder, "--yes", "--package", "azurite@3.37.0", $"azurite-{service}",
+                "--inMemoryPersistence", "--disableTelemetry", "--skipApiVersionCheck", $"--{service}Host", "127.0.0.1")
             .WithHttpEndpoint()
             .WithHttpHealthCheck("/", statusCode: 400);
-        return azurite.WithArgs("--tablePort", azurite.GetEndpoint("http").Property(EndpointProperty.TargetPort));
+        var (http, setting) = (azurite.GetEndpoint("http"), service == "table" ? "TableEndpoint" : "BlobEndpoint");
+        return (
+            azurite.WithArgs($"--{service}Port", http.Property(EndpointProperty.TargetPort)),
+            ReferenceExpression.Create($"DefaultEndpointsProtocol=http;AccountName={Account};AccountKey={Key};{setting}={http}/{Account}"));
     }
 
     private static string AddScratchFolder(IDistributedApplicationBuilder builder)

@@ -80,6 +80,18 @@ internal sealed class Payers : IAsyncDisposable
         await _paying;
     }
 
+    /// <summary>Sends every tenth acknowledged payment once more. A service that has forgotten an id books it twice.</summary>
+    public async Task RepeatSomeAsync()
+    {
+        foreach (var (client, paid) in Counts().Index())
+        {
+            for (var number = 0; number < paid; number += 10)
+            {
+                await PayAsync(client, number);
+            }
+        }
+    }
+
     /// <summary>Checks that a service has each acknowledged payment once.</summary>
     public async Task AssertAllPaidAsync(string server, string key = "")
     {
@@ -106,15 +118,20 @@ internal sealed class Payers : IAsyncDisposable
         }
     }
 
+    private async Task PayAsync(int client, int number)
+    {
+        Transfer[] cent = [new(AccountId.Parse("world"), AccountId.Parse("till"), new Amount(1))];
+        var id = TransactionId.Parse($"p{client}-{number}");
+        await _client.SubmitAsync(LedgerName.Parse("bank"), new SubmitTransaction(id, cent, null, Metadata.None, default));
+    }
+
     private async Task PayAsync(int client)
     {
         using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(40));
-        Transfer[] cent = [new(AccountId.Parse("world"), AccountId.Parse("till"), new Amount(1))];
         for (var i = 0; !_stop.IsCancellationRequested; i++)
         {
             var start = Stopwatch.GetTimestamp();
-            await _client.SubmitAsync(
-                LedgerName.Parse("bank"), new SubmitTransaction(TransactionId.Parse($"p{client}-{i}"), cent, null, Metadata.None, default));
+            await PayAsync(client, i);
             lock (_lock)
             {
                 _paid[client]++;

@@ -92,7 +92,7 @@ internal abstract class ContainerApps : IAsyncDisposable
     }
 
     /// <summary>Starts a replica; true if it opens its port.</summary>
-    protected abstract Task<bool> StartAsync(int silo, string image, bool hasShare);
+    protected abstract Task<bool> StartAsync(int silo, string image, IndexPlace index);
 
     protected abstract Task StopAsync(int silo);
 
@@ -141,7 +141,8 @@ internal abstract class ContainerApps : IAsyncDisposable
             case "az deployment group create":
                 OfApp().LastOrDefault()?.IsActive |= RevivesOldRevisions;
                 _revisions.Add(new Revision(
-                    NumberIn(Parameter("number")), Parameter("revisionSuffix"), Parameter("image"), Parameter("indexStorage") != ""));
+                    NumberIn(Parameter("number")), Parameter("revisionSuffix"), Parameter("image"),
+                    new IndexPlace(Parameter("indexBlobs"), HasShare: Parameter("indexStorage") != "")));
                 await StartWaitingAsync(_revisions[^1].Silo);
                 return [];
 
@@ -170,7 +171,7 @@ internal abstract class ContainerApps : IAsyncDisposable
         {
             Assert.DoesNotContain(_revisions, one => one.Silo == silo && one.HasReplica);
             Events.Add($"start {silo}");
-            (next.HasReplica, next.WasReady) = (true, await StartAsync(silo, next.Image, next.HasShare));
+            (next.HasReplica, next.WasReady) = (true, await StartAsync(silo, next.Image, next.Index));
         }
     }
 
@@ -199,7 +200,10 @@ internal abstract class ContainerApps : IAsyncDisposable
             && await CheckAsync(silos, arguments[3..]);
     }
 
-    private sealed record Revision(int Silo, string Suffix, string Image, bool HasShare)
+    /// <summary>Where a replica has its index: in the blobs of a connection that is not empty, on the share, or on its own disk.</summary>
+    protected sealed record IndexPlace(string Blobs, bool HasShare);
+
+    private sealed record Revision(int Silo, string Suffix, string Image, IndexPlace Index)
     {
         public string Name => $"silo-{Silo}--{Suffix}";
 

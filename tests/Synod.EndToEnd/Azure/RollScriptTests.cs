@@ -81,6 +81,17 @@ public sealed class RollScriptTests
         Assert.Equal(InTurn, apps.Story);
     }
 
+    [TheoryIf(Has.Linux)]
+    [InlineData("https://blobs.test", "", "Starting silo-0")]
+    [InlineData("", "index", "The file share for the index is deprecated.")]
+    [InlineData("", "", "The index is on the silos' own disks")]
+    public async Task An_index_that_is_not_in_blobs_gets_a_notice(string blobs, string share, string firstLine)
+    {
+        await using var apps = new Apps();
+        (apps.Settings["SYNOD_INDEX_BLOBS"], apps.Settings["SYNOD_INDEX_STORAGE"], apps.Settings["SYNOD_SILO_COUNT"]) = (blobs, share, "1");
+        Assert.StartsWith(firstLine, (await apps.TryRollAsync("new")).Output, StringComparison.Ordinal);
+    }
+
     [FactIf(Has.Linux)]
     public async Task Bad_input_stops_no_silo()
     {
@@ -118,7 +129,7 @@ public sealed class RollScriptTests
             Assert.Equal(events, Story);
         }
 
-        protected override Task<bool> StartAsync(int silo, string image, bool hasShare) => Task.FromResult(Images.TryAdd(silo, image));
+        protected override Task<bool> StartAsync(int silo, string image, IndexPlace index) => Task.FromResult(Images.TryAdd(silo, image));
 
         protected override Task StopAsync(int silo)
         {

@@ -1,3 +1,4 @@
+using Azure.Storage.Blobs;
 using Synod.Azurite;
 using Synod.Cli;
 using Xunit.Abstractions;
@@ -5,11 +6,40 @@ using Xunit.Abstractions;
 namespace Synod.Silo.Tests;
 
 /// <summary>infra/roll.sh replaces real silos on Azurite, while clients pay. It prints their longest waits.</summary>
-/// <remarks><c>ROLL_FROM</c> in the environment names the <c>Synod.Silo.dll</c> of another version to begin with.</remarks>
+/// <remarks>The variable <c>ROLL_FROM</c> names the <c>Synod.Silo.dll</c> of another version to begin with and return to.</remarks>
 [Trait("Tier", "Long")]
 public sealed class RolloutTests(ITestOutputHelper log)
 {
     private const string ThisBuild = "Synod.Silo.dll";
+
+    private static readonly string OldBuild = Environment.GetEnvironmentVariable("ROLL_FROM") ?? ThisBuild;
+
+    [FactIf(Has.Azurite)]
+    public async Task The_index_moves_to_blobs_and_back_and_a_second_upgrade_knows_old_payments()
+    {
+        await using var azurite = await AzuriteServer.StartAsync();
+        await using var blobs = await AzuriteServer.StartBlobsAsync();
+        await using var apps = new LocalSilos(azurite.ConnectionString);
+        apps.Settings["SYNOD_ROLL_WAIT"] = "240";
+        await apps.RollAsync(OldBuild);
+        await using var payers = await Payers.StartAsync(string.Join(',', apps.Urls), clients: 1);
+
+        // Enough blocks for a stop to publish them.
+        await Eventually.TrueAsync(() => payers.Paid > 300);
+        await payers.GoOnAsync();
+        foreach (var (build, index) in new[] { (ThisBuild, blobs.ConnectionString), (OldBuild, ""), (ThisBuild, blobs.ConnectionString) })
+        {
+            apps.Settings["SYNOD_INDEX_BLOBS"] = index;
+            await apps.RollAsync(build);
+            log.WriteLine($"The longest wait on the way to {build}: {await payers.GoOnAsync()}, after {payers.Paid} payments");
+        }
+
+        Assert.NotEmpty(await new BlobContainerClient(blobs.ConnectionString, "synod-index").GetBlobsAsync().ToListAsync());
+        await payers.StopAsync();
+        await payers.RepeatSomeAsync();
+        await payers.AssertAllPaidAsync(apps.Urls[1]);
+        await CliRun.AssertAuditAsync(apps.Urls[2]);
+    }
 
     [TheoryIf(Has.Azurite)]
     [InlineData("")]
@@ -19,7 +49,7 @@ public sealed class RolloutTests(ITestOutputHelper log)
         await using var azurite = await AzuriteServer.StartAsync();
         await using var apps = new LocalSilos(azurite.ConnectionString);
         (apps.Settings["SYNOD_INDEX_STORAGE"], apps.Settings["SYNOD_ROLL_WAIT"]) = (share, "240");
-        await apps.RollAsync(Environment.GetEnvironmentVariable("ROLL_FROM") ?? ThisBuild);
+        await apps.RollAsync(OldBuild);
         await using var payers = await Payers.StartAsync(string.Join(',', apps.Urls));
         await payers.GoOnAsync();
 
@@ -49,8 +79,9 @@ public sealed class RolloutTests(ITestOutputHelper log)
             await base.DisposeAsync();
         }
 
-        protected override async Task<bool> StartAsync(int silo, string image, bool hasShare)
+        protected override async Task<bool> StartAsync(int silo, string image, IndexPlace index)
         {
+            var (blobs, hasShare) = index;
             var start = ServerProcess.Program(
                 image,
                 [
@@ -58,6 +89,7 @@ public sealed class RolloutTests(ITestOutputHelper log)
                     "--urls", Urls[silo], "--advertise", "127.0.0.1", "--silo-port", _siloPorts[silo], "--gateway-port", Ports.Free(),
                 ]);
             start.Environment["SYNOD_EXCLUSIVE_INDEX"] = hasShare ? "true" : "false";
+            start.Environment["SYNOD_INDEX_BLOBS"] = blobs;
             var replica = _replicas[silo] = ServerProcess.Start(start);
 
             // The template's probe. A silo also listens for a moment before it opens the store, to see that the port is free.

@@ -38,8 +38,12 @@ public class AppHostTests
         }
 
         var settings = (await ConfigurationOf(shop)).EnvironmentVariables.ToDictionary();
-        Assert.Equal("http://127.0.0.1:5081,http://127.0.0.1:5082", settings["ConnectionStrings__ledger"]);
+        Assert.Equal("http://127.0.0.1:5082,http://127.0.0.1:5083", settings["ConnectionStrings__ledger"]);
         Assert.EndsWith("TableEndpoint=http://127.0.0.1:5080/devstoreaccount1", settings["LEDGER_STORE"], StringComparison.Ordinal);
+        var silo = builder.CreateResourceBuilder(builder.Resources.Single(resource => resource.Name == "ledger-silo-1"));
+        Assert.EndsWith(
+            "BlobEndpoint=http://127.0.0.1:5081/devstoreaccount1",
+            (await ConfigurationOf(silo)).EnvironmentVariables.ToDictionary()["SYNOD_INDEX_BLOBS"], StringComparison.Ordinal);
         Assert.Throws<ArgumentOutOfRangeException>(() => builder.AddSynodCluster("none", silos: 0));
     }
 
