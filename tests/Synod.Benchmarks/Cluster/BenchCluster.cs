@@ -8,26 +8,37 @@ namespace Synod.Benchmarks;
 /// </summary>
 internal sealed class BenchCluster : IAsyncDisposable
 {
-    private readonly AzuriteServer _azurite;
     private readonly BenchDirectory _directory;
     private readonly ClusterPlan _plan;
     private readonly List<BenchSilo> _silos = [];
     private int _started;
 
-    private BenchCluster(AzuriteServer azurite, BenchDirectory directory, ClusterPlan plan) =>
-        (_azurite, _directory, _plan) = (azurite, directory, plan);
+    private BenchCluster(BenchStorage tables, BenchDirectory directory, ClusterPlan plan) =>
+        (Tables, _directory, _plan) = (tables, directory, plan);
 
     /// <summary>The silos.</summary>
     public IReadOnlyList<BenchSilo> Silos => _silos;
 
+    /// <summary>The tables of the votes.</summary>
+    public BenchStorage Tables { get; }
+
+    /// <summary>The blobs of the index; null for a local index.</summary>
+    public BenchStorage? Blobs { get; private set; }
+
     /// <summary>The connection to the tables.</summary>
-    public string Store => _azurite.ConnectionString;
+    public string Store => Tables.Connection;
 
     public static async Task<BenchCluster> StartAsync(ClusterPlan plan, int silos, CancellationToken cancellationToken)
     {
-        var cluster = new BenchCluster(await AzuriteServer.StartAsync(), BenchDirectory.Create(plan.Directory), plan);
+        var tables = await BenchStorage.StartAsync(await AzuriteServer.StartAsync(), plan.IsLate);
+        var cluster = new BenchCluster(tables, BenchDirectory.Create(plan.Directory), plan);
         try
         {
+            if (plan.IndexCacheMib is not null)
+            {
+                cluster.Blobs = await BenchStorage.StartAsync(await AzuriteServer.StartBlobsAsync(), plan.IsLate);
+            }
+
             for (var i = 0; i < silos; i++)
             {
                 await cluster.AddAsync(cancellationToken);
@@ -44,36 +55,21 @@ internal sealed class BenchCluster : IAsyncDisposable
 
     /// <summary>Starts another silo, with an empty disk.</summary>
     public async Task AddAsync(CancellationToken cancellationToken) => _silos.Add(
-        await BenchSilo.StartAsync(_plan, Store, _directory.Root, ++_started, cancellationToken));
+        await BenchSilo.StartAsync(_plan, Store, Blobs?.Connection, _directory.Root, ++_started, cancellationToken));
 
     /// <summary>The silo that leads a shard.</summary>
     public BenchSilo LeaderOf(string shard) =>
         _silos.Where(silo => silo.LeadsSince(shard) is not null).MaxBy(silo => silo.LeadsSince(shard))
         ?? throw new BenchmarkException($"No silo says that it leads {shard}.");
 
-    /// <summary>The resources that all silos and the emulator have used.</summary>
+    /// <summary>The resources that all silos and the emulator of tables have used.</summary>
     public ResourceUsage Usage()
     {
         var silos = _silos.Select(silo => silo.Program.Usage()).ToArray();
         return new ResourceUsage(
-            silos.Aggregate(_azurite.ProcessorTime, (sum, silo) => sum + silo.Cpu),
+            silos.Aggregate(Tables.ProcessorTime, (sum, silo) => sum + silo.Cpu),
             silos.Sum(silo => silo.Memory),
             silos.Sum(silo => silo.PeakMemory));
-    }
-
-    /// <summary>Suspends the emulator for a while.</summary>
-    public async Task PauseStorageAsync(TimeSpan pause, CancellationToken cancellationToken)
-    {
-        using var timer = new PeriodicTimer(pause);
-        ChildProgram.TrySend(_azurite.ProcessId, ProcessSignal.Suspend);
-        try
-        {
-            await timer.WaitForNextTickAsync(cancellationToken);
-        }
-        finally
-        {
-            ChildProgram.TrySend(_azurite.ProcessId, ProcessSignal.Continue);
-        }
     }
 
     /// <summary>Waits for a load; if it fails, the error includes what the silos printed.</summary>
@@ -113,7 +109,8 @@ internal sealed class BenchCluster : IAsyncDisposable
             await silo.DisposeAsync();
         }
 
-        await _azurite.DisposeAsync();
+        await (Blobs?.DisposeAsync() ?? default);
+        await Tables.DisposeAsync();
         _directory.Dispose();
     }
 }
@@ -122,4 +119,11 @@ internal sealed class BenchCluster : IAsyncDisposable
 /// <param name="Directory">The parent of their directories; null for the system's place.</param>
 /// <param name="Acceptors">How many acceptors the store has.</param>
 /// <param name="Silo">The silos' program.</param>
-internal sealed record ClusterPlan(string? Directory, int Acceptors, string Silo);
+internal sealed record ClusterPlan(string? Directory, int Acceptors, string Silo)
+{
+    /// <summary>The cache of an index in blobs; null for a local index.</summary>
+    public int? IndexCacheMib { get; init; }
+
+    /// <summary>True if the storage answers as late as Azure's.</summary>
+    public bool IsLate { get; init; }
+}

@@ -21,11 +21,12 @@ internal sealed class BenchSilo : IAsyncDisposable
     /// <summary>Starts a silo and waits until it is in the cluster.</summary>
     /// <param name="plan">The program, and how many acceptors a new store gets.</param>
     /// <param name="store">The connection to the tables.</param>
+    /// <param name="blobs">The connection to the blobs of the index; null for a local index.</param>
     /// <param name="root">The directory of the cluster's key, and of this silo's index.</param>
     /// <param name="number">Its number, from 1.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>
     public static async Task<BenchSilo> StartAsync(
-        ClusterPlan plan, string store, string root, int number, CancellationToken cancellationToken)
+        ClusterPlan plan, string store, string? blobs, string root, int number, CancellationToken cancellationToken)
     {
         string[] arguments =
         [
@@ -33,6 +34,7 @@ internal sealed class BenchSilo : IAsyncDisposable
             "--data", Path.Combine(root, string.Create(CultureInfo.InvariantCulture, $"silo-{number}")),
             "--acceptors", plan.Acceptors.ToString(CultureInfo.InvariantCulture), "--urls", $"http://127.0.0.1:{FreePort()}",
             "--advertise", "127.0.0.1", "--silo-port", FreePort(), "--gateway-port", FreePort(),
+            .. blobs is null ? Array.Empty<string>() : ["--index-blobs", blobs, "--index-cache-mib", $"{plan.IndexCacheMib}"],
         ];
         return new BenchSilo(plan.Silo, arguments, await ChildProgram.StartServerAsync(plan.Silo, arguments, cancellationToken));
     }
@@ -42,6 +44,13 @@ internal sealed class BenchSilo : IAsyncDisposable
     {
         await Program.DisposeAsync();
         Program = await ChildProgram.StartServerAsync(_path, _arguments, cancellationToken);
+    }
+
+    /// <summary>Kills it, and deletes its disk.</summary>
+    public async Task DestroyAsync()
+    {
+        await Program.DisposeAsync();
+        Directory.Delete(_arguments[Array.IndexOf(_arguments, "--data") + 1], recursive: true);
     }
 
     /// <summary>When it last logged that it leads a shard; null for never. The silo with the latest time leads the shard.</summary>

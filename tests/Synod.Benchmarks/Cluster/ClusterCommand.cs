@@ -33,6 +33,29 @@ internal static class ClusterCommand
                 new ClusterReport(MachineReport.Of(parsed.GetValue(directory)), speeds, waits, emptyDisk?.TotalSeconds), stop);
         });
         command.Subcommands.Add(BuildFaults(directory, acceptors, silo, json));
+        command.Subcommands.Add(BuildBlobs(directory, acceptors, silo));
+        return command;
+    }
+
+    private static Command BuildBlobs(Option<string?> directory, Option<int> acceptors, Option<string> silo)
+    {
+        var cache = LoadOptions.Of("--cache-mib", "The cache of each silo.", 32);
+        var sizes = LoadOptions.Of<long[]>("--payments", "The sizes of the ledger at which all silos are lost.", [200_000, 2_000_000]);
+        var losses = LoadOptions.Of("--losses", "How often they are lost at each size.", 3);
+        var outage = LoadOptions.Of("--outage", "Seconds for which the blobs stand still at the first size; 0 for no outage.", 120.0);
+        sizes.AllowMultipleArgumentsPerToken = true;
+        var command = new Command("blobs", "Three silos with their index in blobs lose their disks, and then the blobs for a while.")
+        {
+            directory, acceptors, silo, cache, sizes, losses, outage,
+        };
+        command.SetAction((parsed, stop) => BlobsBench.RunAsync(
+            new ClusterPlan(parsed.GetValue(directory), parsed.GetValue(acceptors), parsed.GetRequiredValue(silo))
+            {
+                IndexCacheMib = parsed.GetValue(cache),
+                IsLate = true,
+            },
+            parsed.GetRequiredValue(sizes), parsed.GetValue(losses), TimeSpan.FromSeconds(parsed.GetValue(outage)),
+            parsed.InvocationConfiguration.Output, stop));
         return command;
     }
 

@@ -32,7 +32,7 @@ internal sealed class FaultBench(ClusterPlan plan, TextWriter output)
             ("a silo stands still", freezes, FreezeAsync),
             ("all silos are restarted, one after the other", restarts,
                 (cluster, _, clients, token) => RestartAllAsync(cluster, clients, token)),
-            ("the storage stands still for ten seconds", pauses, (cluster, _, _, token) => cluster.PauseStorageAsync(StoragePause, token)),
+            ("the storage stands still for ten seconds", pauses, (cluster, _, _, token) => cluster.Tables.PauseAsync(StoragePause, token)),
         ];
         var waits = new List<FaultWait>();
         foreach (var (fault, times, strike) in faults.Where(fault => fault.Times > 0))
@@ -42,6 +42,17 @@ internal sealed class FaultBench(ClusterPlan plan, TextWriter output)
         }
 
         return waits;
+    }
+
+    /// <summary>Runs <c>synod audit</c> with the options that name a store.</summary>
+    /// <exception cref="BenchmarkException">It found a fault.</exception>
+    public static async Task AuditAsync(string[] store, CancellationToken cancellationToken)
+    {
+        await using var audit = ChildProgram.Start(ChildProgram.PathOf("src/Synod.Cli", "synod.dll"), ["audit", .. store]);
+        if (await audit.WaitForExitAsync(cancellationToken) != 0)
+        {
+            throw new BenchmarkException("The audit found a fault:\n" + audit.LastLines);
+        }
     }
 
     private async Task<IReadOnlyList<FaultWait>> RunAsync(
@@ -155,13 +166,7 @@ internal sealed class FaultBench(ClusterPlan plan, TextWriter output)
                 $"Ledger {client.Ledger}: {paid} payments were acknowledged, and {received} are in the ledger.");
         }
 
-        await using var audit = ChildProgram.Start(
-            ChildProgram.PathOf("src/Synod.Cli", "synod.dll"), ["audit", .. store]);
-        if (await audit.WaitForExitAsync(cancellationToken) != 0)
-        {
-            throw new BenchmarkException("The audit found a fault:\n" + audit.LastLines);
-        }
-
+        await AuditAsync(store, cancellationToken);
         await output.WriteLineAsync(string.Create(
             CultureInfo.InvariantCulture, $"All {all:N0} payments were acknowledged once and are in the ledgers, which pass an audit."));
     }

@@ -10,7 +10,7 @@ internal sealed class LoadSession(ILoadTarget target, LoadPlan plan) : IDisposab
     private readonly ILoadConnection[] _connections = [.. Enumerable.Range(0, plan.Connections).Select(_ => target.Connect())];
 
     /// <summary>One past the last transaction that was sent.</summary>
-    public long Next { get; private set; }
+    public long Next { get; set; }
 
     /// <summary>The outcomes of all parts.</summary>
     public Tally Tally { get; private set; }

@@ -21,8 +21,13 @@ internal sealed class VersusBench : IAsyncDisposable
         foreach (var program in plan.Programs)
         {
             builds.Add(await (plan.IsOnMachines ? bench.StartMachinesAsync(program, plan, cancellationToken)
-                : VersusPlan.IsSilo(program) ? bench.StartSiloAsync(program, plan, cancellationToken)
+                : VersusPlan.IsSilo(program) ? bench.StartSiloAsync(program, plan, cacheMib: null, cancellationToken)
                 : bench.StartServerAsync(program, plan, cancellationToken)));
+            if (plan.HasIndexBlobs)
+            {
+                builds.Add(await bench.StartSiloAsync(program, plan, BlobIndexOptions.DefaultCacheMib, cancellationToken));
+            }
+
             if (plan.HasFollowers)
             {
                 builds.Add(await bench.StartFollowedAsync(program, plan, cancellationToken));
@@ -98,11 +103,12 @@ internal sealed class VersusBench : IAsyncDisposable
         return server with { Name = program + ", with a follower", Follower = follower };
     }
 
-    private async Task<Build> StartSiloAsync(string program, VersusPlan plan, CancellationToken cancellationToken)
+    private async Task<Build> StartSiloAsync(string program, VersusPlan plan, int? cacheMib, CancellationToken cancellationToken)
     {
-        var cluster = await BenchCluster.StartAsync(new ClusterPlan(plan.Directory, Acceptors: 1, program), silos: 1, cancellationToken);
+        var cluster = await BenchCluster.StartAsync(
+            new ClusterPlan(plan.Directory, Acceptors: 1, program) { IndexCacheMib = cacheMib }, silos: 1, cancellationToken);
         _cleanUp.Push(cluster.DisposeAsync);
-        return new Build(program, cluster.Silos[0].Program.Address, cluster.Usage);
+        return new Build(program + (cacheMib is null ? "" : ", with its index in blobs"), cluster.Silos[0].Program.Address, cluster.Usage);
     }
 
     private async Task<Build> StartMachinesAsync(string program, VersusPlan plan, CancellationToken cancellationToken)

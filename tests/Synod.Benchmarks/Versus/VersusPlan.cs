@@ -18,6 +18,9 @@ internal sealed record VersusPlan(
     /// <summary>The parent of the followers' directories; null for that of the servers'.</summary>
     public string? FollowerDirectory { get; init; }
 
+    /// <summary>True if each silo is measured twice: with a local index, and with one in blobs.</summary>
+    public bool HasIndexBlobs { get; init; }
+
     /// <summary>True if each build runs as three machines.</summary>
     public bool IsOnMachines { get; init; }
 
@@ -36,6 +39,7 @@ internal sealed record VersusPlan(
         : HasKeys && Programs.Any(IsSilo) ? "--keys is for servers."
         : HasFollowers && (HasKeys || Programs.Any(IsSilo)) ? "--follower is for servers without --keys."
         : HasFollowers && Programs.Any(IsCli) ? "--follower is for Synod.Server.dll."
+        : HasIndexBlobs && !Programs.All(IsSilo) ? "--index-blobs is for Synod.Silo.dll."
         : IsOnMachines && (HasKeys || !Programs.All(IsCli)) ? "--machines is for synod.dll without --keys."
         : null;
 }
