@@ -198,9 +198,9 @@ internal sealed class SleepSimulation
         Alarms.CalmSince = Now + Poll;
         Pass(Poll);
         Pass((Alarms.LastDue - Now ?? default) + TimeSpan.FromSeconds(15));
-        World.Check(Alarms.RequireExpired);
-        World.Check(() => Alarms.RequireSent(Watched));
-        World.Check(() => AlarmChecker.Require(Checkers.Progress, Plan.Value.Stage == ChangeStage.None, "A change does not end."));
+        Check(Alarms.RequireExpired);
+        Check(() => Alarms.RequireSent(Watched));
+        Check(() => AlarmChecker.Require(Checkers.Progress, Plan.Value.Stage == ChangeStage.None, "A change does not end."));
     }
 
     private void CheckIdle()
@@ -224,7 +224,7 @@ internal sealed class SleepSimulation
                 return await PayAllAsync(server);
             },
             "A ledger does not wake for a payment.");
-        World.Check(Chains.Finish);
+        Check(Chains.Finish);
     }
 
     private bool HasAlarms() => Plan.Value.Acceptors.Any(
@@ -246,6 +246,18 @@ internal sealed class SleepSimulation
             Chains.State < LedgerState.Deleted || server.Ledgers.Shards.All(shard => shard.Key.Ledger != Topology.Ledger),
             "The deleted ledger is open.");
         return _tenants.Zip(paid).All(one => one.Second || (one.First == Topology.Ledger && Chains.State != LedgerState.Open));
+    }
+
+    // As a step of the world, which records a failure.
+    private void Check(Action check)
+    {
+        var isChecked = false;
+        World.Schedule(TimeSpan.Zero, null, () =>
+        {
+            check();
+            isChecked = true;
+        });
+        World.RunUntil(() => isChecked, TimeSpan.MaxValue);
     }
 
     private SleepingServer Start(MemoryShardIndex index) => new(this, ++_starts, index, _options);
