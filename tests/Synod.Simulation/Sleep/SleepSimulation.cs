@@ -80,6 +80,8 @@ internal sealed class SleepSimulation
 
     public FaultMix Faults { get; private set; } = FaultMix.None;
 
+    private bool MayChange => Plan.Value.Stage == ChangeStage.None && _changes < MostChanges;
+
     private int TenantWrites => _tenants.Sum(ledger => Alarms.Writes.GetValueOrDefault(ledger));
 
     private DateTimeOffset Now => _server.Process.Time.GetUtcNow();
@@ -90,6 +92,7 @@ internal sealed class SleepSimulation
         var run = new SleepSimulation(options);
         Array.ForEach([Oldest, .. run._tenants], ledger => run.Ask(server => server.CreateAsync(ledger), $"{ledger} is not created."));
         run.Storm();
+        run.Linger();
         run.Heal();
         run.CheckTimedWork();
         run.CheckIdle();
@@ -144,19 +147,57 @@ internal sealed class SleepSimulation
                 (_rival ?? _server).Process.PausedUntil = World.Now + TimeSpan.FromSeconds(6 * _random.Fraction());
                 break;
             case 9 or 10 or 11 when _acceptors > 1:
-                var absent = _random.Pick(Plan.Value.All).Number;
-                World.Log($"only acceptor {absent} is away");
-                Array.ForEach(Disks, disk => disk.IsLost = disk.Acceptor == absent - 1);
+                TakeOneAway();
                 break;
-            case 12 when Plan.Value.Stage == ChangeStage.None && _changes < MostChanges:
-                var places = _random.Chance(0.5) ? Plan.Value.Acceptors : [_random.Pick(Plan.Value.Acceptors)];
-                World.Log($"change {++_changes} replaces {AcceptorPlan.NumbersOf(places)}");
-                Plan.TryWrite(Plan.Value.RequestChange([.. places.Select(place => place.Number)], [.. places.Select(place => place.At)]));
+            case 12 when MayChange:
+                Replace(_random.Chance(0.5) ? Plan.Value.Acceptors : [_random.Pick(Plan.Value.Acceptors)]);
                 break;
             case 13 when _random.Chance(0.3):
                 var server = _server;
                 server.Process.Run(() => server.DeleteAsync(Topology.Ledger));
                 break;
+        }
+    }
+
+    private void TakeOneAway()
+    {
+        var absent = _random.Pick(Plan.Value.All).Number;
+        World.Log($"only acceptor {absent} is away");
+        Array.ForEach(Disks, disk => disk.IsLost = disk.Acceptor == absent - 1);
+    }
+
+    private void Replace(IReadOnlyList<AcceptorPlace> places)
+    {
+        World.Log($"change {++_changes} replaces {AcceptorPlan.NumbersOf(places)}");
+        Plan.TryWrite(Plan.Value.RequestChange([.. places.Select(place => place.Number)], [.. places.Select(place => place.At)]));
+    }
+
+    // A storm seldom leaves the time for these: a ledger stays awake through a whole change, or falls asleep without an acceptor.
+    private void Linger()
+    {
+        Faults = FaultMix.None;
+        if (MayChange && _random.Chance(0.3))
+        {
+            Array.ForEach(Disks, disk => disk.IsLost = false);
+            Replace(Plan.Value.Acceptors);
+            for (var left = 30; left > 0 && Plan.Value.Stage != ChangeStage.None; left--)
+            {
+                Reserve();
+                Pass(TimeSpan.FromSeconds(1));
+            }
+        }
+        else if (_acceptors > 1 && _random.Chance(0.6))
+        {
+            TakeOneAway();
+            Pass(TimeSpan.FromSeconds(10));
+            Reserve();
+            Pass(TimeSpan.FromSeconds(20));
+        }
+
+        void Reserve()
+        {
+            var server = _server;
+            server.Process.Run(() => server.PayAsync(_tenants[^1], seconds: 280));
         }
     }
 
