@@ -36,7 +36,10 @@ public partial class Scenario
             ReceiptVerifier.VerifyBundle(await bank.TextAsync(path + Witnessed), keys, policy);
         }
 
-        Assert.Equal(ordinary, await bank.TextAsync(Receipt + "?witnessed=false"));
+        // A ledger that has slept signs a checkpoint again, as after a restart.
+        var again = await bank.TextAsync(Receipt + "?witnessed=false");
+        Assert.Equal(LedgerReceipt.Verify(ordinary, keys).Subject.Entry, LedgerReceipt.Verify(again, keys).Subject.Entry);
+        Assert.Equal(setting.LedgersSleep ? again : ordinary, again);
         await bank.GetAsync("transactions/my:none/receipt" + Witnessed).Refuses("404 transaction-not-found");
         TestWitness.WriteEmptyPolicy(setting.Policy);
     });

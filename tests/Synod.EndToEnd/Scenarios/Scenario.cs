@@ -45,7 +45,7 @@ public sealed class OnFourShards(FourShards setting) : Scenario(setting), IClass
 [Trait("Tier", "Thorough")]
 public sealed class AmongHundredsOfLedgers(ManyLedgers setting) : Scenario(setting), IClassFixture<ManyLedgers>;
 
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public sealed class AsleepOnAServer(SleepingServer setting) : Scenario(setting), IClassFixture<SleepingServer>;
 
 [Trait("Tier", "Long")]
