@@ -40,14 +40,17 @@ public class AppHostTests
         var settings = (await ConfigurationOf(shop)).EnvironmentVariables.ToDictionary();
         Assert.Equal("http://127.0.0.1:5082,http://127.0.0.1:5083", settings["ConnectionStrings__ledger"]);
         Assert.EndsWith("TableEndpoint=http://127.0.0.1:5080/devstoreaccount1", settings["LEDGER_STORE"], StringComparison.Ordinal);
+
+        // For publishing, values stay expressions. Running would wait for the silo's own ports.
         var silo = builder.CreateResourceBuilder(builder.Resources.Single(resource => resource.Name == "ledger-silo-1"));
+        var variables = (await ConfigurationOf(silo, DistributedApplicationOperation.Publish)).EnvironmentVariables.ToDictionary();
         Assert.EndsWith(
-            "BlobEndpoint=http://127.0.0.1:5081/devstoreaccount1",
-            (await ConfigurationOf(silo)).EnvironmentVariables.ToDictionary()["SYNOD_INDEX_BLOBS"], StringComparison.Ordinal);
+            "BlobEndpoint={ledger-blobs.bindings.http.url}/devstoreaccount1", variables["SYNOD_INDEX_BLOBS"], StringComparison.Ordinal);
         Assert.Throws<ArgumentOutOfRangeException>(() => builder.AddSynodCluster("none", silos: 0));
     }
 
-    private static Task<IExecutionConfigurationResult> ConfigurationOf(IResourceBuilder<IResource> resource) =>
+    private static Task<IExecutionConfigurationResult> ConfigurationOf(
+        IResourceBuilder<IResource> resource, DistributedApplicationOperation operation = DistributedApplicationOperation.Run) =>
         ExecutionConfigurationBuilder.Create(resource.Resource).WithArgumentsConfig().WithEnvironmentVariablesConfig().BuildAsync(
-            new DistributedApplicationExecutionContext(DistributedApplicationOperation.Run), NullLogger.Instance, CancellationToken.None);
+            new DistributedApplicationExecutionContext(operation), NullLogger.Instance, CancellationToken.None);
 }
