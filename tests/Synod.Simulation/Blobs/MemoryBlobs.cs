@@ -1,6 +1,4 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using Synod.Runtime;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Simulation;
@@ -57,35 +55,5 @@ internal sealed class MemoryBlobs : IIndexBlobs
             All = All.SetItem(name, new StoredBlob(bytes, $"{++_writes}"));
             return All[name].Version;
         }
-    }
-}
-
-/// <summary>The disk of a cache, in memory.</summary>
-/// <param name="isFull">Says for each write whether it fails.</param>
-internal sealed class MemoryPages(Func<bool>? isFull = null) : IPageDisk
-{
-    public ConcurrentDictionary<long, byte[]> Pages { get; } = new();
-
-    public DiskSpace? Space => null;
-
-    /// <summary>The size of the pages.</summary>
-    public long Bytes { get; private set; }
-
-    /// <summary>The highest value that <see cref="Bytes"/> has had.</summary>
-    public long MostBytes { get; private set; }
-
-    public void Write(long number, ReadOnlySpan<byte> page)
-    {
-        Pages[number] = isFull?.Invoke() == true ? throw new StoreException("The disk is full.") : page.ToArray();
-        MostBytes = Math.Max(MostBytes, Bytes += page.Length);
-    }
-
-    public void Read(long number, Span<byte> bytes, int offset) =>
-        (Pages.GetValueOrDefault(number) ?? throw new StoreException("The page is gone.")).AsSpan(offset, bytes.Length).CopyTo(bytes);
-
-    public void Delete(long number) => Bytes -= Pages.TryRemove(number, out var page) ? page.Length : 0;
-
-    public void Dispose()
-    {
     }
 }
