@@ -14,7 +14,7 @@ internal sealed class BlobLink(World world, SimProcess process, MemoryBlobs blob
         SendAsync(() => blobs.ReadAsync(name, range, default).Result, cancellationToken);
 
     public Task WriteAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) =>
-        SendAsync(() => blobs.Put(name, bytes), cancellationToken);
+        SendAsync(() => blobs.Put(name, bytes), cancellationToken, weather.UploadTime);
 
     public Task<string?> WriteIfAsync(string name, ReadOnlyMemory<byte> bytes, string? version, CancellationToken cancellationToken) =>
         SendAsync(
@@ -41,7 +41,7 @@ internal sealed class BlobLink(World world, SimProcess process, MemoryBlobs blob
         },
         cancellationToken);
 
-    private Task<T> SendAsync<T>(Func<T> serve, CancellationToken cancellationToken)
+    private Task<T> SendAsync<T>(Func<T> serve, CancellationToken cancellationToken, TimeSpan upload = default)
     {
         var answer = new TaskCompletionSource<T>();
         var waiting = cancellationToken.Register(() => answer.TrySetException(new OperationCanceledException()));
@@ -55,7 +55,7 @@ internal sealed class BlobLink(World world, SimProcess process, MemoryBlobs blob
         }
         else
         {
-            world.Schedule(Delay(), null, () => Answer(Delay(), serve(), _random.Chance(weather.Failures)));
+            world.Schedule(upload + Delay(), null, () => Answer(Delay(), serve(), _random.Chance(weather.Failures)));
         }
 
         return answer.Task;
@@ -80,6 +80,9 @@ internal sealed class BlobWeather
 
     /// <summary>The share of them that are very late.</summary>
     public double Stragglers { get; set; }
+
+    /// <summary>The additional time that the upload of a piece takes.</summary>
+    public TimeSpan UploadTime { get; set; }
 
     /// <summary>Is told the name of each manifest that was written, and of each blob that was deleted.</summary>
     public Action<string> Changed { get; set; } = _ => { };

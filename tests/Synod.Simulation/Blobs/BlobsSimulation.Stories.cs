@@ -9,7 +9,7 @@ internal sealed partial class BlobsSimulation
     private readonly List<TermFact> _erased = [];
     private int _rebuilds;
 
-    private async Task TellAsync(SimProcess story)
+    private async Task TellAsync(SimProcess story, bool erasesDuringMerges)
     {
         // A holder that has missed an erasure would write the term into blobs that were lost since. So a run has only one of the two.
         var losesBlobs = _random.Chance(0.3);
@@ -35,6 +35,7 @@ internal sealed partial class BlobsSimulation
         }
 
         await SettleAsync(story);
+        await (erasesDuringMerges ? EraseDuringMergesAsync(story) : Task.CompletedTask);
         await _random.Pick<Func<SimProcess, Task>>([SwapPiecesAsync, MeetCopyAsync])(story);
 
         SimProcess Begin(SimProcess process)
@@ -161,6 +162,24 @@ internal sealed partial class BlobsSimulation
 
     private void RequireErased(bool isNamedOnly) => _world.Check(() => IndexChecker.Require(
         _erased.Count == 0 || !_contents.With(_erased, isNamedOnly).Any(), Checkers.ErasedIsGone, "A blob has an erased term."));
+
+    // A merge begins with a manifest, and is seldom slower than an erasure. So the uploads just after each manifest are held up.
+    private async Task EraseDuringMergesAsync(SimProcess story)
+    {
+        var (leader, check) = (_holders[0], _weather.Changed);
+        for (var round = 0; round < 8; round++)
+        {
+            _chain.Grow();
+            await story.PassAsync(TimeSpan.FromSeconds(2));
+            _weather.Changed = check + (_ => _weather.UploadTime = TimeSpan.FromSeconds(2));
+            await InAsync(leader, () => leader.SaveAsync());
+            await story.PassAsync(TimeSpan.FromMilliseconds(100));
+            (_weather.Changed, _weather.UploadTime) = (check, TimeSpan.Zero);
+            Erase(leader);
+            await story.PassAsync(TimeSpan.FromSeconds(6));
+            RequireErased(isNamedOnly: true);
+        }
+    }
 
     // No checksum covers a snapshot, so only the seals can tell that its parts were moved.
     private async Task SwapPiecesAsync(SimProcess story)

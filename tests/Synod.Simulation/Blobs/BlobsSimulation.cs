@@ -65,7 +65,7 @@ internal sealed partial class BlobsSimulation
         var isDone = false;
         story.Run(async () =>
         {
-            await run.TellAsync(story);
+            await run.TellAsync(story, erasesDuringMerges: options.Seed % 10 == 0);
             isDone = true;
         });
         if (!run._world.RunUntil(() => isDone, TimeSpan.FromMinutes(20)))
