@@ -27,8 +27,13 @@ internal sealed partial class BlobShard
 
     private async Task<bool> TryEraseAsync(FactRecord[] erased)
     {
+        if (LacksBlocks)
+        {
+            throw Incomplete();
+        }
+
         // The manifest must cover the terms' blocks, so that no holder publishes them later from its journal.
-        if (LacksBlocks ? throw Incomplete() : Height > _manifest.Height && !await TryPublishAsync(null))
+        if (Height > _manifest.Height && !await TryPublishAsync(null))
         {
             return false;
         }

@@ -112,14 +112,20 @@ internal sealed partial class BlobShard
         {
             result = await work(job);
         }
+        catch (CorruptRecordException e)
+        {
+            NoteDamage(e);
+        }
         catch (Exception e) when (e is StoreException or MissingBlobException or OperationCanceledException)
         {
-            // The next manifest begins the job again. The status shows damage and outages.
-            _ = e is CorruptRecordException damage ? NoteDamage(damage) : null;
+            // The next manifest begins the job again. The status shows an outage.
         }
         finally
         {
-            _ = job.IsLarge ? _parts.LargeJobs.Release() : 0;
+            if (job.IsLarge)
+            {
+                _parts.LargeJobs.Release();
+            }
         }
 
         try
