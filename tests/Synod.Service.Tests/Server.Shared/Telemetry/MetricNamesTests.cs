@@ -101,7 +101,7 @@ public sealed partial class MetricNamesTests : IDisposable
             key, new ShardPorts([], new MemoryShardIndex(), signer, new SeededEntropy(1), TimeProvider.System), new ShardOptions(),
             NullLogger.Instance);
         await using var server = await SynodServer.StartAsync(
-            new ServerOptions(_data, "http://127.0.0.1:0"), TextWriter.Null, CancellationToken.None);
+            new ServerOptions(_data, "http://127.0.0.1:0") { SleepAfter = TimeSpan.FromHours(1) }, TextWriter.Null, default);
         await using var copy = await FollowerDirectory.OpenOrCreateAsync(Path.Combine(_data, "copy"), TimeProvider.System);
         using var ofCopy = new CopyGauges(
             new Follower(copy.PortsFor([], TimeProvider.System), [], new ShardOptions(), NullLogger.Instance));
