@@ -56,9 +56,17 @@ internal sealed class BlobsBench(BenchCluster cluster, HttpClient http, TextWrit
     {
         using var session = new LoadSession(target, Plan) { Next = from };
         var filled = await session.SendAsync(size, duration: null, stop);
-        await output.WriteLineAsync(session.Tally.Refused == 0
+
+        // A batch that a silo has resent is answered as a repeat, so only the totals tell whether each payment was booked once.
+        var (due, booked) = (UInt128.Zero, (await target.SumTotalsAsync(stop)).Debits);
+        for (var number = 0L; number < size; number++)
+        {
+            due += _mix.TotalOf(_mix.At(number));
+        }
+
+        await output.WriteLineAsync(booked == due
             ? $"Filled to {size:N0} payments, {filled.PerSecond:N0} a second"
-            : throw new BenchmarkException($"A payment was not created: {session.Tally.Example}"));
+            : throw new BenchmarkException($"The payments sum to {due}, and the debits to {booked}. {session.Tally.Example}"));
     }
 
     private async Task<string> LoseSilosAsync(int number)
