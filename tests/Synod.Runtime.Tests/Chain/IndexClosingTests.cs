@@ -84,7 +84,7 @@ public class IndexClosingTests
 
     private Machine NewMachine()
     {
-        var machine = new Machine();
+        var machine = new Machine { KeepsAlarms = true };
         machine.Index.OnClose = shard =>
         {
             _closed.AddRange(shard == BankShard ? [shard] : []);

@@ -32,6 +32,9 @@ internal sealed class Machine(int acceptors = 1) : IAsyncDisposable
     /// <summary>Another clock instead of <see cref="Time"/>, which stands still; null for none.</summary>
     public TimeProvider? Clock { get; init; }
 
+    /// <summary>True if the servers reach the stores' alarms, which sleeping needs.</summary>
+    public bool KeepsAlarms { get; init; }
+
     public IStoreFormat? Format { get; set; }
 
     public ShardOptions Options { get; set; } = new();
@@ -41,9 +44,7 @@ internal sealed class Machine(int acceptors = 1) : IAsyncDisposable
     public EmbeddedLedgers NewServer()
     {
         var (entropy, time) = (new SeededEntropy(++_starts), Clock ?? Time);
-
-        // Sleeping needs the stores' alarms.
-        var ports = Options.SleepAfter is not null
+        var ports = KeepsAlarms
             ? new EmbeddedPorts(StoreAcceptors.Fixed(Stores), Index, Signer, entropy, time, "test.example") { Format = Format }
             : new EmbeddedPorts(
                 [.. Stores.Select((store, i) => LostAcceptors.Contains(i) ? null : AcceptorOver(store))], Index, Signer, entropy, time,
