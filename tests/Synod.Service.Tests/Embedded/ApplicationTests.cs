@@ -36,7 +36,8 @@ public sealed class ApplicationTests : IDisposable
         var cash = new OpenAccount(AccountId.Parse("cash"), Asset.Parse("USD/2"));
         await client.OpenAccountAsync(Shop, cash);
 
-        await Eventually.ReadAsync(() => client.ReadStatusAsync(), status => status.Sleep is { Awake: 1, Asleep: 1 });
+        var ledgers = services.GetRequiredService<Runtime.ILedgerService>();
+        await Eventually.ReadAsync(() => ledgers.StatusAsync(default).AsTask(), status => status.Sleep is { Awake: 1, Asleep: 1 });
 
         Assert.False((await client.OpenAccountAsync(Shop, cash)).IsNew);
     }
