@@ -16,6 +16,9 @@ public partial class Scenario
         Assert.Contains(bank.Name, (await bank.GetAsync("/v1/ledgers").Is(200)).At("ledgers.*.name"));
         Assert.Single(await bank.CsvAsync("/v1/ledgers"), line => line.StartsWith(bank.Name + ",", StringComparison.Ordinal));
         await bank.GetAsync($"/v1/ledgers?prefix={bank.Name}&limit=1").Is(200, "ledgers.*.name=" + bank.Name);
+        await bank.GetAsync($"/v1/ledgers?prefix={bank.Name}&search={bank.Name.ToUpperInvariant()}&state=open&limit=1")
+            .Is(200, "ledgers.*.name=" + bank.Name);
+        Assert.DoesNotContain(bank.Name, (await bank.GetAsync("/v1/ledgers?state=sealed").Is(200)).At("ledgers.*.name"));
         Assert.DoesNotContain(bank.Name, (await bank.GetAsync($"/v1/ledgers?cursor={bank.Name}").Is(200)).At("ledgers.*.name"));
         await bank.GetAsync("/v1/ledgers/nobody").Refuses("404 ledger-not-found");
 

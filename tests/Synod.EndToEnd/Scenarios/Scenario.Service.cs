@@ -90,6 +90,11 @@ public partial class Scenario
         await bank.PutAsync("/v1/keys/" + name, """{"may": ["read"], "expiresAt": "soon"}""").Refuses("400 malformed-request");
         await bank.PutAsync($"/v1/keys/{name}-guest", """{"may": ["read"], "expiresAt": "2200-01-01T01:00:00+01:00"}""")
             .Is(201, "expiresAt=2200-01-01T00:00:00.000000Z");
+        var expiring = created.Replace(author, Guid.NewGuid().ToString("N"), StringComparison.Ordinal)
+            .Replace("-old", "-visitor", StringComparison.Ordinal)
+            .Replace("\"rate\": 7", "\"expiresAt\": \"2201-01-01T00:00:00Z\"", StringComparison.Ordinal);
+        await ImportAsync(expiring).Is(200, "imported=1");
+        await bank.GetAsync($"/v1/keys?ledger={name}&search=visitor").Is(200, "keys.*.expiresAt=2201-01-01T00:00:00.000000Z");
         await bank.PutAsync("/v1/keys/" + name, """{"may": ["read"], "rate": 0}""").Refuses("400 malformed-request");
         await bank.GetAsync("/v1/keys?ledger=A").IsMalformed("query.ledger");
         await bank.GetAsync("/v1/key-log?after=x").IsMalformed("query.after");
