@@ -59,7 +59,10 @@ public sealed class SynodOutcomeUnknownException(string message, Exception? inne
 public sealed class SynodProtocolException(string message, Exception? inner = null) : SynodException(message, inner)
 {
     /// <summary>True if it was the answer to a write, which may have happened. Repeat the write with the same id.</summary>
-    public bool IsOutcomeUnknown { get; init; }
+    public bool IsOutcomeUnknown { get; internal init; }
+
+    /// <summary>Creates the exception for the response to a write, with <see cref="IsOutcomeUnknown"/> set.</summary>
+    public static SynodProtocolException OfWrite(string message) => new(message) { IsOutcomeUnknown = true };
 }
 
 /// <summary>A receipt is valid, but is not the one requested: the service or an intermediary returned another one.</summary>

@@ -18,7 +18,8 @@ internal sealed class ClientErrorConverter<T> : IConverter<T, ClientErrorSurroga
         Exception error = typeof(T).Name switch
         {
             nameof(SynodProblemException) => new SynodProblemException(surrogate.Status, surrogate.Problem!),
-            nameof(SynodProtocolException) => new SynodProtocolException(message) { IsOutcomeUnknown = surrogate.IsOutcomeUnknown },
+            nameof(SynodProtocolException) when surrogate.IsOutcomeUnknown => SynodProtocolException.OfWrite(message),
+            nameof(SynodProtocolException) => new SynodProtocolException(message),
             nameof(SynodUnavailableException) => new SynodUnavailableException(message),
             nameof(SynodOutcomeUnknownException) => new SynodOutcomeUnknownException(message),
             nameof(WrongReceiptException) => new WrongReceiptException(message),
