@@ -136,7 +136,7 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     /// <summary>True if the key with this hash admits its caller now.</summary>
     public bool Admits(string hash) => !IsClosed && _keys?.WithHash(hash) is { } key && FindExpiry(key) is null;
 
-    /// <summary>What the caller of an expired key is told; null if the key has not expired by this process's clock.</summary>
+    /// <summary>The message for the caller of an expired key; null if the key has not expired by this process's clock.</summary>
     public string? FindExpiry(AccessKey key)
     {
         ArgumentNullException.ThrowIfNull(key);

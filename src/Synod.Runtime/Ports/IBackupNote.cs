@@ -11,7 +11,7 @@ public interface IBackupNote
     /// <exception cref="StoreException">It may or may not have been noted.</exception>
     ValueTask WriteAsync(Timestamp began, CancellationToken cancellationToken);
 
-    /// <summary>What the last run that saved the ledgers has left undone; null for nothing.</summary>
+    /// <summary>The unfinished work of the last run that saved the ledgers; null for none.</summary>
     /// <exception cref="StoreException">It cannot be read now.</exception>
     ValueTask<string?> ReadWarningAsync(CancellationToken cancellationToken) => default;
 

@@ -3,7 +3,7 @@ using static Synod.Runtime.Tests.Machine;
 
 namespace Synod.Runtime.Tests;
 
-/// <summary>What a server does whose machine has a wrong clock.</summary>
+/// <summary>A server on a machine with a wrong clock.</summary>
 public class ClockTests
 {
     private static readonly PendingTerms Week = new(7 * 24 * 60 * 60);
