@@ -143,4 +143,7 @@ public enum RefusalCode
 
     /// <summary>The ledger cannot be purged yet.</summary>
     GracePeriod,
+
+    /// <summary>The transaction breaks a rule for credits that expire.</summary>
+    AgainstGrant,
 }

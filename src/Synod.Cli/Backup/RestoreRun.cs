@@ -216,8 +216,8 @@ internal sealed class RestoreRun(BackupFolder folder)
 
             session.Progress.Advance(sizeof(int) + block.Length);
             InDoubt += isInDoubt ? 1 : 0;
-            Format = Math.Max(Format, StoreFormats.OfBlock(block));
             var (header, chain) = (BlockCodec.FindHeader(block.Span)!, session.AuditOf(shard)!);
+            Format = Math.Max(Format, chain.StoreFormat);
             NewestBlock = header.Timestamp > NewestBlock ? header.Timestamp : NewestBlock;
             if (!chain.Stage.IsCoveredBy(deletion))
             {

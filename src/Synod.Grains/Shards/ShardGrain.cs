@@ -1,4 +1,5 @@
 using System.Globalization;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 using Orleans.GrainDirectory;
@@ -76,6 +77,8 @@ internal sealed partial class ShardGrain(
                 Cache = ports.Cache,
                 Clock = ports.Clock,
                 Format = ports.Format,
+                RequireFormatAsync = (format, token) =>
+                    ServiceProvider.GetRequiredService<ILedgerService>().RequireFormatAsync(format, token),
                 FirstSet = info.FirstSet,
                 Deletion = info.Deletion,
                 Witnesses = ports.Witnesses,

@@ -92,6 +92,9 @@ public sealed partial class ChainAuditor
     /// <summary>The signing keys named by the blocks checked so far, in order.</summary>
     public SignerHistory Signers => _state.Signers;
 
+    /// <summary>The lowest format of a store that contains the blocks checked so far.</summary>
+    public int StoreFormat { get; private set; } = StoreFormats.First;
+
     /// <summary>The settings after the blocks checked so far.</summary>
     public IEnumerable<Setting> Settings => _state.Settings.Values;
 
@@ -256,6 +259,7 @@ public sealed partial class ChainAuditor
         }
 
         _state.Commit(draft);
+        StoreFormat = Math.Max(StoreFormat, draft.StoreFormat);
         for (var i = 0; i < block.Entries.Count; i++)
         {
             if (_books.Add(block.Entries[i], draft.LeafHashes[i], block.EntryBytes[i]) is { } problem)

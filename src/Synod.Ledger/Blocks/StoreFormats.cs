@@ -36,6 +36,9 @@ public static class StoreFormats
     /// <summary>The first format whose programs know that a credit can expire.</summary>
     public const int WithExpiringCredits = 6;
 
+    /// <summary>The first format whose programs let a total pass over an empty source that is closed or frozen.</summary>
+    public const int WithSkippedSources = 6;
+
     private const int Second = 2;
     private const int Third = 3;
     private const int Fourth = 4;
@@ -43,7 +46,8 @@ public static class StoreFormats
     private const AdditionBits AdditionsOfSecond = AdditionBits.Date | AdditionBits.Formulas | AdditionBits.Refund | AdditionBits.Capture
         | AdditionBits.PastOverdraft | AdditionBits.TimeZone;
 
-    /// <summary>The lowest format of a store that contains this block.</summary>
+    /// <summary>The lowest format of a store that contains this block, as far as its bytes show.</summary>
+    /// <seealso cref="WithSkippedSources"/>
     /// <exception cref="FormatException">The bytes are not a valid block.</exception>
     public static int OfBlock(ReadOnlyMemory<byte> block) => StoredBlock.Read(block).EntryBytes
         .Max(bytes => Of(bytes.Span, EntryCodec.IsPosting(bytes.Span) ? null : EntryCodec.Decode(bytes)));
@@ -55,6 +59,7 @@ public static class StoreFormats
     {
         EntryKind.LedgerStateChanged or EntryKind.ShardStateChanged => WithDeletion,
         EntryKind.ChartSet or EntryKind.ClosedBalanceStated => Fourth,
+        _ when entry?.Additions?.GrantChanges is not null => WithExpiringCredits,
         _ when entry?.Additions is { Bounds: not null } or { Total: not null } or { PostAt: not null } => Fourth,
         > EntryKind.AuthorsNamed => Third,
         EntryKind.ShardOpened when MemberList.FromKey(((ShardOpened)entry!).SignerKey.Span) is { } list =>

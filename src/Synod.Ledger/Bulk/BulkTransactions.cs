@@ -71,7 +71,7 @@ public static class BulkTransactions
     }
 
     private static string? ProblemOfOptions(SubmitTransaction transaction) =>
-        ExtendedOptions.AreIn(transaction) ? "totals, bounds and dates to post at are for JSON."
+        ExtendedOptions.AreIn(transaction) ? "totals, bounds, expiries and dates to post at are for JSON."
         : transaction.Formulas is not null ? "formulas are for JSON."
         : null;
 

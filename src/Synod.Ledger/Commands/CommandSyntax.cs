@@ -12,6 +12,12 @@ public static class CommandSyntax
     /// <summary>The message for a reservation with formulas.</summary>
     public const string ComputedReservation = "A reservation has amounts, and no formulas.";
 
+    /// <summary>The message for a reservation with an expiry on a transfer.</summary>
+    public const string ExpiringReservation = "A pending transaction cannot give a grant. Give the grant when it begins.";
+
+    /// <summary>The message for an expiry on a transfer whose amount is computed.</summary>
+    public const string ComputedGrant = "A transfer with an expiry needs a given amount, not a formula or a total.";
+
     /// <summary>The message for a change that changes nothing.</summary>
     public const string NothingToChange = "It names nothing to change: an overdraft, a status or metadata.";
 
@@ -56,7 +62,16 @@ public static class CommandSyntax
         ?? ProblemOf(submit.Transfers, mayBeNothing: submit.Total is not null || submit.Formulas is not null)
         ?? (submit.Formulas is { } formulas ? Formula.Problem(submit.Transfers, formulas, submit.Total) : null)
         ?? (submit.Bounds is { } bounds ? Bound.Problem(submit.Transfers, bounds) : null)
+        ?? (submit.Expiries is { } expiries ? ProblemOf(submit, expiries) : null)
         ?? ProblemOf(submit.Id) ?? ProblemOf(submit.Metadata);
+
+    private static string? ProblemOf(SubmitTransaction submit, IReadOnlyList<TransferExpiry> expiries) =>
+        submit.Pending is not null ? ExpiringReservation
+        : expiries is not [{ Transfer: >= 0 }, ..] || expiries[^1].Transfer >= submit.Transfers.Count
+            || expiries.Zip(expiries.Skip(1)).Any(pair => pair.First.Transfer >= pair.Second.Transfer)
+            ? "Expiries name one or more of the transfers, in order and each once."
+        : expiries.Any(expiry => submit.Transfers[expiry.Transfer].Amount.IsZero) ? ComputedGrant
+        : expiries.Select(expiry => ProblemOfDate(expiry.ExpiresAt)).FirstOrDefault(problem => problem is not null);
 
     private static string? ProblemOf(PendingTerms? pending, Timestamp? date) =>
         pending?.Problem() ?? (pending is not null && date is not null ? DatedReservation : null);

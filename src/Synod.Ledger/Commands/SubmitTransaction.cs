@@ -56,7 +56,18 @@ public sealed record SubmitTransaction(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Bound>? Bounds { get; init => field = value is null or ValueList<Bound> ? value : new ValueList<Bound>(value); }
 
-    /// <summary>The additions of its entry; null for none.</summary>
+    /// <summary>
+    /// The expiries that make some of its transfers grants, in the order of their transfers; null for none. Such a transfer has a given
+    /// amount, and is posted at once.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<TransferExpiry>? Expiries
+    {
+        get;
+        init => field = value is null or ValueList<TransferExpiry> ? value : new ValueList<TransferExpiry>(value);
+    }
+
+    /// <summary>The additions of its entry, without its draws; null for none.</summary>
     internal Additions? Additions => ExtendedOptions.AreIn(this)
         ? new Additions
         {
@@ -66,6 +77,7 @@ public sealed record SubmitTransaction(
             Bounds = (ValueList<Bound>?)Bounds,
             Total = Total,
             PostAt = Pending?.PostAt,
+            GrantChanges = Expiries is null ? null : new([.. Expiries.Select(GiftOf)]),
         }
         : Additions.Of(EffectiveAt, PastOverdraft, formulas: Formulas);
 
@@ -91,7 +103,11 @@ public sealed record SubmitTransaction(
             Formulas = options?.Formulas,
             Total = options?.Total,
             Bounds = options?.Bounds,
+            Expiries = options?.Expiries,
         };
+
+    private GrantChange GiftOf(TransferExpiry expiry) => new(
+        expiry.Transfer, GrantChangeKind.Given, Id, expiry.ExpiresAt, Transfers[expiry.Transfer].Debit, Transfers[expiry.Transfer].Amount);
 }
 
 /// <summary>The options of a transaction: all but its id, transfers, reference and date. Few transactions have any.</summary>
@@ -110,6 +126,9 @@ public sealed record TransactionOptions(PendingTerms? Pending, Metadata Metadata
 
     /// <inheritdoc cref="SubmitTransaction.Bounds"/>
     public ValueList<Bound>? Bounds { get; init; }
+
+    /// <inheritdoc cref="SubmitTransaction.Expiries"/>
+    public ValueList<TransferExpiry>? Expiries { get; init; }
 
     /// <summary>The options; null if all of them are absent.</summary>
     public static TransactionOptions? Of(

@@ -84,8 +84,8 @@ public sealed class TransactionBatch : IReadOnlyList<SubmitTransaction>
     public bool IsPlainTransfer(int index) => OptionsOf(index) is null && TransfersOf(index).Count == 1;
 
     /// <summary>True if a transaction has no option but metadata: it posts given amounts at once, and within the overdrafts.</summary>
-    public bool IsPosting(int index) =>
-        OptionsOf(index) is null or { Pending: null, PastOverdraft: false, Formulas: null, Total: null, Bounds: null, Metadata.Seal: null };
+    public bool IsPosting(int index) => OptionsOf(index) is null
+        or { Pending: null, PastOverdraft: false, Formulas: null, Total: null, Bounds: null, Expiries: null, Metadata.Seal: null };
 
     /// <summary>A transaction's first transfer, whose names live as long as the batch.</summary>
     public Transfer TransferOf(int index)

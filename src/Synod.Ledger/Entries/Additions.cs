@@ -47,6 +47,9 @@ public sealed record Additions
     /// <summary>When a reservation is posted by itself; null for never, and in all other entries.</summary>
     public Timestamp? PostAt { get; init; }
 
+    /// <summary>The effects of its transfers on grants, by transfer and then in the order of drawing; null for none.</summary>
+    public ValueList<GrantChange>? GrantChanges { get; init; }
+
     /// <summary>The additions of an entry that creates a ledger or opens a shard; null for none.</summary>
     internal static Additions? OfLedger(int? together, string timeZone = LedgerCalendar.Utc, Hash256? members = null) =>
         together is null && members is null && timeZone == LedgerCalendar.Utc
@@ -85,6 +88,7 @@ internal enum AdditionBits
     Bounds = 2048,
     Total = 4096,
     PostAt = 8192,
+    GrantChanges = 16384,
 }
 
 /// <content>The additions to an entry.</content>
@@ -122,9 +126,7 @@ public static partial class EntryCodec
 
         if (additions.Capture is { } capture)
         {
-            writer.Name(capture.Reservation.AsSpan());
-            writer.Flag(capture.IsLast);
-            writer.EarlierEntry(capture.Previous);
+            Write(ref writer, capture);
         }
 
         if (additions.TimeZone is { } zone)
@@ -134,9 +136,7 @@ public static partial class EntryCodec
 
         if (additions.Together is { } together)
         {
-            writer.U8(together == ShardLayout.FirstPart
-                ? (byte)together
-                : throw new ArgumentException($"There is no encoding of together {together}.", nameof(additions)));
+            WriteTogether(ref writer, together);
         }
 
         if (additions.Reverses is { } original)
@@ -168,6 +168,11 @@ public static partial class EntryCodec
         {
             writer.Time(postAt);
         }
+
+        if (additions.GrantChanges is { } changes)
+        {
+            Write(ref writer, changes);
+        }
     }
 
     /// <summary>Reads additions, and refuses those that are not allowed.</summary>
@@ -198,6 +203,7 @@ public static partial class EntryCodec
                 Bounds = bits.HasFlag(AdditionBits.Bounds) ? ReadBounds(ref reader) : null,
                 Total = bits.HasFlag(AdditionBits.Total) ? reader.Amount() : null,
                 PostAt = bits.HasFlag(AdditionBits.PostAt) ? reader.Time() : null,
+                GrantChanges = bits.HasFlag(AdditionBits.GrantChanges) ? ReadGrantChanges(ref reader) : null,
             };
     }
 
@@ -223,6 +229,17 @@ public static partial class EntryCodec
             ? (AdditionBits)((second << 8) | (first - SecondByteFollows))
             : throw reader.Fault("its second byte of additions is 0");
     }
+
+    private static void Write(ref ByteWriter writer, Capture capture)
+    {
+        writer.Name(capture.Reservation.AsSpan());
+        writer.Flag(capture.IsLast);
+        writer.EarlierEntry(capture.Previous);
+    }
+
+    private static void WriteTogether(ref ByteWriter writer, int together) => writer.U8(together == ShardLayout.FirstPart
+        ? (byte)together
+        : throw new ArgumentException($"There is no encoding of together {together}.", nameof(together)));
 
     private static void Write(ref ByteWriter writer, ValueList<Formula> formulas)
     {
@@ -354,7 +371,8 @@ public static partial class EntryCodec
         }
 
         var bits = BitsOf(additions);
-        if (bits == AdditionBits.None || (bits & ~AllowedFor(kind)) != AdditionBits.None || !BelongTogether(additions, kind))
+        if (bits == AdditionBits.None || (bits & ~AllowedFor(kind)) != AdditionBits.None || !BelongTogether(additions, kind)
+            || !HasTransfersOfGrantChanges(entry))
         {
             throw new ArgumentException($"{entry.GetType().Name} cannot have these additions (docs/reference/formats.md).", nameof(entry));
         }
@@ -386,18 +404,20 @@ public static partial class EntryCodec
         | (additions.Bounds is null ? AdditionBits.None : AdditionBits.Bounds)
         | (additions.Total is null ? AdditionBits.None : AdditionBits.Total)
         | (additions.PostAt is null ? AdditionBits.None : AdditionBits.PostAt)
+        | (additions.GrantChanges is null ? AdditionBits.None : AdditionBits.GrantChanges)
         | (additions.TimeZone is null ? AdditionBits.None : AdditionBits.TimeZone);
 
     private static AdditionBits AllowedFor(EntryKind kind) => kind switch
     {
         EntryKind.TransactionPosted =>
-            AdditionBits.Date | OfBalances | OfRefunds | AdditionBits.Capture | AdditionBits.PastOverdraft,
+            AdditionBits.Date | OfBalances | OfRefunds | AdditionBits.Capture | AdditionBits.PastOverdraft | AdditionBits.GrantChanges,
         EntryKind.PostedAcrossShards =>
-            AdditionBits.Date | OfBalances | OfRefunds | AdditionBits.PastOverdraft,
+            AdditionBits.Date | OfBalances | OfRefunds | AdditionBits.PastOverdraft | AdditionBits.GrantChanges,
         EntryKind.TransactionReserved or EntryKind.ReservedAcrossShards =>
-            OfBalances | OfRefunds | AdditionBits.Reverses | AdditionBits.PastOverdraft | AdditionBits.PostAt,
+            OfBalances | OfRefunds | AdditionBits.Reverses | AdditionBits.PastOverdraft | AdditionBits.PostAt | AdditionBits.GrantChanges,
         EntryKind.TransactionPrepared => AdditionBits.PastOverdraft,
-        EntryKind.PendingPosted or EntryKind.HoldCommitted => AdditionBits.Date | AdditionBits.Capture,
+        EntryKind.PendingPosted => AdditionBits.Date | AdditionBits.Capture | AdditionBits.GrantChanges,
+        EntryKind.HoldCommitted => AdditionBits.Date | AdditionBits.Capture,
         EntryKind.PendingVoided or EntryKind.PendingExpired => AdditionBits.Capture,
         EntryKind.LedgerCreated => AdditionBits.TimeZone | AdditionBits.Together | AdditionBits.Members,
         EntryKind.ShardOpened => AdditionBits.Together,

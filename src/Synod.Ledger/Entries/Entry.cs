@@ -11,6 +11,9 @@ public abstract record Entry(Timestamp Timestamp)
 
     /// <summary>The effective date of its postings: the given date, or else the entry's own time.</summary>
     public Timestamp EffectiveAt => Additions?.EffectiveAt ?? Timestamp;
+
+    /// <summary>True for the transaction by which the ledger returns the rest of an expired grant to its giver.</summary>
+    public bool IsLapse => Additions?.GrantChanges is [{ Kind: GrantChangeKind.Lapsed }];
 }
 
 /// <summary>The first entry of every shard, which identifies the chain.</summary>

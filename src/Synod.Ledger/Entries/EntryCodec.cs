@@ -185,6 +185,11 @@ public static partial class EntryCodec
             throw reader.Fault(fault);
         }
 
+        if (!HasTransfersOfGrantChanges(entry))
+        {
+            throw reader.Fault("one of its grant changes is of no transfer");
+        }
+
         reader.End();
         return entry;
     }

@@ -35,7 +35,10 @@ public sealed record TransactionPosted(
     /// For the last part of a reservation: the end of that reservation, which itself posts nothing. Otherwise null.
     /// </summary>
     public PendingPosted? ToResolution() => Additions?.Capture is { IsLast: true } capture
-        ? new PendingPosted(Timestamp, capture.Reservation, Transfers.Less(Transfers)) { Additions = Additions }
+        ? new PendingPosted(Timestamp, capture.Reservation, Transfers.Less(Transfers))
+        {
+            Additions = Additions with { GrantChanges = null },
+        }
         : null;
 }
 

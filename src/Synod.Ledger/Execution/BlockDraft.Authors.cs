@@ -6,10 +6,12 @@ public sealed partial class BlockDraft
     // The start of each run of entries by one author: its position in the block, and the author. Empty until an author is known.
     private readonly List<(int Before, AuthorId Author)> _authors = [];
 
+    private AuthorId Author => _authors is [.., var last] ? last.Author : AuthorId.None;
+
     /// <summary>Sets the author of the commands that follow. Until the first call, commands have no author.</summary>
     public void ActFor(AuthorId author)
     {
-        if (author == (_authors is [.., var last] ? last.Author : AuthorId.None))
+        if (author == Author)
         {
             return;
         }

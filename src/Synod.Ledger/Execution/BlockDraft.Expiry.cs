@@ -13,22 +13,22 @@ public sealed partial class BlockDraft
     private int _firstExpiries;
 
     /// <summary>
-    /// Appends an expiry for each reservation that is due, in the order of expiry and then of reservation, until the block
-    /// is full.
+    /// Appends a lapse for each grant that is due, and then an expiry for each such reservation, in the order of expiry and then of
+    /// reservation, until the block is full.
     /// </summary>
-    /// <returns>How many reservations expired.</returns>
+    /// <returns>How many grants and reservations expired.</returns>
     public int ExpireDue() => ExpireDue(Block.MaxEntries);
 
-    /// <summary>Expires a limited number of due reservations. A leader calls this before the first command.</summary>
+    /// <summary>Expires a limited number of due grants and reservations. A leader calls this before the first command.</summary>
     /// <param name="most">How many may expire now, at least 1. As many more may expire on behalf of the commands that follow.</param>
-    /// <returns>How many reservations expired.</returns>
+    /// <returns>How many grants and reservations expired.</returns>
     public int ExpireDue(int most)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(most);
         RequireOpen();
         RequireDecided();
         _expiriesLeft = _firstExpiries = most;
-        var count = 0;
+        var count = LapseDue(most);
         foreach (var reservation in _state.PendingBook.ByExpiry)
         {
             if (Stage.HasEnded || !reservation.IsDue(Timestamp))
@@ -137,6 +137,11 @@ public sealed partial class BlockDraft
 
     private bool TryExpire(Reservation reservation)
     {
+        if (!TryLapseBefore(reservation))
+        {
+            return false;
+        }
+
         var entry = Overlay.EndOfDue(reservation);
         Overlay.Stage(entry);
         return TryAppend(entry, Metadata.None, default, out _);

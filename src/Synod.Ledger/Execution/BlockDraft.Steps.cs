@@ -75,7 +75,7 @@ public sealed partial class BlockDraft
         if (!HasRoomFor(BlockFrame.EntryOverhead + writer.Length) || Overlay.MayKnow(id, fetched.IdHash, history)
             || Overlay.FindAbort(id, history)?.Attempt >= attempt || (date is { } given && Overlay.RefusalOfDate(given) is not null)
             || Overlay.Elsewhere(credit) != participant || !Overlay.Chart.Allows(debit, credit)
-            || !Overlay.Accounts.HasAsset(fetched.Debit, asset)
+            || !Overlay.Accounts.HasAsset(fetched.Debit, asset) || DebitsGrants(steps.Transactions, number)
             || !Overlay.Accounts.MayDebit(fetched.Debit, fetched.Amount, Overlay.Holds, out var after))
         {
             return false;

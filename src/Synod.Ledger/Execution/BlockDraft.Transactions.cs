@@ -63,6 +63,7 @@ public sealed partial class BlockDraft
     internal bool TryReplay(TransactionBatch postings, int position, ReadOnlyMemory<byte> entry)
     {
         if (!HasRoomFor(BlockFrame.EntryOverhead + entry.Length) || !IsNew(postings, position, History.Empty)
+            || DebitsGrants(postings, position)
             || Post(postings, position, EntryCodec.DateOfPosting(entry.Span), out var accounts) is not null)
         {
             return false;
@@ -92,9 +93,9 @@ public sealed partial class BlockDraft
         RequireOpen();
         RequireLedger();
         (index, other) = (NextIndex, null);
-        if (!transactions.IsPosting(number) || !IsNew(transactions, number, history))
+        if (!transactions.IsPosting(number) || !IsNew(transactions, number, history) || DebitsGrants(transactions, number))
         {
-            // Detecting a repeat needs the whole command, and the previous block must be decided first.
+            // Detecting a repeat and drawing need the whole command, and the previous block must be decided first.
             return _before is null && TryExecuteWhole(transactions[number], history, salted.Salt, out index, out other);
         }
 

@@ -45,6 +45,12 @@ public sealed partial class BlockDraft
     /// <summary>The calendar by which commands are checked against <see cref="RefundDates"/>; null for no check.</summary>
     public LedgerCalendar? Calendar { get; set; }
 
+    /// <summary>True while older programs run: they could not replay a total that skips a closed or frozen source.</summary>
+    public bool RefusesSkippedSources { get; set; }
+
+    /// <summary>True if a total of the block skips a closed or frozen source. The block's bytes do not show that.</summary>
+    public bool SkipsSources { get; private set; }
+
     /// <summary>The block's height.</summary>
     public ulong Height => _baseHeight + 1;
 
@@ -202,7 +208,7 @@ public sealed partial class BlockDraft
         RequireOpen();
         RequirePlace(command);
         outcome = null;
-        if (!Stage.HasEnded && !TryExpireFor(command, history))
+        if (!Stage.HasEnded && !(TryExpireFor(command, history) && TryLapseFor(command, history)))
         {
             return false;
         }
@@ -219,18 +225,20 @@ public sealed partial class BlockDraft
             return outcome is not null;
         }
 
-        if ((refusal ?? RefusalOfOpening(missing)) is { } why)
+        if ((refusal ?? (RefusesSkippedSources ? Overlay.SkippedSource : null) ?? RefusalOfOpening(missing)) is { } why)
         {
             outcome = new Outcome.Refused(why);
             return true;
         }
 
+        entry = Overlay.WithDraws(entry);
         if ((missing is not [] && !TryOpenFor(entry, decision.Metadata, missing))
             || !TryAppend(entry, decision.Metadata, salt, out var index))
         {
             return false;
         }
 
+        NoteSkippedSource();
         if (entry is TransactionReserved { Additions.PostAt: not null } reserved)
         {
             // Without room, the next block posts it.
@@ -256,7 +264,12 @@ public sealed partial class BlockDraft
     public BlockDraft Anew()
     {
         RequireDecided();
-        var draft = new BlockDraft(_state, Timestamp, _proposer) { Calendar = Calendar };
+        var draft = new BlockDraft(_state, Timestamp, _proposer)
+        {
+            Calendar = Calendar,
+            Entropy = Entropy,
+            RefusesSkippedSources = RefusesSkippedSources,
+        };
         if (_firstExpiries > 0)
         {
             draft.ExpireDue(_firstExpiries);
@@ -269,6 +282,15 @@ public sealed partial class BlockDraft
         ReferenceEquals(state, _state) && state.Height == _baseHeight && state.HeadHash == _baseHash && _block is not null;
 
     internal void MergeInto(ShardState state) => Overlay.MergeInto(state);
+
+    /// <summary>Raises the block's format if the staged entry needs that.</summary>
+    internal void NoteSkippedSource()
+    {
+        if (Overlay.SkippedSource is not null)
+        {
+            (SkipsSources, StoreFormat) = (true, Math.Max(StoreFormat, StoreFormats.WithSkippedSources));
+        }
+    }
 
     /// <summary>Commits the staged entry. Returns false, and changes nothing, if it does not fit.</summary>
     internal bool TryAppend(

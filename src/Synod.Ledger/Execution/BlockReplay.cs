@@ -115,6 +115,12 @@ internal sealed class BlockReplay
             throw Refuse(position, refusal.Detail);
         }
 
+        if (!Overlay.HasStagedGrantChanges(entry))
+        {
+            throw Refuse(position, "Its grant changes are not those of its transfers.");
+        }
+
+        _draft.NoteSkippedSource();
         var (metadata, salt) = TakeAttachment(entry, position);
         if (!_draft.TryAppend(entry, bytes, metadata, salt, out _))
         {

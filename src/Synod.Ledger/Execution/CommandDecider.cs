@@ -179,9 +179,15 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             return Decision.Refused(early);
         }
 
-        return reverse.Pending is not null && original.PendingRefunds.Count == Refund.MaxPending
-            ? Decision.Refused(Refusals.TooManyPendingRefunds(reverse.Reverses))
-            : TryWith(agreement, EntryOf(reverse, refund, original.PendingRefunds), reverse.Metadata);
+        if (reverse.Pending is not null && original.PendingRefunds.Count == Refund.MaxPending)
+        {
+            return Decision.Refused(Refusals.TooManyPendingRefunds(reverse.Reverses));
+        }
+
+        var entry = EntryOf(reverse, refund, original.PendingRefunds);
+        return UndoGrantChanges(original, refund, ref entry) is { } against
+            ? Decision.Refused(against)
+            : TryWith(agreement, entry, reverse.Metadata);
     }
 
     // Skips a date in the future or in a closed period: staging the entry refuses it for that reason.

@@ -41,6 +41,7 @@ internal sealed class MemberRules(SignerHistory signers)
         OrderTaken or PendingExpired or AuthorsNamed or TimePassed or SignerChanged => null,
         { Additions: { Bounds: not null } or { Total: not null } or { PostAt: not null } } =>
             NotYours("No member of a consortium may give a total, bounds or a date to post at."),
+        { Additions.GrantChanges: not null } => NotYours("No member of a consortium may give a grant."),
         TransactionEntry { Agreement: null } made =>
             RefusalOf(made.Id, made.Transfers.AsSpan(), made.Additions?.EffectiveAt is not null, accounts)
             ?? (made.Additions?.Capture is { } part ? Own("reservation", part.Reservation.AsSpan()) : null)

@@ -16,9 +16,10 @@ internal static class Refusals
     public static Refusal AssetMismatch(Account account, Asset asset) =>
         new(RefusalCode.AssetMismatch, $"The account '{account.Id}' counts {account.Asset} and is to move {asset}.");
 
-    public static Refusal InsufficientFunds(Account account, bool isHeld) => new(
+    public static Refusal InsufficientFunds(Account account, bool isHeld, bool withoutGrants) => new(
         RefusalCode.InsufficientFunds,
-        $"The account '{account.Id}' would pass its overdraft of {account.Overdraft} {account.Asset}.")
+        $"The account '{account.Id}' would pass its overdraft of {account.Overdraft} {account.Asset}."
+        + (withoutGrants ? " Its grants do not count: they pay for no refund, and for no debit that another shard decides." : ""))
     {
         Held = isHeld ? account.Id : null,
     };

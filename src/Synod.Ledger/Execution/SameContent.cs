@@ -103,9 +103,14 @@ internal static class SameContent
         ? pending is { } terms && terms.ExpiryAfter(reserved.Timestamp) == reserved.Expiry
         : pending is null;
 
-    // Dates are compared separately. Refund and capture are not part of the client's command.
-    private static Additions TermsOf(Additions? additions) =>
-        (additions ?? new Additions()) with { EffectiveAt = null, Refund = null, Capture = null };
+    // Dates are compared separately. Refund, capture and draws are not part of the client's command. An entry that draws gives no grant.
+    private static Additions TermsOf(Additions? additions) => (additions ?? new Additions()) with
+    {
+        EffectiveAt = null,
+        Refund = null,
+        Capture = null,
+        GrantChanges = additions?.GrantChanges is [{ Kind: not GrantChangeKind.Drawn }, ..] changes ? changes : null,
+    };
 
     private static bool IsPastOverdraft(KnownTransaction known) => known.Creation.Additions?.IsPastOverdraft ?? false;
 

@@ -17,6 +17,9 @@ public sealed record Reservation(TransactionId Id, TransferList Transfers, Times
     /// <summary>True if it is posted at its expiry, instead of released.</summary>
     public bool PostsWhenDue { get; init; }
 
+    /// <summary>The remaining amounts that it has drawn from grants; null for none.</summary>
+    internal ValueList<GrantChange>? Draws { get; init; }
+
     /// <summary>The rest of it after a part is posted.</summary>
     /// <param name="part">The part's transfers, each with at most the remaining amount.</param>
     /// <param name="index">The position of the entry that posts it.</param>

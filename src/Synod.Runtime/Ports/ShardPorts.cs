@@ -54,6 +54,12 @@ public sealed record ShardPorts(
     /// <summary>The store's declared format; null for a store that declares none.</summary>
     public IStoreFormat? Format { get; init; }
 
+    /// <summary>
+    /// Raises the store's format unless an older process may run, and otherwise throws <c>UpgradeIncompleteException</c>. Null for a
+    /// shard without other processes.
+    /// </summary>
+    public Func<int, CancellationToken, ValueTask>? RequireFormatAsync { get; init; }
+
     /// <summary>The consortia that its store is a member of; null if this process only reads their ledgers.</summary>
     public IMemberships? Memberships { get; init; }
 

@@ -383,6 +383,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
             FirstSet = firstSet,
             Deletion = deletion,
             Format = _ports.Format,
+            RequireFormatAsync = RaiseFormatAsync,
             Witnesses = _ports.Witnesses,
             Memberships = _ports.Memberships,
         },

@@ -5,8 +5,9 @@ namespace Synod.Ledger;
 /// <content>The fast path for nearly all transactions: one amount from one account to another, neither of them near a limit.</content>
 internal sealed partial class AccountOverlay
 {
-    // If at most this is held on a side, adding a 64-bit total cannot exceed 2^128 - 1.
-    private static readonly UInt128 MostHeld = UInt128.MaxValue - ulong.MaxValue;
+    // If at most this is held on a side, two 64-bit numbers still fit: the total, and the grants that the account gave. Those are at most
+    // its posted debits.
+    private static readonly UInt128 MostHeld = UInt128.MaxValue - ulong.MaxValue - ulong.MaxValue;
 
     /// <summary>
     /// Posts a transfer at once if no rule can refuse it. Otherwise returns false and changes nothing; the caller then stages the transfer,
@@ -40,7 +41,7 @@ internal sealed partial class AccountOverlay
     /// <summary>True if the account was found, and has this asset.</summary>
     public bool HasAsset(in FetchedAccount account, Asset asset) => account.Row >= 0 && _drafts[account.Row].Terms.Asset == asset;
 
-    /// <summary>True if no rule about the account can refuse a debit.</summary>
+    /// <summary>True if no rule about the account can refuse a debit. The account must have no grants.</summary>
     /// <param name="account">The account.</param>
     /// <param name="amount">The debit.</param>
     /// <param name="holds">The holds on accounts.</param>

@@ -72,6 +72,9 @@ internal sealed partial class AccountOverlay(AccountBook accounts, AccountOverla
         };
     }
 
+    /// <summary>The name of the account at a place.</summary>
+    public AccountId IdAt(int place) => place < accounts.Count ? accounts.IdAt(place) : Opening(place).Id;
+
     /// <summary>The account as it was opened, without its totals.</summary>
     public Account OpeningOf(Account account)
     {
@@ -244,8 +247,6 @@ internal sealed partial class AccountOverlay(AccountBook accounts, AccountOverla
 
     private PackedTotals TotalsBefore(int place) =>
         _before?.FindRow(place) is >= 0 and var earlier ? _before._drafts[earlier].Totals : accounts.PackedAt(place);
-
-    private AccountId IdAt(int place) => place < accounts.Count ? accounts.IdAt(place) : Opening(place).Id;
 
     private AccountTerms TermsAt(int place) => place < accounts.Count ? accounts.TermsAt(place) : Opening(place).Terms;
 

@@ -8,28 +8,35 @@ internal sealed partial class BlockOverlay
     /// </summary>
     public AccountSide? Lacking { get; private set; }
 
+    /// <summary>
+    /// Set if the staged entry has a total that takes nothing from a closed or frozen source: the refusal that older programs give for it.
+    /// </summary>
+    public Refusal? SkippedSource { get; private set; }
+
     /// <param name="transfers">The transfers to post or reserve.</param>
+    /// <param name="entry">Their entry; null for a plain posting or a held leg.</param>
     /// <param name="assets">The asset of each transfer, if some of the accounts are on other shards; null if none may be.</param>
     /// <param name="staging">Whether to post, reserve or hold them.</param>
     /// <param name="isPending">True if the entry's hold may be posted in part.</param>
     /// <param name="isPastOverdraft">True to post regardless of overdrafts.</param>
     private Refusal? StageTransfers(
-        ReadOnlySpan<Transfer> transfers, ValueList<Asset>? assets, Staging staging, bool isPending, bool isPastOverdraft)
+        ReadOnlySpan<Transfer> transfers, TransactionEntry? entry, ValueList<Asset>? assets, Staging staging, bool isPending,
+        bool isPastOverdraft)
     {
         // Faults that do not depend on totals are reported first, in any leg.
         Refusal? overflow = null;
         for (var i = 0; i < transfers.Length; i++)
         {
-            if (StageTransfer(in transfers[i], assets?[i], staging, ref overflow) is { } refusal)
+            if (StageTransfer(in transfers[i], assets?[i], staging, entry?.Additions?.Total is not null, ref overflow) is { } refusal)
             {
                 Lacking = null;
                 return refusal;
             }
         }
 
-        if (overflow is not null)
+        if ((overflow ?? StageGrants(transfers, entry)) is { } against)
         {
-            return overflow;
+            return against;
         }
 
         // Funds are checked only after all transfers: a transaction is atomic, so an account may be overdrawn in between.
@@ -41,7 +48,8 @@ internal sealed partial class BlockOverlay
                 Lacking = account.MayHaveFundsWithoutReservations(isPending)
                     ? new AccountSide(lacking.Id, IsDebit: lacking.NormalSide == NormalSide.Credit)
                     : null;
-                return Refusals.InsufficientFunds(lacking, account.MayHaveFunds(isPending));
+                var withoutGrants = account.TakesPermanentMoney && account.Granted > 0;
+                return Refusals.InsufficientFunds(lacking, account.MayHaveFunds(isPending), withoutGrants);
             }
         }
 
@@ -74,7 +82,7 @@ internal sealed partial class BlockOverlay
         (entry.Agreement?.Assets ?? entry.Transfers.Select(t => Accounts.TryGet(t.Debit, out var account) ? account.Asset : default))
         .Where(asset => asset != default).Distinct().Count() > 1;
 
-    private Refusal? StageTransfer(in Transfer transfer, Asset? asset, Staging staging, ref Refusal? overflow)
+    private Refusal? StageTransfer(in Transfer transfer, Asset? asset, Staging staging, bool isOfTotal, ref Refusal? overflow)
     {
         var debit = Stage(transfer.Debit);
         if (debit is null && (asset is null || Elsewhere(transfer.Debit) is null))
@@ -93,7 +101,9 @@ internal sealed partial class BlockOverlay
             return mismatch;
         }
 
-        if ((RefusalOfStatus(debit, NormalSide.Credit) ?? RefusalOfStatus(credit, NormalSide.Debit)) is { } refusal)
+        var isSkipped = isOfTotal && transfer.Amount.IsZero;
+        SkippedSource ??= isSkipped ? RefusalOfStatus(debit, NormalSide.Credit) : null;
+        if (((isSkipped ? null : RefusalOfStatus(debit, NormalSide.Credit)) ?? RefusalOfStatus(credit, NormalSide.Debit)) is { } refusal)
         {
             return refusal;
         }
@@ -170,7 +180,7 @@ internal sealed partial class BlockOverlay
             Apply(transfer, transfer.Amount, transfer.Amount);
         }
 
-        _ending = reservation;
+        _ending = StageDraws(reservation, part, releasedAt: null);
         return null;
     }
 
@@ -190,7 +200,12 @@ internal sealed partial class BlockOverlay
     public ResolutionEntry EndOfDue(Reservation due) => due is { PostsWhenDue: true, Expiry: { } date }
         ? new PendingPosted(time, due.Id, due.Transfers)
         {
-            Additions = Additions.Of(date < Closing.Before ? Closing.Before : date, Capture.OfEnd(due, due.Transfers)),
+            Additions = new Additions
+            {
+                EffectiveAt = date < Closing.Before ? Closing.Before : date,
+                Capture = Capture.OfEnd(due, due.Transfers),
+                GrantChanges = due.Draws,
+            },
         }
         : new PendingExpired(time, due.Id) { Additions = Additions.Of(null, Capture.OfEnd(due, null)) };
 
@@ -222,7 +237,7 @@ internal sealed partial class BlockOverlay
             Apply(reserved[i], reserved[i].Amount, posted is null ? Amount.Zero : posted[i].Amount);
         }
 
-        _ending = reservation;
+        _ending = StageDraws(reservation, posted, entry.EffectiveAt);
         return null;
     }
 
@@ -260,7 +275,7 @@ internal sealed partial class BlockOverlay
         return Holds.TryGet(entry.Id, out var hold)
             ? Refusals.Undecided(entry.Id, $"attempt {hold.Attempt} is held")
             : StageTransfers(
-                entry.Transfers.AsSpan(), entry.Assets, Staging.Hold, entry.IsPending, IsPastOverdraft(entry));
+                entry.Transfers.AsSpan(), null, entry.Assets, Staging.Hold, entry.IsPending, IsPastOverdraft(entry));
     }
 
     private Refusal? StageAbort(TransactionAborted entry)

@@ -77,7 +77,7 @@ internal sealed partial class BlockOverlay(
     /// <summary>True if the block only changes the totals of accounts, and adds accounts and transactions.</summary>
     public bool IsSimple => Signers.Newest?.Position < firstIndex && !IsDirectory && Pendings.Touched.Count == 0 && Holds.Touched.Count == 0
         && _reversed.Count == 0 && _changed.Count == 0 && _aborted.Count == 0 && _closing is null && !Accounts.HasChanges
-        && !_changesSettings && _acceptors is null;
+        && !_changesSettings && _acceptors is null && Grants.Touched.Count == 0;
 
     /// <summary>Call this when the block before has become part of the state.</summary>
     public void Rebase()
@@ -118,6 +118,7 @@ internal sealed partial class BlockOverlay(
         return entry switch
         {
             TransactionPosted { Additions.Capture: { } capture } posted => StageCapture(posted, capture),
+            TransactionPosted { IsLapse: true } lapse => StageLapse(lapse),
             TransactionPosted posted => StageTransaction(posted, Staging.Post),
             TransactionReserved reserved => StageTransaction(reserved, Staging.Reserve),
             TransactionPrepared prepared => StagePrepared(prepared),
@@ -156,9 +157,11 @@ internal sealed partial class BlockOverlay(
         {
             case TransactionEntry transaction:
                 CommitTransaction(transaction, index, metadata);
+                Grants.Commit();
                 return Accounts.Commit();
             case ResolutionEntry resolution:
                 Pendings.End(_ending!, resolution, index);
+                Grants.Commit();
                 return Accounts.Commit();
             case TransactionPrepared prepared:
                 var made = new Hold(prepared.Id, index, prepared.Home, prepared.Attempt, prepared.IsPending, time, prepared.Transfers);
@@ -252,12 +255,12 @@ internal sealed partial class BlockOverlay(
     public bool IsInBlockBefore(TransactionId id, int hash) => _before?.Concerns(id, hash) == true;
 
     /// <summary>
-    /// Stages a new posting, like <see cref="Stage(Entry)"/>. Returns the refusal, or null if the accounts may be committed.
+    /// Stages a new posting that debits no account with grants. Returns the refusal, or null if the accounts may be committed.
     /// </summary>
     public Refusal? StageNew(ReadOnlySpan<Transfer> transfers)
     {
         Begin();
-        return StageTransfers(transfers, null, Staging.Post, isPending: false, isPastOverdraft: false);
+        return StageTransfers(transfers, null, null, Staging.Post, isPending: false, isPastOverdraft: false);
     }
 
     /// <summary>Notes that an entry of the block gives a transaction its id.</summary>
@@ -362,6 +365,7 @@ internal sealed partial class BlockOverlay(
         Accounts.MergeInto(target.AccountBook);
         Pendings.MergeInto(target.PendingBook);
         Holds.MergeInto(target.HoldBook);
+        Grants.MergeInto(target.GrantBook);
         target.Closing = Closing;
         target.Settings = Settings;
         target.Chart = Chart;
@@ -399,7 +403,7 @@ internal sealed partial class BlockOverlay(
         var held = HeldOf(entry.Id);
         if (debits == credits && pendingDebits.IsZero && pendingCredits.IsZero && held == default)
         {
-            return null;
+            return RefusalOfClosing(entry.Id);
         }
 
         // A reservation on the account may be due, and then frees the amount.
@@ -442,14 +446,15 @@ internal sealed partial class BlockOverlay(
     private void Begin()
     {
         Accounts.Begin();
-        Lacking = null;
+        Grants.Begin();
+        (Lacking, SkippedSource) = (null, null);
     }
 
     private Refusal? StageTransaction(TransactionEntry entry, Staging staging) => RefusalOfId(entry)
         ?? (entry.Additions?.PostAt is { } postAt && postAt < Closing.Before ? Refusals.PeriodClosed(postAt, Closing.Before) : null)
         ?? (entry.Original is null ? RefusalOfChart(entry.Transfers.AsSpan()) : null)
         ?? (entry.Additions?.Total is not null && HasSeveralAssets(entry) ? Refusals.MixedTotal() : null)
-        ?? StageTransfers(entry.Transfers.AsSpan(), entry.Agreement?.Assets, staging, isPending: false, IsPastOverdraft(entry))
+        ?? StageTransfers(entry.Transfers.AsSpan(), entry, entry.Agreement?.Assets, staging, isPending: false, IsPastOverdraft(entry))
         ?? (entry.Additions?.Bounds is { } bounds ? RefusalOfBounds(bounds) : null);
 
     private Refusal? RefusalOfId(TransactionEntry entry)
@@ -502,7 +507,11 @@ internal sealed partial class BlockOverlay(
         if (entry is TransactionReserved reserved)
         {
             var postAt = reserved.Additions?.PostAt;
-            Pendings.Make(new(reserved.Id, reserved.Transfers, postAt ?? reserved.Expiry) { PostsWhenDue = postAt is not null });
+            Pendings.Make(new(reserved.Id, reserved.Transfers, postAt ?? reserved.Expiry)
+            {
+                PostsWhenDue = postAt is not null,
+                Draws = reserved.Additions?.GrantChanges,
+            });
         }
         else if (entry is TransactionPosted { Additions.Capture: not null } part)
         {

@@ -29,6 +29,15 @@ internal sealed class StagedAccount(AccountOverlay accounts)
     /// <summary>The account's terms.</summary>
     public AccountTerms Terms { get; private set; } = null!;
 
+    /// <summary>Its name.</summary>
+    public AccountId Id => _supposed?.Id ?? accounts.IdAt(_place);
+
+    /// <summary>The amounts left of its grants after the current entry.</summary>
+    public UInt128 Granted { get; set; }
+
+    /// <summary>True if the current entry debits more than it draws from grants. It must then have the funds without them.</summary>
+    public bool TakesPermanentMoney { get; set; }
+
     /// <summary>Begins an entry's work on an account.</summary>
     /// <param name="row">The account's row among the block's.</param>
     /// <param name="place">Its number in the order of opening.</param>
@@ -39,7 +48,7 @@ internal sealed class StagedAccount(AccountOverlay accounts)
     {
         (Row, _place, Terms, Staged, NeedsFundsCheck) = (row, place, terms, totals, false);
         (_held, _heldDebits, _heldCredits) = (held, 0, 0);
-        _supposed = null;
+        (_supposed, Granted, TakesPermanentMoney) = (null, 0, false);
         _reserved = terms.NormalSide == NormalSide.Credit ? totals.DebitsPending.Value : totals.CreditsPending.Value;
     }
 
@@ -57,7 +66,7 @@ internal sealed class StagedAccount(AccountOverlay accounts)
     public bool TryDebit(Amount amount, Staging staging)
     {
         var totals = Staged;
-        if (Room(totals.DebitsPosted, totals.DebitsPending, _held.Debits, _heldDebits) < amount.Value)
+        if (!FitsDebit(amount))
         {
             return false;
         }
@@ -83,7 +92,7 @@ internal sealed class StagedAccount(AccountOverlay accounts)
     public bool TryCredit(Amount amount, Staging staging)
     {
         var totals = Staged;
-        if (Room(totals.CreditsPosted, totals.CreditsPending, _held.Credits, _heldCredits) < amount.Value)
+        if (!FitsCredit(amount))
         {
             return false;
         }
@@ -104,6 +113,12 @@ internal sealed class StagedAccount(AccountOverlay accounts)
         NeedsFundsCheck |= Terms.NormalSide == NormalSide.Debit && !amount.IsZero;
         return true;
     }
+
+    /// <summary>True if another debit would not overflow.</summary>
+    public bool FitsDebit(Amount amount) => Room(Staged.DebitsPosted, Staged.DebitsPending, _held.Debits, _heldDebits) >= amount.Value;
+
+    /// <summary>True if another credit would not overflow.</summary>
+    public bool FitsCredit(Amount amount) => Room(Staged.CreditsPosted, Staged.CreditsPending, _held.Credits, _heldCredits) >= amount.Value;
 
     /// <summary>True if an overflowing debit would fit without the account's holds.</summary>
     public bool MayDebit(Amount amount) => Room(Staged.DebitsPosted, Staged.DebitsPending, 0, _heldDebits) >= amount.Value;
@@ -162,7 +177,7 @@ internal sealed class StagedAccount(AccountOverlay accounts)
                 DebitsPosted = new Amount(Staged.DebitsPosted.Value + gained),
                 CreditsPending = new Amount(Staged.CreditsPending.Value - released),
             };
-        return Terms.Permit(hoped, lost + Against(own));
+        return Terms.Permit(hoped, lost + Against(own) + (TakesPermanentMoney ? Granted : 0));
     }
 
     private static UInt128 Room(Amount posted, Amount pending, UInt128 held, UInt128 staged) =>

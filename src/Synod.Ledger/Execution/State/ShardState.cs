@@ -4,8 +4,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Synod.Ledger;
 
 /// <summary>
-/// One shard's state after its newest block: every account with its totals, every open reservation, and the right edge of the
-/// Merkle tree. It has no history: transactions and metadata are on disk, and rules that need them get them in a <see
+/// One shard's state after its newest block: every account with its totals, every open reservation and grant, and the right edge
+/// of the Merkle tree. It has no history: transactions and metadata are on disk, and rules that need them get them in a <see
 /// cref="History"/>.
 /// </summary>
 /// <remarks>
@@ -93,11 +93,15 @@ public sealed class ShardState
     /// <summary>The open reservations, in no order.</summary>
     public IReadOnlyCollection<TransactionId> PendingIds => PendingBook.Ids;
 
-    /// <summary>When the first of the open reservations expires; null if none of them does.</summary>
-    public Timestamp? NextExpiry => Stage.HasEnded ? null : PendingBook.NextExpiry;
+    /// <summary>When the first open reservation or grant expires; null for never. A sealed shard posts no lapse.</summary>
+    public Timestamp? NextExpiry =>
+        Stage.HasEnded ? null : Earlier(PendingBook.NextExpiry, Stage.State == LedgerState.Open ? GrantBook.NextExpiry : null);
 
-    /// <summary>The earliest expiry of an open reservation after a time; null for none.</summary>
-    public Timestamp? NextExpiryAfter(Timestamp time) => PendingBook.NextExpiryAfter(time);
+    /// <summary>True if any account has a grant.</summary>
+    public bool HasGrants => !GrantBook.AreNone;
+
+    /// <summary>The earliest expiry of an open reservation or a grant after a time; null for none.</summary>
+    public Timestamp? NextExpiryAfter(Timestamp time) => Earlier(PendingBook.NextExpiryAfter(time), GrantBook.NextExpiryAfter(time));
 
     /// <summary>The ledgers that exist, by name. Empty in every shard but <see cref="ShardKey.Directory"/>.</summary>
     public IReadOnlyDictionary<LedgerName, LedgerCreated> Ledgers => DirectoryBook.Ledgers;
@@ -136,6 +140,8 @@ public sealed class ShardState
     internal PendingBook PendingBook { get; } = new();
 
     internal HoldBook HoldBook { get; } = new();
+
+    internal GrantBook GrantBook { get; } = new();
 
     internal DirectoryBook DirectoryBook { get; } = new();
 
@@ -181,6 +187,9 @@ public sealed class ShardState
     /// <summary>Finds an open reservation. An expired one is found too, until a block has the entry of its expiry.</summary>
     public bool TryGetPending(TransactionId id, [NotNullWhen(true)] out Reservation? reservation) =>
         PendingBook.TryGet(id, out reservation);
+
+    /// <summary>An account's grants in the order of drawing. An expired one is listed until it lapses. The list never changes.</summary>
+    public IReadOnlyList<Grant> GrantsOf(AccountId id) => GrantBook.AreNone ? [] : GrantBook.Of(id);
 
     /// <summary>Finds the hold of a transaction.</summary>
     public bool TryGetHold(TransactionId id, [NotNullWhen(true)] out Hold? hold)
@@ -285,6 +294,8 @@ public sealed class ShardState
         HeadHash = head.Hash();
         _frontier = frontier;
     }
+
+    private static Timestamp? Earlier(Timestamp? one, Timestamp? other) => one is null || other < one ? other : one;
 }
 
 /// <summary>The dates before which a shard's books are closed.</summary>

@@ -10,8 +10,8 @@ public static partial class SnapshotCodec
 {
     // Version 1 has no list of holds, version 2 no closing, no changed accounts, no parts of reservations and no settings, version 3 no
     // changes of the signer, version 4 no "together", version 5 no consortium among its ledgers, and version 6 no change of the acceptors.
-    // Version 7 has no reservations that are posted at a date, and version 8 no deletions. The lowest version that can hold
-    // the state is written.
+    // Version 7 has no reservations that are posted at a date, version 8 no deletions, and version 9 no grants. The lowest version that
+    // can hold the state is written.
     private const byte WithoutHolds = 1;
     private const byte WithHolds = 2;
     private const byte WithChanges = 3;
@@ -21,6 +21,7 @@ public static partial class SnapshotCodec
     private const byte WithAcceptors = 7;
     private const byte WithPostAt = 8;
     private const byte WithDeletions = 9;
+    private const byte WithGrants = 10;
 
     // A snapshot is written in pieces: for a million accounts it is larger than the accounts in memory.
     private const int PieceBytes = 1 << 16;
@@ -49,14 +50,7 @@ public static partial class SnapshotCodec
         ArgumentNullException.ThrowIfNull(destination);
         using var output = new HashedOutput(destination);
         var writer = new ByteWriter(new byte[PieceBytes], output);
-        var isChanged = state.Closing != default || state.Accounts.Changed.Count > 0 || state.HasParts || state.HasTimeZones
-            || state.Settings.Count > 0;
-        var version = state.Deletions.Count > 0 || state.Settings.ContainsKey(Setting.OfStage) ? WithDeletions
-            : state.HasPostAt ? WithPostAt
-            : state.AcceptorChange is not null ? WithAcceptors
-            : state.Ledgers.Any(ledger => ledger.Entry.Additions?.Members is not null) ? WithConsortia
-            : state.HasTogether ? WithTogether
-            : state.Signers.Count > 1 ? WithSigners : isChanged ? WithChanges : state.Holds.Count > 0 ? WithHolds : WithoutHolds;
+        var version = VersionOf(state);
         writer.U8(version);
         var header = state.Head.Encode();
         writer.Bytes16(header);
@@ -102,6 +96,11 @@ public static partial class SnapshotCodec
             WriteDeletions(ref writer, state.Deletions);
         }
 
+        if (version >= WithGrants)
+        {
+            WriteGrants(ref writer, state);
+        }
+
         writer.Flush();
 
         // The checksum comes last.
@@ -120,7 +119,7 @@ public static partial class SnapshotCodec
         ArgumentNullException.ThrowIfNull(snapshot);
         using var input = new SnapshotInput(snapshot);
         var reader = new ByteReader(default, "a snapshot", input);
-        var version = reader.Version(WithoutHolds, WithDeletions);
+        var version = reader.Version(WithoutHolds, WithGrants);
 
         var head = BlockHeader.Decode(reader.Bytes16());
         var state = new ShardState(head.Shard);
@@ -156,9 +155,27 @@ public static partial class SnapshotCodec
             ReadDeletions(ref reader, state);
         }
 
+        if (version >= WithGrants)
+        {
+            ReadGrants(ref reader, state);
+        }
+
         reader.End();
         input.End();
         return state;
+    }
+
+    private static byte VersionOf(StateCopy state)
+    {
+        var isChanged = state.Closing != default || state.Accounts.Changed.Count > 0 || state.HasParts || state.HasTimeZones
+            || state.Settings.Count > 0;
+        return state.HolderCount > 0 ? WithGrants
+            : state.Deletions.Count > 0 || state.Settings.ContainsKey(Setting.OfStage) ? WithDeletions
+            : state.HasPostAt ? WithPostAt
+            : state.AcceptorChange is not null ? WithAcceptors
+            : state.Ledgers.Any(ledger => ledger.Entry.Additions?.Members is not null) ? WithConsortia
+            : state.HasTogether ? WithTogether
+            : state.Signers.Count > 1 ? WithSigners : isChanged ? WithChanges : state.Holds.Count > 0 ? WithHolds : WithoutHolds;
     }
 
     private static void WriteLayout(ref ByteWriter writer, ShardLayout layout, byte version)
@@ -206,6 +223,10 @@ public static partial class SnapshotCodec
 
             writer.Transfers(reservation.Transfers.AsSpan());
             WriteLastCapture(ref writer, reservation.LastCapture, version);
+            if (version >= WithGrants)
+            {
+                WriteDraws(ref writer, reservation.Draws);
+            }
         }
     }
 
@@ -322,6 +343,7 @@ public static partial class SnapshotCodec
             {
                 PostsWhenDue = posts,
                 LastCapture = version >= WithChanges ? reader.EarlierEntry() : null,
+                Draws = version >= WithGrants && reader.Flag() ? EntryCodec.ReadGrantChanges(ref reader) : null,
             };
             if (state.PendingBook.TryGet(id, out _))
             {

@@ -9,6 +9,7 @@ namespace Synod.Ledger;
 public sealed class StateCopy
 {
     private readonly (ulong Number, Reservation Reservation)[] _pendings;
+    private readonly KeyValuePair<AccountId, Grant[]>[] _grants;
 
     /// <exception cref="ArgumentException">The state is before block 1.</exception>
     internal StateCopy(ShardState state, StateCopy? used)
@@ -18,6 +19,7 @@ public sealed class StateCopy
         Frontier = state.Frontier.Hashes;
         Accounts = state.AccountBook.Copy(used?.Accounts);
         _pendings = [.. state.PendingBook.Numbered];
+        _grants = [.. state.GrantBook.ByHolder];
         Ledgers = [.. state.DirectoryBook.InOrder];
         Holds = [.. state.Holds];
         Closing = state.Closing;
@@ -44,6 +46,12 @@ public sealed class StateCopy
 
     /// <summary>In the order of reservation.</summary>
     internal IEnumerable<Reservation> Pendings => _pendings.OrderBy(pending => pending.Number).Select(pending => pending.Reservation);
+
+    internal int HolderCount => _grants.Length;
+
+    /// <summary>The grants of each account that has any, in the order of the bytes of its id.</summary>
+    internal IEnumerable<KeyValuePair<AccountId, Grant[]>> Grants =>
+        _grants.OrderBy(holder => holder.Key, Comparer<AccountId>.Create((a, b) => a.AsSpan().SequenceCompareTo(b.AsSpan())));
 
     /// <summary>True if a reservation is to be posted at a date.</summary>
     internal bool HasPostAt => Array.Exists(_pendings, pending => pending.Reservation.PostsWhenDue);

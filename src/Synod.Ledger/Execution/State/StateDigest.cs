@@ -12,6 +12,7 @@ internal static class StateDigest
     private const byte PendingTag = 0x50;
     private const byte HoldTag = 0x48;
     private const byte StatusTag = 0x53;
+    private const byte GrantTag = 0x47;
 
     // The input of the hash is not kept, and may have a megabyte. It goes through a buffer that fits the processor's cache.
     private const int PieceBytes = 1 << 14;
@@ -23,8 +24,10 @@ internal static class StateDigest
     /// </param>
     /// <param name="pendings">The reservations that it touched, in the same order.</param>
     /// <param name="holds">The holds that it touched, in the same order.</param>
+    /// <param name="grants">Each state that it gave to a grant, in order.</param>
     public static Hash256 After(
-        Hash256 before, AccountOverlay accounts, IReadOnlyList<PendingDraft> pendings, ChunkedList<HoldDraft> holds)
+        Hash256 before, AccountOverlay accounts, IReadOnlyList<PendingDraft> pendings, ChunkedList<HoldDraft> holds,
+        IReadOnlyList<(AccountId Holder, Grant Grant)> grants)
     {
         using var output = new HashedOutput(Stream.Null);
         var buffer = ArrayPool<byte>.Shared.Rent(PieceBytes);
@@ -58,6 +61,13 @@ internal static class StateDigest
             writer.Flag(isOpen);
         }
 
+        for (var i = 0; i < grants.Count; i++)
+        {
+            writer.U8(GrantTag);
+            writer.Name(grants[i].Holder.AsSpan());
+            WriteGrant(ref writer, grants[i].Grant);
+        }
+
         writer.Flush();
         ArrayPool<byte>.Shared.Return(buffer);
         return output.End();
@@ -72,6 +82,17 @@ internal static class StateDigest
         writer.Side(terms.NormalSide);
         writer.Overdraft(terms.Overdraft);
         writer.Totals(totals);
+    }
+
+    /// <summary>Writes a grant, as digests and snapshots have it.</summary>
+    public static void WriteGrant(ref ByteWriter writer, Grant grant)
+    {
+        writer.Name(grant.Transaction.AsSpan());
+        writer.Time(grant.ExpiresAt);
+        writer.Name(grant.Giver.AsSpan());
+        writer.Amount(grant.Left);
+        writer.Amount(grant.Reserved);
+        writer.Time(grant.ReturnedAt);
     }
 
     /// <summary>Reads an account record.</summary>

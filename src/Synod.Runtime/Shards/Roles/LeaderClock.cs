@@ -5,7 +5,7 @@ namespace Synod.Runtime;
 /// <summary>A leader's <see cref="ShardClock"/>, which starts from the time of its process. Any thread may read it.</summary>
 internal sealed class LeaderClock(ShardKey key, ShardChain chain, ProcessClock process, ILogger log)
 {
-    // Expiring this much earlier harms no reservation.
+    // Expiring this much earlier harms no reservation and no grant.
     private static readonly TimeSpan ShortReservation = TimeSpan.FromDays(1);
 
     private readonly Lock _lock = new();
@@ -67,7 +67,7 @@ internal sealed class LeaderClock(ShardKey key, ShardChain chain, ProcessClock p
     private ClockReading? DoubtOfStart(ProcessTime now, DateTimeOffset newest)
     {
         var certain = now.Certain > newest ? now.Certain : newest;
-        if (now.Trusted is { } trusted && (now.IsSettled || !EndsLongReservation(certain, trusted)))
+        if (now.Trusted is { } trusted && (now.IsSettled || !PassesDistantExpiry(certain, trusted)))
         {
             return null;
         }
@@ -76,7 +76,7 @@ internal sealed class LeaderClock(ShardKey key, ShardChain chain, ProcessClock p
         return new ClockReading(Timestamp.From(certain), certain - now.Wall, state, RefusesWrites: true);
     }
 
-    private bool EndsLongReservation(DateTimeOffset from, DateTimeOffset to) =>
+    private bool PassesDistantExpiry(DateTimeOffset from, DateTimeOffset to) =>
         to - from > ShortReservation
         && chain.Read(state => state.NextExpiryAfter(Timestamp.From(from + ShortReservation)))?.ToDateTimeOffset() <= to;
 

@@ -17,7 +17,7 @@ namespace Synod.Runtime;
 /// </remarks>
 internal sealed class PaxosRole(Shard shard, ShardParts parts, ShardProposer proposer, ShardPauses pauses) : IShardRole
 {
-    // The clock is read at least this often, to notice a wrong clock, and reservations that have expired.
+    // The clock is read at least this often, to notice a wrong clock, and reservations and grants that have expired.
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(1);
 
@@ -57,6 +57,9 @@ internal sealed class PaxosRole(Shard shard, ShardParts parts, ShardProposer pro
 
     // A lower bound of the store's declared format. Stores begin with 1.
     private int _storeFormat = StoreFormats.First;
+
+    // True once every process is known to replay a total that skips a closed or frozen source.
+    private bool _maySkipSources;
 
     public WitnessCollector? Witnesses { get; } = parts.Ports.Witnesses is { } port ? new(parts.Reads, port, parts.Log) : null;
 
@@ -375,11 +378,13 @@ internal sealed class PaxosRole(Shard shard, ShardParts parts, ShardProposer pro
     // A hidden block (see MayHideBlock) may have an earlier copy of a refused command. The directory's refusals are final anyway.
     private bool MayBeContradicted(PendingBlock pending) => _proposer.MayHideBlock && pending.HasRefusal && Key != ShardKey.Directory;
 
-    private async ValueTask<PendingBlock> ExecuteAsync(CancellationToken cancellationToken)
+    private async ValueTask<PendingBlock> ExecuteAsync(CancellationToken cancellationToken, bool refusesSkippedSources = false)
     {
         var taken = _mailbox.Take(_options.CommandsPerBlock);
         var pending = new PendingBlock(_chain.State.Draft(TimeFor(taken), _proposer.Self.Value), taken);
         pending.Draft.Calendar = _calendar;
+        pending.Draft.Entropy = _ports.Entropy.Fill;
+        pending.Draft.RefusesSkippedSources = refusesSkippedSources;
         _inDoubt = pending;
         var ahead = _ahead?.Begins(taken) == true ? _ahead : null;
         _ahead = null;
@@ -399,7 +404,32 @@ internal sealed class PaxosRole(Shard shard, ShardParts parts, ShardProposer pro
         _expectsNew = history.IsEmpty;
         ExpireDue(pending);
         pending.Execute(history, _ports.Entropy);
-        return pending;
+        if (!pending.Draft.SkipsSources || await MaySkipSourcesAsync(cancellationToken))
+        {
+            return pending;
+        }
+
+        pending.PutBack();
+        return await ExecuteAsync(cancellationToken, refusesSkippedSources: true);
+    }
+
+    // Only execution shows that a total needs the newer format, so the gate is here and not before the shard.
+    private async ValueTask<bool> MaySkipSourcesAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (!_maySkipSources && _ports.RequireFormatAsync is { } requireAsync)
+            {
+                await requireAsync(StoreFormats.WithSkippedSources, cancellationToken);
+            }
+
+            return _maySkipSources = true;
+        }
+        catch (Exception e) when (e is UpgradeIncompleteException or UnavailableException)
+        {
+            _log.LogWarning("{Shard} refuses a total whose empty source is closed or frozen. {Reason}", Key, e.Message);
+            return false;
+        }
     }
 
     // While the index's blobs fail, only the commands that need them are refused. A failure of the loop would demote each silo in turn.

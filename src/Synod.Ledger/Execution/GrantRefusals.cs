@@ -1,0 +1,63 @@
+namespace Synod.Ledger;
+
+/// <summary>The messages of the refusals that concern grants. Each names the rule and the alternative.</summary>
+internal static class GrantRefusals
+{
+    public static Refusal Expired(int transfer, Timestamp expiry, Timestamp time) =>
+        Against($"Transfer {transfer} would expire at {expiry}, and it is {time}. Give a later expiresAt.");
+
+    public static Refusal DebitNormal(AccountId id) =>
+        Against($"The account '{id}' has the normal side debit. Give the grant to an account whose normal side is credit.");
+
+    public static Refusal Apart(AccountId id, ShardKey home) => Against(
+        $"Both accounts of a grant must be on the transaction's home, shard {home.Number}, and '{id}' is not. Give through an account "
+        + "on the receiver's shard, and put the grant first.");
+
+    public static Refusal GivesAndDraws() => Against(
+        "A transaction that gives a grant cannot also debit an account that has grants. Use an atomic batch for unrelated steps.");
+
+    public static Refusal MoreThanLeft(Transfer reversal, Grant grant) => Against(
+        $"The grant '{grant.Transaction}' of '{reversal.Debit}' has {grant.Left} minor units left, and the reversal takes "
+        + $"{reversal.Amount}. Pass at most that in amounts, and charge the spent part with a new payment.");
+
+    public static Refusal Irreversible(TransactionId original, int transfer) => Against(
+        $"Transfer {transfer} of '{original}' is a lapse, or a refund that changed a grant. It cannot be reversed: make a new payment or "
+        + "a new grant.");
+
+    public static Refusal PendingRefund(TransactionId original, int transfer) => Against(
+        $"Transfer {transfer} of '{original}' changed a grant, so its refund cannot be pending. Post the refund at once, or pass 0 for "
+        + "that transfer in amounts.");
+
+    public static Refusal TooManyGrants(AccountId id) => new(
+        RefusalCode.LimitReached, $"The account '{id}' has the limit of {Grant.MaxPerAccount} grants. Wait until one is spent or lapses.");
+
+    public static Refusal TooManyDraws(int draws) => new(
+        RefusalCode.LimitReached, $"The transaction would make {draws} draws from grants, and the limit is {Grant.MaxDraws}. Split it.");
+
+    public static Refusal HasGrants(AccountId id) => new(
+        RefusalCode.AccountNotEmpty, $"The account '{id}' has grants. Reverse them, or close it after they have lapsed.");
+
+    public static Refusal GaveGrants(AccountId id) => new(
+        RefusalCode.AccountNotEmpty, $"The account '{id}' gave grants that may still return to it. Close it after they have lapsed.");
+
+    public static Refusal GiverClosed(GrantChange change) => new(
+        RefusalCode.AccountClosed,
+        $"The refund returns to the grant '{change.Transaction}', whose giver '{change.Giver}' is closed. Reopen that account first.");
+
+    public static Refusal Overflow(AccountId id, string side, bool isHeld) =>
+        new(RefusalCode.Overflow, $"The {side} of the account '{id}' would pass 2^128 - 1 when grants lapse.")
+        {
+            Held = isHeld ? id : null,
+        };
+
+    // A leader never makes the following entries. Only a replayed block can have them.
+    public static Refusal Due(AccountId holder, Grant grant) =>
+        Against($"The grant '{grant.Transaction}' of '{holder}' has expired, and must lapse before the account is debited.");
+
+    public static Refusal NoLapse(AccountId holder, Grant grant) =>
+        Against($"It is not the lapse that is due for the grant '{grant.Transaction}' of '{holder}'.");
+
+    public static Refusal NoReturn(int transfer) => Against($"Transfer {transfer} cannot return these amounts to grants.");
+
+    private static Refusal Against(string detail) => new(RefusalCode.AgainstGrant, detail);
+}

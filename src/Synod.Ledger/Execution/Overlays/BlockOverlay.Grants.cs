@@ -1,0 +1,290 @@
+namespace Synod.Ledger;
+
+/// <content>
+/// The rules for grants (docs/internals/grants.md). An entry brings its grants, its returns or its lapse. Staging adds the draws, so a
+/// leader completes the entry afterwards, and a replica compares it.
+/// </content>
+internal sealed partial class BlockOverlay
+{
+    public GrantOverlay Grants { get; } = new(state.GrantBook);
+
+    /// <summary>True if the staged entry has the grant changes that staging it came to.</summary>
+    public bool HasStagedGrantChanges(Entry entry) =>
+        entry.Additions?.GrantChanges is { } changes ? changes.AsSpan().SequenceEqual(Grants.Changes) : Grants.Changes.IsEmpty;
+
+    /// <summary>The staged entry with its draws.</summary>
+    public Entry WithDraws(Entry entry) => HasStagedGrantChanges(entry)
+        ? entry
+        : entry with { Additions = (entry.Additions ?? new Additions()) with { GrantChanges = new(Grants.Changes.ToArray()) } };
+
+    /// <summary>The entry that returns the rest of a due grant to its giver.</summary>
+    public TransactionPosted LapseOf(AccountId holder, Grant due, TransactionId id)
+    {
+        var date = due.ReturnedAt > due.ExpiresAt ? due.ReturnedAt : due.ExpiresAt;
+        Transfer[] transfers = [new(holder, due.Giver, due.Left)];
+        GrantChange[] changes = [due.Change(0, GrantChangeKind.Lapsed, due.Left)];
+        var reference = Reference.Parse("lapse of " + due.Transaction.Value);
+        return new TransactionPosted(time, id, new TransferList(transfers), reference, null, null)
+        {
+            Additions = new Additions { EffectiveAt = Closing.Before > date ? Closing.Before : date, GrantChanges = new(changes) },
+        };
+    }
+
+    private Refusal? StageLapse(TransactionPosted lapse)
+    {
+        var (holder, change) = (lapse.Transfers[0].Debit, lapse.Additions!.GrantChanges![0]);
+        var grant = Grants.Find(holder, change);
+        if (!grant.IsDue(time) || lapse != LapseOf(holder, grant, lapse.Id))
+        {
+            return GrantRefusals.NoLapse(holder, grant);
+        }
+
+        Apply(lapse.Transfers[0], Amount.Zero, grant.Left);
+        Grants.Stage(holder, grant with { Left = Amount.Zero, ReturnedAt = default }, change);
+        return RefusalOfId(lapse);
+    }
+
+    /// <summary>Stages the effect of new transfers on grants, after their effect on the totals.</summary>
+    /// <param name="transfers">The transfers.</param>
+    /// <param name="entry">Their entry; null if they may only take permanent money.</param>
+    private Refusal? StageGrants(ReadOnlySpan<Transfer> transfers, TransactionEntry? entry)
+    {
+        var brought = entry?.Additions?.GrantChanges is { } changes ? changes.AsSpan() : default;
+        if (Grants.AreNone && brought.IsEmpty)
+        {
+            return null;
+        }
+
+        for (var i = 0; i < transfers.Length; i++)
+        {
+            var own = brought[..CountOf(brought, i)];
+            brought = brought[own.Length..];
+            if (!transfers[i].Amount.IsZero && StageGrants(i, transfers[i], entry, own) is { } refusal)
+            {
+                return refusal;
+            }
+        }
+
+        return RefusalOfChanges(Grants.Changes) ?? CheckRoomForLapses();
+
+        static int CountOf(ReadOnlySpan<GrantChange> changes, int transfer)
+        {
+            var count = 0;
+            while (count < changes.Length && changes[count].Transfer == transfer)
+            {
+                count++;
+            }
+
+            return count;
+        }
+    }
+
+    private Refusal? StageGrants(int number, in Transfer transfer, TransactionEntry? entry, ReadOnlySpan<GrantChange> brought)
+    {
+        if (Grants.FirstDueOf(transfer.Debit, time) is { } due)
+        {
+            return GrantRefusals.Due(transfer.Debit, due);
+        }
+
+        if (entry is TransactionPosted { Reverses: not null } && brought is [{ Kind: GrantChangeKind.Drawn } reversed])
+        {
+            return StageReversal(number, transfer, Grants.Find(transfer.Debit, reversed));
+        }
+
+        var permanent = entry is { Original: null } ? Draw(number, transfer, entry is TransactionReserved) : transfer.Amount.Value;
+        if (permanent > 0 && Stage(transfer.Debit) is { } debit)
+        {
+            debit.TakesPermanentMoney = true;
+        }
+
+        return (entry, brought.IsEmpty ? null : (GrantChangeKind?)brought[0].Kind) switch
+        {
+            (TransactionPosted { Reverses: null }, GrantChangeKind.Given) => StageGift(number, transfer, entry, brought[0].ExpiresAt),
+            (TransactionPosted { Reverses: not null }, GrantChangeKind.Returned) => StageReturns(transfer, brought, entry.EffectiveAt),
+            _ => null,
+        };
+    }
+
+    /// <summary>Takes a debit from its account's grants in order. Returns the part that they do not cover.</summary>
+    private UInt128 Draw(int number, in Transfer transfer, bool reserves)
+    {
+        var rest = transfer.Amount.Value;
+        foreach (var grant in Grants.StagedOf(transfer.Debit))
+        {
+            if (UInt128.Min(rest, grant.Left.Value) is var drawn && drawn > 0)
+            {
+                rest -= drawn;
+                var after = grant with
+                {
+                    Left = new Amount(grant.Left.Value - drawn),
+                    Reserved = new Amount(grant.Reserved.Value + (reserves ? drawn : 0)),
+                };
+                Grants.Stage(transfer.Debit, after, grant.Change(number, GrantChangeKind.Drawn, new Amount(drawn)));
+            }
+        }
+
+        return rest;
+    }
+
+    private Refusal? StageGift(int number, in Transfer transfer, TransactionEntry entry, Timestamp expiry)
+    {
+        var given = new GrantChange(number, GrantChangeKind.Given, entry.Id, expiry, transfer.Debit, transfer.Amount);
+        if (entry.Additions is { Total: not null } || entry.Additions?.Formulas?.Any(formula => formula.Transfer == number) == true)
+        {
+            return new Refusal(RefusalCode.AgainstGrant, CommandSyntax.ComputedGrant);
+        }
+
+        if (expiry <= time)
+        {
+            return GrantRefusals.Expired(number, expiry, time);
+        }
+
+        if (RefusalOfParties(transfer.Credit, transfer.Debit) is { } refusal)
+        {
+            return refusal;
+        }
+
+        // An earlier transfer of the transaction may have given the same grant.
+        var grant = Grants.Find(transfer.Credit, given);
+        if (grant.IsSpent && Grants.StagedOf(transfer.Credit).Length >= Grant.MaxPerAccount)
+        {
+            return GrantRefusals.TooManyGrants(transfer.Credit);
+        }
+
+        Grants.Stage(transfer.Credit, grant with { Left = new Amount(grant.Left.Value + transfer.Amount.Value) }, given);
+        return null;
+    }
+
+    private Refusal? StageReversal(int number, in Transfer transfer, Grant grant)
+    {
+        if (grant.Left < transfer.Amount || grant.Giver != transfer.Credit)
+        {
+            return GrantRefusals.MoreThanLeft(transfer, grant);
+        }
+
+        var after = grant with { Left = new Amount(grant.Left.Value - transfer.Amount.Value) };
+        Grants.Stage(transfer.Debit, after, grant.Change(number, GrantChangeKind.Drawn, transfer.Amount));
+        return null;
+    }
+
+    // The original is not known here, so the auditor checks that it drew these amounts.
+    private Refusal? StageReturns(in Transfer transfer, ReadOnlySpan<GrantChange> returns, Timestamp date)
+    {
+        var (holder, rest) = (transfer.Credit, transfer.Amount.Value);
+        foreach (ref readonly var change in returns)
+        {
+            if (change.Kind != GrantChangeKind.Returned || change.Amount.Value > rest || change.Giver == holder)
+            {
+                return GrantRefusals.NoReturn(change.Transfer);
+            }
+
+            if (RefusalOfParties(holder, change.Giver) is { } refusal)
+            {
+                return refusal;
+            }
+
+            // The giver need not be an account of the refund.
+            var (giver, held) = (Existing(change.Giver), HeldOf(change.Giver).Credits);
+            var room = UInt128.MaxValue - giver.Totals.CreditsPosted.Value - giver.Totals.CreditsPending.Value - Grants.GivenBy(giver.Id);
+            if (giver.Status == AccountStatus.Closed)
+            {
+                return GrantRefusals.GiverClosed(change);
+            }
+
+            if (room - held < change.Amount.Value)
+            {
+                return GrantRefusals.Overflow(giver.Id, "credits", isHeld: room >= change.Amount.Value);
+            }
+
+            rest -= change.Amount.Value;
+            Grants.Stage(holder, Grants.Find(holder, change).Return(change.Amount.Value, date), change);
+        }
+
+        return null;
+    }
+
+    private Refusal? RefusalOfParties(AccountId holderId, AccountId giverId) =>
+        !Accounts.TryGet(holderId, out var holder) ? GrantRefusals.Apart(holderId, Key)
+        : !Accounts.TryGet(giverId, out var giver) ? GrantRefusals.Apart(giverId, Key)
+        : holder.NormalSide == NormalSide.Debit ? GrantRefusals.DebitNormal(holderId)
+        : holder.Asset != giver.Asset ? Refusals.AssetMismatch(giver, holder)
+        : null;
+
+    private static Refusal? RefusalOfChanges(ReadOnlySpan<GrantChange> changes)
+    {
+        var (draws, gives) = (0, false);
+        foreach (ref readonly var change in changes)
+        {
+            draws += change.Kind == GrantChangeKind.Drawn ? 1 : 0;
+            gives |= change.Kind == GrantChangeKind.Given;
+        }
+
+        return gives && draws > 0 ? GrantRefusals.GivesAndDraws() : draws > Grant.MaxDraws ? GrantRefusals.TooManyDraws(draws) : null;
+    }
+
+    /// <summary>Tells the staged accounts their grants, and checks that all lapses will fit their totals: nothing may refuse one.</summary>
+    private Refusal? CheckRoomForLapses()
+    {
+        foreach (var account in Accounts.Staged)
+        {
+            var id = account.Id;
+            var (left, given) = (new Amount(Grants.LeftOf(id)), new Amount(Grants.GivenBy(id)));
+            account.Granted = left.Value;
+            if (!account.FitsDebit(left))
+            {
+                Lacking = new AccountSide(id, IsDebit: true);
+                return GrantRefusals.Overflow(id, "debits", account.MayDebit(left));
+            }
+
+            if (!account.FitsCredit(given))
+            {
+                Lacking = new AccountSide(id, IsDebit: false);
+                return GrantRefusals.Overflow(id, "credits", account.MayCredit(given));
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Spends a reservation's draws in order, as far as its transfers are posted. Returns it with the draws that remain.</summary>
+    /// <param name="reservation">The reservation.</param>
+    /// <param name="posted">The transfers that are posted; null for none.</param>
+    /// <param name="releasedAt">The date on which the other draws return to their grants; null if they stay reserved.</param>
+    private Reservation StageDraws(Reservation reservation, TransferList? posted, Timestamp? releasedAt)
+    {
+        if (reservation.Draws is not { } draws)
+        {
+            return reservation;
+        }
+
+        var (kept, transfer, rest) = (new List<GrantChange>(), -1, UInt128.Zero);
+        foreach (ref readonly var draw in draws.AsSpan())
+        {
+            if (draw.Transfer != transfer)
+            {
+                (transfer, rest) = (draw.Transfer, posted?[draw.Transfer].Amount.Value ?? 0);
+            }
+
+            var spent = UInt128.Min(rest, draw.Amount.Value);
+            var released = releasedAt is null ? 0 : draw.Amount.Value - spent;
+            rest -= spent;
+            if (spent + released < draw.Amount.Value)
+            {
+                kept.Add(draw with { Amount = new Amount(draw.Amount.Value - spent) });
+            }
+
+            if (spent + released > 0)
+            {
+                var holder = reservation.Transfers[transfer].Debit;
+                var grant = Grants.Find(holder, draw).Return(released, releasedAt.GetValueOrDefault());
+                var after = grant with { Reserved = new Amount(checked(grant.Reserved.Value - spent - released)) };
+                Grants.Stage(holder, after, draw with { Amount = new Amount(spent) });
+            }
+        }
+
+        return reservation with { Draws = kept.Count == 0 ? null : new ValueList<GrantChange>(kept) };
+    }
+
+    private Refusal? RefusalOfClosing(AccountId id) =>
+        Grants.Of(id).Length > 0 ? GrantRefusals.HasGrants(id) : Grants.GivenBy(id) > 0 ? GrantRefusals.GaveGrants(id) : null;
+}

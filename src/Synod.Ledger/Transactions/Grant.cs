@@ -1,0 +1,83 @@
+using System.Text.Json.Serialization;
+
+namespace Synod.Ledger;
+
+/// <summary>A credit with an expiry, in the account that holds it. Expiry, transaction and giver identify it there.</summary>
+/// <param name="Transaction">The transaction that gave it.</param>
+/// <param name="ExpiresAt">The block time from which nothing is drawn from it.</param>
+/// <param name="Giver">The account that it debited. A lapse returns the rest to it.</param>
+/// <param name="Left">The amount that is neither spent nor reserved.</param>
+/// <param name="Reserved">The amount that pending transactions have drawn.</param>
+public sealed record Grant(TransactionId Transaction, Timestamp ExpiresAt, AccountId Giver, Amount Left, Amount Reserved)
+{
+    /// <summary>An account with this many grants gets no new one. Refunds may still bring back spent grants.</summary>
+    public const int MaxPerAccount = 100;
+
+    /// <summary>The most draws of a transaction.</summary>
+    public const int MaxDraws = 256;
+
+    /// <summary>The latest date after its expiry on which an amount came back that has not lapsed yet; otherwise 0.</summary>
+    internal Timestamp ReturnedAt { get; init; }
+
+    /// <summary>True if nothing of it remains, so that it leaves the state.</summary>
+    internal bool IsSpent => Left.IsZero && Reserved.IsZero;
+
+    /// <summary>The grant that a change names, without any amount.</summary>
+    internal static Grant Of(in GrantChange change) => new(change.Transaction, change.ExpiresAt, change.Giver, default, default);
+
+    /// <summary>True if it must lapse before a block of this time debits its holder.</summary>
+    internal bool IsDue(Timestamp blockTime) => ExpiresAt <= blockTime && !Left.IsZero;
+
+    /// <summary>Compares two grants of an account in the order of drawing. The amounts are ignored.</summary>
+    internal int CompareOrder(Grant other) =>
+        ExpiresAt != other.ExpiresAt ? ExpiresAt.CompareTo(other.ExpiresAt)
+        : Transaction.AsSpan().SequenceCompareTo(other.Transaction.AsSpan()) is not 0 and var order ? order
+        : Giver.AsSpan().SequenceCompareTo(other.Giver.AsSpan());
+
+    /// <summary>The grant after a refund or a release with this effective date has returned an amount.</summary>
+    internal Grant Return(UInt128 amount, Timestamp date) => amount == 0 ? this : this with
+    {
+        Left = new Amount(checked(Left.Value + amount)),
+        ReturnedAt = date > ExpiresAt && date > ReturnedAt ? date : ReturnedAt,
+    };
+
+    /// <summary>The record of a change to it.</summary>
+    internal GrantChange Change(int transfer, GrantChangeKind kind, Amount amount) =>
+        new(transfer, kind, Transaction, ExpiresAt, Giver, amount);
+}
+
+/// <summary>The expiry of a transfer, which makes the transfer a grant.</summary>
+/// <param name="Transfer">The number of the transfer in its transaction, from 0.</param>
+/// <param name="ExpiresAt">The block time at which the unused amount returns to the debited account.</param>
+public readonly record struct TransferExpiry(int Transfer, Timestamp ExpiresAt);
+
+/// <summary>The effect of one transfer of an entry on one grant.</summary>
+/// <param name="Transfer">The number of the transfer in its entry, from 0.</param>
+/// <param name="Kind">The effect.</param>
+/// <param name="Transaction">The transaction that gave the grant.</param>
+/// <param name="ExpiresAt">The grant's expiry.</param>
+/// <param name="Giver">The account that the grant debited.</param>
+/// <param name="Amount">The part of the transfer's amount that concerns the grant; not 0.</param>
+public readonly record struct GrantChange(
+    int Transfer, GrantChangeKind Kind, TransactionId Transaction, Timestamp ExpiresAt, AccountId Giver, Amount Amount);
+
+/// <summary>The effect of a transfer on a grant.</summary>
+[JsonConverter(typeof(WordConverter<GrantChangeKind>))]
+public enum GrantChangeKind
+{
+    /// <summary>The transfer gave the grant to its credited account.</summary>
+    [JsonStringEnumMemberName("given")]
+    Given = 0,
+
+    /// <summary>The transfer spent or reserved a grant of its debited account, or reversed that grant.</summary>
+    [JsonStringEnumMemberName("drawn")]
+    Drawn = 1,
+
+    /// <summary>A refund returned a draw to a grant of its credited account.</summary>
+    [JsonStringEnumMemberName("returned")]
+    Returned = 2,
+
+    /// <summary>The ledger returned the rest of an expired grant to its giver.</summary>
+    [JsonStringEnumMemberName("lapsed")]
+    Lapsed = 3,
+}
