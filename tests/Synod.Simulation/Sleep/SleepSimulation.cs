@@ -96,6 +96,8 @@ internal sealed class SleepSimulation
         run.Heal();
         run.CheckTimedWork();
         run.CheckIdle();
+        run.CheckMissedAlarm();
+        run.Check(run.Chains.Finish);
         var topology = new Topology(run._acceptors, 2, 1, HasRemoteAcceptors: false, SharesIndex: false, run._options);
         return new RunResult(
             options, topology, run._mix, run.World.Steps, run.World.Now, run.Chains.Blocks, run._answers, run.World.Transcript,
@@ -246,12 +248,7 @@ internal sealed class SleepSimulation
 
     private void CheckIdle()
     {
-        // Surplus alarms cause some wakings first.
-        for (var left = 100; left > 0 && (HasAlarms() || _server.Ledgers.Shards.Count() > 2); left--)
-        {
-            Pass(TimeSpan.FromSeconds(10));
-        }
-
+        LetAllSleep();
         var writes = TenantWrites;
         Pass(TimeSpan.FromMinutes(_random.Chance(0.02) ? 60 : 2));
         Ask(
@@ -265,7 +262,29 @@ internal sealed class SleepSimulation
                 return await PayAllAsync(server);
             },
             "A ledger does not wake for a payment.");
-        Check(Chains.Finish);
+    }
+
+    // An acceptor that goes away in a storm mostly keeps an older alarm, which wakes the ledger too. This one has none.
+    private void CheckMissedAlarm()
+    {
+        if (_acceptors > 1 && _random.Chance(0.3))
+        {
+            LetAllSleep();
+            TakeOneAway();
+            Ask(server => server.PayAsync(Watched, seconds: 160), "A ledger does not wake while one acceptor is away.");
+            Pass(TimeSpan.FromSeconds(30));
+            Array.ForEach(Disks, disk => disk.IsLost = false);
+            CheckTimedWork();
+        }
+    }
+
+    // Surplus alarms cause some wakings first.
+    private void LetAllSleep()
+    {
+        for (var left = 100; left > 0 && (HasAlarms() || _server.Ledgers.Shards.Count() > 2); left--)
+        {
+            Pass(TimeSpan.FromSeconds(10));
+        }
     }
 
     private bool HasAlarms() => Plan.Value.Acceptors.Any(
