@@ -47,7 +47,6 @@ public sealed partial class Shard : IShard, ILeadership
         _options = options;
         _log = log;
         _mailbox = new Mailbox(options.MaxWaitingCommands);
-        _deadline = new SubmitDeadline(options.SubmitTimeout, ports.Time, GiveUp);
         _acceptors = new ShardAcceptors(key, ports, options);
 
         // A leader's chain signs its checkpoints. The other chains are given the signatures.
@@ -69,6 +68,7 @@ public sealed partial class Shard : IShard, ILeadership
         Role = identity.Members is not null ? member = new MemberRole(this, parts, proposer)
             : ports.CopiedSignature is not null ? new CopyRole(this, parts)
             : new PaxosRole(this, parts, proposer, pauses);
+        _deadline = new SubmitDeadline(options.SubmitTimeout, ports.Time, Role.Deciders);
     }
 
     /// <summary>The refusal of everything that a read replica cannot do.</summary>
@@ -141,6 +141,7 @@ public sealed partial class Shard : IShard, ILeadership
         await _chain.CloseAsync();
         await (_abandoned?.CloseAsync() ?? default);
         _blocks.Forget();
+        _deadline.ForgetAnswered();
         Role.OnEnded();
         Sleep?.EndOffer();
     }
@@ -221,12 +222,6 @@ public sealed partial class Shard : IShard, ILeadership
         {
             throw new ArgumentException($"{command.GetType().Name} is not for shard {Key}.", nameof(command));
         }
-    }
-
-    private void GiveUp(WaitingCommands submission)
-    {
-        var late = $"The {Role.Deciders} did not decide in time.";
-        submission.GiveUp(new CommandResult.Failed(new UnavailableException(UnavailableReason.NoQuorum, late)), ShardLife.Unknown(late));
     }
 
     async ValueTask<(ulong Slot, Hash256 Hash)> ILeadership.MoveAsync(int revision, int set, CancellationToken cancellationToken)

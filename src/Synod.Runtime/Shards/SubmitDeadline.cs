@@ -3,10 +3,11 @@ namespace Synod.Runtime;
 /// <summary>
 /// Times out submissions that wait too long. They are watched in the order of their arrival, so one timer is enough for all.
 /// </summary>
+/// <remarks>The timer may outlive the shard, so nothing here may keep the state of a sleeping ledger in memory.</remarks>
 /// <param name="limit">How long a submission may wait.</param>
 /// <param name="time">The clock for the time-out.</param>
-/// <param name="giveUp">Fails a submission that has timed out.</param>
-internal sealed class SubmitDeadline(TimeSpan limit, TimeProvider time, Action<WaitingCommands> giveUp)
+/// <param name="deciders">Who decides the shard's blocks, for the message.</param>
+internal sealed class SubmitDeadline(TimeSpan limit, TimeProvider time, string deciders)
 {
     private readonly Lock _lock = new();
 
@@ -33,6 +34,15 @@ internal sealed class SubmitDeadline(TimeSpan limit, TimeProvider time, Action<W
         _ = WatchAsync();
     }
 
+    /// <summary>Lets go of the answered submissions, whose results refer to the shard's state.</summary>
+    public void ForgetAnswered()
+    {
+        lock (_lock)
+        {
+            DropFinished();
+        }
+    }
+
     private async Task WatchAsync()
     {
         while (GiveUpOverdue() is { } untilNext)
@@ -55,13 +65,19 @@ internal sealed class SubmitDeadline(TimeSpan limit, TimeProvider time, Action<W
                     return TimeSpan.FromMilliseconds(Math.Ceiling(left.TotalMilliseconds));
                 }
 
-                giveUp(oldest.WaitingCommands);
+                GiveUp(oldest.WaitingCommands);
                 DropFinished();
             }
 
             _isWatching = false;
             return null;
         }
+    }
+
+    private void GiveUp(WaitingCommands submission)
+    {
+        var late = $"The {deciders} did not decide in time.";
+        submission.GiveUp(new CommandResult.Failed(new UnavailableException(UnavailableReason.NoQuorum, late)), ShardLife.Unknown(late));
     }
 
     private void DropFinished()

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Consensus;
 using Synod.Ledger;
@@ -42,6 +43,21 @@ public sealed class SleepTests : IAsyncLifetime, IAsyncDisposable
         await Simulated.AdvanceAsync(TimeSpan.FromSeconds(1));
         Assert.Equal("synod/0 oldest/0 wide/0 wide/1", Awake(server));
         Assert.True(Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay("first", "world", "a", 1))).IsRepeat);
+    }
+
+    [Fact]
+    public async Task No_timer_keeps_the_state_of_a_sleeping_ledger_in_memory()
+    {
+        var server = await StartWithBankAsync();
+        var state = StateOfBank();
+        await Simulated.AdvanceAsync(Asleep);
+
+        GC.Collect();
+
+        Assert.False(state.IsAlive);
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        WeakReference StateOfBank() => server.Shards.Single(shard => shard.Key.Ledger == Bank).Read(one => new WeakReference(one));
     }
 
     [Fact]
