@@ -58,7 +58,7 @@ internal sealed partial class AuditBooks
                     && (found.Asset is null || (found.Asset == opened.Asset && found.NormalSide == opened.NormalSide))
                     ? null
                     : $"The chart does not allow the account '{opened.Id}'.";
-            case TransactionEntry { Parent: null } made:
+            case TransactionEntry { Parent: null, IsLapse: false } made:
                 return _rules is not [] && made.Transfers.Any(t => !Admits(t.Debit, t.Credit) || !Admits(t.Credit, t.Debit))
                     ? "The chart does not allow one of its transfers."
                     : FaultOfTotal(made);

@@ -38,7 +38,7 @@ internal sealed partial class AuditBooks(ITransactionHistory history)
         var position = Entries++;
         var refunded = entry is ResolutionEntry end ? _reserved.GetValueOrDefault(end.Id)?.Original : null;
         var audited = new AuditedEntry(new EntryReference(position, leaf), entry) { EndsRefundOf = refunded };
-        return history.Add(audited, bytes) ?? FaultOfDeletion(entry) ?? FaultOfTerms(entry, position) ?? entry switch
+        return history.Add(audited, bytes) ?? FaultOfDeletion(entry) ?? FaultOfTerms(entry, position) ?? BookGrants(entry) ?? entry switch
         {
             ShardOpened opened => Begin(opened),
             AccountOpened opened => Open(opened),
@@ -58,7 +58,7 @@ internal sealed partial class AuditBooks(ITransactionHistory history)
                 ? null
                 : $"It states another balance of the account '{stated.Id}' than the entries before it add up to.",
             _ => null,
-        } ?? FaultOfBounds(entry);
+        } ?? FaultOfBounds(entry) ?? FaultOfPermanentMoney(entry);
     }
 
     /// <summary>Compares an account of the executed state with these books. Returns the difference, or null.</summary>
@@ -241,8 +241,8 @@ internal sealed partial class AuditBooks(ITransactionHistory history)
         var isPastOverdraft = entry.Additions?.IsPastOverdraft ?? false;
         foreach (var (debit, credit, _) in transfers)
         {
-            if ((_accounts.GetValueOrDefault(debit)?.Fault(isPastOverdraft)
-                ?? _accounts.GetValueOrDefault(credit)?.Fault(isPastOverdraft)) is { } fault)
+            if ((_accounts.GetValueOrDefault(debit)?.Fault(isPastOverdraft, entry.IsLapse)
+                ?? _accounts.GetValueOrDefault(credit)?.Fault(isPastOverdraft, entry.IsLapse)) is { } fault)
             {
                 return fault;
             }

@@ -30,6 +30,8 @@ internal sealed class AuditedAccount(AccountOpened opened)
 
     public NormalSide NormalSide => opened.NormalSide;
 
+    public bool IsClosed => _status == AccountStatus.Closed;
+
     /// <summary>The lowest and the highest balance that its reservations and holds can lead to.</summary>
     public (BigInteger Lowest, BigInteger Highest) Range
     {
@@ -40,6 +42,9 @@ internal sealed class AuditedAccount(AccountOpened opened)
             return NormalSide == NormalSide.Credit ? (low, high) : (-high, -low);
         }
     }
+
+    /// <summary>True if a balance is within its overdraft.</summary>
+    public bool Allows(BigInteger balance) => _overdraft.Limit is not { } limit || balance >= -(BigInteger)limit.Value;
 
     /// <summary>Adds a hold's amounts, times a sign.</summary>
     /// <param name="sign">1 when it begins, -1 when it ends.</param>
@@ -71,7 +76,8 @@ internal sealed class AuditedAccount(AccountOpened opened)
 
     /// <summary>The rule that the totals break after an entry that has touched them; null for none.</summary>
     /// <param name="isPastOverdraft">True if the entry was posted regardless of overdrafts.</param>
-    public string? Fault(bool isPastOverdraft)
+    /// <param name="isLapse">True for a lapse, which also ignores freezes.</param>
+    public string? Fault(bool isPastOverdraft, bool isLapse)
     {
         var (debits, credits) = (Sums.DebitsPosted + Sums.DebitsPending, Sums.CreditsPosted + Sums.CreditsPending);
         var isInRange = debits + _heldDebits <= Most && credits + _heldCredits <= Most
@@ -88,10 +94,9 @@ internal sealed class AuditedAccount(AccountOpened opened)
         // A leg whose computed amount came to 0 may still end on a closed account.
         var isTouched = _closedWith is { } empty && (Sums != empty || !_heldDebits.IsZero || !_heldCredits.IsZero);
         return isTouched ? $"The account '{opened.Id}' is closed."
-            : balance >= before ? null
+            : balance >= before || isLapse ? null
             : _status == AccountStatus.Frozen ? $"The account '{opened.Id}' is frozen, and its balance falls."
-            : !isPastOverdraft && _overdraft.Limit is { } limit && balance < -(BigInteger)limit.Value
-                ? $"The account '{opened.Id}' passes its overdraft."
+            : !isPastOverdraft && !Allows(balance) ? $"The account '{opened.Id}' passes its overdraft."
             : null;
     }
 }

@@ -313,7 +313,7 @@ public sealed partial class ChainAuditor
 
         foreach (var account in _state.Accounts)
         {
-            if (_books.Compare(account) is { } difference)
+            if ((_books.Compare(account) ?? _books.Compare(account.Id, _state.GrantsOf(account.Id))) is { } difference)
             {
                 throw Fault(null, null, difference);
             }

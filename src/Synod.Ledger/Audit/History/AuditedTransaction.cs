@@ -12,6 +12,7 @@ internal sealed class AuditedTransaction(TransactionId id)
     private Hash256? _undoneBy;
     private bool _isReversed;
     private AuditedRefunds? _refunds;
+    private AuditedDraws? _draws;
     private int _revision;
     private ulong _lastChange;
     private ulong? _lastPart;
@@ -46,7 +47,7 @@ internal sealed class AuditedTransaction(TransactionId id)
     /// <summary>Adds the chain's next entry about the transaction. Returns its fault, or null.</summary>
     public string? Add(EntryRole role, AuditedEntry entry) => entry.Entry switch
     {
-        TransactionEntry reversal when role == EntryRole.Reversal => Reverse(reversal, entry.At.Position),
+        TransactionEntry reversal when role == EntryRole.Reversal => Reverse(reversal, entry.At.Position) ?? UndoDraws(reversal),
         ResolutionEntry end when role == EntryRole.EndOfRefund => EndRefund(end),
         MetadataChanged changed => Change(changed, entry.At.Position),
         TransactionPosted { Additions.Capture: { } capture } when role == EntryRole.Part =>
@@ -85,6 +86,10 @@ internal sealed class AuditedTransaction(TransactionId id)
             : $"Its transfers are not those that '{id}' posted with the sides exchanged.";
     }
 
+    private string? UndoDraws(TransactionEntry reversal) => _draws?.TryUndo(reversal) ?? reversal.Additions?.GrantChanges is null
+        ? null
+        : $"Its grant changes do not undo those of '{id}'.";
+
     private string? EndRefund(ResolutionEntry end)
     {
         _refunds?.End(end);
@@ -112,6 +117,7 @@ internal sealed class AuditedTransaction(TransactionId id)
 
         Creation = entry.At;
         _undoneBy = creation is TransactionPosted ? HashOf(creation.Transfers, exchanged: true) : null;
+        _draws = creation is TransactionPosted ? AuditedDraws.Of(creation, creation.Transfers) : null;
         return creation.Agreement is { } agreement ? Expect(agreement.Attempt) ?? AddFact(entry) : null;
     }
 
@@ -120,6 +126,7 @@ internal sealed class AuditedTransaction(TransactionId id)
         if (resolution is PendingPosted posted)
         {
             _undoneBy = HashOf(posted.Transfers, exchanged: true);
+            _draws = AuditedDraws.Of(posted, posted.Transfers);
         }
 
         return Follow(resolution.Additions?.Capture, entry.At.Position) ?? AddIfAcross(entry);

@@ -13,6 +13,7 @@ internal sealed class TestShard
     private readonly Dictionary<AccountId, Metadata?> _newestMetadata = [];
     private readonly Dictionary<TransactionId, AbortedAttempt> _aborts = [];
     private readonly ShardState _replica;
+    private readonly Random _random = new(1);
     private byte _salt;
 
     public TestShard(
@@ -29,7 +30,11 @@ internal sealed class TestShard
 
     public ShardState State { get; }
 
-    public BlockDraft Draft { get; private set; }
+    public BlockDraft Draft
+    {
+        get;
+        private set => (field = value).Entropy = _random.NextBytes;
+    }
 
     public List<byte[]> Blocks { get; } = [];
 

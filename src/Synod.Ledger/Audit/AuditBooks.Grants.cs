@@ -1,0 +1,214 @@
+using System.Numerics;
+
+namespace Synod.Ledger;
+
+/// <content>Credits that expire. The records of a refund are checked against its original in <see cref="AuditedDraws"/>.</content>
+internal sealed partial class AuditBooks
+{
+    private readonly Dictionary<AccountId, List<AuditedGrant>> _grants = [];
+    private readonly Dictionary<AccountId, BigInteger> _given = [];
+
+    // The draws that each open reservation still has.
+    private readonly Dictionary<TransactionId, List<GrantChange>> _draws = [];
+
+    // The accounts of which the current entry takes permanent money.
+    private readonly HashSet<AccountId> _takenFrom = [];
+
+    /// <summary>Compares an account's grants in the executed state with these books. Returns the difference, or null.</summary>
+    public string? Compare(AccountId holder, IReadOnlyList<Grant> grants) => grants
+        .Select(one => (one.Transaction, one.ExpiresAt, one.Giver, (BigInteger)one.Left.Value, (BigInteger)one.Reserved.Value))
+        .SequenceEqual(GrantsOf(holder).Select(one => (one.Transaction, one.Expiry, one.Giver, one.Left, one.Reserved)))
+        ? null
+        : $"The entries of the account '{holder}' do not add up to its grants.";
+
+    /// <summary>Books an entry's effect on grants, before its effect on the totals. Returns its fault, or null.</summary>
+    private string? BookGrants(Entry entry)
+    {
+        _takenFrom.Clear();
+        IReadOnlyList<GrantChange> stated = entry.Additions?.GrantChanges ?? (IReadOnlyList<GrantChange>)[];
+        return _grants.Count == 0 && stated.Count == 0 ? null : entry switch
+        {
+            TransactionPosted { Additions.Capture: { } capture } part => Spend(capture.Reservation, part.Transfers, stated, null),
+            ResolutionEntry end => Spend(end.Id, (end as PendingPosted)?.Transfers, stated, end.EffectiveAt),
+            TransactionPosted { IsLapse: true } lapse => Lapse(lapse, stated[0]),
+            TransactionEntry { Original: null } made => FaultOfDue(made.Transfers, made.Timestamp) ?? Pay(made, stated),
+            TransactionEntry refund => FaultOfDue(refund.Transfers, refund.Timestamp) ?? Undo(refund, refund.Transfers, stated),
+            TransactionPrepared leg => FaultOfDue(leg.Transfers, leg.Timestamp) ?? Undo(leg, leg.Transfers, stated),
+            AccountChanged { Status: AccountStatus.Closed, Id: var id } when _grants.ContainsKey(id) || _given.GetValueOrDefault(id) > 0 =>
+                $"It closes the account '{id}', which has grants or gave some.",
+            _ => null,
+        };
+    }
+
+    /// <summary>Checks an entry after it is booked: grants do not count towards the overdraft of permanent money.</summary>
+    private string? FaultOfPermanentMoney(Entry entry) =>
+        _takenFrom.Count == 0 || entry.Additions?.IsPastOverdraft == true ? null : _takenFrom.Where(LacksPermanentMoney)
+            .Select(id => $"The permanent money of the account '{id}' passes its overdraft.").FirstOrDefault();
+
+    private bool LacksPermanentMoney(AccountId id) => _grants.TryGetValue(id, out var grants)
+        && !_accounts[id].Allows(grants.Aggregate(_accounts[id].Range.Lowest, (rest, grant) => rest - grant.Left));
+
+    private string? FaultOfDue(TransferList transfers, Timestamp time) => transfers
+        .Where(transfer => !transfer.Amount.IsZero && GrantsOf(transfer.Debit).Any(grant => grant.Expiry <= time && grant.Left > 0))
+        .Select(transfer => $"It debits the account '{transfer.Debit}' before an expired grant of it has lapsed.")
+        .FirstOrDefault();
+
+    private string? Pay(TransactionEntry entry, IReadOnlyList<GrantChange> stated)
+    {
+        var (expected, expiries) = (new List<GrantChange>(), stated.Where(c => c.Kind == GrantChangeKind.Given).ToLookup(c => c.Transfer));
+        for (var i = 0; i < entry.Transfers.Count; i++)
+        {
+            var (debit, credit, amount) = entry.Transfers[i];
+            var rest = amount.Value;
+            while (rest > 0 && GrantsOf(debit).FirstOrDefault(grant => grant.Left > 0) is { } first)
+            {
+                var part = (UInt128)BigInteger.Min(rest, first.Left);
+                expected.Add(new GrantChange(i, GrantChangeKind.Drawn, first.Transaction, first.Expiry, first.Giver, new Amount(part)));
+                Move(debit, expected[^1], left: -1, reserved: entry is TransactionReserved ? 1 : 0);
+                rest -= part;
+            }
+
+            if (rest > 0)
+            {
+                _takenFrom.Add(debit);
+            }
+
+            foreach (var given in expiries[i].Take(1))
+            {
+                if (entry is TransactionReserved || given.ExpiresAt <= entry.Timestamp || !MayHold(credit, debit))
+                {
+                    return $"Its transfer {i} cannot be a grant.";
+                }
+
+                expected.Add(new GrantChange(i, GrantChangeKind.Given, entry.Id, given.ExpiresAt, debit, amount));
+                Move(credit, expected[^1], left: 1, reserved: 0);
+            }
+        }
+
+        if (entry is TransactionReserved && expected.Count > 0)
+        {
+            _draws[entry.Id] = expected;
+        }
+
+        return expected.DistinctBy(change => change.Kind).Count() > 1 ? "It gives a grant, and also draws." : Differ(expected, stated);
+    }
+
+    private string? Undo(Entry entry, TransferList transfers, IReadOnlyList<GrantChange> stated)
+    {
+        var reversed = stated.Where(change => change.Kind == GrantChangeKind.Drawn).Select(change => change.Transfer).ToHashSet();
+        _takenFrom.UnionWith(transfers.Where((transfer, i) => !transfer.Amount.IsZero && !reversed.Contains(i)).Select(t => t.Debit));
+        foreach (var change in stated)
+        {
+            var (debit, credit, _) = transfers[change.Transfer];
+            if (change.Kind == GrantChangeKind.Returned && MayHold(credit, change.Giver))
+            {
+                Move(credit, change, left: 1, reserved: 0).Returned(entry.EffectiveAt);
+            }
+            else if (change.Kind != GrantChangeKind.Drawn || Move(debit, change, left: -1, reserved: 0).Left < 0)
+            {
+                return $"Its transfer {change.Transfer} cannot change the grant '{change.Transaction}' like that.";
+            }
+        }
+
+        return null;
+    }
+
+    private string? Spend(TransactionId id, TransferList? posted, IReadOnlyList<GrantChange> stated, Timestamp? releasedAt)
+    {
+        if (!_reserved.TryGetValue(id, out var reservation) || !_draws.Remove(id, out var draws))
+        {
+            return Differ([], stated);
+        }
+
+        var (spent, kept) = (new List<GrantChange>(), new List<GrantChange>());
+        foreach (var ofTransfer in draws.GroupBy(draw => draw.Transfer))
+        {
+            var rest = posted?.ElementAtOrDefault(ofTransfer.Key).Amount.Value ?? 0;
+            foreach (var draw in ofTransfer)
+            {
+                var part = UInt128.Min(rest, draw.Amount.Value);
+                spent.Add(draw with { Amount = new Amount(part) });
+                kept.Add(draw with { Amount = new Amount(draw.Amount.Value - part) });
+                rest -= part;
+            }
+        }
+
+        spent.RemoveAll(draw => draw.Amount.IsZero);
+        kept.RemoveAll(draw => draw.Amount.IsZero);
+        spent.ForEach(draw => Move(reservation.Transfers[draw.Transfer].Debit, draw, left: 0, reserved: -1));
+        if (releasedAt is { } date)
+        {
+            kept.ForEach(draw => Move(reservation.Transfers[draw.Transfer].Debit, draw, left: 1, reserved: -1).Returned(date));
+        }
+        else if (kept.Count > 0)
+        {
+            _draws.Add(id, kept);
+        }
+
+        return Differ(spent, stated);
+    }
+
+    private string? Lapse(TransactionPosted lapse, GrantChange change)
+    {
+        var holder = lapse.Transfers[0].Debit;
+        var grant = Move(holder, change, left: -1, reserved: 0);
+        var date = new[] { grant.Expiry, grant.LastReturn, _closedBefore }.Max();
+        grant.LastReturn = default;
+        return grant.Left == 0 && grant.Expiry <= lapse.Timestamp && lapse.EffectiveAt == date
+            && lapse.Transfers.SequenceEqual([new Transfer(holder, grant.Giver, change.Amount)])
+            ? null
+            : $"It is not the rest of the grant '{grant.Transaction}', returned to its giver after the expiry, and dated {date}.";
+    }
+
+    private bool MayHold(AccountId holder, AccountId giver) =>
+        _accounts.GetValueOrDefault(holder)?.NormalSide == NormalSide.Credit && _accounts.GetValueOrDefault(giver)?.IsClosed == false;
+
+    /// <summary>An account's grants in the order of drawing.</summary>
+    private IEnumerable<AuditedGrant> GrantsOf(AccountId holder) => !_grants.TryGetValue(holder, out var grants) ? [] : grants
+        .OrderBy(grant => grant.Expiry)
+        .ThenBy(grant => grant.Transaction.Value, StringComparer.Ordinal)
+        .ThenBy(grant => grant.Giver.Value, StringComparer.Ordinal);
+
+    /// <summary>Adds a change's amount, times a sign for each, to the amounts of its grant.</summary>
+    private AuditedGrant Move(AccountId holder, GrantChange change, int left, int reserved)
+    {
+        var grants = _grants.GetValueOrDefault(holder) ?? (_grants[holder] = []);
+        var grant = grants.Find(one => (one.Transaction, one.Expiry, one.Giver) == (change.Transaction, change.ExpiresAt, change.Giver));
+        if (grant is null)
+        {
+            grants.Add(grant = new AuditedGrant(change.Transaction, change.ExpiresAt, change.Giver));
+        }
+
+        BigInteger amount = change.Amount.Value;
+        grant.Left += left * amount;
+        grant.Reserved += reserved * amount;
+        _given[change.Giver] = _given.GetValueOrDefault(change.Giver) + ((left + reserved) * amount);
+        if (grant.Left == 0 && grant.Reserved == 0 && grants.Remove(grant) && grants.Count == 0)
+        {
+            _grants.Remove(holder);
+        }
+
+        return grant;
+    }
+
+    private static string? Differ(List<GrantChange> expected, IReadOnlyList<GrantChange> stated) =>
+        expected.SequenceEqual(stated) ? null : "Its grant changes are not those that the rules for drawing lead to.";
+
+    private sealed class AuditedGrant(TransactionId transaction, Timestamp expiry, AccountId giver)
+    {
+        public TransactionId Transaction => transaction;
+
+        public Timestamp Expiry => expiry;
+
+        public AccountId Giver => giver;
+
+        public BigInteger Left { get; set; }
+
+        public BigInteger Reserved { get; set; }
+
+        /// <summary>The latest date of a refund or release to it since its last lapse.</summary>
+        public Timestamp LastReturn { get; set; }
+
+        public void Returned(Timestamp date) => LastReturn = date > LastReturn ? date : LastReturn;
+    }
+}

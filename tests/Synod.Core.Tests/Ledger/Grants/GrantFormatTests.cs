@@ -1,0 +1,100 @@
+using System.Security.Cryptography;
+using static Synod.Ledger.Tests.Wallets;
+
+namespace Synod.Ledger.Tests;
+
+/// <summary>Grants in entries, snapshots and receipts.</summary>
+public class GrantFormatTests
+{
+    // A payment "p" of 5 from "a" to "b" at time 1, and the flags of addition 16384.
+    private const string Payment = "0203" + "0000000000000001" + "0170" + "0001" + "0161" + "0162" + "0105" + "0000" + "00" + "00" + "8040";
+
+    // The grant "g" that expires at time 9, given by "c".
+    private const string OfGrant = "0167" + "0000000000000009" + "0163";
+
+    [Fact]
+    public void Grant_changes_have_the_documented_bytes()
+    {
+        var entry = new TransactionPosted(new(1), Make.Id("p"), new TransferList([Make.Move("a", "b", 5)]), default, null, null)
+        {
+            Additions = new() { GrantChanges = new([new(0, GrantChangeKind.Drawn, Make.Id("g"), new(9), Make.Account("c"), new(3))]) },
+        };
+        var bytes = Convert.FromHexString(Payment + "0001" + "0000" + "01" + OfGrant + "0103");
+
+        Assert.Equal(bytes, EntryCodec.Encode(entry));
+        Assert.Equal(entry, EntryCodec.Decode(bytes));
+        Assert.All(bytes, (_, end) => Assert.Throws<FormatException>(() => EntryCodec.Decode(bytes.AsMemory(0, end))));
+        Assert.Throws<ArgumentException>(() => EntryCodec.Encode(new PendingVoided(new(1), entry.Id) { Additions = entry.Additions }));
+    }
+
+    [Theory]
+    [InlineData("0000", "are none")]
+    [InlineData("0001" + "0000" + "04" + OfGrant + "0103", "of no kind")]
+    [InlineData("0001" + "0000" + "01" + OfGrant + "00", "of no amount")]
+    [InlineData("0001" + "0001" + "01" + OfGrant + "0103", "of no transfer")]
+    [InlineData("0002" + "0001" + "01" + OfGrant + "0103" + "0000" + "01" + OfGrant + "0103", "out of order")]
+    [InlineData("0001" + "0000" + "01" + "0120" + "0000000000000009" + "0163" + "0103", "not a transaction id")]
+    [InlineData("0001" + "0000" + "01" + "0167" + "0000000000000009" + "00" + "0103", "not an account id")]
+    public void Malformed_grant_changes_are_refused(string changes, string says) => Assert.Contains(
+        says, Assert.Throws<FormatException>(() => EntryCodec.Decode(Convert.FromHexString(Payment + changes))).Message,
+        StringComparison.Ordinal);
+
+    [Fact]
+    public void Only_grants_raise_the_versions_of_store_and_snapshot()
+    {
+        var shard = Open().Have(Give("A", 30, until: 100) with { Bounds = [new(Make.Account("ada"), AtMost: Make.Units(30))] }).Next(3);
+        Assert.Equal((6, 10), (StoreFormats.OfBlock(shard.Blocks[^1]), SnapshotCodec.Encode(shard.State)[0]));
+
+        shard.Have(Pay("all", 30)).Next(4).Have(TopUp("plain", 1)).Commit();
+
+        Assert.Equal((1, 1), (StoreFormats.OfBlock(shard.Blocks[^1]), SnapshotCodec.Encode(shard.State)[0]));
+        Assert.Equal((false, null), (shard.State.HasGrants, shard.State.NextExpiry));
+    }
+
+    [Fact]
+    public void A_state_goes_on_from_its_snapshot_with_its_draws_and_the_dates_of_its_lapses()
+    {
+        var shard = WithEverything();
+        var restored = SnapshotCodec.Decode(SnapshotCodec.Encode(shard.State));
+        Assert.Equal(shard.State.NextExpiry, restored.NextExpiry);
+
+        Assert.Equal("Lapsed A 10 at 150", shard.Next(160).Lapses());
+        Assert.Equal("Drawn A 20, Drawn B 1", shard.ChangesOf(Make.PostIt("job", 21)));
+        shard.Commit();
+        restored.Commit(restored.Replay(BlockCodec.Decode(shard.Blocks[^1])));
+
+        Assert.Equal(SnapshotCodec.Encode(shard.State), SnapshotCodec.Encode(restored));
+    }
+
+    [Fact]
+    public void A_snapshot_with_a_changed_byte_is_refused_or_is_read_as_it_stands()
+    {
+        var snapshot = SnapshotCodec.Encode(WithEverything().State);
+        var reasons = new List<string>();
+        for (var at = 0; at < snapshot.Length - SHA256.HashSizeInBytes; at++)
+        {
+            var changed = snapshot.ToArray();
+            changed[at] ^= 1;
+            SHA256.HashData(changed.AsSpan(..^SHA256.HashSizeInBytes), changed.AsSpan(^SHA256.HashSizeInBytes..));
+            try
+            {
+                Assert.Equal(changed, SnapshotCodec.Encode(SnapshotCodec.Decode(changed)));
+            }
+            catch (FormatException e)
+            {
+                reasons.Add(e.Message);
+            }
+        }
+
+        Assert.All(
+            ["do not add up to their reserved amounts", "or of no giver", "or does not exist"],
+            says => Assert.Contains(reasons, reason => reason.Contains(says, StringComparison.Ordinal)));
+    }
+
+    private static TestShard WithEverything()
+    {
+        var shard = Open().Have(Give("A", 30, until: 100), Give("B", 20, until: 300), Give("C", 1, until: 400, to: "bob"));
+        shard.Have(Pay("order", 10), Hold("job", 25)).Next(150).Have(Refund("back", "order")).Commit();
+        return shard;
+    }
+}

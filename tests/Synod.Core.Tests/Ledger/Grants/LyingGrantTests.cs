@@ -1,0 +1,88 @@
+using static Synod.Ledger.Tests.Wallets;
+
+namespace Synod.Ledger.Tests;
+
+/// <summary>Entries that lie about grants. Replay and the auditor's own books must each find the lie.</summary>
+public class LyingGrantTests
+{
+    private static readonly GrantChange OfA = new(0, GrantChangeKind.Drawn, Make.Id("A"), Make.At(100), Make.Account("promo"), new(10));
+    private static readonly GrantChange OfB = OfA with { Transaction = Make.Id("B"), ExpiresAt = Make.At(300) };
+    private static readonly GrantChange Lapsed = OfA with { Kind = GrantChangeKind.Lapsed };
+    private static readonly GrantChange Given = OfA with { Kind = GrantChangeKind.Given, Transaction = Make.Id("t") };
+    private static readonly Transfer Payment = Make.Move("ada", "sales", 10);
+    private static readonly Transfer Rest = Make.Move("ada", "promo", 10);
+
+    // Ada has 10 left of A, 10 reserved, and 10 spent. She also has B, and no permanent money.
+    private readonly TestShard _shard = Open().Have(TopUp("top-up", 5), Pay("cash", 5)).Have(
+        Give("A", 30, until: 100), Give("B", 20, until: 300), Pay("order", 10), Hold("job", 10)).Next(3);
+
+    private static readonly Dictionary<string, Entry> Lies = new()
+    {
+        ["a payment without its draw"] = Posted(50, Payment),
+        ["a draw from the later grant"] = Posted(50, Payment, OfB),
+        ["a draw at the expiry"] = Posted(100, Payment, OfA),
+        ["a debit before the lapse"] = Posted(100, Payment, OfB),
+        ["an early lapse"] = Lapse(99, Rest, Lapsed, date: 99),
+        ["a lapse of a part"] = Lapse(100, Rest with { Amount = new(9) }, Lapsed with { Amount = new(9) }),
+        ["a lapse of reserved credit"] = Lapse(100, Rest with { Amount = new(20) }, Lapsed with { Amount = new(20) }),
+        ["a lapse to another account"] = Lapse(100, Payment, Lapsed),
+        ["a lapse with a late date"] = Lapse(150, Rest, Lapsed, date: 150),
+        ["an expired grant"] = Posted(100, Make.Move("promo", "bob", 10), Given),
+        ["a posting without its draw"] = new PendingPosted(Make.At(50), Make.Id("job"), new TransferList([Payment])),
+        ["a top-up refunded from a grant"] = Posted(50, Make.Move("ada", "bank", 5)) with { Reverses = Make.Id("top-up") },
+    };
+
+    public static TheoryData<string> Names => [.. Lies.Keys];
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void Replay_and_the_auditor_refuse(string lie)
+    {
+        Assert.NotNull(ReplayFaultOf(Lies[lie]));
+        Assert.NotNull(AuditFaultOf(Lies[lie]));
+    }
+
+    [Fact]
+    public void The_true_entries_pass_both() => Assert.All(
+        [Posted(50, Payment, OfA), Lapse(150, Rest, Lapsed), RefundOfOrder(OfA with { Kind = GrantChangeKind.Returned })],
+        entry => Assert.Equal((null, null), (ReplayFaultOf(entry), AuditFaultOf(entry))));
+
+    [Fact]
+    public void Only_the_auditor_sees_that_a_refund_returns_to_the_wrong_grant_or_to_none() => Assert.All(
+        [RefundOfOrder(), RefundOfOrder(OfB with { Kind = GrantChangeKind.Returned })],
+        lie => Assert.Equal((null, "Its grant changes do not undo those of 'order'."), (ReplayFaultOf(lie), AuditFaultOf(lie))));
+
+    private static TransactionPosted Posted(long second, Transfer transfer, params GrantChange[] changes) =>
+        new(Make.At(second), Make.Id("t"), new TransferList([transfer]), default, null, null)
+        {
+            Additions = changes.Length == 0 ? null : new() { GrantChanges = new(changes) },
+        };
+
+    private static TransactionPosted Lapse(long second, Transfer transfer, GrantChange change, long date = 100) =>
+        Posted(second, transfer) with
+        {
+            Reference = Reference.Parse("lapse of A"),
+            Additions = new() { EffectiveAt = Make.At(date), GrantChanges = new([change]) },
+        };
+
+    private static TransactionPosted RefundOfOrder(params GrantChange[] changes) =>
+        Posted(50, Make.Move("sales", "ada", 10), changes) with { Reverses = Make.Id("order") };
+
+    private string? ReplayFaultOf(Entry entry)
+    {
+        var head = _shard.State.Head!;
+        var header = head with { Height = head.Height + 1, Previous = head.Hash(), Timestamp = entry.Timestamp };
+        var block = BlockCodec.Decode(BlockCodec.Encode(new Block(header, [EntryCodec.Encode(entry)], [entry], [])));
+        var fault = Record.Exception(() => BlockReplay.HeaderOf(_shard.State, block));
+        return fault is null ? null : Assert.IsType<BlockRefusedException>(fault).Reason;
+    }
+
+    private string? AuditFaultOf(Entry last) => Assert.Single(
+        new ITransactionHistory[] { new RememberedTransactions(), new SortedTransactions(() => new MemoryStream()) }.Select(history =>
+        {
+            var books = new AuditBooks(history);
+            return _shard.Blocks.SelectMany(block => BlockCodec.Decode(block).Entries).Append(last)
+                .Select(entry => books.Add(entry, default, EntryCodec.Encode(entry))).FirstOrDefault(fault => fault is not null)
+                ?? history.FindFault()?.Reason;
+        }).Distinct());
+}
