@@ -59,13 +59,6 @@ internal sealed class BenchSilo : IAsyncDisposable
             ? at
             : null;
 
-    /// <summary>The height from which it last began to lead a shard, and the height that its recovery started from.</summary>
-    public (int Height, int Known) Recovery(string shard)
-    {
-        var words = Program.Lines.Last(line => line.Contains($"Leads {shard} ", StringComparison.Ordinal)).Split(" block ")[1].Split(' ');
-        return (int.Parse(words[0], CultureInfo.InvariantCulture), int.Parse(words[2], CultureInfo.InvariantCulture));
-    }
-
     public ValueTask DisposeAsync() => Program.DisposeAsync();
 
     private static string FreePort()

@@ -76,13 +76,11 @@ internal sealed class BlobsBench(BenchCluster cluster, HttpClient http, TextWrit
         await Task.WhenAll(cluster.Silos.Select(silo => silo.StartAgainAsync(stop)));
         await PayAsync(++_payments);
         var (took, cpu) = (Stopwatch.GetElapsedTime(start), cluster.Silos.Sum(silo => silo.Program.Usage().Cpu.TotalSeconds));
-        var (height, snapshot) = cluster.LeaderOf($"{Ledger}/0").Recovery($"{Ledger}/0");
 
         // The first read of a kind also compiles its code, so each is made twice.
         var receipts = await TimeAsync(n => $"/transactions/{_mix.IdOf((50_000 * n) + number):x32}/receipt");
         var pages = await TimeAsync(n => $"/accounts/{_mix.Accounts.Names[(500 * n) + number + 2]}/entries?limit=100");
-        return $"the first payment after {took.TotalSeconds:0.0} s and {cpu:0.0} s of the silos' processor time, "
-            + $"with {height - snapshot} of {height} blocks replayed; "
+        return $"the first payment after {took.TotalSeconds:0.0} s and {cpu:0.0} s of the silos' processor time; "
             + $"two old receipts in {receipts}; two pages of statements in {pages}";
     }
 
