@@ -17,15 +17,19 @@ await Promise.all(drivers.map(driver => driver.connect({ servers: ['http://127.0
 
 // The reasons of refusals are not compared: a file may have several faults.
 function verdictOf({ result, error }) {
-  return result ? JSON.stringify([result.origin, result.index, result.legs, result.signers ?? [], result.witnesses])
-    : error === 'proof' ? REFUSED : `crashed: ${error}`;
+  if (!result) {
+    return error === 'proof' ? REFUSED : `crashed: ${error}`;
+  }
+
+  const changes = result.entry?.grantChanges?.map(one => [one.transfer, one.kind, one.transaction, one.expiresAt, one.giver, one.amount]);
+  return JSON.stringify([result.origin, result.index, result.legs, result.signers ?? [], result.witnesses, result.postings, changes]);
 }
 
 /** Returns whether the case holds. Fails unless all verifiers agree. */
-async function judge({ name, file, keys, reordered = keys.toReversed(), policy }) {
+async function judge({ name, call = 'verifyReceipt', file, keys, reordered = keys.toReversed(), policy }) {
   const orders = keys.length > 1 ? [keys, reordered] : [keys];
   const answers = await Promise.all(drivers.flatMap(driver => orders.map(async files =>
-    ({ by: driver.name, ...await driver.call('verifyReceipt', file, files, { policy }) }))));
+    ({ by: driver.name, ...await driver.call(call, file, files, { policy }) }))));
   if (new Set(answers.map(verdictOf)).size > 1) {
     const verdicts = answers.map(answer => `${answer.by}: ${verdictOf(answer)} ${answer.message ?? ''}`);
     assert.fail([name, ...verdicts, JSON.stringify({ file, orders, policy }).slice(0, 20_000)].join('\n'));

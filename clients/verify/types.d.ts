@@ -2,6 +2,16 @@
 
 export interface Transfer { debit: string; credit: string; amount: bigint }
 
+/** The effect of the transfer with this number, from 0, on a grant. `transaction` gave the grant, and debited `giver`. */
+export interface GrantChange {
+  transfer: number;
+  kind: 'given' | 'drawn' | 'returned' | 'lapsed';
+  transaction: string;
+  expiresAt: bigint;
+  giver: string;
+  amount: bigint;
+}
+
 /** The fields of accounts, transactions and balances. An entry has those of its kind (docs/reference/formats.md, "Entry"). */
 export interface Entry {
   kind: number;
@@ -15,6 +25,7 @@ export interface Entry {
   postAt?: bigint;
   total?: bigint;
   bounds?: { account: string; atLeast: bigint | null; atMost: bigint | null }[];
+  grantChanges?: GrantChange[];
   reverses?: string;
   isPastOverdraft?: true;
   capture?: { reservation: string; isLast: boolean };

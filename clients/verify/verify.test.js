@@ -191,9 +191,7 @@ test('an entry with an unknown addition is refused, also one that has no bytes',
   const [, ...body] = Buffer.from(parts['payment on one shard'].text[1].slice('extra '.length), 'base64');
   const withTotalAnd = bit => Uint8Array.of(2, ...body, 0x80, 0x10 | bit, 1, 7);
   assert.equal(decodeEntry(withTotalAnd(0)).total, 7n);
-  for (const bit of [0x40, 0x80]) {
-    assert.throws(() => decodeEntry(withTotalAnd(bit)), /an addition that is not known here/);
-  }
+  assert.throws(() => decodeEntry(withTotalAnd(0x80)), /an addition that is not known here/);
 });
 
 test('the steps of a deletion are read', async () => {

@@ -35,6 +35,7 @@ internal sealed class Calls(SynodClient client, LedgerName ledger)
             "keyChanges" => await client.ReadKeyChangesAsync(ledger),
             "verifyWebhook" => SynodWebhook.Verify(second.As<Dictionary<string, string>>(), first.As<string>(), third.As<string[]>()),
             "verifyReceipt" => VerifyReceipt(Encoding.UTF8.GetBytes(first.As<string>()), KeysOf(second), third),
+            "verifyStatement" => VerifyStatement(Encoding.UTF8.GetBytes(first.As<string>()), KeysOf(second), PolicyOf(third)),
             "verifyCheckpoint" => VerifyCheckpoint(first.As<string>(), TrustedKeys.Parse(second.As<string>())),
             "pay" => await PayAsync(first.As<string>(), second.As<int>(), third.As<int>()),
             _ => throw new NotSupportedException(call),
@@ -48,6 +49,9 @@ internal sealed class Calls(SynodClient client, LedgerName ledger)
         return json;
     }
 
+    private static object Flat(GrantChange one) =>
+        new { one.Transfer, one.Kind, one.Transaction, expiresAt = $"{one.ExpiresAt.Microseconds}", one.Giver, one.Amount };
+
     private static TransactionQuery QueryOf(JsonNode? json) => new()
     {
         Ids = json.Get<TransactionId[]?>("id"),
@@ -60,9 +64,11 @@ internal sealed class Calls(SynodClient client, LedgerName ledger)
         ? TrustedKeys.ParseAll(files.As<string[]>().Select((text, i) => ($"File {i + 1}", text)))
         : TrustedKeys.Parse(files.As<string>());
 
+    private static WitnessPolicy? PolicyOf(JsonNode? json) => json?["policy"] is { } text ? WitnessPolicy.Parse(text.As<string>()) : null;
+
     private static object VerifyReceipt(byte[] file, IReadOnlyList<VerifierKey> keys, JsonNode? expected)
     {
-        var policy = expected?["policy"] is { } text ? WitnessPolicy.Parse(text.As<string>()) : null;
+        var policy = PolicyOf(expected);
         var receipt = expected?["ledger"] is null
             ? LedgerReceipt.Verify(file, keys, policy)
             : TransactionReceipt.Verify(
@@ -70,7 +76,14 @@ internal sealed class Calls(SynodClient client, LedgerName ledger)
                 ReceiptSubject.Latest).Proven;
         var (proof, transfers) = (receipt.Subject.Proof, (receipt.Subject.Entry as TransactionEntry)?.Transfers.ToArray());
         var witnesses = proof.Witnesses.Select(one => $"{one.Name} {one.Time.ToUnixTimeSeconds()}");
-        return new { proof.Checkpoint.Origin, proof.Index, proof.Signers, witnesses, legs = receipt.Legs.Count, entry = new { transfers } };
+        var entry = new { transfers, grantChanges = receipt.Subject.Entry.Additions?.GrantChanges?.Select(Flat) };
+        return new { proof.Checkpoint.Origin, proof.Index, proof.Signers, witnesses, legs = receipt.Legs.Count, entry };
+    }
+
+    private static object VerifyStatement(byte[] file, IReadOnlyList<VerifierKey> keys, WitnessPolicy? policy)
+    {
+        var (_, postings, end) = LedgerStatement.Verify(file, keys, policy);
+        return new { end.Proof.Checkpoint.Origin, end.Proof.Index, postings = postings.Select(one => $"{one.Debits} {one.Credits}") };
     }
 
     private static bool VerifyCheckpoint(string note, IReadOnlyList<VerifierKey> keys)

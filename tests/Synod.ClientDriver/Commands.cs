@@ -23,6 +23,7 @@ internal static class Commands
         Reference = json.Get<Reference>("reference"),
         Pending = json?["timeout"] is null ? null : new PendingTerms(json.Get<long>("timeout")),
         EffectiveAt = json.Get<DateTimeOffset?>("effectiveAt") is { } time ? Timestamp.From(time) : null,
+        Expiries = ExpiriesOf(json!["transfers"]!.AsArray()),
     };
 
     public static CapturePending Capture(JsonNode? reservation, JsonNode? json) =>
@@ -39,4 +40,12 @@ internal static class Commands
         ("void", var json) => new VoidPending(json.Get<TransactionId>("transaction")),
         var (_, json) => Reverse(json!["transaction"], json),
     };
+
+    private static ValueList<TransferExpiry>? ExpiriesOf(JsonArray transfers)
+    {
+        var expiries = transfers.Index().Where(transfer => transfer.Item?["expiresAt"] is not null)
+            .Select(transfer => new TransferExpiry(transfer.Index, Timestamp.From(transfer.Item.Get<DateTimeOffset>("expiresAt"))))
+            .ToArray();
+        return expiries.Length == 0 ? null : new ValueList<TransferExpiry>(expiries);
+    }
 }

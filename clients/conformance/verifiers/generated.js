@@ -1,6 +1,7 @@
-// Seeded cases: histories of keys with forged changes, and mutations of receipts, files of keys and policies.
+// Seeded cases: histories of keys with forged changes, and mutations of receipts, grant changes, files of keys and policies.
 
 import { witnessCases } from '../witnesses.js';
+import { encodeChanges, HISTORY, ODD_FIELDS, statementOf } from './grants.js';
 import { A, B, C, change, consortium, D, FIRST, golden, keyLine, OTHER_SHARD, receipt, SECOND, sha256, THIRD } from './signing.js';
 
 const [KEYS, ORIGINS] = [[A, B, C, D], [FIRST, SECOND, THIRD, OTHER_SHARD]];
@@ -8,6 +9,7 @@ const CHARACTERS = [...' \t\n\r\v\f\0\x1b\x1c\x7f\x85\xa0\u180e\u2003\u200b\u202
 const NUMBERS = ['0', '1', '2', '01', '-1', '+1', '1.0', '1_0', '24', '60', '65537', '4294967297', '18446744073709551615', `${2n ** 64n}`];
 const BUNDLES = ['receipts.json', 'metadata.json'].map(golden);
 const WITNESSED = witnessCases.filter(one => one.policy && !one.refused);
+const KINDS = [history, history, history, witnessed, witnessed, bundle, members, grants, grants];
 
 class Random {
   #state;
@@ -29,11 +31,11 @@ class Random {
 /** A case, with its files of keys in a second order. */
 export function generate(seed) {
   const random = new Random(seed);
-  const { file, keys, policy } = random.pick([history, history, history, witnessed, witnessed, bundle, members])(random);
+  const { call, file, keys, policy } = random.pick(KINDS)(random);
   const sometimes = (count, text) => random.oneIn(count) ? mutate(random, text) : text;
   const files = keys.map(text => sometimes(4 * keys.length, text));
   const name = `seed ${seed}`;
-  return { name, file: sometimes(4, file), keys: files, reordered: random.shuffle(files), policy: policy && sometimes(2, policy) };
+  return { name, call, file: sometimes(4, file), keys: files, reordered: random.shuffle(files), policy: policy && sometimes(2, policy) };
 }
 
 // A chain with changes of key and setbacks, and further changes that any of its keys may have signed.
@@ -85,6 +87,25 @@ function members(random) {
   const signers = [list, { ...list, voters: [A, B, C] }, { ...list, voters: splice(random, KEYS, [A, { ...D, hasHighS: true }]) }, old];
   const keys = random.oneIn(2) ? [keyLine(FIRST, list)] : [keyLine(FIRST, old), change(FIRST, 3, old, list)];
   return { file: receipt(FIRST, 3 + random.below(2), random.shuffle(signers).slice(0, 1 + random.below(2))), keys };
+}
+
+// The grant changes of one entry are mutated before the tree is signed, so that they reach the decoders.
+function grants(random) {
+  const at = random.below(HISTORY.length);
+  const { changes } = HISTORY[at];
+  const [which, field] = [random.below(changes.length), random.pick(Object.keys(ODD_FIELDS))];
+  const bytes = [...encodeChanges(changes)];
+  const parts = statementOf(at, random.pick([
+    () => bytes,
+    () => encodeChanges(changes.with(which, { ...changes[which], [field]: random.pick(ODD_FIELDS[field]) })),
+    () => encodeChanges(splice(random, random.shuffle(changes), HISTORY.flatMap(entry => entry.changes))),
+    () => splice(random, bytes, [0, 1, 2, 4, 17, 0x20, 0x61, 0xff]),
+    () => bytes.map(byte => random.oneIn(bytes.length) ? byte ^ (1 << random.below(8)) : byte),
+  ])());
+  const keys = [keyLine(FIRST, A)];
+  return random.oneIn(3)
+    ? { call: 'verifyStatement', file: (random.oneIn(2) ? parts : splice(random, parts, parts)).join(''), keys }
+    : { file: parts[at + 1], keys };
 }
 
 // Inserts, replaces or removes an item.

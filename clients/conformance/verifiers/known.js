@@ -1,6 +1,7 @@
 // Cases whose verdict docs/reference/formats.md gives: a comparison alone would miss a mistake that all verifiers share.
 
 import { witnessCases } from '../witnesses.js';
+import { encodeChanges, HISTORY, statementOf, withChanges } from './grants.js';
 import { A, B, C, change, consortium, D, FIRST, keyLine, OTHER_SHARD, receipt, SECOND, THIRD } from './signing.js';
 
 const holds = (name, file, ...keys) => ({ name, file, keys, holds: true });
@@ -13,6 +14,11 @@ const signedBy = list => [receipt(FIRST, 9, list), keyLine(FIRST, list)];
 const listWith = (old, text) => signedBy(consortium(undefined, list => list.replace(old, text)));
 const members = consortium();
 const [witnessed] = witnessCases;
+
+const [drawn, , second] = HISTORY[1].changes;
+const paying = (...changes) => statementOf(1, encodeChanges(changes))[2];
+const story = statementOf(1, encodeChanges(HISTORY[1].changes));
+const statement = (verdict, name, parts) => ({ ...verdict(name, parts.join(''), key), call: 'verifyStatement' });
 
 export const knownCases = [
   fails('an old file beside the history', paid, key, key + changed),
@@ -54,6 +60,22 @@ export const knownCases = [
   fails('two members with one name', ...signedBy(consortium([A, B, C, { ...D, name: 'c' }]))),
   fails('a list of a day that does not exist', ...listWith('02-28', '02-30')),
   fails('an issuer that is no member', ...listWith('EUR/2 a', 'EUR/2 e')),
+
+  ...HISTORY.map(({ name }, i) => holds(name, story[i + 1], key)),
+  holds('the largest grant change', paying({ ...drawn, giver: 'g'.repeat(128), expiresAt: 2n ** 53n - 1n, amount: 2n ** 128n - 1n }), key),
+  ...[
+    { transfer: 2 }, { kind: 4 }, { transaction: '' }, { transaction: 'a\n' }, { giver: 'é' }, { giver: 'g'.repeat(129) },
+    { expiresAt: 2n ** 53n }, { amount: 0n }, { amount: 2n ** 128n }, { amount: [2, 0, 1] },
+  ].map(field => fails(`a grant change with ${encodeURI(Object.entries(field))}`.slice(0, 80), paying({ ...drawn, ...field }), key)),
+  fails('no grant changes', paying(), key),
+  fails('grant changes against the order of transfers', paying(second, drawn), key),
+  ...['a void', 'a committed leg'].map(name => fails(`grant changes of ${name}`, withChanges(name, [drawn]), key)),
+  statement(holds, 'a statement with grants', story),
+  statement(holds, 'a balance alone', story.slice(-1)),
+  statement(fails, 'a statement without its lapse', story.toSpliced(-2, 1)),
+  statement(fails, 'a statement without its balance', story.slice(0, -1)),
+  statement(fails, 'a statement in another order', story.toSpliced(1, 2, story[2], story[1])),
+  { ...statement(fails, 'a statement without its witnesses', story), policy: witnessed.policy },
 
   { ...holds('a policy with two byte order marks', witnessed.receipt, witnessed.keys), policy: `\ufeff\ufeff${witnessed.policy}` },
 ];

@@ -11,7 +11,7 @@ const ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551
 const SPKI_PREFIX = Buffer.from('3059301306072a8648ce3d020106082a8648ce3d030107034200', 'hex');
 const ENTRY = Buffer.from(golden('receipts.json').parts['payment on one shard'].text[1].slice('extra '.length), 'base64');
 
-const join = (...pieces) => Buffer.concat(pieces.map(piece => Buffer.from(piece)));
+export const join = (...pieces) => Buffer.concat(pieces.map(piece => Buffer.from(piece)));
 const base64 = (...pieces) => join(...pieces).toString('base64');
 export const sha256 = (...pieces) => createHash('sha256').update(join(...pieces)).digest();
 const numberOf = bytes => BigInt(`0x${bytes.toString('hex')}`);
@@ -68,10 +68,32 @@ function note(origin, body, signers) {
 
 export const change = (origin, size, signers, next) => note(origin, `next key after ${size}\n${keyLine(origin, next)}`, signers);
 
+const inclusion = (entry, index, path) =>
+  `c2sp.org/tlog-proof@v1\nextra ${base64(entry)}\nindex ${index}\n${path.map(hash => `${base64(hash)}\n`).join('')}\n`;
+
+const checkpoint = (size, root) => `${size}\n${base64(root)}\nblock 1 ${base64(root)}\n`;
+
 /** The receipt of the first entry of a tree. `edit` changes the checkpoint before it is signed. */
 export function receipt(origin, size, signers, edit = text => text) {
   const path = Array.from({ length: Math.ceil(Math.log2(size)) }, (_, i) => sha256([i]));
   const root = path.reduce((hash, sibling) => sha256([1], hash, sibling), sha256([0], ENTRY));
-  return `c2sp.org/tlog-proof@v1\nextra ${base64(ENTRY)}\nindex 0\n${path.map(hash => `${base64(hash)}\n`).join('')}\n`
-    + note(origin, edit(`${size}\n${base64(root)}\nblock 1 ${base64(root)}\n`), signers);
+  return inclusion(ENTRY, 0, path) + note(origin, edit(checkpoint(size, root)), signers);
+}
+
+/** The receipt of each entry of a tree. */
+export function receipts(origin, entries, signers) {
+  const { root, paths } = treeOf(entries);
+  const signed = note(origin, checkpoint(entries.length, root), signers);
+  return entries.map((entry, i) => inclusion(entry, i, paths[i]) + signed);
+}
+
+function treeOf(entries) {
+  if (entries.length === 1) {
+    return { root: sha256([0], entries[0]), paths: [[]] };
+  }
+
+  const split = 2 ** Math.floor(Math.log2(entries.length - 1));
+  const [left, right] = [entries.slice(0, split), entries.slice(split)].map(treeOf);
+  const paths = [...left.paths.map(path => [...path, right.root]), ...right.paths.map(path => [...path, left.root])];
+  return { root: sha256([1], left.root, right.root), paths };
 }

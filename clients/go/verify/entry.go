@@ -7,6 +7,7 @@ import (
 	"maps"
 	"math"
 	"math/big"
+	"regexp"
 	"slices"
 	"time"
 
@@ -37,6 +38,9 @@ const (
 func (k Kind) isDecision() bool { return k == PostedAcrossShards || k == ReservedAcrossShards }
 func (k Kind) isCreation() bool { return k == Posted || k == Reserved || k.isDecision() }
 func (k Kind) isEnd() bool      { return k == PendingPosted || k == PendingVoided || k == PendingExpired }
+func (k Kind) isPosting() bool {
+	return k == Posted || k == PostedAcrossShards || k == PendingPosted || k == HoldCommitted
+}
 
 // Entry is one change of a ledger. It has the fields of its kind.
 type Entry struct {
@@ -53,6 +57,7 @@ type Entry struct {
 	IsLastPart                     bool // It posts all that was left of the reservation PartOf.
 	Total                          *synod.Amount
 	Bounds                         []synod.Bound
+	GrantChanges                   []GrantChange
 	Revision                       uint64
 
 	// Accounts and their posted totals. Before is the date of a closed balance.
@@ -68,6 +73,21 @@ type Entry struct {
 	votes              []vote
 	creation, previous uint64
 }
+
+// GrantChange is the effect of a transfer on a grant.
+type GrantChange struct {
+	Transfer    int    // The number of the entry's transfer, from 0.
+	Kind        string // Values: given, drawn, returned, lapsed.
+	Transaction string // The transaction that gave the grant.
+	ExpiresAt   time.Time
+	Giver       string // The account that the grant debited.
+	Amount      synod.Amount
+}
+
+var (
+	grantChangeKinds = map[uint64]string{0: "given", 1: "drawn", 2: "returned", 3: "lapsed"}
+	idSyntax         = regexp.MustCompile(`^[\w:./-]{1,128}$`)
+)
 
 // vote has the place and the hash of a participant's leg.
 type vote struct {
@@ -159,7 +179,7 @@ func (e *Entry) readAdditions(in *input) {
 	if bits&128 != 0 {
 		later = in.number(1)
 	}
-	in.isBad = in.isBad || bits&(32|64) != 0 || later&(4|64|128) != 0
+	in.require(bits&(32|64) == 0 && later&(4|128) == 0)
 	if bits&1 != 0 {
 		e.EffectiveAt = in.time()
 	}
@@ -196,6 +216,19 @@ func (e *Entry) readAdditions(in *input) {
 	if later&32 != 0 {
 		e.PostAt = in.time()
 	}
+	if later&64 != 0 {
+		e.readGrantChanges(in)
+	}
+}
+
+func (e *Entry) readGrantChanges(in *input) {
+	count, previous := in.number(2), 0
+	in.require(count > 0 && (e.Kind.isCreation() || e.Kind == PendingPosted))
+	for ; count > 0 && !in.isBad; count-- {
+		c := GrantChange{int(in.number(2)), grantChangeKinds[in.number(1)], in.id(), in.time(), in.id(), in.amount()}
+		in.require(c.Kind != "" && c.Amount != synod.Amount{} && previous <= c.Transfer && c.Transfer < len(e.Transfers))
+		e.GrantChanges, previous = append(e.GrantChanges, c), c.Transfer
+	}
 }
 
 // input reads bytes in their order. Past their end it reads zeros, and is bad.
@@ -203,6 +236,8 @@ type input struct {
 	rest  []byte
 	isBad bool
 }
+
+func (in *input) require(condition bool) { in.isBad = in.isBad || !condition }
 
 func (in *input) take(count uint64) []byte {
 	taken := make([]byte, count)
@@ -222,10 +257,22 @@ func (in *input) flag() bool { return in.number(1) == 1 }
 
 func (in *input) text(size uint64) string { return string(in.take(in.number(size))) }
 
-func (in *input) time() time.Time { return time.UnixMicro(int64(in.number(8))).UTC() }
+func (in *input) id() string {
+	id := in.text(1)
+	in.require(idSyntax.MatchString(id))
+	return id
+}
+
+func (in *input) time() time.Time {
+	microseconds := in.number(8)
+	in.require(microseconds < 1<<53)
+	return time.UnixMicro(int64(microseconds)).UTC()
+}
 
 func (in *input) amount() synod.Amount {
-	return synod.BigUnits(new(big.Int).SetBytes(in.take(in.number(1))))
+	digits := in.take(in.number(1))
+	in.require(len(digits) == 0 || (len(digits) <= 16 && digits[0] != 0))
+	return synod.BigUnits(new(big.Int).SetBytes(digits))
 }
 
 func (in *input) amountIf(isThere bool) *synod.Amount {

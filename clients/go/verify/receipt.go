@@ -20,21 +20,9 @@ type Expected struct{ Ledger, Transaction string }
 
 // VerifyReceipt verifies a receipt.
 func (keys *Keys) VerifyReceipt(file []byte, expected Expected) (Receipt, error) {
-	if err := checkLength(string(file), maxFileSize, "a receipt"); err != nil {
+	parts, err := keys.verifyParts(string(file))
+	if err != nil {
 		return Receipt{}, err
-	}
-	var parts []Part
-	texts := splitParts(string(file))
-	for i, text := range texts {
-		part, err := keys.verifyPart(text)
-		if err != nil {
-			var refusal *Error
-			if len(texts) > 1 && errors.As(err, &refusal) {
-				refusal.Part = i + 1
-			}
-			return Receipt{}, err
-		}
-		parts = append(parts, part)
 	}
 	names, entry := strings.Split("/"+parts[0].Origin, "/"), parts[0].Entry
 	if expected.Ledger != "" && names[len(names)-2] != expected.Ledger {
@@ -46,6 +34,26 @@ func (keys *Keys) VerifyReceipt(file []byte, expected Expected) (Receipt, error)
 		return Receipt{}, fault("the receipt is not of the transaction %q", expected.Transaction)
 	}
 	return tie(parts)
+}
+
+// verifyParts verifies each part of a file by itself.
+func (keys *Keys) verifyParts(file string) (parts []Part, _ error) {
+	if err := checkLength(file, maxFileSize, "a receipt"); err != nil {
+		return nil, err
+	}
+	texts := splitParts(file)
+	for i, text := range texts {
+		part, err := keys.verifyPart(text)
+		if err != nil {
+			var refusal *Error
+			if len(texts) > 1 && errors.As(err, &refusal) {
+				refusal.Part = i + 1
+			}
+			return nil, err
+		}
+		parts = append(parts, part)
+	}
+	return parts, nil
 }
 
 func splitParts(file string) (texts []string) {

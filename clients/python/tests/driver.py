@@ -5,7 +5,7 @@ import json
 import re
 import sys
 from collections.abc import AsyncIterator, Awaitable, Iterator
-from datetime import datetime
+from datetime import UTC, datetime, timedelta
 from itertools import islice
 from operator import attrgetter
 from typing import Any
@@ -58,6 +58,11 @@ def native(name: str, value: Any) -> Any:
     return int(value) if isinstance(value, str) and value.isdigit() else value
 
 
+def change_of(change: verify.GrantChange) -> dict[str, object]:
+    microseconds = (change.expires_at - datetime(1970, 1, 1, tzinfo=UTC)) // timedelta(microseconds=1)
+    return {**change._asdict(), "expiresAt": str(microseconds), "amount": str(change.amount)}
+
+
 async def settled(result: Any, count: int | None = None) -> Any:
     if isinstance(result, Awaitable):
         result = await result
@@ -100,8 +105,14 @@ class Driver:
         part = receipt.subject
         entry = {name: getattr(part.entry, name) for name in ("id", "kind", "transfers", "bounds", "reverses", "asset")}
         entry |= {"total": str(part.entry.total), "credits": str(part.entry.credits)}
+        entry["grantChanges"] = [change_of(change) for change in part.entry.grant_changes] or None
         signed = {"signers": part.signers, "witnesses": [f"{name} {time.timestamp():.0f}" for name, time in part.witnesses]}
         return {"origin": part.origin, "index": part.index, "entry": entry, "legs": len(receipt.legs), **signed}
+
+    def verify_statement(self, file: str, keys: str | list[str], options: dict[str, str] | None = None) -> object:
+        statement = verify.verify_statement(file, keys, **options or {})
+        postings = [f"{posting.debits} {posting.credits}" for posting in statement.postings]
+        return {"origin": statement.end.origin, "index": statement.end.index, "postings": postings}
 
     def proves_metadata(self, file: str, keys: str, metadata: dict[str, str], salt: str) -> list[bool]:
         return [part.entry.proves_metadata(metadata, salt) for part in verify.verify_receipt(file, keys).versions]

@@ -1,5 +1,5 @@
 export { continues, Kind, ProofError, provesMetadata, verifyCheckpoint, verifyStatement } from '../../verify/verify.js';
-export type { Checkpoint, Cosignature, Entry, Part, Receipt, Statement } from '../../verify/types.js';
+export type { Checkpoint, Cosignature, Entry, GrantChange as ProvenGrantChange, Part, Receipt, Statement } from '../../verify/types.js';
 export type { Accounts } from './accounts.js';
 export * from './errors.js';
 export { type Ledger, Synod } from './ledger.js';

@@ -25,6 +25,10 @@ const special = {
     const witnesses = found.map(({ name, time }) => `${name} ${time / 1_000_000n}`);
     return { origin, index: Number(index), signers, witnesses, entry, legs: legs.length };
   },
+  async verifyStatement(file, keys, options) {
+    const { postings, end } = await client.verifyStatement(file, [keys].flat(), options);
+    return { origin: end.origin, index: Number(end.index), postings: postings.map(({ debits, credits }) => `${debits} ${credits}`) };
+  },
   async provesMetadata(file, keys, metadata, salt) {
     return Promise.all((await client.verifyReceipt(file, keys)).versions.map(part => client.provesMetadata(part, metadata, salt)));
   },

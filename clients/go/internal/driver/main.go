@@ -27,7 +27,7 @@ func calls() object {
 	b := books
 	return object{
 		"connect": connect, "events": events, "pay": pay, "verifyWebhook": verifyWebhook, "verifyReceipt": verifyReceipt,
-		"verifyCheckpoint": verifyCheckpoint, "provesMetadata": provesMetadata,
+		"verifyCheckpoint": verifyCheckpoint, "verifyStatement": verifyStatement, "provesMetadata": provesMetadata,
 
 		"ledgers": client.Ledgers, "findLedgers": client.FindLedgers,
 
@@ -213,11 +213,16 @@ func (files *keyFiles) UnmarshalJSON(value []byte) error {
 	return err
 }
 
-func prove(file string, trusted keyFiles, expected expectation) (verify.Receipt, error) {
-	keys, err := verify.ParseKeys(trusted...)
-	if err == nil && expected.Policy != nil {
-		keys, err = keys.WithPolicy([]byte(*expected.Policy))
+func (files keyFiles) parse(policy *string) (*verify.Keys, error) {
+	keys, err := verify.ParseKeys(files...)
+	if err != nil || policy == nil {
+		return keys, err
 	}
+	return keys.WithPolicy([]byte(*policy))
+}
+
+func prove(file string, trusted keyFiles, expected expectation) (verify.Receipt, error) {
+	keys, err := trusted.parse(expected.Policy)
 	if err != nil {
 		return verify.Receipt{}, err
 	}
@@ -227,9 +232,16 @@ func prove(file string, trusted keyFiles, expected expectation) (verify.Receipt,
 func verifyReceipt(_ context.Context, file string, trusted keyFiles, expected expectation) (object, error) {
 	receipt, err := prove(file, trusted, expected)
 	part, e := receipt.Subject, receipt.Subject.Entry
+	var changes []object
+	for _, one := range e.GrantChanges {
+		changes = append(changes, object{
+			"transfer": one.Transfer, "kind": one.Kind, "transaction": one.Transaction, "giver": one.Giver, "amount": one.Amount,
+			"expiresAt": strconv.FormatInt(one.ExpiresAt.UnixMicro(), 10),
+		})
+	}
 	entry := object{
 		"id": e.ID, "kind": e.Kind, "transfers": e.Transfers, "bounds": e.Bounds, "reverses": e.Reverses, "asset": e.Asset,
-		"total": e.Total, "credits": e.Credits,
+		"total": e.Total, "credits": e.Credits, "grantChanges": changes,
 	}
 	witnesses := []string{}
 	for _, one := range part.Witnesses {
@@ -239,6 +251,19 @@ func verifyReceipt(_ context.Context, file string, trusted keyFiles, expected ex
 		"origin": part.Origin, "index": part.Index, "signers": part.Signers, "witnesses": witnesses, "entry": entry,
 		"legs": len(receipt.Legs),
 	}, err
+}
+
+func verifyStatement(_ context.Context, file string, trusted keyFiles, expected expectation) (object, error) {
+	keys, err := trusted.parse(expected.Policy)
+	if err != nil {
+		return nil, err
+	}
+	statement, err := keys.VerifyStatement([]byte(file))
+	postings := []string{}
+	for _, one := range statement.Postings {
+		postings = append(postings, one.Debits.String()+" "+one.Credits.String())
+	}
+	return object{"origin": statement.End.Origin, "index": statement.End.Index, "postings": postings}, err
 }
 
 func provesMetadata(_ context.Context, file string, trusted keyFiles, metadata map[string]string, salt string) (proofs []bool, err error) {

@@ -1,18 +1,20 @@
 """Reads the entries that stand in receipts (docs/reference/formats.md, "Entry")."""
 
+import re
 from base64 import b64decode
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from enum import IntEnum
 from hashlib import sha256
-from typing import Literal, NamedTuple
+from typing import Final, Literal, NamedTuple
 
 from ..models import Bound, Transfer
-from ._text import ProofError, read_text, require
+from ._text import read_text, require
 
 _UNKNOWN = "its proof is valid, but its content is not an entry that is known here."
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
+_GRANT_CHANGES: Final = ("given", "drawn", "returned", "lapsed")
 
 
 class Kind(IntEnum):
@@ -30,6 +32,20 @@ class Kind(IntEnum):
     BALANCE_STATED = 19
     METADATA_CHANGED = 22
     CLOSED_BALANCE_STATED = 31
+
+
+_WITH_GRANTS = (Kind.POSTED, Kind.RESERVED, Kind.PENDING_POSTED, Kind.POSTED_ACROSS_SHARDS, Kind.RESERVED_ACROSS_SHARDS)
+
+
+class GrantChange(NamedTuple):
+    """The effect of the transfer with this number, from 0, on a grant. `transaction` gave the grant, and debited `giver`."""
+
+    transfer: int
+    kind: Literal["given", "drawn", "returned", "lapsed"]
+    transaction: str
+    expires_at: datetime
+    giver: str
+    amount: int
 
 
 class Vote(NamedTuple):
@@ -62,6 +78,7 @@ class Entry:
     past_overdraft: bool = False
     total: int | None = None
     bounds: list[Bound] = field(default_factory=list)
+    grant_changes: list[GrantChange] = field(default_factory=list, kw_only=True)
     formula_accounts: list[str] = field(default_factory=list)
 
     # Transactions across shards, and their legs
@@ -115,16 +132,22 @@ class _Input:
         return self.number(1) == 1
 
     def amount(self) -> int:
-        return self.number(self.number(1))
+        digits = self.take(self.number(1))
+        require(len(digits) <= 16 and not digits.startswith(b"\0"), _UNKNOWN)
+        return int.from_bytes(digits)
 
     def text(self, size: int = 1) -> str:
         return read_text(self.take(self.number(size)))
 
+    def id(self) -> str:
+        id = self.text()
+        require(re.fullmatch("[A-Za-z0-9:_./-]{1,128}", id), _UNKNOWN)
+        return id
+
     def time(self) -> datetime:
-        try:
-            return _EPOCH + timedelta(microseconds=self.number(8))
-        except OverflowError:
-            raise ProofError(_UNKNOWN) from None
+        microseconds = self.number(8)
+        require(microseconds < 2**53, _UNKNOWN)
+        return _EPOCH + timedelta(microseconds=microseconds)
 
     def optional(self, count: int) -> bytes | None:
         return self.take(count) if self.flag() else None
@@ -135,6 +158,11 @@ class _Input:
     def bound(self) -> Bound:
         account, ends = self.text(), self.number(1)
         return Bound(account=account, at_least=self.amount() if ends & 1 else None, at_most=self.amount() if ends & 2 else None)
+
+    def grant_change(self) -> GrantChange:
+        transfer, kind = self.number(2), self.number(1)
+        require(kind < len(_GRANT_CHANGES), _UNKNOWN)
+        return GrantChange(transfer, _GRANT_CHANGES[kind], self.id(), self.time(), self.id(), self.amount())
 
 
 def read_entry(data: bytes) -> Entry:
@@ -185,7 +213,7 @@ def _read_body(entry: Entry, read: _Input) -> None:
 def _read_additions(entry: Entry, read: _Input) -> None:
     bits = read.number(1)
     later = read.number(1) if bits & 128 else 0
-    require(not bits & (32 | 64) and not later & (4 | 64 | 128), _UNKNOWN)
+    require(not bits & (32 | 64) and not later & (4 | 128), _UNKNOWN)
     if bits & 1:
         entry.effective_at = read.time()
     for _ in range(read.number(2) if bits & 2 else 0):
@@ -210,3 +238,12 @@ def _read_additions(entry: Entry, read: _Input) -> None:
         entry.total = read.amount()
     if later & 32:
         entry.post_at = read.time()
+    if later & 64:
+        _read_grant_changes(entry, read)
+
+
+def _read_grant_changes(entry: Entry, read: _Input) -> None:
+    entry.grant_changes = [read.grant_change() for _ in range(read.number(2))]
+    numbers = [change.transfer for change in entry.grant_changes]
+    require(entry.kind in _WITH_GRANTS and all(change.amount for change in entry.grant_changes), _UNKNOWN)
+    require(numbers and numbers == sorted(numbers) and numbers[-1] < len(entry.transfers), _UNKNOWN)

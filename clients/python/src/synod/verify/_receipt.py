@@ -52,6 +52,17 @@ def verify_receipt(
     Raises:
         ProofError: It proves nothing, does not satisfy the policy, or is of another ledger or transaction.
     """
+    parts = verify_parts(file, keys, policy)
+    origin, entry = parts[0].origin, parts[0].entry
+    require(ledger is None or origin.split("/")[-2:-1] == [ledger], f"the receipt is of {origin}, not of the ledger '{ledger}'.")
+    ids = [entry.id, entry.part_of] if entry.is_last_part else [entry.id]
+    is_it = entry.kind in (*_CREATIONS, *_ENDS, Kind.METADATA_CHANGED) and transaction in ids
+    require(transaction is None or is_it, f"the receipt is not of the transaction '{transaction}'.")
+    return _tie(parts)
+
+
+def verify_parts(file: bytes | str, keys: str | Sequence[str], policy: bytes | str | None) -> list[Part]:
+    """Verifies each part of a file by itself."""
     trusted = read_keys(keys)
     witnesses = None if policy is None else Policy(policy)
     texts = re.split(f"(?<=\n)(?={re.escape(MAGIC)}\n)", limited(read_text(file), _MAX_LENGTH, "a receipt"))
@@ -61,12 +72,7 @@ def verify_receipt(
             parts.append(verify_part(text, trusted, witnesses))
         except ProofError as error:
             raise ProofError(str(error), number if len(texts) > 1 else None) from None
-    origin, entry = parts[0].origin, parts[0].entry
-    require(ledger is None or origin.split("/")[-2:-1] == [ledger], f"the receipt is of {origin}, not of the ledger '{ledger}'.")
-    ids = [entry.id, entry.part_of] if entry.is_last_part else [entry.id]
-    is_it = entry.kind in (*_CREATIONS, *_ENDS, Kind.METADATA_CHANGED) and transaction in ids
-    require(transaction is None or is_it, f"the receipt is not of the transaction '{transaction}'.")
-    return _tie(parts)
+    return parts
 
 
 def _tie(parts: list[Part]) -> Receipt:
