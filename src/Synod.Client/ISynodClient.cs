@@ -108,6 +108,15 @@ public interface ISynodClient
         LedgerName ledger, LedgerPeriod period, string prefix = "", int group = 0, IReadOnlyList<string>? under = null,
         CancellationToken cancellationToken = default) => throw HasNoPeriods();
 
+    /// <inheritdoc cref="SynodClient.SumBalancesAsync"/>
+    ApiList<GroupBalance> SumBalancesAsync(
+        LedgerName ledger, BalanceQuery query, Timestamp? at = null, Timestamp? effectiveBefore = null,
+        CancellationToken cancellationToken = default) => throw HasNoPatterns();
+
+    /// <inheritdoc cref="SynodClient.SumPeriodBalancesAsync"/>
+    ApiList<PeriodBalance> SumPeriodBalancesAsync(
+        LedgerName ledger, LedgerPeriod period, BalanceQuery query, CancellationToken cancellationToken = default) => throw HasNoPatterns();
+
     /// <inheritdoc cref="SynodClient.ReadPeriodStatementAsync"/>
     Task<StatementSlice> ReadPeriodStatementAsync(
         LedgerName ledger, AccountId id, LedgerPeriod period, int limit = SynodClient.MaxStatementPage, string? cursor = null,
@@ -381,6 +390,8 @@ public interface ISynodClient
     private static NotSupportedException IsNoMember() => new("Only a server can be a member of a consortium.");
 
     private static NotSupportedException HasNoPeriods() => new("This client knows no periods.");
+
+    private static NotSupportedException HasNoPatterns() => new("This client sums accounts only by prefix.");
 
     private static NotSupportedException ChangesNoWebhooks() => new("This client changes no webhooks.");
 

@@ -138,6 +138,7 @@ public sealed partial class SynodClient
             ApiPath.Accounts(ledger), WireJson.Default.AccountPage, cancellationToken,
             [
                 Query("prefix", query.Prefix),
+                string.IsNullOrEmpty(query.Match) ? "" : Query("match", query.Match),
                 string.IsNullOrEmpty(query.Search) ? "" : Query("search", query.Search),
                 string.IsNullOrEmpty(query.Text) ? "" : Query("text", query.Text),
                 .. MetadataQuery(query.Metadata),
@@ -159,9 +160,15 @@ public sealed partial class SynodClient
     /// <param name="cancellationToken">Stops the waiting.</param>
     public ApiList<GroupBalance> ReadBalancesAsync(
         LedgerName ledger, string prefix = "", int group = 0, Timestamp? at = null, Timestamp? effectiveBefore = null,
+        CancellationToken cancellationToken = default) =>
+        SumBalancesAsync(ledger, new BalanceQuery { Prefix = prefix, Group = group }, at, effectiveBefore, cancellationToken);
+
+    /// <summary>Like <see cref="ReadBalancesAsync"/>, for the accounts of a query, which may have a pattern.</summary>
+    public ApiList<GroupBalance> SumBalancesAsync(
+        LedgerName ledger, BalanceQuery query, Timestamp? at = null, Timestamp? effectiveBefore = null,
         CancellationToken cancellationToken = default) => ListOf<BalanceList, GroupBalance>(
             ApiPath.Ledger(ledger) + "/balances", WireJson.Default.BalanceList, cancellationToken,
-            GroupsQuery(prefix, group), Query("at", at), Query("effectiveBefore", effectiveBefore));
+            GroupsQuery(query), Query("at", at), Query("effectiveBefore", effectiveBefore));
 
     /// <summary>One page of an account's statement, newest first.</summary>
     /// <param name="ledger">The ledger.</param>
@@ -218,11 +225,17 @@ public sealed partial class SynodClient
         return await _sender.AskAsync(ApiRequest.Get(path), SynodJson.Default.StatementSlice, cancellationToken);
     }
 
-    private static string GroupsQuery(string prefix, int group)
+    private static string GroupsQuery(BalanceQuery query)
     {
-        ArgumentNullException.ThrowIfNull(prefix);
-        var parts = group == 0 ? "" : Query("group", group.ToString(CultureInfo.InvariantCulture));
-        return JoinQuery([prefix.Length == 0 ? "" : Query("prefix", prefix), parts]);
+        ArgumentNullException.ThrowIfNull(query);
+        ArgumentNullException.ThrowIfNull(query.Prefix);
+        return JoinQuery(
+        [
+            query.Prefix.Length == 0 ? "" : Query("prefix", query.Prefix),
+            string.IsNullOrEmpty(query.Match) ? "" : Query("match", query.Match),
+            query.Group == 0 ? "" : Query("group", query.Group.ToString(CultureInfo.InvariantCulture)),
+            .. query.Under.Select(beginning => Query("under", beginning)),
+        ]);
     }
 
     // Newest first is the API's default and is not written.

@@ -18,9 +18,15 @@ public sealed partial class SynodClient
     /// <param name="cancellationToken">Stops the waiting.</param>
     public ApiList<PeriodBalance> ReadPeriodBalancesAsync(
         LedgerName ledger, LedgerPeriod period, string prefix = "", int group = 0, IReadOnlyList<string>? under = null,
-        CancellationToken cancellationToken = default) => ListOf<PeriodBalanceList, PeriodBalance>(
+        CancellationToken cancellationToken = default) =>
+        SumPeriodBalancesAsync(ledger, period, new BalanceQuery { Prefix = prefix, Group = group, Under = under ?? [] }, cancellationToken);
+
+    /// <summary>Like <see cref="ReadPeriodBalancesAsync"/>, for the accounts of a query, which may have a pattern.</summary>
+    public ApiList<PeriodBalance> SumPeriodBalancesAsync(
+        LedgerName ledger, LedgerPeriod period, BalanceQuery query, CancellationToken cancellationToken = default) =>
+        ListOf<PeriodBalanceList, PeriodBalance>(
             ApiPath.Ledger(ledger) + "/balances", WireJson.Default.PeriodBalanceList, cancellationToken,
-            [GroupsQuery(prefix, group), .. (under ?? []).Select(beginning => Query("under", beginning)), PeriodQuery(period)]);
+            GroupsQuery(query), PeriodQuery(period));
 
     /// <summary>
     /// One page of an account's postings in a period, the newest date first. Each page has opening, turnover and closing of the

@@ -113,6 +113,14 @@ public interface ILedgerGrain : IGrainWithStringKey
     Task<AccountList> ListAccountsAsync(AccountFilter filter, AccountId? after, int limit, CancellationToken cancellationToken) =>
         throw new NotSupportedException("This ledger lists no accounts.");
 
+    /// <summary>Like <see cref="ListAccountsAsync"/>, for the accounts that fit a pattern such as <c>*:promo</c>.</summary>
+    /// <exception cref="ArgumentException">The pattern is malformed.</exception>
+    [Alias("list-matching")]
+    [Takes(Right.Read)]
+    Task<AccountList> ListMatchingAsync(
+        string match, AccountFilter filter, AccountId? after, int limit, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This ledger lists no accounts by pattern.");
+
     /// <summary>
     /// Transactions, newest first by block time, or by their dates if the filter has some. A long search is cut short: the page then has
     /// fewer than <paramref name="limit"/>, or none, and the next page continues.
@@ -155,6 +163,13 @@ public interface ILedgerGrain : IGrainWithStringKey
     [Takes(Right.Read)]
     Task<IReadOnlyList<AccountSum>> SumAccountsAsync(SumFilter filter, CancellationToken cancellationToken) =>
         throw new NotSupportedException("This ledger adds up no accounts.");
+
+    /// <summary>Like <see cref="SumAccountsAsync"/>, for the accounts that fit a pattern such as <c>*:promo</c>.</summary>
+    /// <exception cref="ArgumentException">The pattern is malformed.</exception>
+    [Alias("sum-matching")]
+    [Takes(Right.Read)]
+    Task<IReadOnlyList<AccountSum>> SumMatchingAsync(string match, SumFilter filter, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This ledger adds up no accounts by pattern.");
 
     /// <summary>
     /// All postings in a range of effective dates, the oldest date first. A page may have fewer than <paramref name="limit"/>, or none, and

@@ -132,7 +132,7 @@ internal static class AccountCommands
 
     private static Command BuildList(CommonOptions options)
     {
-        var prefix = PrefixArgument.Create();
+        var (prefix, match) = (PrefixArgument.Create(), ListOptions.CreateMatch());
         var search = Parsed.Option("--search", "TEXT", "Only accounts whose id contains this text, ignoring case.", text => text, () => "");
         var asset = Parsed.Option<Asset?>("--asset", "CODE/SCALE", "Only accounts of this asset.", text => Asset.Parse(text));
         var lines = new ListOptions("accounts");
@@ -140,13 +140,14 @@ internal static class AccountCommands
         var metadata = MetadataOption.Create("Only accounts whose metadata has these pairs.");
         var command = new Command("list", "List accounts by id.")
         {
-            prefix, options.Ledger, search, part, metadata, asset, lines.Limit, lines.Csv,
+            prefix, options.Ledger, match, search, part, metadata, asset, lines.Limit, lines.Csv,
         };
         return options.Online(command).Does(options, session =>
         {
             var query = new AccountQuery
             {
                 Prefix = session.Get(prefix),
+                Match = session.Get(match),
                 Search = session.Get(search),
                 Text = session.Get(part),
                 Metadata = session.MetadataOf(metadata),

@@ -11,7 +11,7 @@ internal static class BalancesCommand
 {
     public static Command Build(CommonOptions options)
     {
-        var prefix = PrefixArgument.Create();
+        var (prefix, match) = (PrefixArgument.Create(), ListOptions.CreateMatch());
         var group = Parsed.Option(
             "--group", "N|account",
             "Group by this many leading segments of the account id: with 2, sellers:eu:17 counts in sellers:eu. "
@@ -21,7 +21,7 @@ internal static class BalancesCommand
         var csv = ListOptions.CreateCsv("Print CSV for a spreadsheet.");
         var command = new Command("balances", "Sum account balances by asset, across all shards at one point in time.")
         {
-            prefix, options.Ledger, group, at, dates.Period, dates.From, dates.Before, csv,
+            prefix, options.Ledger, match, group, at, dates.Period, dates.From, dates.Before, csv,
         };
         return options.Online(command).Does(options, async session =>
         {
@@ -31,17 +31,16 @@ internal static class BalancesCommand
                 throw CliException.Usage("Give --at or effective dates, but not both.");
             }
 
-            var (parts, isCsv) = (session.Get(group), session.Get(csv));
-            var isTrial = parts == SynodClient.EachAccount;
+            var query = new BalanceQuery { Prefix = session.Get(prefix), Match = session.Get(match), Group = session.Get(group) };
+            var (isTrial, isCsv) = (query.Group == SynodClient.EachAccount, session.Get(csv));
             await (from is { } begin
                 ? PrintAsync(
                     session, isCsv,
-                    session.Client.ReadPeriodBalancesAsync(
-                        session.Ledger, new LedgerPeriod(begin, before), session.Get(prefix), parts, under: null, session.Cancel),
+                    session.Client.SumPeriodBalancesAsync(session.Ledger, new LedgerPeriod(begin, before), query, session.Cancel),
                     SynodJson.Default.IReadOnlyListPeriodBalance, isTrial ? WriteTrialBalance : Write)
                 : PrintAsync(
                     session, isCsv,
-                    session.Client.ReadBalancesAsync(session.Ledger, session.Get(prefix), parts, time, before, session.Cancel),
+                    session.Client.SumBalancesAsync(session.Ledger, query, time, before, session.Cancel),
                     SynodJson.Default.IReadOnlyListGroupBalance, isTrial ? WriteTrialBalance : Write));
         });
     }

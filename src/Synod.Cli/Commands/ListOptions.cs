@@ -16,6 +16,10 @@ internal sealed class ListOptions(string what)
 
     public static Option<bool> CreateCsv(string description) => new("--csv") { Description = description };
 
+    public static Option<string?> CreateMatch() => Parsed.Option<string?>(
+        "--match", "PATTERN", "Only accounts whose ids fit this pattern, as in a chart: '*:promo'. Quote it for the shell.",
+        text => IdPattern.IsValid(text) ? text : throw new FormatException(IdPattern.Rule + "."));
+
     /// <summary>Prints a list.</summary>
     /// <param name="session">The session.</param>
     /// <param name="listOf">Returns the list for a given page size.</param>

@@ -114,6 +114,28 @@ public sealed record AccountQuery
 
     /// <summary>The account's asset; null for any.</summary>
     public Asset? Asset { get; init; }
+
+    /// <summary>A pattern that the id fits, written as in a chart, such as <c>*:promo</c>; null for any.</summary>
+    public string? Match { get; init; }
+}
+
+/// <summary>Selects and groups the accounts of sums. An account must match all conditions that are set.</summary>
+public sealed record BalanceQuery
+{
+    /// <summary>The exact beginning of the id; empty for any.</summary>
+    public string Prefix { get; init; } = "";
+
+    /// <summary>A pattern that the id fits, written as in a chart, such as <c>*:promo</c>; null for any.</summary>
+    public string? Match { get; init; }
+
+    /// <summary>How many leading parts of the ids form a group; 0 for one group, or <see cref="SynodClient.EachAccount"/>.</summary>
+    public int Group { get; init; }
+
+    /// <summary>
+    /// Up to 100 prefixes of ids that each make one group. An account belongs to the longest matching prefix, or else is grouped by its
+    /// parts.
+    /// </summary>
+    public IReadOnlyList<string> Under { get; init; } = [];
 }
 
 /// <summary>A page of accounts.</summary>

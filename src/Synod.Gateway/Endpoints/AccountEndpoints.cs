@@ -42,7 +42,7 @@ internal static class AccountEndpoints
             Query =
             [
                 QueryDoc.Accounts, QueryDoc.EffectiveBefore, QueryDoc.Known, QueryDoc.Prefix, QueryDoc.Search, QueryDoc.Asset,
-                QueryDoc.Limit, QueryDoc.Cursor, QueryDoc.Text, QueryDoc.AccountPair,
+                QueryDoc.Limit, QueryDoc.Cursor, QueryDoc.Text, QueryDoc.AccountPair, QueryDoc.Match,
             ],
             Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.EffectiveInFuture],
         });
@@ -60,6 +60,7 @@ internal static class AccountEndpoints
             Query =
             [
                 QueryDoc.Prefix, QueryDoc.Group, QueryDoc.Under, QueryDoc.AtTime, QueryDoc.Period, QueryDoc.DatesFrom, QueryDoc.DatesBefore,
+                QueryDoc.Match,
             ],
             Problems = [ProblemType.LedgerNotFound, ProblemType.EffectiveInFuture],
         });
@@ -132,8 +133,8 @@ internal static class AccountEndpoints
     private static async Task<IResult> ListAsync(string ledger, GatewayCall call)
     {
         var name = call.Path.Ledger(ledger);
-        var filter = call.Query.ListedAccounts();
-        call.Caller.RequireFor([filter.Prefix + "*"], Right.Read, name);
+        var (filter, match) = (call.Query.ListedAccounts(), call.Query.Match());
+        call.Caller.RequireFor([IdPattern.Narrow(filter.Prefix, match) + "*"], Right.Read, name);
         var cursors = call.Query.CursorsOf(name, "accounts");
         AccountId? after = null;
         if (call.Query.After(cursors) is { } place)
@@ -142,7 +143,7 @@ internal static class AccountEndpoints
             filter = filter with { Heights = heights };
         }
 
-        var list = await call.AskInTurnAsync(name, new ListAccounts(filter, after, call.Query.Limit()));
+        var list = await call.AskInTurnAsync(name, new ListAccounts(filter, after, call.Query.Limit(), match));
         var next = list.Next is { } last ? cursors.Write(last, list.Heights) : null;
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(call.Http, CsvTables.Accounts, list.Accounts, next)
@@ -151,9 +152,9 @@ internal static class AccountEndpoints
 
     private static async Task<IResult> SumAsync(string ledger, GatewayCall call)
     {
-        var (name, filter) = (call.Path.Ledger(ledger), call.Query.Sums(call.Dates));
-        call.Caller.RequireFor([filter.Prefix + "*"], Right.Read, name);
-        var question = new SumAccounts(await call.LearnCalendarAsync() ? call.Query.Sums(call.Dates) : filter);
+        var (name, filter, match) = (call.Path.Ledger(ledger), call.Query.Sums(call.Dates), call.Query.Match());
+        call.Caller.RequireFor([IdPattern.Narrow(filter.Prefix, match) + "*"], Right.Read, name);
+        var question = new SumAccounts(await call.LearnCalendarAsync() ? call.Query.Sums(call.Dates) : filter, match);
         var sums = await (ScanTurns.AreFor(question) ? call.AskInTurnAsync(name, question) : call.AskAsync(name, question));
         if (sums.Count > SumAccounts.MaxSums)
         {

@@ -45,30 +45,42 @@ internal sealed partial class EmbeddedClient
         CheckPrefix(query.Prefix);
         CheckPageSize(pageSize);
         var filter = new AccountFilter(query.Prefix, query.Asset) { Search = search, Text = text, Metadata = query.Metadata };
+        var first = new ListAccounts(filter, After: null, pageSize, MatchOf(query.Match));
         return new EmbeddedList<AccountList, AccountSummary>(
             token => PagesAsync<AccountList, (AccountId Last, ValueList<ulong>? Heights)>(
-                (call, after) => call.AskAsync(ledger, new ListAccounts(filter with { Heights = after?.Heights }, after?.Last, pageSize)),
+                (call, after) => call.AskAsync(
+                    ledger, first with { Filter = filter with { Heights = after?.Heights }, After = after?.Last }),
                 page => page.Next is { } last ? (last, page.Heights) : null, token),
             page => page.Accounts.Select(Details.Of), (page, _) => new(CsvTables.Accounts.Write(page.Accounts)), cancellationToken);
     }
 
     public ApiList<GroupBalance> ReadBalancesAsync(
-        LedgerName ledger, string prefix, int group, Timestamp? at, Timestamp? effectiveBefore, CancellationToken cancellationToken)
+        LedgerName ledger, string prefix, int group, Timestamp? at, Timestamp? effectiveBefore, CancellationToken cancellationToken) =>
+        SumBalancesAsync(ledger, new BalanceQuery { Prefix = prefix, Group = group }, at, effectiveBefore, cancellationToken);
+
+    public ApiList<GroupBalance> SumBalancesAsync(
+        LedgerName ledger, BalanceQuery query, Timestamp? at, Timestamp? effectiveBefore, CancellationToken cancellationToken)
     {
         Failures.ThrowIfMalformed(
             at is not null && effectiveBefore is not null ? "It is either at a time, or before an effective date." : null);
-        return SumsOf(ledger, new SumFilter(prefix, group, at, effectiveBefore), Details.Of, CsvTables.Balances, cancellationToken);
+        var dates = new SumFilter(At: at, EffectiveBefore: effectiveBefore);
+        return SumsOf(ledger, query, dates, Details.Of, CsvTables.Balances, cancellationToken);
     }
 
     private EmbeddedList<IReadOnlyList<AccountSum>, T> SumsOf<T>(
-        LedgerName ledger, SumFilter filter, Func<AccountSum, T> show, CsvTable<AccountSum> table, CancellationToken cancellationToken)
+        LedgerName ledger, BalanceQuery query, SumFilter dates, Func<AccountSum, T> show, CsvTable<AccountSum> table,
+        CancellationToken cancellationToken)
     {
-        CheckPrefix(filter.Prefix);
+        ArgumentNullException.ThrowIfNull(query);
+        CheckPrefix(query.Prefix);
+        Failures.ThrowIfMalformed(SumAccounts.AreBeginnings(query.Under) ? null : FieldRules.Under + ".");
+        var filter = dates with { Prefix = query.Prefix, Parts = query.Group, Under = query.Under is [] ? null : new([.. query.Under]) };
+        var question = new SumAccounts(filter, MatchOf(query.Match));
         Failures.ThrowIfMalformed(
             filter.Parts is < 0 or > SumAccounts.MaxParts ? $"A group is made of 1 to {SumAccounts.MaxParts} parts of the ids." : null);
         return new EmbeddedList<IReadOnlyList<AccountSum>, T>(
             token => PagesAsync<IReadOnlyList<AccountSum>, ulong>(
-                (call, _) => call.AskAsync(ledger, new SumAccounts(filter)), _ => null, token),
+                (call, _) => call.AskAsync(ledger, question), _ => null, token),
             sums => sums.Select(show), (sums, _) => new(table.Write(sums)), cancellationToken);
     }
 
@@ -204,6 +216,12 @@ internal sealed partial class EmbeddedClient
         ArgumentNullException.ThrowIfNull(prefix);
         Failures.ThrowIfMalformed(
             prefix.Length == 0 || AccountId.TryParse(prefix, out _) ? null : "A prefix is the beginning of an account id.");
+    }
+
+    private static string? MatchOf(string? match)
+    {
+        Failures.ThrowIfMalformed(string.IsNullOrEmpty(match) || IdPattern.IsValid(match) ? null : IdPattern.Rule + ".");
+        return match is "" ? null : match;
     }
 
     private static void CheckDates(Timestamp? from, Timestamp? before) =>

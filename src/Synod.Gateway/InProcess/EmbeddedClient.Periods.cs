@@ -7,16 +7,16 @@ namespace Synod.Embedded;
 internal sealed partial class EmbeddedClient
 {
     public ApiList<PeriodBalance> ReadPeriodBalancesAsync(
-        LedgerName ledger, LedgerPeriod period, string prefix, int group, IReadOnlyList<string>? under, CancellationToken cancellationToken)
+        LedgerName ledger, LedgerPeriod period, string prefix, int group, IReadOnlyList<string>? under,
+        CancellationToken cancellationToken) =>
+        SumPeriodBalancesAsync(ledger, period, new BalanceQuery { Prefix = prefix, Group = group, Under = under ?? [] }, cancellationToken);
+
+    public ApiList<PeriodBalance> SumPeriodBalancesAsync(
+        LedgerName ledger, LedgerPeriod period, BalanceQuery query, CancellationToken cancellationToken)
     {
         var (from, before) = DatesOf(period);
-        Failures.ThrowIfMalformed(SumAccounts.AreBeginnings(under ?? []) ? null : FieldRules.Under + ".");
-        var filter = new SumFilter(prefix, group, EffectiveBefore: before)
-        {
-            EffectiveFrom = from,
-            Under = under is null or [] ? null : new([.. under]),
-        };
-        return SumsOf(ledger, filter, Details.OfPeriod, CsvTables.PeriodBalances, cancellationToken);
+        var dates = new SumFilter(EffectiveBefore: before) { EffectiveFrom = from };
+        return SumsOf(ledger, query, dates, Details.OfPeriod, CsvTables.PeriodBalances, cancellationToken);
     }
 
     public Task<StatementSlice> ReadPeriodStatementAsync(

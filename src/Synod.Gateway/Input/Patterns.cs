@@ -5,6 +5,7 @@ internal static class Patterns
 {
     public const string Id = "^[A-Za-z0-9:_./-]{1,128}$";
     public const string Prefix = "^[A-Za-z0-9:_./-]{0,128}$";
+    public const string Match = "^[A-Za-z0-9:_./*-]{0,128}$";
     public const string Asset = "^[A-Z][A-Z0-9]{0,11}/([0-9]|[12][0-9]|3[0-8])$";
     public const string Ledger = "^[a-z0-9][a-z0-9-]{0,62}$";
     public const string Amount = "^(0|[1-9][0-9]{0,38})$";

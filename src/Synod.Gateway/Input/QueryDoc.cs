@@ -31,6 +31,10 @@ internal sealed record QueryDoc(
     public static QueryDoc Prefix { get; } = new(
         "prefix", "Only accounts whose ids begin with this; empty for all.", Pattern: Patterns.Prefix);
 
+    public static QueryDoc Match { get; } = new(
+        "match", "Only accounts whose ids fit this pattern, as in a chart. A * is one part between colons; as the last it is one or more.",
+        Pattern: Patterns.Match);
+
     public static QueryDoc Search { get; } = new(
         "search", "Only accounts whose ids contain this, in upper or lower case.", Pattern: Patterns.Prefix);
 

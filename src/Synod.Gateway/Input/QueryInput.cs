@@ -166,7 +166,7 @@ internal sealed class QueryInput
             return [];
         }
 
-        if (_query.Keys.Any(name => name is "prefix" or "search" or "text" or "asset" or "limit" or "cursor" || IsPair(name)))
+        if (_query.Keys.Any(name => name is "prefix" or "match" or "search" or "text" or "asset" or "limit" or "cursor" || IsPair(name)))
         {
             _errors.AddAt("query.id", "Accounts are read by their ids, or listed by the other parameters, but not both.");
         }
@@ -207,6 +207,14 @@ internal sealed class QueryInput
             ? prefix
             : Wrong<string>("prefix", "A prefix is the beginning of an account id, up to 128 of A-Z a-z 0-9 : _ - . /") ?? "";
     }
+
+    /// <summary>The pattern that the ids of accounts fit; null for any.</summary>
+    public string? Match() => One("match") switch
+    {
+        null or "" => null,
+        { } text when IdPattern.IsValid(text) => text,
+        _ => Wrong<string>("match", IdPattern.Rule),
+    };
 
     /// <summary>The text that the ids of accounts contain; empty for any.</summary>
     public string Search() => One("search") switch

@@ -60,6 +60,10 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
         AccountFilter filter, AccountId? after, int limit, CancellationToken cancellationToken) =>
         _service.ListAccountsAsync(Name, filter, after, limit, cancellationToken).AsTask();
 
+    public Task<AccountList> ListMatchingAsync(
+        string match, AccountFilter filter, AccountId? after, int limit, CancellationToken cancellationToken) =>
+        _service.AskAsync(Name, new ListAccounts(filter, after, limit, match ?? ""), cancellationToken).AsTask();
+
     public Task<TransactionList> ListTransactionsAsync(
         TransactionFilter filter, ChainPlace? after, int limit, CancellationToken cancellationToken) =>
         _service.ListTransactionsAsync(Name, filter, after, limit, cancellationToken).AsTask();
@@ -71,6 +75,9 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
     public Task<IReadOnlyList<AccountSum>> SumAccountsAsync(
         SumFilter filter, CancellationToken cancellationToken) =>
         _service.SumAccountsAsync(Name, filter, cancellationToken).AsTask();
+
+    public Task<IReadOnlyList<AccountSum>> SumMatchingAsync(string match, SumFilter filter, CancellationToken cancellationToken) =>
+        _service.AskAsync(Name, new SumAccounts(filter, match ?? ""), cancellationToken).AsTask();
 
     public Task<JournalPage> ReadJournalAsync(
         DateRange dates, ChainPlace? after, IReadOnlyList<ulong>? heights, int limit, CancellationToken cancellationToken) =>

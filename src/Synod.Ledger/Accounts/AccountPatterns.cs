@@ -48,6 +48,8 @@ internal sealed class AccountPatterns
     /// <summary>The number of the first pattern that fits; -1 for none.</summary>
     public int Find(AccountId id) => First(id.AsSpan()) is not None and var number ? number : -1;
 
+    public bool FitAny(ReadOnlySpan<byte> id) => First(id) != None;
+
     /// <summary>The number of the first pattern that fits all ids of one of the patterns, which may be that one itself.</summary>
     /// <remarks>Read as an id, the pattern stands for all of its ids: only a wildcard fits its wildcards.</remarks>
     public int FindCover(string pattern) => First(Encoding.ASCII.GetBytes(pattern));

@@ -7,7 +7,8 @@ namespace Synod.Runtime;
 /// <param name="Filter">Which accounts. From the second page on with <see cref="AccountList.Heights"/>.</param>
 /// <param name="After">The <see cref="AccountList.Next"/> of the page before; null for the first.</param>
 /// <param name="Limit">At most this many accounts, 1 to 1,000.</param>
-public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Limit)
+/// <param name="Match">Only accounts that fit this <see cref="IdPattern"/>; null for all.</param>
+public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Limit, string? Match = null)
     : ShardQuestion<AccountList>, ILedgerQuestion<AccountList>
 {
     /// <inheritdoc/>
@@ -49,14 +50,16 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         var (seen, size) = await shard.ListedAsync(Filter.Heights?[shard.Key.Number], cancellationToken);
         var accounts = shard.Read(state => state.AccountNames).ById();
+        var (prefix, pattern) = (IdPattern.Narrow(Filter.Prefix, Match), IdPattern.Of(Match));
         if (Filter.Text.Length > 0 || !Filter.Metadata.IsEmpty)
         {
-            var page = await new AccountSearch(shard, accounts, Filter, size).ReadAsync(After, Limit, cancellationToken);
+            var search = new AccountSearch(shard, accounts, Filter with { Prefix = prefix }, pattern, size);
+            var page = await search.ReadAsync(After, Limit, cancellationToken);
             return page with { Heights = new([seen.Height]) };
         }
 
         var (found, searched, lookedAt, last) = (new List<ListedAccount>(), 0, 0, 0);
-        foreach (var place in accounts.Places(Filter.Prefix, After))
+        foreach (var place in accounts.Places(prefix, After))
         {
             if (found.Count == Limit || lookedAt == ShardReads.MostLookedAt || searched == AccountSearch.MostSearched)
             {
@@ -64,7 +67,7 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
             }
 
             (last, searched) = (place, searched + 1);
-            if (!accounts.IdContains(place, Filter.Search))
+            if (!accounts.Fits(place, pattern) || !accounts.IdContains(place, Filter.Search))
             {
                 continue;
             }

@@ -9,7 +9,9 @@ namespace Synod.Runtime;
 /// "Sums"). A future date is refused, unless it belongs to a period.
 /// </summary>
 /// <param name="Filter">Which accounts, and which of their postings.</param>
-public sealed record SumAccounts(SumFilter Filter) : ShardQuestion<ShardSums>, ILedgerQuestion<IReadOnlyList<AccountSum>>
+/// <param name="Match">Only accounts that fit this <see cref="IdPattern"/>; null for all.</param>
+public sealed record SumAccounts(SumFilter Filter, string? Match = null)
+    : ShardQuestion<ShardSums>, ILedgerQuestion<IReadOnlyList<AccountSum>>
 {
     /// <summary>The most parts of an id that make a group: an id has no more.</summary>
     public const int MaxParts = AccountId.MaxLength;
@@ -41,6 +43,7 @@ public sealed record SumAccounts(SumFilter Filter) : ShardQuestion<ShardSums>, I
             throw new ArgumentException("A period begins before its end, and is not asked for as of a time.");
         }
 
+        var pattern = IdPattern.Of(Match);
         if (Filter is { EffectiveFrom: null, EffectiveBefore: { } end })
         {
             await ledger.Across.ReachAsync(end, cancellationToken);
@@ -67,13 +70,16 @@ public sealed record SumAccounts(SumFilter Filter) : ShardQuestion<ShardSums>, I
         var legs = await Task.WhenAll(shards.Select(
             (shard, number) => shard.AskAsync(new FindCutLegs(sizes, before?[number]), cancellationToken).AsTask()));
         return AccountSum.Merge(all.Concat(legs.SelectMany(
-            (ofShard, number) => ofShard.Where(Counts).SelectMany(leg => Correct(leg, shards[number], sizes[number], ledger)))));
+            (ofShard, number) => ofShard.Where(Counts).SelectMany(leg => Correct(leg, sizes[number], id => IsMeant(id, number))))));
 
         bool Counts(PostedLeg leg) => Filter.EffectiveBefore is not { } date || leg.EffectiveAt < date;
+
+        bool IsMeant(AccountId id, int shard) => ledger.ShardOf(id) == shards[shard]
+            && id.Value.StartsWith(Filter.Prefix, StringComparison.Ordinal) && pattern?.Fits(id.AsSpan()) != false;
     }
 
     internal override ValueTask<ShardSums> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
-        shard.SumAccountsAsync(Filter, cancellationToken);
+        shard.SumAccountsAsync(Filter.Matching(Match), cancellationToken);
 
     /// <returns>The sums of each shard, and the position from which its legs may need a correction; null for around the cut.</returns>
     private async Task<(ShardSums[] Sums, ulong[]? From)> SumShardsAsync(LedgerShards ledger, CancellationToken cancellationToken)
@@ -116,7 +122,7 @@ public sealed record SumAccounts(SumFilter Filter) : ShardQuestion<ShardSums>, I
     {
         var sizes = await ledger.AskEachAsync(new MeasureShard(pause), cancellationToken);
         var sums = await Task.WhenAll(ledger.Shards.Zip(
-            sizes, (shard, size) => shard.AskAsync(new SumIfUnchanged(Filter, size), cancellationToken).AsTask()));
+            sizes, (shard, size) => shard.AskAsync(new SumIfUnchanged(Filter, size, Match), cancellationToken).AsTask()));
         return sums.Any(shard => shard is null) ? null : [.. sums.OfType<ShardSums>()];
     }
 
@@ -124,25 +130,23 @@ public sealed record SumAccounts(SumFilter Filter) : ShardQuestion<ShardSums>, I
     /// The correction for a leg: added if its shard was summed before it posted the leg, subtracted if the home was summed before it
     /// decided.
     /// </summary>
-    private IEnumerable<AccountSum> Correct(PostedLeg leg, IShard shard, ulong size, LedgerShards ledger)
+    private IEnumerable<AccountSum> Correct(PostedLeg leg, ulong size, Func<AccountId, bool> isMeant)
     {
         var counts = leg.Position >= size;
         for (var i = 0; i < leg.Transfers.Count; i++)
         {
             var (debit, credit, amount) = leg.Transfers[i];
             var change = counts ? (BigInteger)amount.Value : -(BigInteger)amount.Value;
-            if (IsMeant(debit))
+            if (isMeant(debit))
             {
                 yield return Dated(new AccountSum(GroupOf(debit), leg.Assets[i], 0, change, 0));
             }
 
-            if (IsMeant(credit))
+            if (isMeant(credit))
             {
                 yield return Dated(new AccountSum(GroupOf(credit), leg.Assets[i], 0, 0, change));
             }
         }
-
-        bool IsMeant(AccountId id) => ledger.ShardOf(id) == shard && id.Value.StartsWith(Filter.Prefix, StringComparison.Ordinal);
 
         string GroupOf(AccountId id) => Encoding.ASCII.GetString(AccountSum.GroupOf(id.AsSpan(), Filter.Parts, Filter.Under));
 
@@ -178,13 +182,14 @@ internal sealed record MeasureShard(TimeSpan Pause) : ShardQuestion<ShardSize>
 /// <summary>Asks a shard for its sums, which is step 2 of sums of one instant. The answer is null if the shard has grown.</summary>
 /// <param name="Filter">Which accounts, and which of their postings.</param>
 /// <param name="Size">The shard's answer to step 1.</param>
-internal sealed record SumIfUnchanged(SumFilter Filter, ShardSize Size) : ShardQuestion<ShardSums?>
+/// <param name="Match">Only accounts that fit this <see cref="IdPattern"/>; null for all.</param>
+internal sealed record SumIfUnchanged(SumFilter Filter, ShardSize Size, string? Match = null) : ShardQuestion<ShardSums?>
 {
     /// <inheritdoc/>
     public override bool IsLong => true;
 
     internal override ValueTask<ShardSums?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
-        shard.SumIfUnchangedAsync(Filter, Size, cancellationToken);
+        shard.SumIfUnchangedAsync(Filter.Matching(Match), Size, cancellationToken);
 }
 
 /// <summary>Selects the given transactions that are pending in a shard, their home, and have no posted part.</summary>

@@ -23,6 +23,15 @@ public sealed record SumFilter(string Prefix = "", int Parts = 0, Timestamp? At 
     /// A limit for the number of sums; null for none. If there are more, the answer exceeds the limit too, but may be incomplete.
     /// </summary>
     public int? MostSums { get; init; }
+
+    /// <summary>
+    /// The pattern of <see cref="SumAccounts.Match"/>, within a shard. It travels in the query instead, because an older silo would drop
+    /// it from a filter and add up all accounts.
+    /// </summary>
+    internal string? Match { get; private init; }
+
+    /// <summary>The filter for only those of its accounts that fit a pattern; null for all.</summary>
+    internal SumFilter Matching(string? pattern) => this with { Prefix = IdPattern.Narrow(Prefix, pattern), Match = pattern };
 }
 
 /// <summary>A shard's answer to the first step of sums of one instant.</summary>

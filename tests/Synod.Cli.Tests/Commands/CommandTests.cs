@@ -24,6 +24,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     [InlineData("ledger show bank", "ledger-show.json")]
     [InlineData("account show customers:42", "account-show.json")]
     [InlineData("account list customers:", "account-list.json")]
+    [InlineData("account list --match *:42", "account-list.json")]
     [InlineData("balances --group 1", "balances.json")]
     [InlineData("account entries customers:42", "account-entries.json")]
     [InlineData("transaction show t-1", "transaction-show.json")]
@@ -49,6 +50,17 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
 
         async Task<string> NamesAsync(string options) => string.Join(
             ' ', (await _server.RunAsync("ledger list " + options)).Out.Split().Where(word => word is "bank" or "shop-1" or "shop-2"));
+    }
+
+    [Fact]
+    public async Task Balances_are_summed_by_a_pattern()
+    {
+        var sums = await _server.RunAsync("balances --match *:42 --json");
+        var malformed = await _server.RunAsync("balances --match cust*");
+
+        Assert.Equal("2500", Assert.Single(sums.Json.EnumerateArray()).GetProperty("balance").GetString());
+        Assert.Equal(ExitCode.Usage, malformed.Code);
+        Assert.Contains("*:promo", malformed.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -37,6 +37,39 @@ public partial class Scenario
     });
 
     [ContractFact]
+    public Task Accounts_are_listed_and_summed_by_a_pattern() => RunAsync(async bank =>
+    {
+        string[] ids = ["my:a:promo", "my:a:paid", "my:b:promo", "my:b:old:promo", "my:b:promo:old", "my:promo"];
+        Answer? last = null;
+        foreach (var (i, id) in ids.Index())
+        {
+            await bank.PostAsync("accounts", $$$"""{"id": "{{{id}}}", "asset": "USD/2", "metadata": {"kind": "credit"}}""").Is(201);
+            last = await bank.PayAsync($"my:{i}", 1 << i, Bank.Dated(i == 0 ? "2026-01-15" : "2026-02-15"), credit: id).Is(201);
+        }
+
+        (string Query, string Found, int Sum)[] cases =
+        [
+            ("match=*:*:promo", "my:a:promo my:b:promo", 5), ("match=*:promo", "my:promo", 32), ("match=my:a:paid", "my:a:paid", 2),
+            ("match=my:b:*", "my:b:old:promo my:b:promo my:b:promo:old", 28), ("match=my:*:promo&prefix=my:b", "my:b:promo", 4),
+        ];
+        foreach (var (query, found, sum) in cases)
+        {
+            Assert.Equal((query, found), (query, await bank.ListAsync("accounts?" + query, "accounts.*.id")));
+            Assert.Equal((query, found), (query, await bank.ListAsync("accounts?text=credit&" + query, "accounts.*.id")));
+            await bank.GetAsync("balances?" + query).Is(200, $"balances.*.balance={sum}");
+        }
+
+        // Sums of the past are cached, each under its own pattern.
+        await bank.GetAsync("balances?match=*:*:promo&period=2026-02").Is(200, "balances.*.opening=1", "balances.*.closing=5");
+        await bank.GetAsync("balances?match=*:*:paid&period=2026-02").Is(200, "balances.*.opening=0", "balances.*.closing=2");
+        await bank.GetAsync("balances?match=*:*:promo&group=2&at=" + last!["timestamp"]).Is(200, "balances.*.group=my:a my:b");
+        await bank.GetAsync("balances?match=my:a:*&prefix=my:b").Is(200, "balances=[]");
+        await bank.GetAsync("balances?match=my:a*").IsMalformed("query.match");
+        await bank.GetAsync("accounts?match=**").IsMalformed("query.match");
+        await bank.GetAsync("accounts?id=my:ada&match=*").IsMalformed("query.id");
+    });
+
+    [ContractFact]
     public Task A_search_finds_only_the_newest_metadata_until_it_is_erased() => RunAsync(async bank =>
     {
         await bank.PatchAsync(Ada, """{"metadata": {"name": "Byron"}}""").Is(200);

@@ -126,7 +126,7 @@ internal sealed record EveryCall(LedgerName Ledger, IReadOnlyList<VerifierKey> K
         Ada, new[] { Ada, World }, Id(method is "PostAsync" or "VoidAsync" ? method : "paid"), Pay(method), new[] { Pay(method) },
         new OpenAccount(AccountId.Parse(method), Euro), new[] { new OpenAccount(AccountId.Parse(method), Euro) },
         new ChangeAccount(Ada, null) { Overdraft = Overdraft.Unlimited },
-        new AccountQuery { Prefix = "wallets:" }, new EventQuery { Prefix = "wallets:" },
+        new AccountQuery { Prefix = "wallets:" }, new EventQuery { Prefix = "wallets:" }, new BalanceQuery { Match = "wallets:*" },
         new PostPending(Id(method), null), new CapturePending(Id("part"), Id(method), null), new ReverseTransaction(Id("back"), Id("paid")),
         new ChangeMetadata(Id("paid"), Metadata.TryCreate([new("seen", "yes")], out var pairs, out _) ? pairs : Metadata.None),
         new MetadataOwner(Ada), new NewWebhook("new", Url), StatementOrder.OldestFirst, new List<string> { "read" },

@@ -31,6 +31,19 @@ public class SumTests
     }
 
     [Fact]
+    public async Task The_index_is_asked_only_for_the_accounts_of_a_pattern()
+    {
+        await using var machine = new Machine();
+        var (server, time) = await StartAsync(machine);
+        var asked = 0;
+        machine.Index.BeforeTotals = accounts => Task.FromResult(asked += accounts);
+
+        var sum = Assert.Single(await server.AskAsync(Machine.Bank, new SumAccounts(new SumFilter(At: time), "*:77:*"), default));
+
+        Assert.Equal((Accounts / 100, Accounts / 100), (sum.Accounts, asked));
+    }
+
+    [Fact]
     public async Task Questions_about_many_accounts_take_turns_and_whoever_gave_up_finds_the_answer()
     {
         await using var machine = new Machine();

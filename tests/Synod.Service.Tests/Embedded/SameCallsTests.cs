@@ -124,6 +124,20 @@ public sealed class SameCallsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Patterns_select_the_same_accounts_for_both()
+    {
+        await _app.Ledger.SubmitAsync(Shop, Pay("t-1", 5));
+        var (fitting, malformed) = (new BalanceQuery { Match = "*:ada" }, new BalanceQuery { Match = "*ada" });
+
+        Assert.Equal(5, (await _app.Ledger.SumBalancesAsync(Shop, fitting).SingleAsync()).Balance);
+        Assert.Equal(Ada, (await _app.Ledger.FindAccountsAsync(Shop, new() { Match = fitting.Match }).SingleAsync()).Id);
+        await AssertSameListAsync(client => client.SumBalancesAsync(Shop, fitting));
+        await AssertSameListAsync(client => client.SumPeriodBalancesAsync(Shop, default, fitting));
+        await AssertSameListAsync(client => client.FindAccountsAsync(Shop, new() { Match = fitting.Match }));
+        await AssertFailsSameAsync(400, "malformed-request", async client => await client.SumBalancesAsync(Shop, malformed).ToListAsync());
+    }
+
+    [Fact]
     public async Task Alerts_are_the_same_for_both()
     {
         await _app.Ledger.SubmitAsync(Shop, Pay("t-1", 150));

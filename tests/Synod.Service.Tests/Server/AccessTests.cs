@@ -330,6 +330,13 @@ public sealed class AccessTests : IAsyncLifetime
         await AssertAsync(HttpStatusCode.OK, "sellers", HttpMethod.Get, Bank + "balances?prefix=sellers:1");
         await AssertAsync(HttpStatusCode.OK, "sellers", HttpMethod.Get, Bank + "balances?prefix=sellers:&period=2026&group=account");
         await AssertAsync(HttpStatusCode.Forbidden, "sellers", HttpMethod.Get, Bank + "balances?under=sellers:&period=2026");
+        foreach (var list in new[] { Bank + "accounts?match=", Bank + "balances?match=" })
+        {
+            await AssertAsync(HttpStatusCode.OK, "sellers", HttpMethod.Get, list + "sellers:*:promo");
+            await AssertAsync(HttpStatusCode.OK, "sellers", HttpMethod.Get, list + "*:promo&prefix=sellers:");
+            await AssertAsync(HttpStatusCode.Forbidden, "sellers", HttpMethod.Get, list + "*:promo");
+        }
+
         var statement = await AssertAsync(HttpStatusCode.OK, "sellers", HttpMethod.Get, Bank + "accounts/sellers:1/entries");
         Assert.Empty(statement.GetProperty("entries")[0].GetProperty("otherSide").EnumerateArray());
         foreach (var path in new[] { "accounts?prefix=", "accounts?id=sellers:1&id=till", "balances", "accounts/till", "transactions/t-1" })

@@ -18,6 +18,9 @@ public sealed class AccountSums(int parts, int? most = null)
     /// <summary>Prefixes of ids that each make a group of their own; null for none.</summary>
     public IReadOnlyList<string>? Under { get; init; }
 
+    /// <summary>Only accounts that fit this pattern are added; null for all.</summary>
+    public IdPattern? Match { get; init; }
+
     /// <summary>True if there are more sums than are wanted: the caller can stop.</summary>
     public bool IsTooMany => _sums.Count > most;
 
@@ -28,7 +31,7 @@ public sealed class AccountSums(int parts, int? most = null)
     public void Add(AccountNames accounts, int place, in Totals totals)
     {
         ArgumentNullException.ThrowIfNull(accounts);
-        if (IsTooMany)
+        if (IsTooMany || !accounts.Fits(place, Match))
         {
             return;
         }

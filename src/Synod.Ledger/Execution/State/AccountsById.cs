@@ -56,6 +56,9 @@ public sealed class AccountsById
         return ((ReadOnlySpan<char>)id[..Encoding.ASCII.GetChars(Names[place], id)]).Contains(text, StringComparison.OrdinalIgnoreCase);
     }
 
+    /// <inheritdoc cref="AccountNames.Fits"/>
+    public bool Fits(int place, IdPattern? pattern) => Names.Fits(place, pattern);
+
     /// <summary>The accounts with a prefix, in several sorted parts. This is cheaper if no overall order is needed.</summary>
     public ArraySegment<int>[] Parts(string prefix, AccountId? after = null)
     {
@@ -107,6 +110,9 @@ public sealed class AccountNames
 
     /// <summary>The id of the account at a place.</summary>
     public AccountId IdAt(int place) => _pages[place / AccountPage.Size].IdAt(place % AccountPage.Size);
+
+    /// <summary>True if the id of the account at a place fits a pattern, or if the pattern is null.</summary>
+    public bool Fits(int place, IdPattern? pattern) => pattern is null || pattern.Fits(this[place]);
 
     /// <summary>
     /// Returns the accounts sorted by id, and sorts those that are not sorted yet. Newer accounts may be included. It can take a while, so

@@ -7,8 +7,9 @@ namespace Synod.Runtime;
 /// <param name="shard">The shard.</param>
 /// <param name="accounts">Its accounts.</param>
 /// <param name="filter">Which accounts.</param>
+/// <param name="pattern">Only accounts that fit it; null for all.</param>
 /// <param name="size">Only accounts that were opened before this position of the tree.</param>
-internal sealed class AccountSearch(ShardReads shard, AccountsById accounts, AccountFilter filter, ulong size)
+internal sealed class AccountSearch(ShardReads shard, AccountsById accounts, AccountFilter filter, IdPattern? pattern, ulong size)
 {
     /// <summary>The most accounts that one request checks in memory, which is much cheaper than reading them.</summary>
     public const int MostSearched = 100 * ShardReads.MostLookedAt;
@@ -31,7 +32,7 @@ internal sealed class AccountSearch(ShardReads shard, AccountsById accounts, Acc
             }
 
             (last, searched) = (place, searched + 1);
-            if (CandidateAt(place) is not { } candidate)
+            if (!accounts.Fits(place, pattern) || CandidateAt(place) is not { } candidate)
             {
                 continue;
             }

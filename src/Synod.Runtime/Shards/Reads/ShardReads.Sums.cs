@@ -232,12 +232,14 @@ internal sealed partial class ShardReads
         SumFilter filter, AccountNames accounts, int count, Func<IReadOnlyList<AccountRef>, ValueTask<IReadOnlyList<Totals>>> totalsOf)
     {
         var sums = NewSums(filter);
-        foreach (var places in accounts.Chunks(filter.Prefix, 0, count, AccountsAtOnce).TakeWhile(_ => !sums.IsTooMany))
+        var meant = accounts.Chunks(filter.Prefix, 0, count, AccountsAtOnce).SelectMany(some => some)
+            .Where(place => accounts.Fits(place, sums.Match));
+        foreach (var places in meant.Chunk(AccountsAtOnce).TakeWhile(_ => !sums.IsTooMany))
         {
             // The shard may have ended since.
             _leadership.ThrowIfUnreadable();
             var totals = await totalsOf([.. places.Select(place => new AccountRef(accounts.IdAt(place), place))]);
-            for (var i = 0; i < places.Count; i++)
+            for (var i = 0; i < places.Length; i++)
             {
                 sums.Add(accounts, places[i], totals[i]);
             }
@@ -246,7 +248,8 @@ internal sealed partial class ShardReads
         return sums.ToList();
     }
 
-    private static AccountSums NewSums(SumFilter filter) => new(filter.Parts, filter.MostSums) { Under = filter.Under };
+    private static AccountSums NewSums(SumFilter filter) =>
+        new(filter.Parts, filter.MostSums) { Under = filter.Under, Match = IdPattern.Of(filter.Match) };
 
     /// <summary>How many postings are effective before a date and were recorded at another time.</summary>
     private async ValueTask<UInt128> DatedBeforeAsync(Timestamp date, ulong size, CancellationToken cancellationToken) =>

@@ -97,9 +97,11 @@ public sealed partial class OrleansClient : Machines
             FindAccount q => grain.FindAccountAsync(q.Id, q.AsOf, q.Consistency, token),
             ReadAccounts q => grain.ReadAccountsAsync([.. q.Ids], token),
             ReadPast q => grain.ReadPastAsync([.. q.Ids], q.Past, token),
+            ListAccounts { Match: { } match } q => grain.ListMatchingAsync(match, q.Filter, q.After, q.Limit, token),
             ListAccounts q => grain.ListAccountsAsync(q.Filter, q.After, q.Limit, token),
             ListTransactions q => grain.ListTransactionsAsync(q.Filter, q.After, q.Limit, token),
             ReadEvents q => grain.ReadEventsAsync(q.Filter, q.From, q.Limit, q.Wait, token),
+            SumAccounts { Match: { } match } q => grain.SumMatchingAsync(match, q.Filter, token),
             SumAccounts q => grain.SumAccountsAsync(q.Filter, token),
             ReadJournal q => grain.ReadJournalAsync(q.Dates, q.After, q.Heights, q.Limit, token),
             ReadStatement { Height: null, Dates: { } dates } q =>
