@@ -59,6 +59,7 @@ const (
 	ErrOutOfBounds             Code = "out-of-bounds"
 	ErrBatchApart              Code = "batch-apart"
 	ErrAgainstChart            Code = "against-chart"
+	ErrAgainstGrant            Code = "against-grant"
 	ErrChartChanged            Code = "chart-changed"
 	ErrOverloaded              Code = "overloaded"
 	ErrHeadersTooLarge         Code = "headers-too-large"

@@ -25,6 +25,21 @@ type Seen struct {
 	Hash string `json:"hash"`
 }
 
+// Grant: A credit that expires, in minor units.
+type Grant struct {
+	// The transaction that gave it.
+	Transaction string `json:"transaction"`
+
+	// When its unspent part lapses.
+	ExpiresAt time.Time `json:"expiresAt"`
+
+	// The amount that payments can still draw.
+	Left Amount `json:"left"`
+
+	// The amount that pending transactions have drawn.
+	Reserved Amount `json:"reserved"`
+}
+
 // Account: An account as it is read: settings, totals in minor units, and the block as of which they were read.
 type Account struct {
 	// The account.
@@ -78,6 +93,10 @@ type Account struct {
 	// The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not
 	// included.
 	Available Amount `json:"available"`
+
+	// Its credits that expire, in the order in which debits draw from them; null for none, and in a read of the past. Left out if
+	// null.
+	Grants []Grant `json:"grants,omitzero"`
 
 	// True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
 	// the service resend it after a lost answer. So do not tie side effects to this value.
@@ -342,6 +361,24 @@ type Side struct {
 	Asset string `json:"asset,omitzero"`
 }
 
+// GrantChange: A transfer's effect on a grant.
+type GrantChange struct {
+	// The number of the transfer, from 0.
+	Transfer int `json:"transfer"`
+
+	// Whether the amount was given, drawn by a debit, returned by a refund, or has lapsed. Values: given, drawn, returned, lapsed.
+	Kind string `json:"kind"`
+
+	// The transaction that gave the grant.
+	Transaction string `json:"transaction"`
+
+	// The grant's expiry.
+	ExpiresAt time.Time `json:"expiresAt"`
+
+	// The amount, in minor units.
+	Amount Amount `json:"amount"`
+}
+
 // MovedTransaction: A transaction, and an event's effect on it.
 type MovedTransaction struct {
 	// The transaction.
@@ -371,6 +408,9 @@ type MovedTransaction struct {
 	// For a key that may read only some accounts: their sides, in place of transfers and metadata. Otherwise null. Left out if
 	// null.
 	Sides []Side `json:"sides,omitzero"`
+
+	// The event's effects on grants; null for none, and for a caller who may not read the ledger. Left out if null.
+	GrantChanges []GrantChange `json:"grantChanges,omitzero"`
 }
 
 // EventBalance: An event's effect on an account, in minor units on the account's normal side.
@@ -796,6 +836,9 @@ type Resolution struct {
 
 	// When, in block time.
 	Timestamp time.Time `json:"timestamp"`
+
+	// The draws from grants that the posting used; null for none, and for a caller who may not read the ledger. Left out if null.
+	GrantChanges []GrantChange `json:"grantChanges,omitzero"`
 }
 
 // Bound: The range in which a transaction has to leave one of its accounts.
@@ -889,6 +932,9 @@ type Transaction struct {
 
 	// When the reservation is posted by itself. Left out if null.
 	PostAt time.Time `json:"postAt,omitzero"`
+
+	// Its effects on grants; null for none, and for a caller who may not read the ledger. Left out if null.
+	GrantChanges []GrantChange `json:"grantChanges,omitzero"`
 
 	// True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
 	// the service resend it after a lost answer. So do not tie side effects to this value.
@@ -1243,6 +1289,9 @@ type AccountFilter struct {
 
 	// Pairs that the metadata must have.
 	Metadata map[string]string `json:"metadata,omitzero"`
+
+	// Only accounts whose ids fit this pattern, as in a chart. A * is one part between colons; as the last it is one or more.
+	Match string `json:"match,omitzero"`
 }
 
 // AccountQuery: The query parameters of the operation GetAccount.
@@ -1288,6 +1337,9 @@ type BalanceFilter struct {
 
 	// Only postings with an earlier effective date than this.
 	EffectiveBefore When `json:"effectiveBefore,omitzero"`
+
+	// Only accounts whose ids fit this pattern, as in a chart. A * is one part between colons; as the last it is one or more.
+	Match string `json:"match,omitzero"`
 }
 
 // EntryFilter: The query parameters of the operation GetStatement.

@@ -61,7 +61,7 @@ public interface ILedgerGrain : IGrainWithStringKey
         [Immutable] IReadOnlyList<Command> commands, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Opens, submits, posts, voids and reverses. Only this method takes totals, bounds and dates to post at: an older silo
+    /// Opens, submits, posts, voids and reverses. Only this method takes totals, bounds, expiries and dates to post at: an older silo
     /// lacks it, where it would drop such options of <see cref="SubmitAsync"/>. If the batch is refused as a whole, every result is that
     /// refusal, with its <see cref="Refusal.Item"/>.
     /// </summary>
@@ -69,6 +69,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     /// <param name="atomic">True if all take effect, or none.</param>
     /// <param name="preview">True to change nothing: an accepted item is <see cref="CommandResult.Previewed"/>.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <exception cref="UpgradeIncompleteException">A transaction gives the store's first grant, and an older silo may run.</exception>
     [Alias("submit-batch")]
     [Takes(Right.Write)]
     Task<IReadOnlyList<CommandResult>> SubmitBatchAsync(

@@ -18,5 +18,15 @@ internal sealed class OlderSilos : IOutgoingGrainCallFilter
         {
             throw new NotSupportedException(Explain(context.MethodName), e);
         }
+        catch (ArgumentException e) when (GivesValidGrants(context))
+        {
+            throw new NotSupportedException(Explain("credits that expire"), e);
+        }
     }
+
+    // An earlier version finds no transfers in a transaction with expiries: see SubmitTransactionSurrogate.
+    private static bool GivesValidGrants(IOutgoingGrainCallContext context) =>
+        context.InterfaceMethod.DeclaringType == typeof(ILedgerGrain) && context.MethodName == nameof(ILedgerGrain.SubmitBatchAsync)
+        && context.Request.GetArgument(0) is IReadOnlyList<Command> { Count: <= BatchSyntax.MaxItemsTogether } commands
+        && ExtendedOptions.HaveExpiries(commands) && BatchSyntax.Problem(commands) is null;
 }

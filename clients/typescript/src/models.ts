@@ -62,6 +62,7 @@ export type ProblemCode =
   | 'out-of-bounds'
   | 'batch-apart'
   | 'against-chart'
+  | 'against-grant'
   | 'chart-changed'
   | 'overloaded'
   | 'headers-too-large'
@@ -94,6 +95,18 @@ export interface Seen {
   height: number;
   /** The hash of its header. */
   hash: string;
+}
+
+/** A credit that expires, in minor units. */
+export interface Grant {
+  /** The transaction that gave it. */
+  transaction: string;
+  /** When its unspent part lapses. */
+  expiresAt: Time;
+  /** The amount that payments can still draw. */
+  left: bigint;
+  /** The amount that pending transactions have drawn. */
+  reserved: bigint;
 }
 
 /** An account as it is read: settings, totals in minor units, and the block as of which they were read. */
@@ -133,6 +146,9 @@ export interface Account {
   /** The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not
    * included. */
   available: bigint;
+  /** Its credits that expire, in the order in which debits draw from them; null for none, and in a read of the past. Left out if
+   * null. */
+  grants?: Grant[] | null;
 }
 
 /** An account as a list shows it, with its totals in minor units. */
@@ -347,6 +363,20 @@ export interface Side {
   asset: string | null;
 }
 
+/** A transfer's effect on a grant. */
+export interface GrantChange {
+  /** The number of the transfer, from 0. */
+  transfer: number;
+  /** Whether the amount was given, drawn by a debit, returned by a refund, or has lapsed. */
+  kind: 'given' | 'drawn' | 'returned' | 'lapsed';
+  /** The transaction that gave the grant. */
+  transaction: string;
+  /** The grant's expiry. */
+  expiresAt: Time;
+  /** The amount, in minor units. */
+  amount: bigint;
+}
+
 /** A transaction, and an event's effect on it. */
 export interface MovedTransaction {
   /** The transaction. */
@@ -368,6 +398,8 @@ export interface MovedTransaction {
   /** For a key that may read only some accounts: their sides, in place of transfers and metadata. Otherwise null. Left out if
    * null. */
   sides?: Side[] | null;
+  /** The event's effects on grants; null for none, and for a caller who may not read the ledger. Left out if null. */
+  grantChanges?: GrantChange[] | null;
 }
 
 /** An event's effect on an account, in minor units on the account's normal side. */
@@ -688,6 +720,8 @@ export interface Resolution {
   index: number;
   /** When, in block time. */
   timestamp: Time;
+  /** The draws from grants that the posting used; null for none, and for a caller who may not read the ledger. Left out if null. */
+  grantChanges?: GrantChange[] | null;
 }
 
 /** The range in which a transaction has to leave one of its accounts. */
@@ -754,6 +788,8 @@ export interface Transaction {
   bounds?: Bound[] | null;
   /** When the reservation is posted by itself. Left out if null. */
   postAt?: Time | null;
+  /** Its effects on grants; null for none, and for a caller who may not read the ledger. Left out if null. */
+  grantChanges?: GrantChange[] | null;
 }
 
 /** A page of transactions. */
@@ -910,6 +946,8 @@ export interface TransferRequest {
   credit: string;
   /** Minor units, at least 1; or a formula: a share of an account's free balance. Left out only with a total. */
   amount?: bigint | Formula | null;
+  /** Makes the amount a grant, whose unspent part returns to the debited account at this time. A day means its start. */
+  expiresAt?: When | null;
 }
 
 /** Reserves the amounts instead of posting them. */
@@ -1030,6 +1068,8 @@ export interface AccountFilter {
   text?: string;
   /** Pairs that the metadata must have. */
   metadata?: Record<string, string>;
+  /** Only accounts whose ids fit this pattern, as in a chart. A * is one part between colons; as the last it is one or more. */
+  match?: string;
 }
 
 /** The query parameters of the operation GetAccount. */
@@ -1067,6 +1107,8 @@ export interface BalanceFilter {
   effectiveFrom?: When;
   /** Only postings with an earlier effective date than this. */
   effectiveBefore?: When;
+  /** Only accounts whose ids fit this pattern, as in a chart. A * is one part between colons; as the last it is one or more. */
+  match?: string;
 }
 
 /** The query parameters of the operation GetStatement. */

@@ -253,6 +253,7 @@ internal static class AccountCommands
     {
         var calendar = await session.ShownCalendarAsync();
         session.Output.Result(account, SynodJson.Default.AccountDetails, console => console.WriteFields(
+        [
             ("account", account.Id.Value),
             ("asset", account.Asset.Value),
             ("normal side", Texts.Side(account.NormalSide)),
@@ -261,6 +262,7 @@ internal static class AccountCommands
             ("revision", account.Revision == 0 ? null : Texts.Number(account.Revision)),
             ("balance", Texts.Money(account.Balance, account.Asset)),
             ("available", Texts.Money(account.Available, account.Asset)),
+            .. (account.Grants ?? []).Select(grant => ("grant", (string?)TextOf(grant))),
             ("debits", Texts.Money(account.DebitsPosted, account.Asset)),
             ("credits", Texts.Money(account.CreditsPosted, account.Asset)),
             ("debits pending", account.DebitsPending.IsZero ? null : Texts.Money(account.DebitsPending, account.Asset)),
@@ -269,7 +271,12 @@ internal static class AccountCommands
             ("credits held", account.Held.Credits.IsZero ? null : Texts.Money(account.Held.Credits, account.Asset)),
             ("metadata", Texts.Pairs(account.Metadata)),
             ("opened", calendar.Show(account.OpenedAt)),
-            ("seen", $"shard {account.Seen.Shard}, block {account.Seen.Height} {account.Seen.Hash}")));
+            ("seen", $"shard {account.Seen.Shard}, block {account.Seen.Height} {account.Seen.Hash}"),
+        ]));
+
+        string TextOf(GrantDetails grant) =>
+            $"{grant.Transaction}, expiry {calendar.Show(grant.ExpiresAt)}: {Texts.Money(grant.Left, account.Asset)} left"
+            + (grant.Reserved.IsZero ? "" : $", {Texts.Money(grant.Reserved, account.Asset)} reserved");
     }
 
     private static string Pending(Amount amount, Asset asset) => amount.IsZero ? "" : asset.ToMajor(amount.Value);

@@ -212,6 +212,8 @@ internal static class ReceiptText
             Says(entry) + (entry.Additions?.EffectiveAt is { } date ? $", with effect from {date}" : "")
                 + (entry.Additions?.Total is { } total ? $", with a total of {total}" : "")
                 + string.Concat(entry.Additions?.Bounds?.Select(bound => $", within {TypedBound.TextOf(bound)}") ?? [])
+                + string.Concat(entry.Additions?.GrantChanges?.Select(
+                    change => $", {change.Amount} of grant {change.Transaction} {Texts.Of(change.Kind)} (expiry {change.ExpiresAt})") ?? [])
                 + (entry.Additions?.IsPastOverdraft == true ? ", and no overdrafts were asked" : ""),
             [.. TransfersOf(entry).Select(t => new TransferReport(t.Debit.Value, t.Credit.Value, t.Amount.ToString()))],
             SignersOf(proof),

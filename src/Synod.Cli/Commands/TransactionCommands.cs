@@ -31,6 +31,9 @@ internal static class TransactionCommands
             .. transaction.Transfers.Select((t, i) => ("transfer", (string?)Texts.Of(t, moved?[i]))),
             .. (transaction.Balances ?? []).Select(b => ("balance", (string?)$"{b.Account} {Texts.Money(b.Balance, b.Asset)}")),
             .. (transaction.Resolution?.Transfers ?? []).Select((t, i) => ("posted", (string?)Texts.Of(t, moved?[i]))),
+            .. (transaction.GrantChanges ?? []).Select(change => ("grant", (string?)Texts.Of(change, moved?[change.Transfer], calendar))),
+            .. (transaction.Resolution?.GrantChanges ?? []).Select(
+                change => ("grant, posted", (string?)Texts.Of(change, moved?[change.Transfer], calendar))),
             ("reference", transaction.Reference.Length == 0 ? null : transaction.Reference),
             ("metadata", Texts.Pairs(transaction.Metadata)),
             ("revision", transaction.Revision == 0 ? null : Texts.Number(transaction.Revision)),

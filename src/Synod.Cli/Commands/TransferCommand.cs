@@ -143,7 +143,7 @@ internal sealed class TransferAmount
     }
 }
 
-/// <summary>The options for a transfer's total, its bounds, and the date at which it is posted.</summary>
+/// <summary>The options for a transfer's total, its bounds, its expiry, and the date at which it is posted.</summary>
 internal sealed class TransferTerms
 {
     private readonly Option<AccountId[]> _first = Parsed.Options(
@@ -156,8 +156,12 @@ internal sealed class TransferTerms
     private readonly Option<TypedDate?> _postAt = Parsed.Option<TypedDate?>(
         "--post-at", "DATE", "Create a pending transaction that the ledger posts at this time or on this day.", TypedDate.Parse);
 
+    private readonly Option<TypedDate?> _expiresAt = Parsed.Option<TypedDate?>(
+        "--expires-at", "DATE", "Give a credit that expires: its unspent part returns to --debit at this time, or when this day begins.",
+        TypedDate.Parse);
+
     /// <summary>Its options.</summary>
-    public IEnumerable<Option> Options => [_first, _bounds, _postAt];
+    public IEnumerable<Option> Options => [_first, _bounds, _postAt, _expiresAt];
 
     /// <summary>Adds the terms to a transaction of one transfer.</summary>
     public async Task<SubmitTransaction> AddToAsync(SubmitTransaction plain, CommandSession session, AccountAssets assets)
@@ -181,6 +185,11 @@ internal sealed class TransferTerms
         if (await TypedDate.InAsync(session, session.Get(_postAt)) is { } date)
         {
             transaction = transaction with { Pending = plain.Pending.GetValueOrDefault() with { PostAt = date } };
+        }
+
+        if (await TypedDate.InAsync(session, session.Get(_expiresAt)) is { } expiry)
+        {
+            transaction = transaction with { Expiries = [new(0, expiry)] };
         }
 
         return transaction != plain && CommandSyntax.Problem(transaction) is { } problem ? throw CliException.Usage(problem) : transaction;

@@ -57,4 +57,13 @@ internal static class Texts
         var amount = asset is { } known ? Money(transfer.Amount, known) : transfer.Amount.ToString();
         return $"debit {transfer.Debit}, credit {transfer.Credit}, {amount}";
     }
+
+    /// <summary>A change of a grant in words.</summary>
+    public static string Of(GrantChangeDetails change, Asset? asset, LedgerCalendar calendar)
+    {
+        var amount = asset is { } known ? Money(change.Amount, known) : change.Amount.ToString();
+        return $"{change.Transaction}, expiry {calendar.Show(change.ExpiresAt)}: {amount} {Of(change.Kind)}";
+    }
+
+    public static string Of(GrantChangeKind kind) => kind.ToString().ToLowerInvariant();
 }

@@ -38,6 +38,10 @@ public sealed record AccountDetails(
 
     /// <summary>How often it was changed.</summary>
     public int Revision { get; init; }
+
+    /// <summary>Its credits that expire, in the order in which debits draw from them; null for none, and in a read of the past.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<GrantDetails>? Grants { get; init; }
 }
 
 /// <summary>The amounts of an account that are held for transactions of other shards (docs/internals/cross-shard.md).</summary>

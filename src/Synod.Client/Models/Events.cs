@@ -142,6 +142,10 @@ public sealed record MovedTransaction(
     /// <summary>For a key that may read only some accounts: their sides, in place of transfers and metadata. Otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<TransferSide>? Sides { get; init; }
+
+    /// <summary>The event's effects on grants; null for none, and for a caller who may not read the ledger.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<GrantChangeDetails>? GrantChanges { get; init; }
 }
 
 /// <summary>One side of a transfer.</summary>

@@ -30,7 +30,7 @@ internal sealed record AccountRequest(AccountId Id, Asset Asset, NormalSide Norm
 
 internal sealed record ChangeRequest(Overdraft? Overdraft, AccountStatus? Status, Metadata? Metadata, int? Revision);
 
-internal readonly record struct TransferRequest(AccountId Debit, AccountId Credit, RequestedAmount? Amount);
+internal readonly record struct TransferRequest(AccountId Debit, AccountId Credit, RequestedAmount? Amount, Timestamp? ExpiresAt = null);
 
 internal sealed record TransactionRequest(
     TransactionId Id,
@@ -47,9 +47,9 @@ internal sealed record TransactionRequest(
     {
         ArgumentNullException.ThrowIfNull(command);
         ArgumentNullException.ThrowIfNull(command.Transfers, nameof(command));
-        if (command.Formulas is not null && CommandSyntax.Problem(command) is { } problem)
+        if ((command.Formulas is not null || command.Expiries is not null) && CommandSyntax.Problem(command) is { } problem)
         {
-            // JSON has one place for the amount and the formula of a transfer: the service would not see both.
+            // JSON has these within their transfers: the service would not see an amount beside a formula, or an expiry of no transfer.
             throw new SynodProblemException(400, Problem.Of("malformed-request", problem));
         }
 
@@ -82,6 +82,11 @@ internal sealed record TransactionRequest(
         foreach (var formula in command.Formulas ?? new ValueList<Formula>([]))
         {
             transfers[formula.Transfer] = transfers[formula.Transfer] with { Amount = new RequestedAmount(default, formula) };
+        }
+
+        foreach (var (number, time) in command.Expiries ?? [])
+        {
+            transfers[number] = transfers[number] with { ExpiresAt = time };
         }
 
         return transfers;

@@ -65,6 +65,10 @@ public sealed record TransactionDetails(
     /// <summary>When the reservation is posted by itself.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Timestamp? PostAt { get; init; }
+
+    /// <summary>Its effects on grants; null for none, and for a caller who may not read the ledger.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<GrantChangeDetails>? GrantChanges { get; init; }
 }
 
 /// <summary>A page of transactions.</summary>
@@ -92,7 +96,12 @@ public sealed record AccountBalance(
 /// <param name="Index">The entry that says so.</param>
 /// <param name="Timestamp">When, in block time.</param>
 public sealed record ResolutionDetails(
-    TransactionStatus Kind, IReadOnlyList<Transfer>? Transfers, ulong Height, ulong Index, Timestamp Timestamp);
+    TransactionStatus Kind, IReadOnlyList<Transfer>? Transfers, ulong Height, ulong Index, Timestamp Timestamp)
+{
+    /// <summary>The draws from grants that the posting used; null for none, and for a caller who may not read the ledger.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<GrantChangeDetails>? GrantChanges { get; init; }
+}
 
 /// <summary>The status of a transaction.</summary>
 [JsonConverter(typeof(WordConverter<TransactionStatus>))]

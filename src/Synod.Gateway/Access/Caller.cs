@@ -119,6 +119,11 @@ internal sealed class Caller(string name, ValueList<Permission> may, bool hasTok
             RequireFor(transactions.SelectMany(t => t.Transfers).Select(transfer => transfer.Debit.Value), Right.Debit, ledger);
             RequireFor(transactions.SelectMany(t => t.Transfers).Select(transfer => transfer.Credit.Value), Right.Credit, ledger);
 
+            // A lapse is the opposite transfer. Otherwise a caller could pay with money that comes back.
+            var grants = transactions.SelectMany(t => t.Expiries?.Select(expiry => t.Transfers[expiry.Transfer]) ?? []).ToArray();
+            RequireFor(grants.Select(grant => grant.Credit.Value), Right.Debit, ledger);
+            RequireFor(grants.Select(grant => grant.Debit.Value), Right.Credit, ledger);
+
             // A formula or a bound reveals the balance that it reads.
             RequireFor(transactions.SelectMany(t => t.AccountsRead()).Select(account => account.Value), Right.Read, ledger);
         }

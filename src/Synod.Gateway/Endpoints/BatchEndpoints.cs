@@ -20,7 +20,7 @@ internal static class BatchEndpoints
             Problems =
             [
                 ProblemType.LedgerNotFound, ProblemType.TransactionNotFound, ProblemType.LedgerConflict, ProblemType.AccountConflict,
-                ProblemType.TransactionConflict, ProblemType.Undecided, ProblemType.OutcomeUnknown,
+                ProblemType.TransactionConflict, ProblemType.Undecided, ProblemType.OutcomeUnknown, ProblemType.UpgradeIncomplete,
                 .. ProblemType.All.Where(type => type.Status == 422).Except([ProblemType.AccountNotEmpty, ProblemType.BooksOpen]),
             ],
         });

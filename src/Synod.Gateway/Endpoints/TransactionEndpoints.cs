@@ -41,6 +41,7 @@ internal static class TransactionEndpoints
                     ProblemType.NothingToMove, ProblemType.FormulasApart, ProblemType.AccountFrozen, ProblemType.AccountClosed,
                     ProblemType.EffectiveInFuture, ProblemType.PeriodClosed, ProblemType.OutOfBounds, ProblemType.AgainstChart,
                     ProblemType.ShardFull, ProblemType.LedgerConflict, ProblemType.Undecided, ProblemType.OutcomeUnknown,
+                    ProblemType.AgainstGrant, ProblemType.LimitReached, ProblemType.UpgradeIncomplete,
                 ],
             });
         routes.MapGet(Route, ListAsync).Produces<TransactionPage>().Document(new()
@@ -132,7 +133,8 @@ internal static class TransactionEndpoints
         var body = Details.Of(view);
         if (!caller.May(Right.Read, ledger))
         {
-            body = body with { Assets = null, Balances = null };
+            var resolution = body.Resolution is { } ended ? ended with { GrantChanges = null } : null;
+            body = body with { Assets = null, Balances = null, GrantChanges = null, Resolution = resolution };
 
             // Only the first version of the metadata is the caller's own.
             body = body.Revision == 0 ? body : body with { Metadata = null, MetadataSalt = null };

@@ -48,6 +48,10 @@ internal sealed record TransferRequestBody
 
     [Description("Minor units, at least 1; or a formula: a share of an account's free balance. Left out only with a total.")]
     public JsonElement Amount { get; init; }
+
+    [DataType(Formats.LedgerTime)]
+    [Description("Makes the amount a grant, whose unspent part returns to the debited account at this time. A day means its start.")]
+    public string? ExpiresAt { get; init; }
 }
 
 [Description("A range for an account of a transaction, with at least one end.")]

@@ -24,10 +24,11 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
     private const int Debit = 0;
     private const int Credit = 1;
     private const int Amount = 2;
+    private const int ExpiresAt = 3;
     private static readonly FieldNames Names = new(
         "id", "transfers", "pending", "metadata", "reference", "effectiveAt", "pastOverdraft", "total", "bounds");
 
-    private static readonly FieldNames TransferNames = new("debit", "credit", "amount");
+    private static readonly FieldNames TransferNames = new("debit", "credit", "amount", "expiresAt");
     private static readonly FieldNames FormulaNames = new("share", "of", "atMost");
     private static readonly FieldNames BoundNames = new("account", "atLeast", "atMost");
 
@@ -36,6 +37,9 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
 
     // Its transfers without an amount, which are valid only with a total. That field may come later.
     private List<int>? _withoutAmount;
+
+    // Its transfers that are grants; null for none.
+    private List<TransferExpiry>? _expiries;
     private TransactionBatchBuilder _transactions = new(0);
 
     public override BodyTypes BodyTypes => BodyTypes.JsonOrLinesOrBulk;
@@ -94,9 +98,11 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
 
         CheckTogether(ref fields, errors, isPending: pending is not null, isDated: effectiveAt is not null);
         var options = TransactionOptions.Of(pending, metadata, isPastOverdraft, _formulas.Count > 0 ? new([.. _formulas]) : null);
-        if (total is not null || bounds is not null)
+        var isExtended = total is not null || bounds is not null || _expiries is not null;
+        if (isExtended)
         {
-            options = (options ?? new(null, Metadata.None)) with { Total = total, Bounds = bounds };
+            var expiries = _expiries is null ? null : new ValueList<TransferExpiry>(_expiries);
+            options = (options ?? new(null, Metadata.None)) with { Total = total, Bounds = bounds, Expiries = expiries };
         }
         else if (key is null && !errors.Any && _transactions.TryAdd(id, reference, options, effectiveAt))
         {
@@ -104,8 +110,7 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
         }
 
         var known = fields.TransactionId(Id, id, key);
-        if (!errors.Any && _transactions.TryAdd(known.AsSpan(), reference, options, effectiveAt)
-            && (fields.Has(Total) || fields.Has(Bounds)))
+        if (!errors.Any && _transactions.TryAdd(known.AsSpan(), reference, options, effectiveAt) && isExtended)
         {
             CheckNewest(ref fields);
         }
@@ -142,7 +147,7 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
     {
         _transactions.Drop();
         _formulas.Clear();
-        _withoutAmount = null;
+        (_withoutAmount, _expiries) = (null, null);
     }
 
     // The rules between the fields of a transaction.
@@ -159,6 +164,14 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
             fields.Refuse(Transfers, isPending ? CommandSyntax.ComputedReservation : "With a total, transfers have no formulas.");
         }
 
+        if (_expiries is [var grant, ..] && (isPending || fields.Has(Total)))
+        {
+            using var place = fields.At(Transfers);
+            using var item = errors.At(grant.Transfer);
+            new JsonFields(TransferNames, errors).Refuse(
+                ExpiresAt, isPending ? CommandSyntax.ExpiringReservation : CommandSyntax.ComputedGrant);
+        }
+
         if (_withoutAmount is not null && !fields.Has(Total))
         {
             using var place = fields.At(Transfers);
@@ -170,13 +183,14 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
         }
     }
 
-    // A total and bounds must fit the transfers, which are only in the columns.
+    // A total, bounds and expiries must fit the transfers, which are only in the columns.
     private void CheckNewest(ref JsonFields fields)
     {
         var newest = _transactions.Build()[Count - 1];
         if (CommandSyntax.Problem(newest) is { } problem)
         {
-            fields.Refuse(CommandSyntax.Problem(newest with { Bounds = null }) is null ? Bounds : Total, problem);
+            var isOfBounds = CommandSyntax.Problem(newest with { Bounds = null }) is null;
+            fields.Refuse(isOfBounds ? Bounds : fields.Has(Total) ? Total : Transfers, problem);
             Undo(Count - 1);
         }
     }
@@ -243,6 +257,9 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
                 case Amount:
                     digits = fields.Text(ref json, field, FieldRules.Amount);
                     break;
+                case ExpiresAt:
+                    (_expiries ??= []).Add(new(number, fields.Date(ref json, field, dates) ?? default));
+                    break;
                 default:
                     throw new UnreachableException();
             }
@@ -253,6 +270,11 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
             // By default, the share is of the paying account.
             var of = computed.Of == default && AccountId.TryParse(debit, out var paying) ? paying : computed.Of;
             _formulas.Add(computed with { Transfer = number, Of = of });
+            if (fields.Has(ExpiresAt))
+            {
+                fields.Refuse(ExpiresAt, CommandSyntax.ComputedGrant);
+            }
+
             if (_transactions.TryAddComputed(debit, credit))
             {
                 return;
@@ -268,7 +290,13 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
             return;
         }
 
-        // The transfer may be invalid, and its error may have been reported already.
+        Explain(ref fields, debit, credit, digits, isComputed: formula is not null);
+    }
+
+    // The transfer may be invalid, and its error may have been reported already.
+    private static void Explain(
+        ref JsonFields fields, ReadOnlySpan<byte> debit, ReadOnlySpan<byte> credit, ReadOnlySpan<byte> digits, bool isComputed)
+    {
         fields.CheckAccount(Debit, debit);
         fields.CheckAccount(Credit, credit);
         if (fields.IsGood(Debit) && fields.IsGood(Credit) && debit.SequenceEqual(credit))
@@ -276,7 +304,7 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
             fields.Refuse(Credit, "The debit and the credit account are the same.");
         }
 
-        if (formula is null && fields.IsGood(Amount) && (!Ledger.Amount.TryParse(digits, out var amount) || amount.IsZero))
+        if (!isComputed && fields.IsGood(Amount) && (!Ledger.Amount.TryParse(digits, out var amount) || amount.IsZero))
         {
             fields.Refuse(Amount, (digits.SequenceEqual("0"u8) ? FieldRules.NoAmount : FieldRules.Amount) + ".");
         }

@@ -157,6 +157,7 @@ internal static class Outcomes
         RefusalCode.AccountNotEmpty => ProblemType.AccountNotEmpty,
         RefusalCode.OutOfBounds => ProblemType.OutOfBounds,
         RefusalCode.AgainstChart => ProblemType.AgainstChart,
+        RefusalCode.AgainstGrant => ProblemType.AgainstGrant,
         RefusalCode.ChartChanged => ProblemType.ChartChanged,
         RefusalCode.BatchApart => ProblemType.BatchApart,
         RefusalCode.TooLarge => ProblemType.TooLarge,

@@ -38,6 +38,7 @@ internal sealed record BlockBody(
                 Total = entry.Additions?.Total,
                 Bounds = entry.Additions?.Bounds,
                 PostAt = entry.Additions?.PostAt,
+                GrantChanges = entry.Additions?.GrantChanges?.Select(GrantRecordBody.From).ToArray(),
                 Capture = CaptureBody.From(entry.Additions?.Capture),
                 PastOverdraft = entry.Additions?.IsPastOverdraft == true ? true : null,
                 LeafHash = MerkleHash.Leaf(block.EntryBytes[i].Span).ToString(),
@@ -118,6 +119,10 @@ internal abstract record EntryBody
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), JsonPropertyOrder(4)]
     [Description("When the pending transaction is posted by itself; left out for never.")]
     public Timestamp? PostAt { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), JsonPropertyOrder(5)]
+    [Description("Its effects on grants; left out for none.")]
+    public IReadOnlyList<GrantRecordBody>? GrantChanges { get; init; }
 
     public static EntryBody From(Entry entry, Attachment? attachment)
     {
@@ -201,6 +206,19 @@ internal sealed record RefundBody(
     public static RefundBody? From(Additions? additions) => additions?.Refund is not { } refund
         ? null
         : new(refund.Original, refund.Before, refund.Now, refund.Previous, [.. additions.PendingRefunds?.Select(id => id.Value) ?? []]);
+}
+
+[Description("A transfer's effect on a grant, as the entry records it.")]
+internal sealed record GrantRecordBody(
+    [property: Description("The number of the transfer, from 0.")] int Transfer,
+    GrantChangeKind Kind,
+    [property: Description("The transaction that gave the grant.")] string Transaction,
+    Timestamp ExpiresAt,
+    [property: Description("The account to which the grant lapses.")] string Giver,
+    Amount Amount)
+{
+    public static GrantRecordBody From(GrantChange change) =>
+        new(change.Transfer, change.Kind, change.Transaction.Value, change.ExpiresAt, change.Giver.Value, change.Amount);
 }
 
 [Description("A pending transaction that is posted in parts.")]

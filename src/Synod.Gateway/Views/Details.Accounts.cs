@@ -16,6 +16,7 @@ internal static partial class Details
         {
             Status = account.Status,
             Revision = account.Revision,
+            Grants = view.Grants.Count == 0 ? null : [.. view.Grants.Select(Of)],
         };
     }
 
@@ -81,6 +82,8 @@ internal static partial class Details
             OtherSide = line.OtherSide,
         };
     }
+
+    private static GrantDetails Of(Grant grant) => new(grant.Transaction, grant.ExpiresAt, grant.Left, grant.Reserved);
 
     private static HeldAmounts HeldOf(AccountId account, IReadOnlyList<Hold> holds)
     {

@@ -43,7 +43,14 @@ internal static partial class Details
             new(transfer.Debit, NormalSide.Debit, transfer.Amount, moved.Assets?[i]),
             new(transfer.Credit, NormalSide.Credit, transfer.Amount, moved.Assets?[i]),
         });
-        var shown = moved with { Transfers = [], Assets = null, Metadata = null, Sides = [.. sides.Where(side => mayRead(side.Account))] };
+        var shown = moved with
+        {
+            Transfers = [],
+            Assets = null,
+            Metadata = null,
+            GrantChanges = null,
+            Sides = [.. sides.Where(side => mayRead(side.Account))],
+        };
         var balances = happened.Data.Balances?.Where(balance => mayRead(balance.Account)).ToArray();
         return happened with { Data = new EventData(Transaction: shown) { Balances = balances } };
     }
@@ -91,6 +98,7 @@ internal static partial class Details
                 PartOf = creation.Additions?.Capture?.Reservation,
                 Assets = happened.Assets,
                 OriginalReference = happened.OriginalReference?.Value,
+                GrantChanges = GrantChangesOf(happened.Entry),
             });
         }
 

@@ -27,6 +27,7 @@ internal static partial class Details
             Total = creation.Additions?.Total,
             Bounds = creation.Additions?.Bounds,
             PostAt = creation.Additions?.PostAt,
+            GrantChanges = GrantChangesOf(creation),
         };
     }
 
@@ -54,6 +55,13 @@ internal static partial class Details
             PendingExpired => (TransactionStatus.Expired, []),
             _ => throw new InvalidOperationException($"An entry {entry.GetType().Name} ends no reservation."),
         };
-        return new ResolutionDetails(end.Kind, end.Transfers, place.Height, place.Index, place.Timestamp);
+        return new ResolutionDetails(end.Kind, end.Transfers, place.Height, place.Index, place.Timestamp)
+        {
+            GrantChanges = GrantChangesOf(entry),
+        };
     }
+
+    private static GrantChangeDetails[]? GrantChangesOf(Entry entry) => entry.Additions?.GrantChanges?
+        .Select(change => new GrantChangeDetails(change.Transfer, change.Kind, change.Transaction, change.ExpiresAt, change.Amount))
+        .ToArray();
 }

@@ -4,10 +4,12 @@ namespace Synod.Grains.Surrogates;
 internal record struct OpenAccountSurrogate(
     AccountId Id, Asset Asset, NormalSide NormalSide, Overdraft Overdraft, Metadata Metadata);
 
+// A transaction with expiries has its transfers in Granting, and none in Transfers. A silo of 1.4 skips the field that it does not know,
+// and so refuses the transaction as malformed. With a field for the expiries alone, it would post permanent money.
 [GenerateSerializer, Immutable, Alias("synod.SubmitTransaction")]
 internal record struct SubmitTransactionSurrogate(
     TransactionId Id, Transfer[] Transfers, PendingTerms? Pending, Metadata Metadata, Reference Reference, Timestamp? EffectiveAt,
-    bool PastOverdraft, Formula[]? Formulas, ulong[]? Reserved, Amount? Total, Bound[]? Bounds);
+    bool PastOverdraft, Formula[]? Formulas, ulong[]? Reserved, Amount? Total, Bound[]? Bounds, GrantingTransfers? Granting);
 
 [GenerateSerializer, Immutable, Alias("synod.Bound")]
 internal record struct BoundSurrogate(AccountId Account, Amount? AtLeast, Amount? AtMost);
@@ -74,7 +76,7 @@ internal sealed class ChangeAccountConverter : IConverter<ChangeAccount, ChangeA
 internal sealed class SubmitTransactionConverter : IConverter<SubmitTransaction, SubmitTransactionSurrogate>
 {
     public SubmitTransaction ConvertFromSurrogate(in SubmitTransactionSurrogate surrogate) =>
-        new(surrogate.Id, surrogate.Transfers, surrogate.Pending, surrogate.Metadata, surrogate.Reference)
+        new(surrogate.Id, surrogate.Granting?.Transfers ?? surrogate.Transfers, surrogate.Pending, surrogate.Metadata, surrogate.Reference)
         {
             EffectiveAt = surrogate.EffectiveAt,
             PastOverdraft = surrogate.PastOverdraft,
@@ -82,11 +84,13 @@ internal sealed class SubmitTransactionConverter : IConverter<SubmitTransaction,
             Reserved = surrogate.Reserved is { } reserved ? new ValueList<ulong>(reserved) : null,
             Total = surrogate.Total,
             Bounds = surrogate.Bounds,
+            Expiries = surrogate.Granting?.Expiries,
         };
 
     public SubmitTransactionSurrogate ConvertToSurrogate(in SubmitTransaction value) => new(
-        value.Id, [.. value.Transfers], value.Pending, value.Metadata, value.Reference, value.EffectiveAt, value.PastOverdraft,
-        value.Formulas?.ToArray(), value.Reserved?.ToArray(), value.Total, value.Bounds?.ToArray());
+        value.Id, value.Expiries is null ? [.. value.Transfers] : [], value.Pending, value.Metadata, value.Reference, value.EffectiveAt,
+        value.PastOverdraft, value.Formulas?.ToArray(), value.Reserved?.ToArray(), value.Total, value.Bounds?.ToArray(),
+        value.Expiries is { } expiries ? new([.. value.Transfers], [.. expiries]) : null);
 }
 
 [RegisterConverter]

@@ -17,6 +17,18 @@ internal record struct NotYetSurrogate(string Message, bool IsDate);
 [GenerateSerializer, Immutable, Alias("synod.RefusedException")]
 internal record struct RefusedExceptionSurrogate(Refusal Why);
 
+[GenerateSerializer, Immutable, Alias("synod.UpgradeIncomplete")]
+internal record struct UpgradeIncompleteSurrogate(int Format, string[] Processes);
+
+[RegisterConverter]
+internal sealed class UpgradeIncompleteConverter : IConverter<UpgradeIncompleteException, UpgradeIncompleteSurrogate>
+{
+    public UpgradeIncompleteException ConvertFromSurrogate(in UpgradeIncompleteSurrogate surrogate) =>
+        new(surrogate.Format, surrogate.Processes);
+
+    public UpgradeIncompleteSurrogate ConvertToSurrogate(in UpgradeIncompleteException value) => new(value.Format, [.. value.Processes]);
+}
+
 [RegisterConverter]
 internal sealed class UnavailableConverter : IConverter<UnavailableException, UnavailableSurrogate>
 {

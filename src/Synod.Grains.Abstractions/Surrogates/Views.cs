@@ -31,7 +31,7 @@ internal record struct AccountChangeSurrogate(int Revision, ulong Index, ulong M
 [GenerateSerializer, Immutable, Alias("synod.AccountView")]
 internal record struct AccountViewSurrogate(
     Account Account, Timestamp OpenedAt, Metadata? Metadata, byte[]? MetadataSalt, Seen Seen, Hold[]? Holds,
-    Hold[]? Reserved);
+    Hold[]? Reserved, Grant[]? Grants);
 
 [GenerateSerializer, Immutable, Alias("synod.StatementPage")]
 internal record struct StatementPageSurrogate(
@@ -167,11 +167,12 @@ internal sealed class AccountViewConverter : IConverter<AccountView, AccountView
     {
         Holds = surrogate.Holds ?? [],
         Reserved = surrogate.Reserved ?? [],
+        Grants = surrogate.Grants ?? [],
     };
 
     public AccountViewSurrogate ConvertToSurrogate(in AccountView value) => new(
         value.Account, value.OpenedAt, value.Metadata, value.MetadataSalt?.ToArray(), value.Seen, HoldConverter.Sent(value.Holds),
-        HoldConverter.Sent(value.Reserved));
+        HoldConverter.Sent(value.Reserved), value.Grants.Count == 0 ? null : [.. value.Grants]);
 }
 
 [RegisterConverter]

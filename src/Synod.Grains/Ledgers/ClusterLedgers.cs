@@ -48,6 +48,9 @@ internal sealed class ClusterLedgers(
         return _format.RequireAsync(format, () => silos.FindOlderAsync(format, cancellationToken), cancellationToken);
     }
 
+    public override ValueTask RequireFormatOnceAsync(int format, bool isPreview, CancellationToken cancellationToken) =>
+        _format.RequireOnceAsync(format, isPreview, () => silos.FindOlderAsync(format, cancellationToken), cancellationToken);
+
     protected override ICheckpointSigner Signer => ports.Signer;
 
     protected override IShard Directory => _directory;

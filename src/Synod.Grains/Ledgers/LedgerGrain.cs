@@ -37,7 +37,8 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
     public async Task<IReadOnlyList<CommandResult>> SubmitAsync(
         IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
         ExtendedOptions.AreIn(commands)
-            ? throw new ArgumentException($"Totals, bounds and dates to post at need {nameof(SubmitBatchAsync)}.", nameof(commands))
+            ? throw new ArgumentException(
+                $"Totals, bounds, expiries and dates to post at need {nameof(SubmitBatchAsync)}.", nameof(commands))
             : (await _service.SubmitAsync(Name, commands, cancellationToken)).ToArray();
 
     public async Task<IReadOnlyList<CommandResult>> SubmitBatchAsync(

@@ -34,8 +34,8 @@ public sealed record FindAccount(AccountId Id, AsOf? AsOf = null, ReadConsistenc
         }
 
         await shard.ReadyAsync(Consistency, cancellationToken);
-        var (account, seen, holds) = shard.Read(
-            state => (state.TryGetAccount(Id, out var found) ? found : null, shard.SeenIn(state), state.HoldsOf([Id])));
-        return account is null ? null : await shard.ViewAsync(account, seen, cancellationToken) with { Holds = holds };
+        var (account, seen, holds, grants) = shard.Read(
+            state => (state.TryGetAccount(Id, out var found) ? found : null, shard.SeenIn(state), state.HoldsOf([Id]), state.GrantsOf(Id)));
+        return account is null ? null : await shard.ViewAsync(account, seen, cancellationToken) with { Holds = holds, Grants = grants };
     }
 }

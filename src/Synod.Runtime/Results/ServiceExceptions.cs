@@ -72,6 +72,9 @@ public sealed class UpgradeIncompleteException(int format, IReadOnlyList<string>
     $"This needs store format {format}, and these processes are not known to read it: {string.Join(", ", processes)}. "
     + "In a cluster, upgrade and start every node. Without one, stop the other servers of this store. Then try again.")
 {
+    /// <summary>The store format that is needed.</summary>
+    public int Format { get; } = format;
+
     /// <summary>The processes.</summary>
     public IReadOnlyList<string> Processes { get; } = processes;
 }

@@ -138,6 +138,9 @@ public sealed record AccountView(
     /// </summary>
     public IReadOnlyList<Hold> Reserved { get; init; } = [];
 
+    /// <summary>Its credits that expire, in the order in which debits draw from them. None in a read of the past.</summary>
+    public IReadOnlyList<Grant> Grants { get; init; } = [];
+
     /// <summary>The account, with its reserved holds counted as pending.</summary>
     internal AccountView WithReserved(IReadOnlySet<(int Shard, ulong Position)> reserved)
     {

@@ -127,6 +127,10 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         return RaiseFormatAsync(format, cancellationToken);
     }
 
+    /// <inheritdoc/>
+    public override ValueTask RequireFormatOnceAsync(int format, bool isPreview, CancellationToken cancellationToken) =>
+        _format.RequireOnceAsync(format, isPreview, () => FindOtherServersAsync(cancellationToken), cancellationToken);
+
     /// <summary>The processes of the store, among which this one is registered; null if it is alone.</summary>
     public IStoreProcesses? Processes { get; set; }
 
@@ -322,11 +326,12 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
         why is { Reason: UnavailableReason.NoQuorum or UnavailableReason.Fenced or UnavailableReason.Standby };
 
     // Servers do not tell each other their versions, so any other one may be older.
-    private ValueTask RaiseFormatAsync(int format, CancellationToken cancellationToken) => _format.RequireAsync(
-        format,
-        async () => (Processes is null ? [] : await Processes.OthersAsync(cancellationToken))
-            .Where(other => other.IsAlive).Select(other => $"{ProcessStatus.Server} {other.Number}"),
-        cancellationToken);
+    private ValueTask RaiseFormatAsync(int format, CancellationToken cancellationToken) =>
+        _format.RequireAsync(format, () => FindOtherServersAsync(cancellationToken), cancellationToken);
+
+    private async ValueTask<IEnumerable<string>> FindOtherServersAsync(CancellationToken cancellationToken) =>
+        (Processes is null ? [] : await Processes.OthersAsync(cancellationToken))
+            .Where(other => other.IsAlive).Select(other => $"{ProcessStatus.Server} {other.Number}");
 
     // A shard to which nothing is written does not notice by itself that another process has taken over.
     private async Task<UnavailableException?> ConfirmLeadershipAsync()
@@ -383,7 +388,7 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
             FirstSet = firstSet,
             Deletion = deletion,
             Format = _ports.Format,
-            RequireFormatAsync = RaiseFormatAsync,
+            RequireFormatAsync = (format, token) => RequireFormatOnceAsync(format, isPreview: false, token),
             Witnesses = _ports.Witnesses,
             Memberships = _ports.Memberships,
         },

@@ -53,6 +53,9 @@ public abstract partial class LedgerService : ILedgerService
     /// <inheritdoc/>
     public virtual ValueTask RequireFormatAsync(int format, CancellationToken cancellationToken) => default;
 
+    /// <summary>Raises the store's format for a payment: see <see cref="FormatGate.RequireOnceAsync"/>.</summary>
+    public virtual ValueTask RequireFormatOnceAsync(int format, bool isPreview, CancellationToken cancellationToken) => default;
+
     /// <inheritdoc/>
     public Webhooks Webhooks => field ??= new Webhooks(
         (name, cancellationToken) =>
@@ -169,15 +172,15 @@ public abstract partial class LedgerService : ILedgerService
     /// <inheritdoc/>
     public virtual ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
         LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
-        AnswerAsync(() => ledger != LedgerName.Directory && FindOpen(ledger) is { } open
+        AnswerAsync(() => ledger != LedgerName.Directory && FindOpen(ledger) is { } open && !ExtendedOptions.HaveExpiries(commands)
             ? open.SubmitAsync(commands, cancellationToken)
             : FindAndSubmitAsync(ledger, commands, cancellationToken));
 
     /// <inheritdoc/>
     public virtual ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
         LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
-        AnswerAsync(async () =>
-            await (await FindBooksAsync(ledger, cancellationToken)).SubmitBatchAsync(commands, atomic, preview, cancellationToken));
+        AnswerAsync(async () => await (await PrepareForAsync(ledger, commands, preview, cancellationToken))
+            .SubmitBatchAsync(commands, atomic, preview, cancellationToken));
 
     /// <inheritdoc/>
     public virtual ValueTask<MetadataErasure?> EraseMetadataAsync(
@@ -280,7 +283,20 @@ public abstract partial class LedgerService : ILedgerService
 
     private async ValueTask<IReadOnlyList<CommandResult>> FindAndSubmitAsync(
         LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
-        await (await FindBooksAsync(ledger, cancellationToken)).SubmitAsync(commands, cancellationToken);
+        await (await PrepareForAsync(ledger, commands, isPreview: false, cancellationToken)).SubmitAsync(commands, cancellationToken);
+
+    /// <summary>Finds a ledger, and raises the store's format if the commands give the first grant. A consortium refuses grants.</summary>
+    private async ValueTask<LedgerShards> PrepareForAsync(
+        LedgerName name, IReadOnlyList<Command> commands, bool isPreview, CancellationToken cancellationToken)
+    {
+        var ledger = await FindBooksAsync(name, cancellationToken);
+        if (ExtendedOptions.HaveExpiries(commands) && ledger.Info.Members is null)
+        {
+            await RequireFormatOnceAsync(StoreFormats.WithExpiringCredits, isPreview, cancellationToken);
+        }
+
+        return ledger;
+    }
 
     // The ledger that lists the others has no books.
     private ValueTask<LedgerShards> FindBooksAsync(LedgerName name, CancellationToken cancellationToken) =>

@@ -53,6 +53,18 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_grant_is_shown_in_its_transactions_and_its_account()
+    {
+        const string Give = "transfer --debit cash --credit customers:42 --amount 5.00 --id gift --expires-at 2099-02-01";
+
+        Assert.Equal(ExitCode.Usage, (await _server.RunAsync(Give + " --pending never")).Code);
+        Assert.Matches("gift, expiry 2099-02-01.*: 5.00 USD given", (await _server.RunAsync(Give)).Out);
+        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 2.00 --id job --pending never");
+        Assert.Matches("gift, .*: 3.00 USD left, 2.00 USD reserved", (await _server.RunAsync("account show customers:42")).Out);
+        Assert.Matches("grant, posted .*: 1.00 USD drawn", (await _server.RunAsync("transaction post job --amounts 1.00")).Out);
+    }
+
+    [Fact]
     public async Task Balances_are_summed_by_a_pattern()
     {
         var sums = await _server.RunAsync("balances --match *:42 --json");

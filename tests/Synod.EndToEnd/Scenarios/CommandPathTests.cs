@@ -36,7 +36,7 @@ public sealed class CommandPathTests(RecordedApplication application) : IClassFi
         new ValueList<Formula>([new(0, 4, 3, Ada, new Amount(5))]), new CapturedPart(Id, IsLast: true), new VoidPending(Id),
         new Agreement(2, new ValueList<Asset>([Yen]), new ValueList<LegVote>([new(3, Decision)])),
         new Amount(8), new Bound[] { new(Ada, new Amount(1), new Amount(9)) }, Chart.Create(3, [new("a:*") { Asset = Yen, With = ["b"] }])!,
-        LedgerState.Deleted, new AuthorId(5), TimeSpan.FromDays(2),
+        LedgerState.Deleted, new AuthorId(5), TimeSpan.FromDays(2), new ValueList<TransferExpiry>([new(0, new(4_000_000_000_000_000))]),
         new ValueList<ShardEnd>([new("p/other/0", new(new(LedgerName.Parse("other"), 0), 1, default, 5, default, default, default, 7))]),
     ];
 
@@ -112,7 +112,9 @@ public sealed class CommandPathTests(RecordedApplication application) : IClassFi
         SubmitTransaction submit =>
         [
             () => client.SubmitAsync(Ledger, submit), () => client.SubmitManyAsync(Ledger, [submit]),
-            .. submit is { Formulas: null, Bounds: null } ? [() => client.SubmitBulkAsync(Ledger, [submit])] : Array.Empty<Func<Task>>(),
+            .. submit is { Formulas: null, Bounds: null, Expiries: null }
+                ? [() => client.SubmitBulkAsync(Ledger, [submit])]
+                : Array.Empty<Func<Task>>(),
         ],
         PostPending post => [() => client.PostAsync(Ledger, post)],
         CapturePending capture => [() => client.CaptureAsync(Ledger, capture)],

@@ -47,8 +47,11 @@ public class StoreFormatTests
         Assert.Equal(["late"], (await Assert.ThrowsAsync<UpgradeIncompleteException>(RequireAsync)).Processes);
         Assert.Equal(5, await gate.TryReadAsync());
         await Assert.ThrowsAsync<UpgradeIncompleteException>(RequireAsync);
+        await Assert.ThrowsAsync<UpgradeIncompleteException>(() => gate.RequireOnceAsync(5, isPreview: false, FindLate, default).AsTask());
 
-        Task RequireAsync() => gate.RequireAsync(5, () => new(format.Raised.Select(_ => "late")), default).AsTask();
+        Task RequireAsync() => gate.RequireAsync(5, FindLate, default).AsTask();
+
+        ValueTask<IEnumerable<string>> FindLate() => new(format.Raised.Select(_ => "late"));
     }
 
     private sealed class Marker : IStoreFormat

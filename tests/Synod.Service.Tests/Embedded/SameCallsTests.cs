@@ -99,6 +99,24 @@ public sealed class SameCallsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Grants_are_the_same_for_both()
+    {
+        var ledger = (await _app.Ledger.CreateLedgerAsync(LedgerName.Parse("one-shard"))).Value.Name;
+        await _app.Ledger.OpenAccountsAsync(ledger, [new(Bank, Euro) { Overdraft = Overdraft.Unlimited }, Wallet(Ada)]);
+        var expiry = Timestamp.From(new DateTimeOffset(2099, 1, 1, 0, 0, 0, TimeSpan.Zero));
+        var grant = Give("t-1", new(0, expiry));
+
+        Assert.Equal(GrantChangeKind.Given, Assert.Single((await _app.Ledger.SubmitAsync(ledger, grant)).Value.GrantChanges!).Kind);
+        Assert.Equal([new(grant.Id, expiry, new Amount(5), Amount.Zero)], (await _app.OverHttp.ReadAccountAsync(ledger, Ada)).Grants!);
+        await AssertSameAsync(client => client.SubmitAsync(ledger, grant));
+        await AssertSameAsync(client => client.ReadAccountAsync(ledger, Ada));
+        await AssertFailsSameAsync(422, "against-grant", client => client.SubmitAsync(ledger, Give("t-2", new(0, new Timestamp(1)))));
+        await AssertFailsSameAsync(400, "malformed-request", client => client.SubmitAsync(ledger, Give("t-2", new(1, expiry))));
+
+        static SubmitTransaction Give(string id, TransferExpiry expiry) => Pay(id, 5) with { Expiries = [expiry] };
+    }
+
+    [Fact]
     public async Task Events_after_start_begin_with_the_first_for_both()
     {
         var first = await _app.Ledger.WatchAsync(Shop).FirstAsync();

@@ -323,6 +323,28 @@ public sealed class AccessTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_key_for_some_accounts_gives_no_grant_that_it_could_not_take_back_and_sees_no_grant_changes()
+    {
+        const string Bank = "/v1/ledgers/bank/";
+        await AssertAsync(HttpStatusCode.Created, "writer", HttpMethod.Post, Bank + "transactions", Grant("till", "sellers:1"));
+
+        await AssertAsync(HttpStatusCode.Forbidden, "sellers", HttpMethod.Post, Bank + "transactions", Grant("sellers:1", "till"));
+        await AssertAsync(
+            HttpStatusCode.Forbidden, "sellers", HttpMethod.Post, Bank + "batches",
+            $$"""{"items":[{"submit":{{Grant("sellers:1", "till")}}}]}""");
+        var paid = await AssertAsync(
+            HttpStatusCode.Created, "sellers", HttpMethod.Post, Bank + "transactions", Transfer("s-1", "sellers:1", "till"));
+        var events = await AssertAsync(HttpStatusCode.OK, "sellers", HttpMethod.Get, Bank + "events?prefix=sellers:");
+        var whole = await AssertAsync(HttpStatusCode.OK, "reader", HttpMethod.Get, Bank + "transactions/s-1");
+
+        Assert.DoesNotContain("grantChanges", paid.GetRawText() + events.GetRawText(), StringComparison.Ordinal);
+        Assert.Single(whole.GetProperty("grantChanges").EnumerateArray());
+
+        static string Grant(string debit, string credit) =>
+            $$"""{"id":"g-{{debit}}","transfers":[{"debit":"{{debit}}","credit":"{{credit}}","amount":"1","expiresAt":"2099"}]}""";
+    }
+
+    [Fact]
     public async Task A_key_for_some_accounts_shows_and_moves_no_other()
     {
         const string Bank = "/v1/ledgers/bank/";

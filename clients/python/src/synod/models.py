@@ -45,6 +45,8 @@ __all__ = [
     "FailedEvent",
     "FailedEvents",
     "Formula",
+    "Grant",
+    "GrantChange",
     "Head",
     "Held",
     "HistoryFilter",
@@ -126,6 +128,20 @@ class Seen:
 
 
 @dataclass(kw_only=True, slots=True)
+class Grant:
+    """A credit that expires, in minor units."""
+
+    transaction: str
+    """The transaction that gave it."""
+    expires_at: datetime
+    """When its unspent part lapses."""
+    left: Amount
+    """The amount that payments can still draw."""
+    reserved: Amount
+    """The amount that pending transactions have drawn."""
+
+
+@dataclass(kw_only=True, slots=True)
 class Account:
     """An account as it is read: settings, totals in minor units, and the block as of which they were read."""
 
@@ -164,6 +180,9 @@ class Account:
     available: Amount
     """The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not
     included."""
+    grants: list[Grant] | None = None
+    """Its credits that expire, in the order in which debits draw from them; null for none, and in a read of the past. Left out if
+    null."""
     is_new: bool = False
     """True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
     the service resend it after a lost answer. So do not tie side effects to this value."""
@@ -416,6 +435,22 @@ class Side:
 
 
 @dataclass(kw_only=True, slots=True)
+class GrantChange:
+    """A transfer's effect on a grant."""
+
+    transfer: int
+    """The number of the transfer, from 0."""
+    kind: Literal["given", "drawn", "returned", "lapsed"]
+    """Whether the amount was given, drawn by a debit, returned by a refund, or has lapsed."""
+    transaction: str
+    """The transaction that gave the grant."""
+    expires_at: datetime
+    """The grant's expiry."""
+    amount: Amount
+    """The amount, in minor units."""
+
+
+@dataclass(kw_only=True, slots=True)
 class MovedTransaction:
     """A transaction, and an event's effect on it."""
 
@@ -438,6 +473,8 @@ class MovedTransaction:
     sides: list[Side] | None = None
     """For a key that may read only some accounts: their sides, in place of transfers and metadata. Otherwise null. Left out if
     null."""
+    grant_changes: list[GrantChange] | None = None
+    """The event's effects on grants; null for none, and for a caller who may not read the ledger. Left out if null."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -803,6 +840,8 @@ class Resolution:
     """The entry that says so."""
     timestamp: datetime
     """When, in block time."""
+    grant_changes: list[GrantChange] | None = None
+    """The draws from grants that the posting used; null for none, and for a caller who may not read the ledger. Left out if null."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -873,6 +912,8 @@ class Transaction:
     """The ranges in which it left some of its accounts. Left out if null."""
     post_at: datetime | None = None
     """When the reservation is posted by itself. Left out if null."""
+    grant_changes: list[GrantChange] | None = None
+    """Its effects on grants; null for none, and for a caller who may not read the ledger. Left out if null."""
     is_new: bool = False
     """True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
     the service resend it after a lost answer. So do not tie side effects to this value."""
@@ -1145,6 +1186,8 @@ class TransferRequest:
     """The account that is credited; another one."""
     amount: Amount | Formula | None = None
     """Minor units, at least 1; or a formula: a share of an account's free balance. Left out only with a total."""
+    expires_at: When | None = None
+    """Makes the amount a grant, whose unspent part returns to the debited account at this time. A day means its start."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1321,6 +1364,8 @@ class AccountFilter(TypedDict, total=False):
     """Only accounts whose id or a value of whose metadata contains this, in upper or lower case. Results have their metadata."""
     metadata: Mapping[str, str] | None
     """Pairs that the metadata must have."""
+    match: str | None
+    """Only accounts whose ids fit this pattern, as in a chart. A * is one part between colons; as the last it is one or more."""
 
 
 class AccountQuery(TypedDict, total=False):
@@ -1361,6 +1406,8 @@ class BalanceFilter(TypedDict, total=False):
     """Only postings with this effective date or a later one: an RFC 3339 time, or a day, month, quarter or year such as 2026-02."""
     effective_before: When | None
     """Only postings with an earlier effective date than this."""
+    match: str | None
+    """Only accounts whose ids fit this pattern, as in a chart. A * is one part between colons; as the last it is one or more."""
 
 
 class EntryFilter(TypedDict, total=False):

@@ -12,6 +12,7 @@ __all__ = [
     "AccountNotEmpty",
     "AccountNotFound",
     "AgainstChart",
+    "AgainstGrant",
     "AlreadyExpired",
     "AlreadyPosted",
     "AlreadyReversed",
@@ -280,6 +281,10 @@ class AgainstChart(Refused):
     """The problem `against-chart`."""
 
 
+class AgainstGrant(Refused):
+    """The problem `against-grant`."""
+
+
 class ChartChanged(Refused):
     """The problem `chart-changed`."""
 
@@ -343,6 +348,7 @@ BY_CODE: dict[str, type[Refused]] = {
     "out-of-bounds": OutOfBounds,
     "batch-apart": BatchApart,
     "against-chart": AgainstChart,
+    "against-grant": AgainstGrant,
     "chart-changed": ChartChanged,
     "headers-too-large": HeadersTooLarge,
 }

@@ -34,11 +34,12 @@ internal sealed partial class ShardReads
     {
         await ReadyAsync(ReadConsistency.Strong, cancellationToken);
         var (found, seen, size) = _chain.Read(s => (
-            accounts.Select(id => s.TryGetAccount(id, out var a) ? (Account: a, s.PlaceOf(id), s.HoldsOf([id])) : default).ToArray(),
+            accounts.Select(id => s.TryGetAccount(id, out var a) ? (Account: a, s.PlaceOf(id), s.HoldsOf([id]), s.GrantsOf(id)) : default)
+                .ToArray(),
             SeenIn(s), s.TreeSize));
         await PrefetchAsync(found.Select(one => one.Account), cancellationToken);
         var versions = new List<AccountVersion>(accounts.Count);
-        foreach (var (account, place, holds) in found)
+        foreach (var (account, place, holds, grants) in found)
         {
             if (account is null)
             {
@@ -47,7 +48,7 @@ internal sealed partial class ShardReads
             }
 
             var lines = await _chain.Index.StatementAsync(Key, new AccountRef(account.Id, place), size, 1, cancellationToken);
-            var view = await ViewAsync(account, seen, cancellationToken) with { Holds = holds };
+            var view = await ViewAsync(account, seen, cancellationToken) with { Holds = holds, Grants = grants };
             var changed = account.Change?.Index ?? account.OpenedAt;
             versions.Add(new AccountVersion(view, lines is [var last] ? Math.Max(last.Index, changed) : changed));
         }

@@ -19,7 +19,7 @@ internal enum Feature
     TimeZones = 32,
     Webhooks = 64,
 
-    /// <summary>Atomic batches, previews, totals, bounds, dates to post at, and the chart.</summary>
+    /// <summary>Atomic batches, previews, totals, bounds, dates to post at, grants, and the chart.</summary>
     Rules = 128,
     Witnesses = 256,
     Deletion = 512,

@@ -42,6 +42,7 @@ public class ProblemTests(QuietHost quiet) : IClassFixture<QuietHost>
     [InlineData(RefusalCode.ShardFull, 422, "shard-full")]
     [InlineData(RefusalCode.OutOfBounds, 422, "out-of-bounds")]
     [InlineData(RefusalCode.AgainstChart, 422, "against-chart")]
+    [InlineData(RefusalCode.AgainstGrant, 422, "against-grant")]
     [InlineData(RefusalCode.ChartChanged, 409, "chart-changed")]
     [InlineData(RefusalCode.LedgerSealed, 409, "ledger-sealed")]
     [InlineData(RefusalCode.GracePeriod, 409, "grace-period")]

@@ -1,0 +1,108 @@
+using Synod.Ledger;
+using Synod.Storage.Contract;
+using static Synod.Scenarios.Bank;
+
+namespace Synod.Scenarios;
+
+// docs/reference/api/grants.md.
+public partial class Scenario
+{
+    [ContractFact]
+    public Task Payments_draw_from_the_grant_that_expires_first() => RunAsync(Feature.Rules, Together, async bank =>
+    {
+        await bank.SubmitAsync(Give("my:late", 50, "2099-03")).Is(201);
+        var given = await bank.SubmitAsync(Give("my:early", 30, "2099-02-01")).Is(201, """
+            grantChanges=[{"transfer":0,"kind":"given","transaction":"my:early","expiresAt":"2099-02-01T00:00:00.000000Z","amount":"30"}]
+            """);
+        await bank.SubmitAsync(Give("my:early", 30, "2099-02-01T00:00:00Z")).Is(200);
+        await bank.SubmitAsync(Give("my:early", 30, "2099-02-02")).Refuses("409 transaction-conflict");
+        await bank.PayAsync("my:early", 30).Refuses("409 transaction-conflict");
+        await bank.PayAsync("my:top-up", 100).Is(201);
+
+        await bank.PayAsync("my:order", 60, Pending, "my:ada", "my:bob")
+            .Is(201, "grantChanges.*.transaction=my:early my:late", "grantChanges.*.amount=30 30");
+        await bank.GetAsync(Ada).Is(200, "grants.*.transaction=my:early my:late", "grants.*.left=0 20", "grants.*.reserved=30 30");
+        await bank.PostAsync(Order + "/post", """{"amounts": ["20"]}""").Is(201, "resolution.grantChanges.*.amount=20");
+        await bank.PostAsync(Order + "/reverse", """{"id": "my:back", "amounts": ["5"]}""").Is(201, "grantChanges.*.kind=returned");
+        await bank.GetAsync("accounts?id=my:ada").Is(200, "accounts.0.balance=165", "accounts.0.grants.*.left=15 50");
+
+        await bank.GetAsync("events?prefix=my:bob&kind=reserved&kind=pending-posted&kind=posted")
+            .Is(200, "events.*.data.transaction.grantChanges.*.amount=30 30 20 5");
+        await bank.GetAsync($"shards/{given["shard"]}/blocks/{given["height"]}").Is(200, "entries.0.grantChanges.0.giver=my:cash");
+        Assert.Single((await ProvenAsync(bank, "transactions/my:back/receipt")).Additions!.GrantChanges!);
+        foreach (var path in new[] { "accounts?prefix=", $"{Ada}?at={given["height"]}", "accounts/my:bob", "transactions/my:top-up" })
+        {
+            Assert.DoesNotContain("\"grant", (await bank.GetAsync(path).Is(200)).Text, StringComparison.Ordinal);
+        }
+    });
+
+    [ContractFact]
+    public Task The_rest_of_a_grant_lapses_without_an_author() => RunAsync(Feature.Rules, Together, async bank =>
+    {
+        // The grant and the payment share a block. If the machine is too slow for the expiry, both are refused and get a later one.
+        var now = DateTimeOffset.Parse((await bank.PayAsync("my:top-up", 100).Is(201))["timestamp"], null);
+        var (lead, expiry, answer) = (TimeSpan.FromMilliseconds(100), "", default(Answer));
+        for (; answer is null or { Problem: "422 against-grant" } && lead < TimeSpan.FromHours(1); lead *= 2)
+        {
+            expiry = Timestamp.From(now + lead).ToString();
+            answer = await BatchAsync(
+                bank, "atomic", Submit(Give("my:gift", 30, expiry)), Submit(Payment("my:job", 10, "", "my:ada", "my:bob")));
+        }
+
+        var found = await bank.UntilAsync("transactions?reference=lapse%20of%20my:gift", list => list["transactions"] != "[]").Is(
+            200, "transactions.*.transfers.*.credit=my:cash", "transactions.*.grantChanges.*.kind=lapsed",
+            "transactions.*.grantChanges.*.amount=20", "transactions.*.effectiveAt=" + expiry);
+        var lapse = found["transactions.0.id"];
+
+        await bank.GetAsync(Ada + "/entries?limit=1").Is(200, "entries.0.reference=lapse of my:gift", "entries.0.balance=100");
+        await bank.GetAsync($"transactions/{lapse}/author").Is(200, "author=null");
+        await bank.GetAsync("events?prefix=my:cash&kind=posted").Is(200, "events.*.subject=my:top-up my:gift " + lapse);
+        await bank.PostAsync($"transactions/{lapse}/reverse", """{"id": "my:undo"}""").Refuses("422 against-grant");
+        await bank.SubmitAsync(Give("my:gift", 30, expiry)).Is(200);
+        var statement = LedgerStatement.Verify(await bank.TextAsync(Ada + "/statement"), await KeysAsync(bank));
+        Assert.Equal(["100", "30", "-10", "-20"], statement.Postings.Select(posting => $"{posting.Credits - posting.Debits}"));
+    });
+
+    [ContractFact]
+    public Task Grants_are_previewed_and_given_among_other_items() => RunAsync(Feature.Rules, Together, async bank =>
+    {
+        await BatchAsync(bank, "preview", Submit(Give("my:1", 5, "2099"))).Is(200, "results.*.status=201");
+        await bank.SubmitAsync($"[{Give("my:1", 6, "2099")}, {Give("my:2", 1, "2020")}, {Payment("my:3", 7)}]")
+            .Is(207, "results.*.status=201 422 201", "results.1.problem.type=urn:synod:problem:against-grant");
+        await bank.GetAsync(Ada).Is(200, "balance=13", "grants.*.left=6");
+    });
+
+    [ContractFact]
+    public Task A_grant_across_shards_goes_through_an_account_of_the_customer() =>
+        RunAsync(Feature.Shards, "\"shards\": 4, \"together\": 1", async bank =>
+        {
+            var opened = await bank.PostAsync(
+                "accounts", """[{"id": "eve:grants", "asset": "USD/2"}, {"id": "eve:credits", "asset": "USD/2"}]""").Is(201);
+            Assert.NotEqual(opened["results.0.shard"], (await bank.GetAsync(Ada))["seen.shard"]);
+            var (grant, funds) = (Expiring("eve:grants", "eve:credits", "\"9\"", "2099"), Transfer("my:cash", "eve:grants", "\"9\""));
+
+            await bank.SubmitAsync(Transaction("my:1", "", funds, grant)).Refuses("422 against-grant");
+            await bank.SubmitAsync(Transaction("my:1", "", grant, funds)).Is(201, "grantChanges.*.kind=given");
+            await bank.SubmitAsync(Transaction("my:1", "", grant, funds)).Is(200);
+            await bank.PayAsync("my:2", 4, "", "eve:credits", "my:bob").Is(201, "grantChanges.*.amount=4");
+            await bank.PostAsync("transactions/my:2/reverse", """{"id": "my:3", "amounts": ["1"]}""").Is(201, "grantChanges.*.amount=1");
+            await bank.GetAsync("accounts?id=eve:credits&id=my:bob").Is(200, "accounts.*.balance=6 3", "accounts.0.grants.*.left=6");
+        });
+
+    [ContractFact]
+    public Task A_malformed_expiry_is_named_by_its_path() => RunAsync(async bank =>
+    {
+        const string Path = "$.transfers[0].expiresAt";
+        const string WithoutAmount = """{"debit": "my:ada", "credit": "my:bob", "expiresAt": "2099"}""";
+        await bank.SubmitAsync(Give("my:1", 1, "soon")).IsMalformed(Path);
+        await bank.SubmitAsync(Transaction("my:1", Pending, Expiring("my:cash", "my:ada", "\"1\"", "2099"))).IsMalformed(Path);
+        await bank.SubmitAsync(Transaction("my:1", "", Expiring("my:cash", "my:ada", "{}", "2099"))).IsMalformed(Path);
+        await bank.SubmitAsync(Transaction("my:1", "\"total\": \"1\"", WithoutAmount, WithoutAmount)).IsMalformed(Path);
+    });
+
+    private static string Give(string id, int amount, string expiry) =>
+        Transaction(id, "", Expiring("my:cash", "my:ada", $"\"{amount}\"", expiry));
+
+    private static string Expiring(string debit, string credit, string amount, string expiry) =>
+        Transfer(debit, credit, $"{amount}, \"expiresAt\": \"{expiry}\"");
+}
