@@ -14,7 +14,7 @@ public sealed class SynodSiloOptions
     /// </summary>
     public string? Data { get; set; }
 
-    /// <summary>1, 3, 5 or 7 acceptors, fixed when the store is made; null for the store's number, and for 1 in a new one.</summary>
+    /// <summary>The acceptors of a new store: 1, 3, 5 or 7. Null for the store's number, and for 1 in a new one.</summary>
     public int? Acceptors { get; set; }
 
     /// <summary>The prefix of the checkpoints' origins; null to keep the store's. A new store then derives it from its id.</summary>

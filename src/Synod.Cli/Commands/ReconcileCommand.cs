@@ -8,6 +8,7 @@ namespace Synod.Cli;
 /// <summary><c>synod reconcile</c>: a bank's file against the books (docs/guides/reconcile.md).</summary>
 internal sealed class ReconcileCommand
 {
+    // Lines and postings are all in memory: a million of each take about 1.9 GiB.
     private const int MaxItems = 1_000_000;
     private const int MarksAtOnce = 128;
     private const string Interrupted = "Not everything was saved. Running the same command again is safe.";

@@ -4,6 +4,11 @@ using Synod.Gateway;
 namespace Synod.Embedded;
 
 /// <summary>The calls of a client, answered by the ledgers of this process: without HTTP, and without JSON.</summary>
+/// <remarks>
+/// It differs from the client over HTTP in a few errors. Changing an unknown account is a 422 and not a 404. The key changes of an unknown
+/// ledger are an error and not empty. A malformed item does not fail a bulk call. A malformed request's detail names the argument and not
+/// the JSON field.
+/// </remarks>
 /// <param name="host">The ledgers.</param>
 /// <param name="options">When to give up, and which keys to trust.</param>
 /// <param name="gateway">Where webhooks may be sent.</param>

@@ -27,6 +27,8 @@ internal sealed class WebhookDelivery(
     private static readonly EventFilter AnyEntry = new("", EventKinds.All);
     private static readonly TimeSpan LongestRest = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
+
+    // Saving the position costs an entry, and a crash repeats the events after it. So only a busy webhook saves more than once a minute.
     private static readonly TimeSpan BusyNotePeriod = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(3);
     private static readonly WebhookFailure Overtaken = new("It does not answer.");

@@ -7,6 +7,11 @@ namespace Synod.Import;
 /// <summary>
 /// Pairs lines with postings (docs/reference/matching.md). Each rule sees the items that the earlier ones left.
 /// </summary>
+/// <remarks>
+/// Only a reference makes a match automatic, because amounts repeat. A study matched 49,102 real bank lines (PKDD'99), a month at a time,
+/// against generated books with delays, gaps, batches, fees and mistyped references. None of 190,998 automatic matches was wrong, and up to
+/// one proposal in 200 was. The automatic rules found 38 to 65 % of the booked lines, and none without references.
+/// </remarks>
 internal sealed class Matcher
 {
     public const int DefaultDays = 5;

@@ -129,6 +129,8 @@ internal sealed class AmountDoubts(StatementColumns columns, AmountSource source
 
         // A net amount that is positive and below the amount shows incoming money: the fee was deducted from it.
         var isLessened = source.Net is { } net && Sample.Any(row => net.NumberIn(row) > 0 && net.NumberIn(row) < Column.NumberIn(row));
+
+        // Most lines of a statement are spending. With fewer negative ones, it may be a card's, whose purchases are positive.
         return Column.Negative * 2 >= Column.NonZero || isLessened ? true : null;
 
         static bool Has(IEnumerable<string> words, string word) => words.Contains(word, StringComparer.OrdinalIgnoreCase);
