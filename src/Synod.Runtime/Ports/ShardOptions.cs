@@ -28,8 +28,8 @@ public sealed record ShardOptions
     public int CommandsPerBlock { get; init; } = Block.MaxEntries;
 
     /// <summary>
-    /// How many due reservations may expire at the start of a block. As many more may expire when its commands need that. A block with more
-    /// commands has their number as its limit, up to half a block, so that reservations expire as fast as they are made.
+    /// How many due grants and reservations may expire at the start of a block. As many more reservations may expire when its commands need
+    /// that. A block with more commands has their number as its limit, up to half a block, so that they expire as fast as they are made.
     /// </summary>
     public int ExpiriesPerBlock { get; init; } = Block.MaxEntries / 8;
 

@@ -76,6 +76,22 @@ public class ClockTests
     }
 
     [Fact]
+    public async Task A_start_that_would_lapse_a_grant_waits_ten_minutes()
+    {
+        await using var machine = new Machine();
+        var expiry = Timestamp.From(machine.Time.GetUtcNow().AddDays(7));
+        await (await machine.StartWithBankAsync()).SubmitOneAsync(Pay("grant", "world", "a", 5) with { Expiries = [new(0, expiry)] });
+        await machine.CrashAsync();
+        var server = await RestartAsync(machine, 30);
+
+        await AssertRefusesAsync(server, Bank);
+        Assert.Equal("5", await server.BalanceAsync("a"));
+
+        await machine.Time.AdvanceAsync(TimeSpan.FromMinutes(10));
+        Assert.Equal("0", await server.BalanceAsync("a"));
+    }
+
+    [Fact]
     public async Task A_long_reservation_of_a_quiet_ledger_ends_during_a_short_stop()
     {
         await using var machine = new Machine();

@@ -101,6 +101,13 @@ public sealed class SleepTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
+    public Task A_grant_of_a_sleeping_ledger_lapses_on_time() => AssertLapsesOnTimeAsync(TimeSpan.FromMinutes(10));
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public Task A_ledger_that_slept_for_over_a_day_trusts_the_expiry_that_woke_it() => AssertLapsesOnTimeAsync(TimeSpan.FromHours(25));
+
+    [Fact]
     public async Task A_call_that_meets_a_ledger_falling_asleep_waits_and_wakes_it()
     {
         var server = await StartWithBankAsync();
@@ -240,6 +247,22 @@ public sealed class SleepTests : IAsyncLifetime, IAsyncDisposable
         _machine.Options = new() { SleepAfter = After };
 
         Assert.StartsWith("SleepAfter needs", Assert.Throws<NotSupportedException>(_machine.NewServer).Message, StringComparison.Ordinal);
+    }
+
+    private async Task AssertLapsesOnTimeAsync(TimeSpan after)
+    {
+        var server = await StartWithBankAsync();
+        var expiry = Simulated.Time.GetUtcNow() + after;
+        await server.SubmitOneAsync(Pay("grant", "world", "a", 30) with { Expiries = [new(0, Timestamp.From(expiry))] });
+        await Simulated.AdvanceAsync(Asleep);
+        Assert.Equal("synod/0 oldest/0", Awake(server));
+
+        await Simulated.AdvanceAsync(expiry.AddSeconds(1) - Simulated.Time.GetUtcNow());
+
+        var head = (await server.ReadHeadsAsync(default)).Led.Where(one => one.Key == BankShard).Max(one => one.Timestamp);
+        Assert.InRange(head.ToDateTimeOffset(), expiry, expiry.AddSeconds(1));
+        Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay("next", "world", "a", 1)));
+        Assert.Equal("2", await server.BalanceAsync("a"));
     }
 
     private static string Awake(EmbeddedLedgers server) => string.Join(' ', server.Shards.Select(shard => shard.Key));

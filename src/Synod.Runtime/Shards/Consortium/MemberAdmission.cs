@@ -41,7 +41,7 @@ internal sealed class MemberAdmission(Shard shard)
 
             for (var i = 0; i < commands.Count; i++)
             {
-                refusals[i] = ExtendedOptions.AreIn([commands[i]]) ? NotInConsortium("totals, bounds or dates to post at")
+                refusals[i] = ExtendedOptions.AreIn([commands[i]]) ? NotInConsortium("totals, bounds, grants or dates to post at")
                     : MayDateRefund(commands[i]) ? await RefusalOfRefundDateAsync(commands[i], cancellationToken)
                     : null;
             }

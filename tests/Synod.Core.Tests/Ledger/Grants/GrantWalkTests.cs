@@ -22,7 +22,7 @@ public class GrantWalkTests
         Assert.Superset(new SortedSet<string> { "Given", "Drawn", "Returned", "Lapsed", "AgainstGrant", "InsufficientFunds" }, met);
     }
 
-    private sealed class Walk(int seed, ISet<string> met)
+    private sealed class Walk(int seed, SortedSet<string> met)
     {
         private static readonly string[] Holders = ["ada", "bob"];
 

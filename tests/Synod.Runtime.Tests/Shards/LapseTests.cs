@@ -1,0 +1,78 @@
+using Synod.Ledger;
+using static Synod.Runtime.Tests.Machine;
+
+namespace Synod.Runtime.Tests;
+
+/// <summary>The leader's loop with grants that are due, and with totals that need the newest format.</summary>
+public class LapseTests
+{
+    [Fact]
+    public async Task A_backlog_of_lapses_leaves_room_for_payments_and_no_expired_credit_is_spent()
+    {
+        const int Count = 90;
+        await using var machine = new Machine { Options = new ShardOptions { ExpiriesPerBlock = 2 } };
+        var server = await machine.StartWithBankAsync();
+        var expiry = Timestamp.From(machine.Time.GetUtcNow().AddMinutes(1));
+        Command[] grants = [.. Enumerable.Range(0, Count).Select(i => Give($"g{i}", "a", expiry)), Give("last", "d", expiry)];
+        Assert.All(await server.SubmitAsync(Bank, grants, default), result => Assert.IsType<CommandResult.Done>(result));
+        machine.Time.Advance(TimeSpan.FromMinutes(2));
+
+        var results = await server.SubmitAsync(Bank, [Pay("late", "d", "c", 1), Pay("other", "world", "b", 1)], default);
+        await Simulated.RunUntilIdleAsync();
+
+        Assert.Equal(RefusalCode.InsufficientFunds, Assert.IsType<CommandResult.Refused>(results[0]).Why.Code);
+        var blocks = new List<Block>();
+        for (var height = 1UL; await server.AskAsync(Bank, new FindBlock(0, height), default) is { } block; height++)
+        {
+            blocks.Add(BlockCodec.Decode(block));
+        }
+
+        Assert.Equal(Count + 1, blocks.Sum(block => block.Entries.Count(entry => entry.IsLapse)));
+        Assert.InRange(Assert.IsType<CommandResult.Done>(results[1]).Place.Height, 1UL, (ulong)blocks.Count - 1);
+        var lapse = (TransactionEntry)blocks[^1].Entries[0];
+        Assert.Equal(lapse, (await server.AskAsync(Bank, new FindTransaction(lapse.Id), default))?.Creation);
+    }
+
+    [Fact]
+    public async Task A_total_skips_a_closed_source_once_no_older_process_runs()
+    {
+        var format = new OlderMachine();
+        await using var machine = new Machine { Format = format };
+        var server = await machine.StartWithBankAsync();
+        await server.SubmitOneAsync(new ChangeAccount(AccountId.Parse("a"), null) { Status = AccountStatus.Closed });
+        var job = new SubmitTransaction(
+            TransactionId.Parse("job"), [.. Pay("x", "a", "b", 0).Transfers, .. Pay("x", "world", "b", 0).Transfers])
+        {
+            Total = new Amount(5),
+        };
+
+        var results = await server.SubmitAsync(Bank, [Pay("before", "world", "b", 1), job, Pay("after", "world", "b", 1)], default);
+
+        Assert.Equal(RefusalCode.AccountClosed, Assert.IsType<CommandResult.Refused>(results[1]).Why.Code);
+        Assert.Equal((2, "2"), (format.Declared, await server.BalanceAsync("b")));
+        format.IsRunning = false;
+        Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(job));
+        Assert.Equal((StoreFormats.WithSkippedSources, "7"), (format.Declared, await server.BalanceAsync("b")));
+    }
+
+    private static SubmitTransaction Give(string id, string to, Timestamp expiry) =>
+        Pay(id, "world", to, 1) with { Expiries = [new(0, expiry)] };
+
+    private sealed class OlderMachine : IStoreFormat
+    {
+        public bool IsRunning { get; set; } = true;
+
+        public int Declared { get; private set; } = StoreFormats.First;
+
+        public ValueTask<int> ReadAsync(CancellationToken cancellationToken) => new(Declared);
+
+        public ValueTask RaiseAsync(int format, CancellationToken cancellationToken)
+        {
+            Declared = Math.Max(Declared, format);
+            return default;
+        }
+
+        public ValueTask<IReadOnlyList<string>> FindOlderMachinesAsync(int format, CancellationToken cancellationToken) =>
+            new(IsRunning ? ["node 2"] : []);
+    }
+}
