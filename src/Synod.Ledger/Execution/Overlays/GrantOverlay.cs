@@ -78,11 +78,16 @@ internal sealed class GrantOverlay(GrantBook book)
     {
         var grants = StagedOf(holder);
         var (place, isThere) = PlaceIn(grants, grant);
-        var before = isThere ? grants[place].Left.Value + grants[place].Reserved.Value : 0;
+        var (left, reserved) = isThere ? (grants[place].Left.Value, grants[place].Reserved.Value) : default;
         var later = grants.AsSpan(isThere ? place + 1 : place);
         _entry.Holders[holder] = grant.IsSpent ? [.. grants.AsSpan(0, place), .. later] : [.. grants.AsSpan(0, place), grant, .. later];
-        _entry.Givers[grant.Giver] = GivenBy(grant.Giver) - before + grant.Left.Value + grant.Reserved.Value;
+        _entry.Givers[grant.Giver] = GivenBy(grant.Giver) - left - reserved + grant.Left.Value + grant.Reserved.Value;
         _entry.Steps.Add((holder, grant));
+        if ((left == 0) != grant.Left.IsZero)
+        {
+            _entry.Rescheduled.Add(new DueHolder(grant.ExpiresAt, holder));
+        }
+
         if (!change.Amount.IsZero)
         {
             _changes.Add(change);
@@ -108,6 +113,7 @@ internal sealed class GrantOverlay(GrantBook book)
         }
 
         _block.Steps.AddRange(_entry.Steps);
+        _block.Rescheduled.AddRange(_entry.Rescheduled);
         AreNone = false;
         Begin();
     }
@@ -125,9 +131,9 @@ internal sealed class GrantOverlay(GrantBook book)
             target.SetGiven(giver, sum);
         }
 
-        foreach (var (holder, grant) in _block.Steps)
+        foreach (var (expiry, holder) in _block.Rescheduled)
         {
-            target.Schedule(holder, grant.ExpiresAt);
+            target.Schedule(holder, expiry);
         }
     }
 
@@ -152,11 +158,15 @@ internal sealed class GrantOverlay(GrantBook book)
 
         public List<(AccountId Holder, Grant Grant)> Steps { get; } = [];
 
+        // The grants whose amount left became 0, or ceased to be 0. Most draws leave the order of expiries alone.
+        public List<DueHolder> Rescheduled { get; } = [];
+
         public void Clear()
         {
             Holders.Clear();
             Givers.Clear();
             Steps.Clear();
+            Rescheduled.Clear();
         }
     }
 }

@@ -55,7 +55,7 @@ internal sealed class GrantBook
         }
     }
 
-    /// <summary>Updates the order of expiries. Call it for each grant that <see cref="Set"/> has changed.</summary>
+    /// <summary>Updates the order of expiries, after <see cref="Set"/> has changed whether a grant has an amount left.</summary>
     public void Schedule(AccountId holder, Timestamp expiry)
     {
         foreach (var grant in Of(holder))
