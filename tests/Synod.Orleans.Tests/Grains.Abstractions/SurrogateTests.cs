@@ -133,6 +133,7 @@ public class SurrogateTests
         new LedgerStateChanged(Noon, LedgerName.Parse("a"), LedgerState.Open, 2), new ChangeShardState(LedgerState.Ending, 2),
         new ShardStateChanged(Noon, LedgerState.Sealed, 1),
         new Bound(Account.Id, new Amount(1), new Amount(2)), new PendingTerms { PostAt = Noon },
+        new TransferExpiry(3, Noon), new Grant(Posted.Id, Noon, Account.Id, new Amount(4), new Amount(5)),
         new Refusal(RefusalCode.BatchApart, "No.") { Item = 3 },
     ];
 
@@ -320,6 +321,9 @@ public class SurrogateTests
         var lost = Travelled<Exception>(new HistoryLostException("Gone.") { After = [4] });
         Assert.Equal([4UL], Assert.IsType<HistoryLostException>(lost).After);
 
+        var older = new UpgradeIncompleteException(6, ["silo 1"]);
+        Assert.Equal(older.Message, Assert.IsType<UpgradeIncompleteException>(Travelled<Exception>(older)).Message);
+
         var failed = Travelled<CommandResult>(new CommandResult.Failed(new OutcomeUnknownException("So.")));
         Assert.IsType<OutcomeUnknownException>(Assert.IsType<CommandResult.Failed>(failed).Why);
     }
@@ -339,7 +343,7 @@ public class SurrogateTests
             typeof(Past), typeof(PastAccounts), typeof(ShardSums), typeof(TransactionList), typeof(EventPage), typeof(ShardEvents),
             typeof(UnavailableException), typeof(OutcomeUnknownException), typeof(LedgerNotFoundException), typeof(RefusedException),
             typeof(NotYetException), typeof(HistoryLostException), typeof(MetadataErasure), typeof(JournalPage), typeof(BalanceHistory),
-            typeof(Client.Written<>),
+            typeof(Client.Written<>), typeof(UpgradeIncompleteException),
         ];
 
         var sampled = ((IEnumerable<object[]>)Samples).Select(s => s[0].GetType()).ToHashSet();

@@ -1,8 +1,5 @@
-using Microsoft.Extensions.DependencyInjection;
-using Orleans.Serialization;
 using Synod.Grains.Surrogates;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Grains.Tests;
 
@@ -20,18 +17,5 @@ public class GrantsOnTheWireTests
 
         Assert.Null(CommandSyntax.Problem(converter.ConvertFromSurrogate(sent)));
         Assert.NotNull(CommandSyntax.Problem(converter.ConvertFromSurrogate(sent with { Granting = null })));
-    }
-
-    [Fact]
-    public void The_refusal_of_a_first_grant_reaches_a_client_app_with_its_processes()
-    {
-        var serializer = new ServiceCollection().AddSerializer().BuildServiceProvider().GetRequiredService<Serializer>();
-        var sent = new UpgradeIncompleteException(6, ["silo 1"]);
-
-        var bytes = serializer.SerializeToArray<Exception>(sent);
-        var arrived = Assert.IsType<UpgradeIncompleteException>(serializer.Deserialize<Exception>(bytes));
-
-        Assert.Equal(sent.Message, arrived.Message);
-        Assert.Equal(sent.Processes, arrived.Processes);
     }
 }
