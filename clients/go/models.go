@@ -6,10 +6,10 @@ import "time"
 
 // Held: The amounts of an account that are held for transactions of other shards (docs/internals/cross-shard.md).
 type Held struct {
-	// The most that they may debit.
+	// The maximum that those transactions can debit.
 	Debits Amount `json:"debits"`
 
-	// The most that they may credit.
+	// The maximum that those transactions can credit.
 	Credits Amount `json:"credits"`
 }
 
@@ -480,7 +480,7 @@ type EventPage struct {
 	// The events.
 	Events []LedgerEvent `json:"events"`
 
-	// The cursor after which to go on, even if there were no events.
+	// The cursor to continue from, even if there were no events.
 	Next string `json:"next"`
 }
 
@@ -600,7 +600,7 @@ type LedgerSummary struct {
 	// 1 if accounts whose ids have the same first part are on one shard; otherwise null. Left out if null.
 	Together int `json:"together,omitzero"`
 
-	// How far its deletion is; null while it is open. Left out if null. Values: open, sealed, ending, deleted, purged.
+	// Its deletion's progress; null while it is open. Left out if null. Values: open, sealed, ending, deleted, purged.
 	State string `json:"state,omitzero"`
 
 	// True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
@@ -681,7 +681,7 @@ type LedgerDetails struct {
 	// 1 if accounts whose ids have the same first part are on one shard; otherwise null. Left out if null.
 	Together int `json:"together,omitzero"`
 
-	// How far its deletion is; null while it is open. Left out if null. Values: open, sealed, ending, deleted, purged.
+	// Its deletion's progress; null while it is open. Left out if null. Values: open, sealed, ending, deleted, purged.
 	State string `json:"state,omitzero"`
 
 	// The timelines that it has begun after restores and promotions, oldest first; null if it has none. Left out if null.
@@ -729,7 +729,7 @@ type Problem struct {
 	// The HTTP status.
 	Status int `json:"status"`
 
-	// What happened this time.
+	// What went wrong with this request.
 	Detail string `json:"detail"`
 
 	// The errors in the request, with their locations.
@@ -828,10 +828,10 @@ type Resolution struct {
 	// The posted transfers; empty if nothing was posted.
 	Transfers []Transfer `json:"transfers"`
 
-	// The block that says so.
+	// The block that ended it.
 	Height int64 `json:"height"`
 
-	// The entry that says so.
+	// The entry that ended it.
 	Index int64 `json:"index"`
 
 	// When, in block time.
@@ -930,7 +930,7 @@ type Transaction struct {
 	// The ranges in which it left some of its accounts. Left out if null.
 	Bounds []Bound `json:"bounds,omitzero"`
 
-	// When the reservation is posted by itself. Left out if null.
+	// When it is posted automatically. Left out if null.
 	PostAt time.Time `json:"postAt,omitzero"`
 
 	// Its effects on grants; null for none, and for a caller who may not read the ledger. Left out if null.
@@ -1003,17 +1003,16 @@ type WebhookList struct {
 
 // AccountChangeRequest: A change of an account. Each given field is replaced as a whole, and the others stay.
 type AccountChangeRequest struct {
-	// How far its balance may go against the normal side. A limit below the account's debt applies to later transactions.
+	// How far its balance may go below zero. A limit below the account's debt applies to later transactions.
 	Overdraft *Overdraft `json:"overdraft,omitzero"`
 
-	// frozen: nothing is taken from it any more. closed: nothing moves at all, and it has to be empty. Values: open, frozen,
-	// closed.
+	// frozen: its balance cannot fall. closed: no transfers at all; it must be empty. Values: open, frozen, closed.
 	Status string `json:"status,omitzero"`
 
 	// At most 64 pairs and 4,096 bytes; {} for none.
 	Metadata map[string]string `json:"metadata,omitzero"`
 
-	// The account's revision as the client read it. If it has another by now, nothing changes.
+	// The revision that the client has read. If it has changed since, the request is refused.
 	Revision *int `json:"revision,omitzero"`
 }
 
@@ -1025,10 +1024,10 @@ type AccountRequest struct {
 	// Its asset, CODE/scale: USD/2 counts cents.
 	Asset string `json:"asset"`
 
-	// The side on which its balance grows; credit if left out. Values: credit, debit.
+	// The side on which its balance grows. Default: credit. Values: credit, debit.
 	NormalSide string `json:"normalSide,omitzero"`
 
-	// How far its balance may go against the normal side, in minor units, or unlimited; 0 if left out.
+	// How far its balance may go below zero, in minor units, or unlimited. Default: 0.
 	Overdraft *Overdraft `json:"overdraft,omitzero"`
 
 	// At most 64 pairs and 4,096 bytes. The chain holds only a salted hash of it.
@@ -1037,7 +1036,7 @@ type AccountRequest struct {
 
 // ChartRequest: A chart of accounts.
 type ChartRequest struct {
-	// The first rule that fits an account counts. Without rules, everything is allowed.
+	// The first rule that matches an account applies. Without rules, everything is allowed.
 	Rules []ChartRule `json:"rules"`
 
 	// The revision that the client has read: if the chart was changed since, this is refused.
@@ -1046,16 +1045,16 @@ type ChartRequest struct {
 
 // LedgerRequest: How to create a ledger.
 type LedgerRequest struct {
-	// How many shards it is split into, permanently; 1 if left out.
+	// The number of shards, which cannot change. Default: 1.
 	Shards int `json:"shards,omitzero"`
 
 	// 1 to keep accounts whose ids are the same up to the first colon on one shard, permanently.
 	Together int `json:"together,omitzero"`
 
-	// The time zone of its days and months, by its name in the IANA database; UTC if left out. It cannot change.
+	// The IANA time zone of its days and months, which cannot change. Default: UTC.
 	TimeZone string `json:"timeZone,omitzero"`
 
-	// To join a consortium: its member list, as text. It goes with 'as' and 'trust', and with no other field.
+	// To join a consortium: its member list, as text. Only 'as' and 'trust' can go with it.
 	Members string `json:"members,omitzero"`
 
 	// The member of that list whose key this server has.
@@ -1085,13 +1084,13 @@ type PostRequest struct {
 	// Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order.
 	Total *Amount `json:"total,omitzero"`
 
-	// The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded.
+	// The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now.
 	EffectiveAt When `json:"effectiveAt,omitzero"`
 }
 
 // PendingRefund: Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires.
 type PendingRefund struct {
-	// Seconds of block time until it expires; without it, never.
+	// Seconds until it expires. Default: never.
 	Timeout int64 `json:"timeout,omitzero"`
 }
 
@@ -1106,13 +1105,13 @@ type ReverseRequest struct {
 	// The refund's own metadata: at most 64 pairs and 4,096 bytes.
 	Metadata map[string]string `json:"metadata,omitzero"`
 
-	// The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded.
+	// The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now.
 	EffectiveAt When `json:"effectiveAt,omitzero"`
 
-	// One amount for each transfer of the original, 0 allowed; without it, all that is left.
+	// One amount for each transfer of the original, 0 allowed. Default: all that is left.
 	Amounts []Amount `json:"amounts,omitzero"`
 
-	// True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft.
+	// True to post regardless of overdrafts. The account then cannot pay until it is back within its overdraft.
 	PastOverdraft bool `json:"pastOverdraft,omitzero"`
 
 	// Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires.
@@ -1127,20 +1126,20 @@ type Formula struct {
 	// The account; the debited one if left out.
 	Of string `json:"of,omitzero"`
 
-	// The most, in minor units.
+	// The maximum, in minor units.
 	AtMost *Amount `json:"atMost,omitzero"`
 }
 
 // Pending: Reserves the amounts instead of posting them.
 type Pending struct {
-	// Seconds of block time until it expires; without it, never.
+	// Seconds until it expires. Default: never.
 	Timeout int64 `json:"timeout,omitzero"`
 
-	// When it is posted by itself: RFC 3339, or a day of the ledger. Not with a timeout.
+	// When it is posted automatically: RFC 3339, or a day of the ledger. Not with a timeout.
 	PostAt When `json:"postAt,omitzero"`
 }
 
-// TransactionRequest: A transaction to submit: its transfers happen all or not at all. Repeating the request is harmless.
+// TransactionRequest: A transaction to submit: all of its transfers happen, or none. Repeating the request is harmless.
 type TransactionRequest struct {
 	// Chosen by the caller. It makes a repeat harmless.
 	ID string `json:"id"`
@@ -1157,21 +1156,22 @@ type TransactionRequest struct {
 	// The client's own reference. It is stored as plain text, and cannot be erased.
 	Reference string `json:"reference,omitzero"`
 
-	// The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded.
-	// Not for a reservation.
+	// The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now. Not for a pending
+	// transaction.
 	EffectiveAt When `json:"effectiveAt,omitzero"`
 
-	// True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft.
+	// True to post regardless of overdrafts. The account then cannot pay until it is back within its overdraft.
 	PastOverdraft bool `json:"pastOverdraft,omitzero"`
 
-	// For two or more transfers without amounts: each but the last takes its debited account's available amount, up to this.
+	// For two or more transfers without amounts: they take their debited accounts' available amounts in order, and the last takes
+	// the rest.
 	Total *Amount `json:"total,omitzero"`
 
-	// The ranges in which it has to leave some of its accounts.
+	// Ranges that some of its accounts must be in afterwards.
 	Bounds []Bound `json:"bounds,omitzero"`
 }
 
-// WebhookRequest: A webhook that is to be created.
+// WebhookRequest: A webhook to create.
 type WebhookRequest struct {
 	// Where events are posted; https.
 	URL string `json:"url"`
@@ -1188,7 +1188,7 @@ type WebhookRequest struct {
 	// True if events have the balances of their shard's accounts. Other shards then report theirs as synod.committed.
 	Balances bool `json:"balances,omitzero"`
 
-	// Only events that take the balance of an account with the prefix below this, in minor units, or back. Implies balances.
+	// Only events in which the balance of an account with the prefix crosses this threshold, in minor units. Implies balances.
 	Crosses *Amount `json:"crosses,omitzero"`
 }
 
@@ -1205,7 +1205,7 @@ type PostItem struct {
 	// Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order.
 	Total *Amount `json:"total,omitzero"`
 
-	// The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded.
+	// The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now.
 	EffectiveAt When `json:"effectiveAt,omitzero"`
 }
 
@@ -1227,13 +1227,13 @@ type ReverseItem struct {
 	// The refund's own metadata: at most 64 pairs and 4,096 bytes.
 	Metadata map[string]string `json:"metadata,omitzero"`
 
-	// The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded.
+	// The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now.
 	EffectiveAt When `json:"effectiveAt,omitzero"`
 
-	// One amount for each transfer of the original, 0 allowed; without it, all that is left.
+	// One amount for each transfer of the original, 0 allowed. Default: all that is left.
 	Amounts []Amount `json:"amounts,omitzero"`
 
-	// True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft.
+	// True to post regardless of overdrafts. The account then cannot pay until it is back within its overdraft.
 	PastOverdraft bool `json:"pastOverdraft,omitzero"`
 
 	// Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires.
@@ -1245,7 +1245,7 @@ type BatchItem struct {
 	// An account to open. Repeating the request is harmless.
 	Open *AccountRequest `json:"open,omitzero"`
 
-	// A transaction to submit: its transfers happen all or not at all. Repeating the request is harmless.
+	// A transaction to submit: all of its transfers happen, or none. Repeating the request is harmless.
 	Submit *TransactionRequest `json:"submit,omitzero"`
 
 	Post *PostItem `json:"post,omitzero"`
@@ -1260,10 +1260,10 @@ type BatchRequest struct {
 	// The writes; at most 1,000 with atomic or preview.
 	Items []BatchItem `json:"items"`
 
-	// True if all items take effect, in order, or none. They have to concern one shard.
+	// True to apply all items, in order, or none. They must be on one shard.
 	Atomic bool `json:"atomic,omitzero"`
 
-	// True to learn the outcome, and change nothing. Several items have to concern one shard.
+	// True to get the outcome without changing anything. Several items must be on one shard.
 	Preview bool `json:"preview,omitzero"`
 }
 
@@ -1275,7 +1275,7 @@ type AccountFilter struct {
 	// Only accounts whose ids contain this, in upper or lower case.
 	Search string `json:"search,omitzero"`
 
-	// Only accounts that count this asset.
+	// Only accounts of this asset.
 	Asset string `json:"asset,omitzero"`
 
 	// How many to ask for in one request, 1 to 1,000. A list goes on with further requests.
@@ -1284,7 +1284,7 @@ type AccountFilter struct {
 	// The value of next from the previous page.
 	Cursor string `json:"cursor,omitzero"`
 
-	// Only accounts whose id or a value of whose metadata contains this, in upper or lower case. Results have their metadata.
+	// Only accounts whose id or metadata values contain this, in upper or lower case. Results have their metadata.
 	Text string `json:"text,omitzero"`
 
 	// Pairs that the metadata must have.
@@ -1296,8 +1296,8 @@ type AccountFilter struct {
 
 // AccountQuery: The query parameters of the operation GetAccount.
 type AccountQuery struct {
-	// A height (after that block of the account's shard) or an RFC 3339 time (after the newest block that is not later). The answer
-	// is final: a block or a time that has not come yet is refused.
+	// A block height of the account's shard, or an RFC 3339 time: the state after that block, or at that time. The result is final,
+	// so a future block or time is refused.
 	At When `json:"at,omitzero"`
 
 	// strong: linearizable, leadership is confirmed with a majority of acceptors after the request arrived. local: the state in
@@ -1323,10 +1323,10 @@ type BalanceFilter struct {
 	// Group by this many leading parts of the ids, which colons separate; or by account, for a trial balance.
 	Group string `json:"group,omitzero"`
 
-	// One sum of the accounts whose ids begin with this; the longest that fits counts. group is for the other accounts.
+	// One sum for the accounts with this prefix. The longest matching prefix wins. group applies to the other accounts.
 	Under []string `json:"under,omitzero"`
 
-	// An RFC 3339 time: after the newest blocks that are not later.
+	// An RFC 3339 time: the state at that time.
 	At When `json:"at,omitzero"`
 
 	// A day, month, quarter or year of the ledger, such as 2026-Q4, in place of effectiveFrom and effectiveBefore.
@@ -1370,15 +1370,15 @@ type EntryFilter struct {
 
 // EventFilter: The query parameters of the operation GetEvents.
 type EventFilter struct {
-	// The cursor of an event, to continue after it; now for future events; start, the default, for all. The header Last-Event-ID
-	// stands for it where a stream was cut off.
+	// The cursor of the event to continue after; now for future events; start (default) for all. The header Last-Event-ID overrides
+	// it when a stream reconnects.
 	After string `json:"after,omitzero"`
 
 	// Only accounts whose ids begin with this; empty for all.
 	Prefix string `json:"prefix,omitzero"`
 
-	// Only events of this kind; as often as there are kinds. Without it, all but metadata-changed. Values: account-opened, posted,
-	// reserved, pending-posted, pending-voided, pending-expired, metadata-changed.
+	// Only events of this kind. Repeat it for several. Default: all but metadata-changed. Values: account-opened, posted, reserved,
+	// pending-posted, pending-voided, pending-expired, metadata-changed.
 	Kind []string `json:"kind,omitzero"`
 
 	// How many to ask for in one request, 1 to 1,000. A list goes on with further requests.
@@ -1387,7 +1387,7 @@ type EventFilter struct {
 	// true: events have the balances of their shard's accounts, and other shards report theirs as synod.committed.
 	Balances bool `json:"balances,omitzero"`
 
-	// Only events that take the balance of an account with the prefix below this, in minor units, or back. Implies balances.
+	// Only events in which the balance of an account with the prefix crosses this threshold, in minor units. Implies balances.
 	Crosses *Amount `json:"crosses,omitzero"`
 }
 
@@ -1466,22 +1466,22 @@ type ReceiptQuery struct {
 
 // TransactionFilter: The query parameters of the operation GetTransactions.
 type TransactionFilter struct {
-	// Only the transaction with this id, if there is one; as often as there are ids.
+	// Only the transaction with this id. Repeat it for several.
 	ID []string `json:"id,omitzero"`
 
-	// Only transactions whose id, reference or a value of whose metadata contains this, in upper or lower case.
+	// Only transactions whose id, reference or metadata values contain this, in upper or lower case.
 	Search string `json:"search,omitzero"`
 
 	// Only transactions with this reference.
 	Reference string `json:"reference,omitzero"`
 
-	// Only captures and refunds whose first transaction has this reference.
+	// Only captures and refunds whose original transaction has this reference.
 	OriginalReference string `json:"originalReference,omitzero"`
 
 	// Pairs that the metadata must have.
 	Metadata map[string]string `json:"metadata,omitzero"`
 
-	// Only transactions whose metadata lacks this key; as often as there are keys.
+	// Only transactions whose metadata lacks this key. Repeat it for several.
 	Without []string `json:"without,omitzero"`
 
 	// Only transactions that debit or credit this account.
@@ -1505,7 +1505,7 @@ type TransactionFilter struct {
 	// Only transactions with a transfer of at most this, in minor units.
 	MaxAmount *Amount `json:"maxAmount,omitzero"`
 
-	// With asset: only transactions whose accounts' net debits above zero add up to this.
+	// With asset: only transactions whose accounts' positive net debits add up to this.
 	Sum *Amount `json:"sum,omitzero"`
 
 	// desc: as they were recorded, newest first. effective: posted transactions, by their effective date, newest first. Values:

@@ -79,7 +79,7 @@ groups:
         expr: synod_background_trouble{work="mending"} > 0
         for: 10m
         annotations:
-          summary: "Votes are not mended"
+          summary: "Vote repair has stopped"
           action: "synod status says why."
       - alert: SynodCheckFails
         expr: synod_background_trouble{work="check"} > 0
@@ -91,7 +91,7 @@ groups:
         expr: synod_background_trouble{work="change"} > 0
         for: 5m
         annotations:
-          summary: "The change of the acceptors does not go on"
+          summary: "The change of the acceptors is stalled"
           action: "synod status says why."
       - alert: SynodRetiredAcceptor
         expr: synod_background_trouble{work="retired"} > 0

@@ -37,7 +37,8 @@ public static class SynodClusterAppHost
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(silos);
         if (builder.ExecutionContext.IsPublishMode)
         {
-            throw new NotSupportedException("AddSynodCluster runs on an emulator, and is not published. Use AddConnectionString there.");
+            throw new NotSupportedException(
+                "AddSynodCluster runs on an emulator, and cannot be published. Use AddConnectionString when publishing.");
         }
 
         var folder = AddScratchFolder(builder);

@@ -64,7 +64,8 @@ internal sealed class PagedList<TPage, T>(
 
             if (names is null)
             {
-                throw new SynodProtocolException("The answer is no CSV: the service is older than this client, or something else.");
+                throw new SynodProtocolException(
+                    "The response is not CSV. The service may be older than this client, or the address may be wrong.");
             }
 
             address = answer.NextPage is { } next ? path + next : null;

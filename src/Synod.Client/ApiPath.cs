@@ -8,7 +8,7 @@ internal static class ApiPath
     public static string Ledgers => "v1/ledgers";
 
     public static string Ledger(LedgerName ledger) => ledger == default
-        ? throw new ArgumentException("The ledger has no name.", nameof(ledger))
+        ? throw new ArgumentException("The ledger name is missing.", nameof(ledger))
         : $"v1/ledgers/{ledger}";
 
     public const string Keys = "v1/keys";

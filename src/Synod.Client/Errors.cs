@@ -99,6 +99,9 @@ public sealed record Problem(
 
     /// <summary>Creates a problem from its code.</summary>
     internal static Problem Of(string code, string detail) => new(Prefix + code, null, null, detail);
+
+    /// <summary>The problem of a request that the client refuses to send, as the service would word it.</summary>
+    internal static Problem Malformed(string detail) => Of("malformed-request", detail) with { Title = "The request is malformed." };
 }
 
 /// <summary>One thing that is wrong with a request.</summary>

@@ -21,7 +21,7 @@ public interface ISynodClient
     /// <inheritdoc cref="SynodClient.FindLedgersAsync"/>
     ApiList<LedgerSummary> FindLedgersAsync(
         LedgerQuery? query = null, int pageSize = SynodClient.MaxPage, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client lists ledgers only as a whole.");
+        throw new NotSupportedException("This client does not support pages of ledgers.");
 
     /// <inheritdoc cref="SynodClient.ReadLedgerAsync"/>
     Task<LedgerDetails> ReadLedgerAsync(LedgerName name, CancellationToken cancellationToken = default);
@@ -52,11 +52,11 @@ public interface ISynodClient
 
     /// <inheritdoc cref="SynodClient.ReadStatusAsync"/>
     Task<ServiceDetails> ReadStatusAsync(CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This ledger is not asked over HTTP, and has no status: see WhyNotReadyAsync.");
+        throw new NotSupportedException("The status is available only over HTTP. Use WhyNotReadyAsync.");
 
     /// <inheritdoc cref="SynodClient.ReadHeadsAsync"/>
     Task<HeadList> ReadHeadsAsync(Timestamp? since = null, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client lists no heads.");
+        throw new NotSupportedException("This client does not support listing heads.");
 
     /// <inheritdoc cref="SynodClient.OpenAccountAsync"/>
     Task<Written<AccountDetails>> OpenAccountAsync(
@@ -91,12 +91,13 @@ public interface ISynodClient
     /// <inheritdoc cref="SynodClient.SearchAccountsAsync"/>
     ApiList<AccountSummary> SearchAccountsAsync(
         LedgerName ledger, string search, string prefix = "", Asset? asset = null, int pageSize = SynodClient.MaxPage,
-        CancellationToken cancellationToken = default) => throw new NotSupportedException("This client searches no accounts.");
+        CancellationToken cancellationToken = default) => throw new NotSupportedException(
+            "This client does not support searching accounts.");
 
     /// <inheritdoc cref="SynodClient.FindAccountsAsync"/>
     ApiList<AccountSummary> FindAccountsAsync(
         LedgerName ledger, AccountQuery query, int pageSize = SynodClient.MaxPage, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client searches no metadata of accounts.");
+        throw new NotSupportedException("This client does not support searching the metadata of accounts.");
 
     /// <inheritdoc cref="SynodClient.ReadBalancesAsync"/>
     ApiList<GroupBalance> ReadBalancesAsync(
@@ -163,7 +164,7 @@ public interface ISynodClient
     /// <inheritdoc cref="SynodClient.WatchAsync(LedgerName, string, EventQuery, CancellationToken)"/>
     IAsyncEnumerable<LedgerEvent> WatchAsync(
         LedgerName ledger, string? after, EventQuery query, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client has no balances in its events.");
+        throw new NotSupportedException("This client does not support balances in events.");
 
     /// <inheritdoc cref="SynodClient.ListWebhooksAsync"/>
     Task<IReadOnlyList<WebhookDetails>> ListWebhooksAsync(LedgerName ledger, CancellationToken cancellationToken = default);
@@ -240,11 +241,11 @@ public interface ISynodClient
 
     /// <inheritdoc cref="SynodClient.ChangeMetadataAsync"/>
     Task<TransactionDetails> ChangeMetadataAsync(LedgerName ledger, ChangeMetadata change, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client changes no metadata.");
+        throw new NotSupportedException("This client does not support changing metadata.");
 
     /// <inheritdoc cref="SynodClient.ReadMetadataHistoryAsync"/>
     Task<MetadataHistory> ReadMetadataHistoryAsync(LedgerName ledger, TransactionId id, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client has no versions of metadata.");
+        throw new NotSupportedException("This client does not support metadata versions.");
 
     /// <inheritdoc cref="SynodClient.ReadReceiptAsync"/>
     Task<byte[]> ReadReceiptAsync(
@@ -265,25 +266,25 @@ public interface ISynodClient
     /// <inheritdoc cref="SynodClient.ListStatedBalancesAsync"/>
     IAsyncEnumerable<StatedBalanceDetails> ListStatedBalancesAsync(
         LedgerName ledger, AccountId id, int pageSize = SynodClient.MaxPage, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client lists no stated balances.");
+        throw new NotSupportedException("This client does not support listing stated balances.");
 
     /// <inheritdoc cref="SynodClient.ReadKeysAsync"/>
     Task<IReadOnlyList<VerifierKey>> ReadKeysAsync(LedgerName ledger, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="SynodClient.EraseMetadataAsync"/>
     Task<ErasureDetails> EraseMetadataAsync(LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client erases nothing.");
+        throw new NotSupportedException("This client does not support erasure.");
 
     /// <inheritdoc cref="SynodClient.ReadKeyChangesAsync"/>
     Task<string> ReadKeyChangesAsync(LedgerName ledger, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="SynodClient.ReadLogKeysAsync"/>
     Task<string> ReadLogKeysAsync(LedgerName ledger, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client reads no keys for witnesses.");
+        throw new NotSupportedException("This client does not support reading keys for witnesses.");
 
     /// <inheritdoc cref="SynodClient.ReadKeyHistoryAsync"/>
     Task<string> ReadKeyHistoryAsync(LedgerName ledger, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client has no history of keys.");
+        throw new NotSupportedException("This client does not support the key history.");
 
     /// <inheritdoc cref="SynodClient.ReadCallerAsync"/>
     Task<CallerDetails> ReadCallerAsync(CancellationToken cancellationToken = default) => throw HasNoKeys();
@@ -337,7 +338,7 @@ public interface ISynodClient
     /// <inheritdoc cref="SynodClient.ReadCheckpointProofAsync"/>
     Task<CheckpointProof> ReadCheckpointProofAsync(
         LedgerName ledger, int shard, ulong oldSize, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client has no proofs of checkpoints.");
+        throw new NotSupportedException("This client does not support checkpoint proofs.");
 
     /// <inheritdoc cref="SynodClient.ReadBlockAsync"/>
     Task<byte[]> ReadBlockAsync(LedgerName ledger, int shard, ulong height, CancellationToken cancellationToken = default);
@@ -381,22 +382,22 @@ public interface ISynodClient
     Task<byte[]> ProveClosedBalanceAsync(LedgerName ledger, AccountId id, DateOnly month, CancellationToken cancellationToken = default) =>
         throw HasNoPeriods();
 
-    private static NotSupportedException TakesNoBatches() => new("This client takes no such batches.");
+    private static NotSupportedException TakesNoBatches() => new("This client does not support such batches.");
 
-    private static NotSupportedException DeletesNoLedgers() => new("This client deletes no ledgers.");
+    private static NotSupportedException DeletesNoLedgers() => new("This client does not support deleting ledgers.");
 
-    private static NotSupportedException HasNoCharts() => new("This client knows no charts of accounts.");
+    private static NotSupportedException HasNoCharts() => new("This client does not support charts of accounts.");
 
     private static NotSupportedException IsNoMember() => new("Only a server can be a member of a consortium.");
 
-    private static NotSupportedException HasNoPeriods() => new("This client knows no periods.");
+    private static NotSupportedException HasNoPeriods() => new("This client does not support periods.");
 
     private static NotSupportedException HasNoPatterns() => new("This client sums accounts only by prefix.");
 
-    private static NotSupportedException ChangesNoWebhooks() => new("This client changes no webhooks.");
+    private static NotSupportedException ChangesNoWebhooks() => new("This client does not support changing webhooks.");
 
-    private static NotSupportedException HasNoFailedEvents() => new("This client knows no failed events.");
+    private static NotSupportedException HasNoFailedEvents() => new("This client does not support failed events.");
 
     // An application that embeds the ledger has its own access control.
-    private static NotSupportedException HasNoKeys() => new("This ledger is not asked over HTTP, and has no keys.");
+    private static NotSupportedException HasNoKeys() => new("API keys can be managed only over HTTP.");
 }

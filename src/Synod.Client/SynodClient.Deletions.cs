@@ -21,7 +21,7 @@ public sealed partial class SynodClient
     public Task<DeletionDetails> PurgeLedgerAsync(LedgerName name, CancellationToken cancellationToken = default) =>
         AskOfDeletionAsync(ApiRequest.Post(ApiPath.Ledger(name) + "/purge"), cancellationToken);
 
-    /// <summary>How far the deletion of a ledger is.</summary>
+    /// <summary>The progress of a ledger's deletion.</summary>
     public Task<DeletionDetails> ReadDeletionAsync(LedgerName name, CancellationToken cancellationToken = default) =>
         AskOfDeletionAsync(ApiRequest.Get(ApiPath.Ledger(name) + "/deletion"), cancellationToken);
 

@@ -40,5 +40,6 @@ public sealed record SynodClientOptions
     internal IReadOnlyList<VerifierKey> KeysOr(IReadOnlyList<VerifierKey>? trusted) =>
         (trusted ?? TrustedKeys) is { Count: > 0 } keys
             ? keys
-            : throw new InvalidOperationException("A receipt is verified against keys: give some, here or in the options.");
+            : throw new InvalidOperationException(
+                "Verifying a receipt needs trusted keys. Pass them to this call, or set them in the client's options.");
 }

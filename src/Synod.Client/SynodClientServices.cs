@@ -25,7 +25,8 @@ public static class SynodClientServices
             (address ?? "").Split(',', StringSplitOptions.TrimEntries),
             one => Uri.TryCreate(one, UriKind.Absolute, out var server) && ServiceAddresses.IsOfService(server)
                 ? server
-                : throw new ArgumentException($"A service has a URL such as http://127.0.0.1:5080, not '{one}'.", nameof(address)));
+                : throw new ArgumentException(
+                    $"The service's address must be a URL such as http://127.0.0.1:5080, not '{one}'.", nameof(address)));
 
         // Each injection gets a new client. The clients share the address in use, so that only the first waits for a hung machine.
         var shared = (options?.Addresses is { Count: > 0 } given ? given : servers.Length > 1 ? servers : null) is { } several

@@ -108,7 +108,7 @@ public sealed class SignedAmountConverter : JsonConverter<BigInteger>
         reader.TokenType == JsonTokenType.String
         && BigInteger.TryParse(reader.GetString(), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var value)
             ? value
-            : throw new JsonException("This is not a string of digits.");
+            : throw new JsonException("Expected a string of digits.");
 
     /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, BigInteger value, JsonSerializerOptions options)

@@ -20,12 +20,12 @@ public static class SynodPeriods
             ?? (await client.ReadLedgerAsync(ledger, cancellationToken)).TimeZone;
         if (!LedgerCalendar.TryFind(zone, out var calendar))
         {
-            throw new TimeZoneNotFoundException($"This machine does not know the ledger's time zone, {zone}: its tzdata is missing.");
+            throw new TimeZoneNotFoundException($"This host does not know the ledger's time zone, {zone}. Install its tzdata package.");
         }
 
         return calendar.TryParsePeriod(period, out var begin, out var end)
             ? new LedgerPeriod(begin, end)
-            : throw new FormatException("A period is written like 2026-11-30, 2026-11, 2026-Q4 or 2026, and begins in 1970 or later.");
+            : throw new FormatException("A period must be written like 2026-11-30, 2026-11, 2026-Q4 or 2026, and begin in 1970 or later.");
     }
 
     /// <summary>

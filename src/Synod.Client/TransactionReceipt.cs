@@ -80,7 +80,7 @@ public sealed record TransactionReceipt(ReadOnlyMemory<byte> File, LedgerReceipt
         }
         catch (FormatException exception)
         {
-            throw new SynodProtocolException("The service's changes of keys do not hold: " + exception.Message, exception);
+            throw new SynodProtocolException("The service's key changes do not verify: " + exception.Message, exception);
         }
     }
 }
@@ -106,7 +106,7 @@ public sealed class ReceiptConverter : JsonConverter<TransactionReceipt>
 {
     /// <inheritdoc/>
     public override TransactionReceipt Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        throw new NotSupportedException($"A receipt is read by {nameof(TransactionReceipt)}.{nameof(TransactionReceipt.Verify)}.");
+        throw new NotSupportedException($"Use {nameof(TransactionReceipt)}.{nameof(TransactionReceipt.Verify)} to read a receipt.");
 
     /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, TransactionReceipt value, JsonSerializerOptions options)

@@ -46,13 +46,13 @@ internal sealed class LedgerOptionsFactory(
             var retry = options.Client.Retry;
             string?[] faults =
             [
-                string.IsNullOrWhiteSpace(options.Data) ? "Data is empty: it names the directory of the ledgers." : null,
+                string.IsNullOrWhiteSpace(options.Data) ? "Data is empty. Set it to the directory for the ledgers." : null,
                 StoreOptions.Fault(options.Acceptors, null) is { } count ? $"Acceptors is wrong. {count}" : null,
                 StoreOptions.Fault(null, options.Origin) is { } origin ? $"Origin is wrong. {origin}" : null,
                 options.WarnAt.Fault() is { } threshold ? "WarnAt:" + threshold : null,
-                GracePeriod.IsValid(options.DeletionGrace) ? null : $"DeletionGrace is {GracePeriod.Range}.",
-                options.SleepAfter <= TimeSpan.Zero ? $"SleepAfter is above 0, not {options.SleepAfter}. Leave it out for never." : null,
-                retry.MaxAttempts < 1 ? $"Client:Retry:MaxAttempts is at least 1, not {retry.MaxAttempts}." : null,
+                GracePeriod.IsValid(options.DeletionGrace) ? null : $"DeletionGrace must be {GracePeriod.Range}.",
+                options.SleepAfter <= TimeSpan.Zero ? $"SleepAfter must be above 0, not {options.SleepAfter}, or left out." : null,
+                retry.MaxAttempts < 1 ? $"Client:Retry:MaxAttempts must be at least 1, not {retry.MaxAttempts}." : null,
                 Negative(nameof(retry.TotalTime), retry.TotalTime),
                 Negative(nameof(retry.FirstDelay), retry.FirstDelay),
                 Negative(nameof(retry.MaxDelay), retry.MaxDelay),
@@ -62,6 +62,6 @@ internal sealed class LedgerOptionsFactory(
         }
 
         private static string? Negative(string name, TimeSpan time) =>
-            time < TimeSpan.Zero ? $"Client:Retry:{name} is at least 0, not {time}." : null;
+            time < TimeSpan.Zero ? $"Client:Retry:{name} must be at least 0, not {time}." : null;
     }
 }

@@ -126,8 +126,8 @@ public sealed partial class LeaderStandby(
     // turn.
     private static UnavailableException Fenced => new(
         UnavailableReason.Fenced,
-        "A process that does not tell others whether it still runs has taken over this data, and this one has stopped for good. "
-        + "Stop it, or stop the other and start this one again.");
+        "Another process has taken over this data, and this one has stopped permanently, because it cannot tell when the other ends. "
+        + "Stop this one, or stop the other and restart this one.");
 
     /// <summary>The reason to give the ledgers up; null to keep them.</summary>
     private static async Task<UnavailableException?> FindDeposedAsync(EmbeddedLedgers ledgers, bool hasNewer, CancellationToken stop)

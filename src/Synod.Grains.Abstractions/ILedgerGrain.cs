@@ -25,7 +25,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     /// <param name="cancellationToken">Stops the waiting.</param>
     [Alias("create-in-zone")]
     Task<LedgerCreation> CreateAsync(int shards, string timeZone, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger has no time zone.");
+        throw new NotSupportedException("This grain does not support time zones.");
 
     /// <summary>Creates the ledger; the same again is a repeat.</summary>
     /// <param name="shards">How many shards it is split into, for good.</param>
@@ -34,7 +34,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     /// <param name="cancellationToken">Stops the waiting.</param>
     [Alias("create-together")]
     Task<LedgerCreation> CreateAsync(int shards, string timeZone, int together, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This grain keeps no accounts together.");
+        throw new NotSupportedException("This grain does not support keeping accounts together.");
 
     /// <summary>The ledger with the heads of its shards; null if there is none of that name.</summary>
     [Alias("find")]
@@ -49,7 +49,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     /// <param name="cancellationToken">Stops the waiting.</param>
     [Alias("close")]
     Task<CommandResult> CloseBooksAsync(Timestamp before, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger closes no books.");
+        throw new NotSupportedException("This grain does not support closing the books.");
 
     /// <summary>
     /// Executes independent commands, each with its own result, in an order of the shard's choosing that keeps the
@@ -74,7 +74,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     [Takes(Right.Write)]
     Task<IReadOnlyList<CommandResult>> SubmitBatchAsync(
         [Immutable] IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger takes no batches.");
+        throw new NotSupportedException("This grain does not support batches.");
 
     /// <summary>An account, now or at a past point; null if it does not (or did not yet) exist.</summary>
     /// <exception cref="NotYetException">There is no such block yet, or the time is in the future.</exception>
@@ -99,7 +99,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     [Takes(Right.Read)]
     Task<PastAccounts> ReadPastAsync(
         [Immutable] IReadOnlyList<AccountId> accounts, Past past, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger reads no past balances.");
+        throw new NotSupportedException("This grain does not support reading past balances.");
 
     /// <summary>
     /// Accounts in the order of their ids, each as it was at some time after this call began. There may be fewer than
@@ -112,7 +112,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     [Alias("list-accounts")]
     [Takes(Right.Read)]
     Task<AccountList> ListAccountsAsync(AccountFilter filter, AccountId? after, int limit, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger lists no accounts.");
+        throw new NotSupportedException("This grain does not support listing accounts.");
 
     /// <summary>Like <see cref="ListAccountsAsync"/>, for the accounts that fit a pattern such as <c>*:promo</c>.</summary>
     /// <exception cref="ArgumentException">The pattern is malformed.</exception>
@@ -134,7 +134,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     [Takes(Right.Read)]
     Task<TransactionList> ListTransactionsAsync(
         TransactionFilter filter, ChainPlace? after, int limit, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger lists no transactions.");
+        throw new NotSupportedException("This grain does not support listing transactions.");
 
     /// <summary>
     /// Events from the chains. Within a shard none is lost, repeated or out of order. Across shards they are ordered by block time, as far
@@ -151,7 +151,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     [Takes(Right.Read)]
     Task<EventPage> ReadEventsAsync(
         EventFilter filter, IReadOnlyList<ulong>? from, int limit, TimeSpan wait, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger has no events.");
+        throw new NotSupportedException("This grain does not support events.");
 
     /// <summary>
     /// Adds up the posted totals of accounts. Each transaction counts on all shards or on none, so that the balances of all accounts come
@@ -163,7 +163,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     [Alias("sums")]
     [Takes(Right.Read)]
     Task<IReadOnlyList<AccountSum>> SumAccountsAsync(SumFilter filter, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger adds up no accounts.");
+        throw new NotSupportedException("This grain does not support sums of accounts.");
 
     /// <summary>Like <see cref="SumAccountsAsync"/>, for the accounts that fit a pattern such as <c>*:promo</c>.</summary>
     /// <exception cref="ArgumentException">The pattern is malformed.</exception>
@@ -185,7 +185,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     [Takes(Right.Read)]
     Task<JournalPage> ReadJournalAsync(
         DateRange dates, ChainPlace? after, IReadOnlyList<ulong>? heights, int limit, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger has no journal.");
+        throw new NotSupportedException("This grain does not support the journal.");
 
     /// <summary>An account's statement, newest first; null if the account does not exist.</summary>
     /// <param name="id">The account.</param>
@@ -209,7 +209,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     [Takes(Right.Read)]
     Task<StatementPage?> ReadDatedStatementAsync(
         AccountId id, DateRange dates, ulong? before, int limit, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger has no statements by date.");
+        throw new NotSupportedException("This grain does not support statements by date.");
 
     /// <summary>An account's statement, oldest first; null if the account does not exist.</summary>
     /// <param name="id">The account.</param>
@@ -221,7 +221,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     [Takes(Right.Read)]
     Task<StatementPage?> ReadStatementFromAsync(
         AccountId id, ulong from, int limit, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger reads statements only from the newest line.");
+        throw new NotSupportedException("This grain does not support statements from the oldest line.");
 
     /// <summary>A transaction; null if it does not exist.</summary>
     [Alias("transaction")]
@@ -235,34 +235,34 @@ public interface ILedgerGrain : IGrainWithStringKey
     [Alias("metadata-versions")]
     [Takes(Right.Read)]
     Task<IReadOnlyList<MetadataVersion>?> ReadMetadataVersionsAsync(TransactionId id, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger has no versions of metadata.");
+        throw new NotSupportedException("This grain does not support metadata versions.");
 
     /// <summary>All webhooks, by name.</summary>
     [Alias("webhooks")]
     Task<IReadOnlyList<WebhookState>> ListWebhooksAsync(CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger has no webhooks.");
+        throw new NotSupportedException("This grain does not support webhooks.");
 
     /// <summary>
     /// Creates a webhook for events from now on. Repeating the call changes nothing. Only the answer to the first call has its secret.
     /// </summary>
     [Alias("create-webhook")]
     Task<WebhookCreation> CreateWebhookAsync(Webhook webhook, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger has no webhooks.");
+        throw new NotSupportedException("This grain does not support webhooks.");
 
     /// <summary>Gives a webhook another address, and returns it; null if there is none. That resumes a dead one.</summary>
     [Alias("change-webhook-url")]
     Task<WebhookState?> ChangeWebhookUrlAsync(string name, string url, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger changes no webhooks.");
+        throw new NotSupportedException("This grain does not support changing webhooks.");
 
     /// <summary>Gives a webhook a new secret; null if there is no such webhook. The secret that it replaces signs too for a day.</summary>
     [Alias("change-webhook-secret")]
     Task<WebhookCreation?> ChangeWebhookSecretAsync(string name, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger changes no webhooks.");
+        throw new NotSupportedException("This grain does not support changing webhooks.");
 
     /// <summary>Deletes a webhook, and returns it as it was; null if there is none.</summary>
     [Alias("delete-webhook")]
     Task<WebhookState?> DeleteWebhookAsync(string name, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger has no webhooks.");
+        throw new NotSupportedException("This grain does not support webhooks.");
 
     /// <summary>Resumes a webhook, even a dead one, and returns it; null if there is none.</summary>
     /// <param name="name">The webhook.</param>
@@ -272,7 +272,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     /// <param name="cancellationToken">Stops the waiting.</param>
     [Alias("replay-webhook")]
     Task<WebhookState?> ReplayWebhookAsync(string name, IReadOnlyList<ulong>? from, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger has no webhooks.");
+        throw new NotSupportedException("This grain does not support webhooks.");
 
     /// <summary>Resends at once the events that a webhook has refused while accepting others.</summary>
     /// <param name="name">The webhook.</param>
@@ -281,13 +281,13 @@ public interface ILedgerGrain : IGrainWithStringKey
     /// <returns>The events as they were; null if there is no such webhook.</returns>
     [Alias("retry-failed-events")]
     Task<IReadOnlyList<FailedEvent>?> RetryFailedEventsAsync(string name, string? id, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger keeps no failed events.");
+        throw new NotSupportedException("This grain does not support failed events.");
 
     /// <summary>Takes a failed event of a webhook off the list, so that it is not sent any more.</summary>
     /// <returns>The event as it was, or nothing if it is not among them; null if there is no such webhook.</returns>
     [Alias("forget-failed-event")]
     Task<IReadOnlyList<FailedEvent>?> ForgetFailedEventAsync(string name, string id, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger keeps no failed events.");
+        throw new NotSupportedException("This grain does not support failed events.");
 
     /// <summary>
     /// A transaction's receipt, one tlog-proof or, if it is on several shards, one for each (docs/reference/formats.md, "Receipt"); null if
@@ -305,12 +305,13 @@ public interface ILedgerGrain : IGrainWithStringKey
     [Alias("witnessed-receipt")]
     [Takes(Right.Read)]
     Task<string?> FindWitnessedReceiptAsync(TransactionId id, ReceiptOf of, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger has no witnesses.");
+        throw new NotSupportedException("This grain does not support witnesses.");
 
     /// <summary>The ledger's <c>log</c> lines for a policy of witnesses.</summary>
     [Alias("log-keys")]
     [Takes(Right.Read)]
-    Task<string> LogKeysAsync(CancellationToken cancellationToken) => throw new NotSupportedException("This ledger has no witnesses.");
+    Task<string> LogKeysAsync(CancellationToken cancellationToken) => throw new NotSupportedException(
+        "This grain does not support witnesses.");
 
     /// <summary>
     /// A proof of an account's balance, and of all postings that led to it; null if there is no such account. The balance is recorded in
@@ -324,7 +325,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     [Alias("prove-balance")]
     [Takes(Right.Read)]
     Task<BalanceProof?> ProveBalanceAsync(AccountId id, ulong? from, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger proves no balances.");
+        throw new NotSupportedException("This grain does not support balance proofs.");
 
     /// <summary>The verifier keys of the ledger's shards, in the order of the shards.</summary>
     [Alias("keys")]
@@ -337,7 +338,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     [Alias("key-history")]
     [Takes(Right.Read)]
     Task<string> KeyHistoryAsync(CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger has no history of keys.");
+        throw new NotSupportedException("This grain does not support the key history.");
 
     /// <summary>The newest signed checkpoint of a shard; null if the ledger has no such shard.</summary>
     [Alias("checkpoint")]
@@ -357,13 +358,13 @@ public interface ILedgerGrain : IGrainWithStringKey
     /// <exception cref="RefusedException">The revision has changed, or the chart is too long.</exception>
     [Alias("set-chart")]
     Task<ChartView> SetChartAsync([Immutable] IReadOnlyList<ChartRule> rules, int? revision, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger has no chart of accounts.");
+        throw new NotSupportedException("This grain does not support charts of accounts.");
 
     /// <summary>The chart of accounts.</summary>
     [Alias("chart")]
     [Takes(Right.Read)]
     Task<ChartView> ReadChartAsync(CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger has no chart of accounts.");
+        throw new NotSupportedException("This grain does not support charts of accounts.");
 
     /// <summary>An account's totals for each day or month with postings, newest first; null if the account does not exist.</summary>
     /// <param name="id">The account.</param>
@@ -377,13 +378,13 @@ public interface ILedgerGrain : IGrainWithStringKey
     [Takes(Right.Read)]
     Task<BalanceHistory?> ReadBalanceHistoryAsync(
         AccountId id, bool byMonth, DateRange dates, ulong? before, ulong? height, int limit, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger has no history of balances.");
+        throw new NotSupportedException("This grain does not support balance histories.");
 
     /// <summary>Whose key or token submitted a transaction; null if the transaction does not exist.</summary>
     [Alias("author")]
     [Takes(Right.Read)]
     Task<TransactionAuthor?> FindAuthorAsync(TransactionId id, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger knows no authors.");
+        throw new NotSupportedException("This grain does not support authors.");
 
     /// <summary>The receipt of an account's balance at the end of a closed month, which is recorded in the chain for this.</summary>
     /// <param name="id">The account.</param>
@@ -393,7 +394,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     [Alias("prove-closed-balance")]
     [Takes(Right.Write)]
     Task<string> ProveClosedBalanceAsync(AccountId id, DateOnly month, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This ledger proves no closed balances.");
+        throw new NotSupportedException("This grain does not support proofs of closed balances.");
 }
 
 /// <summary>The author of a transaction.</summary>

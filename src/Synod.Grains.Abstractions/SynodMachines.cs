@@ -37,7 +37,7 @@ public static class SynodMachines
         if (machines.Count == 0 || !machines.All(
             machine => machine is { Api: { IsAbsoluteUri: true, Scheme: "http" or "https" }, GatewayPort: > 0 and <= IPEndPoint.MaxPort }))
         {
-            throw new ArgumentException("Each machine needs a URL such as http://a.lan:5080, and a valid port.", nameof(machines));
+            throw new ArgumentException("Each node needs a URL such as http://a.lan:5080, and a valid port.", nameof(machines));
         }
 
         client.Services.AddSingleton<IGatewayListProvider>(_ => new ReadyGateways(machines, transport));

@@ -95,7 +95,7 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
 
         if (key is null)
         {
-            return "This cluster wants to know who calls: send a key (SynodKey).";
+            return "This cluster requires an API key. Send one with SynodKey.";
         }
 
         if (ports.Access.FindExpiry(key) is { } expiry)

@@ -74,7 +74,7 @@ public sealed class HttpWitnesses : IWitnesses
         }
         catch (OperationCanceledException)
         {
-            return new(null, $"It takes more than {Http.Value.Timeout.TotalSeconds} seconds.");
+            return new(null, $"It did not answer within {Http.Value.Timeout.TotalSeconds} seconds.");
         }
     }
 
@@ -122,7 +122,7 @@ public sealed class HttpWitnesses : IWitnesses
             var policy = text == known?.Text ? known.Policy : WitnessPolicy.Parse(text);
             return policy.HasQuorum(policy.Witnesses.Where(witness => UrlOf(witness) is not null))
                 ? new Content(text, policy, null)
-                : throw new FormatException("The witnesses that have a URL make no quorum.");
+                : throw new FormatException("The witnesses that have a URL are too few for a quorum.");
         }
         catch (Exception e) when (e is FormatException or IOException or UnauthorizedAccessException or ArgumentException)
         {

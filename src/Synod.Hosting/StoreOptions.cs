@@ -35,10 +35,10 @@ public static class StoreOptions
     /// <summary>An error message if the options are invalid; otherwise null.</summary>
     public static string? Fault(int? acceptors, string? origin) =>
         acceptors is { } count && !IsSetSize(count)
-            ? $"A store has 1, 3, 5 or 7 acceptors, not {count}."
+            ? $"A store must have 1, 3, 5 or 7 acceptors, not {count}."
         : origin is not null && !IsOrigin(origin)
-            ? $"'{origin}' cannot be an origin: it is 1 to {MaxOriginLength} visible ASCII characters without '+', "
-                + "and does not end in '/'."
+            ? $"'{origin}' cannot be an origin: it must be 1 to {MaxOriginLength} visible ASCII characters without '+', and must not end "
+                + "in '/'."
         : null;
 
     /// <summary>How these options differ from what a store was created with, in a sentence; null if they do not.</summary>
@@ -49,10 +49,10 @@ public static class StoreOptions
     public static string? Difference(string store, (int Acceptors, string Origin) has, int? acceptors, string? origin) =>
         acceptors is { } count && count != has.Acceptors
             ? $"The store in '{store}' has {Count(has.Acceptors)}; {count} were asked for. "
-                + "An option cannot change the set of a store that is there; 'synod acceptors' does."
+                + "To change the acceptors of an existing store, use 'synod acceptors'."
         : origin is not null && origin != has.Origin
             ? $"The store in '{store}' has the origin '{has.Origin}'; '{origin}' was asked for. "
-                + "An origin stands in every checkpoint and never changes."
+                + "The origin is part of every checkpoint, and cannot change."
         : null;
 
     /// <summary>
@@ -88,7 +88,7 @@ public static class ServiceIds
 
     /// <summary>An error message if the service id is invalid; otherwise null.</summary>
     public static string? Fault(string? serviceId) => serviceId is null || IsOne(serviceId) ? null
-        : $"'{serviceId}' cannot be a service id: it is 1 to {MaxLength} ASCII letters, digits, '-' and '.'.";
+        : $"'{serviceId}' cannot be a service id: it must be 1 to {MaxLength} ASCII letters, digits, '-' and '.'.";
 
     /// <summary>An error message if the requested service id differs from the store's; otherwise null.</summary>
     public static string? Difference(string store, string has, string? asked) => asked is null || asked == has ? null

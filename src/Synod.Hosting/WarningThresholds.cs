@@ -11,7 +11,7 @@ public sealed record WarningThresholds
 
     /// <summary>Why the thresholds are invalid; null if they are valid.</summary>
     public string? Fault() =>
-        DiskFreePercent is < 0 or > 100 ? $"{nameof(DiskFreePercent)} is from 0 to 100, not {DiskFreePercent}."
-        : BackupAge <= TimeSpan.Zero ? $"{nameof(BackupAge)} is above 0, not {BackupAge}."
+        DiskFreePercent is < 0 or > 100 ? $"{nameof(DiskFreePercent)} must be from 0 to 100, not {DiskFreePercent}."
+        : BackupAge <= TimeSpan.Zero ? $"{nameof(BackupAge)} must be above 0, not {BackupAge}."
         : null;
 }

@@ -76,7 +76,8 @@ public readonly record struct Amount(UInt128 Value) : ITextValue<Amount>, ICompa
     /// <exception cref="FormatException">The text is not an amount.</exception>
     public static Amount Parse(string text) => TryParse(text, out var amount)
         ? amount
-        : throw new FormatException("An amount is a whole number of minor units from 0 to 2^128 - 1, in decimal digits.");
+        : throw new FormatException(InvalidText.Message(
+            text, "An amount must be a whole number of minor units from 0 to 2^128 - 1, such as 2500 for 25.00 EUR."));
 
     /// <summary>The amount of at most 16 bytes, big-endian.</summary>
     internal static Amount Of(ReadOnlySpan<byte> digits)

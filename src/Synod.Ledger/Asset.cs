@@ -60,7 +60,18 @@ public readonly record struct Asset : ITextValue<Asset>
     /// <exception cref="FormatException">The text is not an asset.</exception>
     public static Asset Parse(string text) => TryParse(text, out var asset)
         ? asset
-        : throw new FormatException("An asset is CODE/scale, for example USD/2: 1 to 12 of A-Z 0-9, and 0 to 38.");
+        : throw new FormatException(ProblemOf(text));
+
+    /// <summary>Why a text is not an asset, with the asset that was probably meant; null if it is one.</summary>
+    public static string? ProblemOf(string? text)
+    {
+        var (quoted, upper) = (InvalidText.Quote(text), text?.ToUpperInvariant());
+        return TryParse(text, out _) ? null
+            : TryParse(upper, out var meant) ? $"{quoted} is not in upper case. Did you mean {meant}?"
+            : TryParse(upper + "/2", out meant) ? $"{quoted} has no number of decimal places. Did you mean {meant}, for two of them?"
+            : InvalidText.Message(text, "An asset is a code and its number of decimal places, such as USD/2. "
+                + "The code has 1 to 12 characters (A-Z 0-9) and begins with a letter. The number is 0 to 38.");
+    }
 
     /// <summary>Converts major units to an amount: 25.00 of <c>EUR/2</c> is 2500. Nothing is rounded.</summary>
     /// <exception cref="ArgumentOutOfRangeException">It is negative, has more decimals than the asset, or is too large.</exception>
@@ -79,7 +90,8 @@ public readonly record struct Asset : ITextValue<Asset>
             minorUnits = BigInteger.DivRem(minorUnits, BigInteger.Pow(10, -missing), out var rest);
             if (!rest.IsZero)
             {
-                throw new ArgumentOutOfRangeException(nameof(value), value, $"An amount of {Value} has at most {Scale} decimals.");
+                throw new ArgumentOutOfRangeException(
+                    nameof(value), value, $"{Value} allows at most {Scale} decimal places. Round the amount first.");
             }
         }
 

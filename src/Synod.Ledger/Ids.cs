@@ -44,7 +44,7 @@ public readonly record struct AccountId : ITextValue<AccountId>
     /// <summary>Reads an id.</summary>
     /// <exception cref="FormatException">The text is not an id.</exception>
     public static AccountId Parse(string text) =>
-        TryParse(text, out var id) ? id : throw new FormatException("An account id is " + IdSyntax.Rule + ".");
+        TryParse(text, out var id) ? id : throw IdSyntax.Invalid(text, "An account id");
 
     /// <inheritdoc/>
     public override string ToString() => Value;
@@ -90,7 +90,7 @@ public readonly record struct TransactionId : ITextValue<TransactionId>
     /// <summary>Reads an id.</summary>
     /// <exception cref="FormatException">The text is not an id.</exception>
     public static TransactionId Parse(string text) =>
-        TryParse(text, out var id) ? id : throw new FormatException("A transaction id is " + IdSyntax.Rule + ".");
+        TryParse(text, out var id) ? id : throw IdSyntax.Invalid(text, "A transaction id");
 
     /// <inheritdoc/>
     public override string ToString() => Value;
@@ -104,12 +104,13 @@ internal static class IdSyntax
 {
     public const int MaxLength = 128;
 
-    public const string Rule = "1 to 128 of A-Z a-z 0-9 : _ - . /";
-
     private const string Characters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789:_-./";
 
     private static readonly SearchValues<char> InText = SearchValues.Create(Characters);
     private static readonly SearchValues<byte> InAscii = SearchValues.Create(Encoding.ASCII.GetBytes(Characters));
+
+    public static FormatException Invalid(string text, string subject) =>
+        new(InvalidText.Message(text, $"{subject} must have 1 to 128 characters (A-Z a-z 0-9 : _ - . /)."));
 
     /// <summary>True if the bytes, as ASCII, are an id.</summary>
     public static bool IsValid(ReadOnlySpan<byte> ascii) =>

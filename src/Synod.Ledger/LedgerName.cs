@@ -46,7 +46,7 @@ public readonly record struct LedgerName : ITextValue<LedgerName>
     /// <exception cref="FormatException">The text is not a ledger's name.</exception>
     public static LedgerName Parse(string text) => TryParse(text, out var name)
         ? name
-        : throw new FormatException(Rule);
+        : throw new FormatException(InvalidText.Message(text, Rule));
 
     /// <inheritdoc/>
     public override string ToString() => Value;

@@ -16,6 +16,15 @@ public sealed record Refusal(RefusalCode Code, string Detail)
 
     /// <summary>If a whole batch is refused: the number of the item at fault, from 0. Otherwise null.</summary>
     public int? Item { get; init; }
+
+    /// <summary>
+    /// A sentence to show instead of <see cref="Detail"/>, with the amounts in major units. Null if the refusal has no amounts, or comes
+    /// from an older silo. It may reveal a balance, which is why it is not the detail: logs, audits and older gateways pass that on.
+    /// </summary>
+    public string? Explanation { get; init; }
+
+    /// <summary>The account that lacks funds. Null for other refusals, and from an older silo.</summary>
+    public AccountId? Lacking { get; init; }
 }
 
 /// <summary>The ledger's rules, named as in the API's problem types (docs/reference/api/README.md).</summary>

@@ -66,7 +66,8 @@ public static class SynodClientBuilderExtensions
         ArgumentNullException.ThrowIfNull(client);
         if (options?.Addresses.Count > 0)
         {
-            throw new ArgumentException("Addresses are for a client over HTTP. Over grains, Orleans finds the silos.", nameof(options));
+            throw new ArgumentException(
+                "Addresses apply only to the HTTP client. Leave them out: over grains, Orleans finds the silos.", nameof(options));
         }
 
         var connection = ApiConnection.Of(client);
@@ -79,7 +80,7 @@ public static class SynodClientBuilderExtensions
         _ when new[] { options.Store is not null, options.Machines.Count > 0, options.Gateways.Count > 0 }.Count(isSet => isSet) != 1 =>
             "Name either a Store, such as UseDevelopmentStorage=true, or Machines, or Gateways.",
         _ when options.Gateways.Where(gateway => NamedGateways.Parse(gateway) is null).ToArray() is [var gateway, ..] =>
-            $"'{gateway}' is no address of a gateway. Each of Gateways is one host:port, such as 10.0.0.4:30000.",
+            $"'{gateway}' is not a gateway address. Each of Gateways must be one host:port, such as 10.0.0.4:30000.",
         _ when options.StartTimeout < TimeSpan.Zero && options.StartTimeout != Timeout.InfiniteTimeSpan =>
             $"StartTimeout is {options.StartTimeout}, and must not be negative.",
         { ValidateCertificate: not null, TlsHost: null } => "ValidateCertificate needs TlsHost, which turns TLS on.",

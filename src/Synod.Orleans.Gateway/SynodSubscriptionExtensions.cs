@@ -42,7 +42,7 @@ public static class SynodSubscriptionExtensions
         if (silo.Services.Any(service => service.ServiceType == typeof(Subscription)
             && ((Subscription)service.ImplementationInstance!).Key == subscription.Key))
         {
-            throw new InvalidOperationException($"The silo has the subscription '{subscription.Key}' already. Give the second a Name.");
+            throw new InvalidOperationException($"The silo already has the subscription '{subscription.Key}'. Give the second one a Name.");
         }
 
         silo.Services.AddSingleton(subscription).AddHostedService<SubscriptionWaker>().TryAddSingleton(SubscriptionPace.Default);
@@ -58,7 +58,7 @@ public static class SynodSubscriptionExtensions
 
     private static string? ProblemOf(Type grain, LedgerName ledger, SynodSubscriptionOptions options) =>
         !grain.IsInterface ? $"{grain.Name} is a class. Subscribe the interface of the grain."
-        : ledger == default ? "The ledger has no name."
+        : ledger == default ? "The ledger name is missing."
         : options.Query is not { Prefix: not null, Types: not null } ? "The Query, its Prefix or its Types are null. Leave them out."
         : string.IsNullOrWhiteSpace(options.After) ? "After is empty. Give a cursor or SynodClient.Now, or leave it out."
         : options.Name?.Trim() is "" || options.StorageName?.Trim() is "" ? "Name or StorageName is empty. Leave it out for the default."

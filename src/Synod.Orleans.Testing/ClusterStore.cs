@@ -52,7 +52,7 @@ internal sealed class ClusterStore(bool slotGrains) : ConfigurationProvider, ICo
         {
             var store = (hostBuilder.GetConfiguration() as IConfigurationRoot)?.Providers.OfType<ClusterStore>().FirstOrDefault()
                 ?? throw new InvalidOperationException(
-                    "The ledger of a test cluster is in the memory of the test's process: its silos cannot be processes of their own.");
+                    "A test cluster keeps its ledger in the test's memory, so its silos must run in the test's process.");
             hostBuilder.UseOrleans(store.AddTo);
         }
     }

@@ -73,13 +73,13 @@ public static class SynodSiloBuilderExtensions
             $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.Data)} is empty: name a directory, or leave it out.")
         .Validate(
             options => FailoverLimit.IsValid(options.FailoverAfter.TotalSeconds),
-            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.FailoverAfter)} is {FailoverLimit.Range}.")
+            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.FailoverAfter)} must be {FailoverLimit.Range}.")
         .Validate(
             options => GracePeriod.IsValid(options.DeletionGrace),
-            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.DeletionGrace)} is {GracePeriod.Range}.")
+            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.DeletionGrace)} must be {GracePeriod.Range}.")
         .Validate(
             options => !(options.SleepAfter <= TimeSpan.Zero),
-            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.SleepAfter)} is above 0. Leave it out for never.")
+            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.SleepAfter)} must be above 0. Leave it out for never.")
         .Validate(
             options => options.WarnAt.Fault() is null,
             $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.WarnAt)} takes a percentage from 0 to 100, and an age above 0.");

@@ -34,7 +34,7 @@ public sealed class TextConverter<T> : JsonConverter<T>
 
     private static T Parse(string? text) => T.TryParse(text, out var value) ? value : throw NotAText();
 
-    private static JsonException NotAText() => new($"This is not the text of a {typeof(T).Name}.");
+    private static JsonException NotAText() => new($"Expected a string with a valid {typeof(T).Name}.");
 }
 
 /// <summary>A value that is written as one text, which its <see cref="object.ToString"/> gives.</summary>

@@ -44,7 +44,7 @@ public static partial class TableServices
         var (text, isAddress) = Normalize(connection);
         Require(
             !text.Contains("SharedAccessSignature", StringComparison.OrdinalIgnoreCase),
-            "shared access signatures are not supported: give a key, or an address");
+            "shared access signatures are not supported: use an account key, or an address with Microsoft Entra ID");
         try
         {
             var address = isAddress ? new Uri(text.TrimEnd('/')) : new TableServiceClient(text).Uri;
@@ -58,7 +58,7 @@ public static partial class TableServices
         }
         catch (Exception error) when (error is FormatException or ArgumentException or InvalidOperationException)
         {
-            throw Wrong("it is not made of name=value;name=value, or lacks AccountName or AccountKey", error);
+            throw Wrong("it is not in the form name=value;name=value, or lacks AccountName or AccountKey", error);
         }
     }
 
@@ -73,7 +73,7 @@ public static partial class TableServices
     /// <summary>Why a service must not be asked at an address; null if it may.</summary>
     /// <remarks>Signed requests are not encrypted, and a token can be reused. So http is only for loopback, without a token.</remarks>
     internal static string? FaultOf(Uri address, bool usesToken) =>
-        address.Scheme is not ("http" or "https") || address.Query.Length > 0 ? "its address is no http or https address"
+        address.Scheme is not ("http" or "https") || address.Query.Length > 0 ? "its address must begin with http or https"
         : address.Scheme == "https" || (address.IsLoopback && !usesToken) ? null
         : $"'{address}' is not encrypted; http is for an emulator on this machine, with its key";
 
@@ -124,7 +124,7 @@ public static partial class TableServices
     }
 
     private static AzureTablesStoreException Wrong(string words, Exception? inner = null) => new(
-        $"The connection to the table service cannot be used: {words}. It is UseDevelopmentStorage=true, an account's connection "
+        $"The connection to the table service cannot be used: {words}. It must be UseDevelopmentStorage=true, an account's connection "
         + "string, or the https address of an account's table service.", inner);
 
     [GeneratedRegex(@"\s*UseDevelopmentStorage\s*=\s*true\s*", RegexOptions.IgnoreCase)]

@@ -76,7 +76,8 @@ public sealed class DiskTests : IDisposable
     public async Task Options_that_cannot_be_meant_fail_the_start_and_are_named()
     {
         await AssertFailsAsync<OptionsValidationException>(options => options.Data = " ", "SynodSiloOptions.Data is empty");
-        await AssertFailsAsync<OptionsValidationException>(options => options.FailoverAfter = default, "FailoverAfter is from 0.1 to 5");
+        await AssertFailsAsync<OptionsValidationException>(
+            options => options.FailoverAfter = default, "FailoverAfter must be from 0.1 to 5");
         await AssertFailsAsync<StoreDirectoryException>(options => options.Acceptors = 2, "1, 3, 5 or 7 acceptors, not 2");
         await AssertFailsAsync<StoreDirectoryException>(options => options.Origin = "a b", "'a b' cannot be an origin");
         await AssertFailsAsync<StoreDirectoryException>(options => options.Data = _scratch.Write("file", ""), _scratch["file"]);

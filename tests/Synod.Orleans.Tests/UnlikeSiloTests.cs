@@ -91,8 +91,8 @@ public sealed class UnlikeSiloTests : IDisposable
 
         var refused = await Assert.ThrowsAsync<SiloRefusedException>(() => TheirSilo.WithLedgerAsync(_scratch.Data, other));
 
-        Assert.StartsWith($"This silo is of version {ProcessStatus.OwnVersion} (silo protocol ", refused.Message, StringComparison.Ordinal);
-        Assert.Contains($" of {version}: they cannot work beside each other.", refused.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"This silo runs version {ProcessStatus.OwnVersion} (silo protocol ", refused.Message, StringComparison.Ordinal);
+        Assert.Contains($" runs {version}: they cannot work beside each other.", refused.Message, StringComparison.Ordinal);
     }
 
     public void Dispose() => _scratch.Dispose();

@@ -152,7 +152,7 @@ public sealed class BadRequests(Random random, string ledger = "bank")
             0 => $"{Root}/accounts/{id}",
             1 => $"{Root}/accounts/{id}/entries",
             2 => $"{Root}/transactions/{id}" + Pick("", "/receipt"),
-            6 => $"{Root}/accounts" + Pick("", "?", $"?id={id}", $"?id=a&id={id}&id=b", "?id=", "?" + ManyIds),
+            6 => $"{Root}/accounts" + Pick("?limit=0", $"?id={id}", $"?id=a&id={id}&id=b", "?id=", "?" + ManyIds),
             3 => $"/v1/ledgers/{name}" + Pick("", "/key", "/accounts/a"),
             4 => $"{Root}/shards/{Pick("-1", "256", "1x", "00", "0x0", "1e1", "9999999999999999999999")}/{Pick("checkpoint", "blocks/1")}",
             _ => $"{Root}/shards/0/blocks/{Pick("0", "-1", "1.0", "x", "01", "18446744073709551616")}",

@@ -162,7 +162,7 @@ promise('the report has the terminal’s figures, and links keep its period', as
   has(await plain(page).follow('sales:'), 'sales:books 7.77 Cr 500.00 601.29 109.06 Cr');
   has(await plain(page).follow('sales:books'), 'Opening 7.77 EUR');
   assert.match(await plain(page).follow('Balance proof with history'), /earlier bank 7.77 7.77 .* order .* 12.29 20.06/);
-  has(await read(page, `${shop.at}/report?income=a&assets=a`), 'is named twice');
+  has(await read(page, `${shop.at}/report?income=a&assets=a`), 'is given twice');
 });
 
 promise('a download has all pages under one header, also through synod console', async ({ visit }) => {

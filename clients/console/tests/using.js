@@ -110,7 +110,7 @@ promise('the page works while sums are on their way, and an error stands in thei
   await page.getByText('The ledger has signed this transaction').waitFor();
 
   front.lie = (_, body) => body;
-  has(await read(page, '/ledgers/demo?period=soon'), 'A period is a day, month, quarter or year', 'Chain verified', 'order-today');
+  has(await read(page, '/ledgers/demo?period=soon'), 'A period must be a day, month, quarter or year', 'Chain verified', 'order-today');
   has(await read(page, '/ledgers/demo/accounts/nobody'), 'There is no such account');
   has(await read(page, '/ledgers/nowhere'), 'There is no ledger ‘nowhere’');
 });

@@ -81,9 +81,9 @@ export type ProblemCode =
 
 /** The amounts of an account that are held for transactions of other shards (docs/internals/cross-shard.md). */
 export interface Held {
-  /** The most that they may debit. */
+  /** The maximum that those transactions can debit. */
   debits: bigint;
-  /** The most that they may credit. */
+  /** The maximum that those transactions can credit. */
   credits: bigint;
 }
 
@@ -452,7 +452,7 @@ export interface LedgerEvent {
 export interface EventPage {
   /** The events. */
   events: LedgerEvent[];
-  /** The cursor after which to go on, even if there were no events. */
+  /** The cursor to continue from, even if there were no events. */
   next: string;
 }
 
@@ -545,7 +545,7 @@ export interface LedgerSummary {
   timeZone: string;
   /** 1 if accounts whose ids have the same first part are on one shard; otherwise null. Left out if null. */
   together?: number | null;
-  /** How far its deletion is; null while it is open. Left out if null. */
+  /** Its deletion's progress; null while it is open. Left out if null. */
   state?: 'open' | 'sealed' | 'ending' | 'deleted' | 'purged' | null;
 }
 
@@ -604,7 +604,7 @@ export interface LedgerDetails {
   heads: Head[];
   /** 1 if accounts whose ids have the same first part are on one shard; otherwise null. Left out if null. */
   together?: number | null;
-  /** How far its deletion is; null while it is open. Left out if null. */
+  /** Its deletion's progress; null while it is open. Left out if null. */
   state?: 'open' | 'sealed' | 'ending' | 'deleted' | 'purged' | null;
   /** The timelines that it has begun after restores and promotions, oldest first; null if it has none. Left out if null. */
   timelines?: Timeline[] | null;
@@ -642,7 +642,7 @@ export interface Problem {
   title: string;
   /** The HTTP status. */
   status: number;
-  /** What happened this time. */
+  /** What went wrong with this request. */
   detail: string;
   /** The errors in the request, with their locations. */
   errors?: InputError[] | null;
@@ -714,9 +714,9 @@ export interface Resolution {
   kind: 'posted' | 'voided' | 'expired';
   /** The posted transfers; empty if nothing was posted. */
   transfers: Transfer[];
-  /** The block that says so. */
+  /** The block that ended it. */
   height: number;
-  /** The entry that says so. */
+  /** The entry that ended it. */
   index: number;
   /** When, in block time. */
   timestamp: Time;
@@ -786,7 +786,7 @@ export interface Transaction {
   total?: bigint | null;
   /** The ranges in which it left some of its accounts. Left out if null. */
   bounds?: Bound[] | null;
-  /** When the reservation is posted by itself. Left out if null. */
+  /** When it is posted automatically. Left out if null. */
   postAt?: Time | null;
   /** Its effects on grants; null for none, and for a caller who may not read the ledger. Left out if null. */
   grantChanges?: GrantChange[] | null;
@@ -837,13 +837,13 @@ export interface WebhookList {
 
 /** A change of an account. Each given field is replaced as a whole, and the others stay. */
 export interface AccountChangeRequest {
-  /** How far its balance may go against the normal side. A limit below the account's debt applies to later transactions. */
+  /** How far its balance may go below zero. A limit below the account's debt applies to later transactions. */
   overdraft?: bigint | 'unlimited' | null;
-  /** frozen: nothing is taken from it any more. closed: nothing moves at all, and it has to be empty. */
+  /** frozen: its balance cannot fall. closed: no transfers at all; it must be empty. */
   status?: 'open' | 'frozen' | 'closed' | null;
   /** At most 64 pairs and 4,096 bytes; {} for none. */
   metadata?: Record<string, string> | null;
-  /** The account's revision as the client read it. If it has another by now, nothing changes. */
+  /** The revision that the client has read. If it has changed since, the request is refused. */
   revision?: number | null;
 }
 
@@ -853,9 +853,9 @@ export interface AccountRequest {
   id: string;
   /** Its asset, CODE/scale: USD/2 counts cents. */
   asset: string;
-  /** The side on which its balance grows; credit if left out. */
+  /** The side on which its balance grows. Default: credit. */
   normalSide?: 'credit' | 'debit' | null;
-  /** How far its balance may go against the normal side, in minor units, or unlimited; 0 if left out. */
+  /** How far its balance may go below zero, in minor units, or unlimited. Default: 0. */
   overdraft?: bigint | 'unlimited' | null;
   /** At most 64 pairs and 4,096 bytes. The chain holds only a salted hash of it. */
   metadata?: Record<string, string> | null;
@@ -863,7 +863,7 @@ export interface AccountRequest {
 
 /** A chart of accounts. */
 export interface ChartRequest {
-  /** The first rule that fits an account counts. Without rules, everything is allowed. */
+  /** The first rule that matches an account applies. Without rules, everything is allowed. */
   rules: readonly ChartRule[];
   /** The revision that the client has read: if the chart was changed since, this is refused. */
   revision?: number | null;
@@ -871,13 +871,13 @@ export interface ChartRequest {
 
 /** How to create a ledger. */
 export interface LedgerRequest {
-  /** How many shards it is split into, permanently; 1 if left out. */
+  /** The number of shards, which cannot change. Default: 1. */
   shards?: number | null;
   /** 1 to keep accounts whose ids are the same up to the first colon on one shard, permanently. */
   together?: number | null;
-  /** The time zone of its days and months, by its name in the IANA database; UTC if left out. It cannot change. */
+  /** The IANA time zone of its days and months, which cannot change. Default: UTC. */
   timeZone?: string | null;
-  /** To join a consortium: its member list, as text. It goes with 'as' and 'trust', and with no other field. */
+  /** To join a consortium: its member list, as text. Only 'as' and 'trust' can go with it. */
   members?: string | null;
   /** The member of that list whose key this server has. */
   as?: string | null;
@@ -901,13 +901,13 @@ export interface PostRequest {
   amounts?: readonly bigint[] | null;
   /** Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order. */
   total?: bigint | null;
-  /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded. */
+  /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now. */
   effectiveAt?: When | null;
 }
 
 /** Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires. */
 export interface PendingRefund {
-  /** Seconds of block time until it expires; without it, never. */
+  /** Seconds until it expires. Default: never. */
   timeout?: number | null;
 }
 
@@ -919,11 +919,11 @@ export interface ReverseRequest {
   reference?: string | null;
   /** The refund's own metadata: at most 64 pairs and 4,096 bytes. */
   metadata?: Record<string, string> | null;
-  /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded. */
+  /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now. */
   effectiveAt?: When | null;
-  /** One amount for each transfer of the original, 0 allowed; without it, all that is left. */
+  /** One amount for each transfer of the original, 0 allowed. Default: all that is left. */
   amounts?: readonly bigint[] | null;
-  /** True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft. */
+  /** True to post regardless of overdrafts. The account then cannot pay until it is back within its overdraft. */
   pastOverdraft?: boolean | null;
   /** Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires. */
   pending?: PendingRefund | null;
@@ -934,15 +934,15 @@ export interface Formula {
   share?: string | null;
   /** The account; the debited one if left out. */
   of?: string | null;
-  /** The most, in minor units. */
+  /** The maximum, in minor units. */
   atMost?: bigint | null;
 }
 
 /** An amount to move from one account to another of the same asset. */
 export interface TransferRequest {
-  /** The account that is debited. */
+  /** The account to debit. */
   debit: string;
-  /** The account that is credited; another one. */
+  /** The account to credit. It must differ from the debited account. */
   credit: string;
   /** Minor units, at least 1; or a formula: a share of an account's free balance. Left out only with a total. */
   amount?: bigint | Formula | null;
@@ -952,13 +952,13 @@ export interface TransferRequest {
 
 /** Reserves the amounts instead of posting them. */
 export interface Pending {
-  /** Seconds of block time until it expires; without it, never. */
+  /** Seconds until it expires. Default: never. */
   timeout?: number | null;
-  /** When it is posted by itself: RFC 3339, or a day of the ledger. Not with a timeout. */
+  /** When it is posted automatically: RFC 3339, or a day of the ledger. Not with a timeout. */
   postAt?: When | null;
 }
 
-/** A transaction to submit: its transfers happen all or not at all. Repeating the request is harmless. */
+/** A transaction to submit: all of its transfers happen, or none. Repeating the request is harmless. */
 export interface TransactionRequest {
   /** Chosen by the caller. It makes a repeat harmless. */
   id: string;
@@ -970,18 +970,19 @@ export interface TransactionRequest {
   metadata?: Record<string, string> | null;
   /** The client's own reference. It is stored as plain text, and cannot be erased. */
   reference?: string | null;
-  /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded.
-   * Not for a reservation. */
+  /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now. Not for a pending
+   * transaction. */
   effectiveAt?: When | null;
-  /** True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft. */
+  /** True to post regardless of overdrafts. The account then cannot pay until it is back within its overdraft. */
   pastOverdraft?: boolean | null;
-  /** For two or more transfers without amounts: each but the last takes its debited account's available amount, up to this. */
+  /** For two or more transfers without amounts: they take their debited accounts' available amounts in order, and the last takes
+   * the rest. */
   total?: bigint | null;
-  /** The ranges in which it has to leave some of its accounts. */
+  /** Ranges that some of its accounts must be in afterwards. */
   bounds?: readonly Bound[] | null;
 }
 
-/** A webhook that is to be created. */
+/** A webhook to create. */
 export interface WebhookRequest {
   /** Where events are posted; https. */
   url: string;
@@ -993,7 +994,7 @@ export interface WebhookRequest {
   receipts?: boolean | null;
   /** True if events have the balances of their shard's accounts. Other shards then report theirs as synod.committed. */
   balances?: boolean | null;
-  /** Only events that take the balance of an account with the prefix below this, in minor units, or back. Implies balances. */
+  /** Only events in which the balance of an account with the prefix crosses this threshold, in minor units. Implies balances. */
   crosses?: bigint | null;
 }
 
@@ -1005,7 +1006,7 @@ export interface PostItem {
   amounts?: readonly bigint[] | null;
   /** Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order. */
   total?: bigint | null;
-  /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded. */
+  /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now. */
   effectiveAt?: When | null;
 }
 
@@ -1021,11 +1022,11 @@ export interface ReverseItem {
   reference?: string | null;
   /** The refund's own metadata: at most 64 pairs and 4,096 bytes. */
   metadata?: Record<string, string> | null;
-  /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded. */
+  /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now. */
   effectiveAt?: When | null;
-  /** One amount for each transfer of the original, 0 allowed; without it, all that is left. */
+  /** One amount for each transfer of the original, 0 allowed. Default: all that is left. */
   amounts?: readonly bigint[] | null;
-  /** True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft. */
+  /** True to post regardless of overdrafts. The account then cannot pay until it is back within its overdraft. */
   pastOverdraft?: boolean | null;
   /** Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires. */
   pending?: PendingRefund | null;
@@ -1035,7 +1036,7 @@ export interface ReverseItem {
 export interface BatchItem {
   /** An account to open. Repeating the request is harmless. */
   open?: AccountRequest | null;
-  /** A transaction to submit: its transfers happen all or not at all. Repeating the request is harmless. */
+  /** A transaction to submit: all of its transfers happen, or none. Repeating the request is harmless. */
   submit?: TransactionRequest | null;
   post?: PostItem | null;
   void?: VoidItem | null;
@@ -1046,9 +1047,9 @@ export interface BatchItem {
 export interface BatchRequest {
   /** The writes; at most 1,000 with atomic or preview. */
   items: readonly BatchItem[];
-  /** True if all items take effect, in order, or none. They have to concern one shard. */
+  /** True to apply all items, in order, or none. They must be on one shard. */
   atomic?: boolean | null;
-  /** True to learn the outcome, and change nothing. Several items have to concern one shard. */
+  /** True to get the outcome without changing anything. Several items must be on one shard. */
   preview?: boolean | null;
 }
 
@@ -1058,13 +1059,13 @@ export interface AccountFilter {
   prefix?: string;
   /** Only accounts whose ids contain this, in upper or lower case. */
   search?: string;
-  /** Only accounts that count this asset. */
+  /** Only accounts of this asset. */
   asset?: string;
   /** How many to ask for in one request, 1 to 1,000. A list goes on with further requests. */
   limit?: number;
   /** The value of next from the previous page. */
   cursor?: string;
-  /** Only accounts whose id or a value of whose metadata contains this, in upper or lower case. Results have their metadata. */
+  /** Only accounts whose id or metadata values contain this, in upper or lower case. Results have their metadata. */
   text?: string;
   /** Pairs that the metadata must have. */
   metadata?: Record<string, string>;
@@ -1074,8 +1075,8 @@ export interface AccountFilter {
 
 /** The query parameters of the operation GetAccount. */
 export interface AccountQuery {
-  /** A height (after that block of the account's shard) or an RFC 3339 time (after the newest block that is not later). The answer
-   * is final: a block or a time that has not come yet is refused. */
+  /** A block height of the account's shard, or an RFC 3339 time: the state after that block, or at that time. The result is final,
+   * so a future block or time is refused. */
   at?: When;
   /** strong: linearizable, leadership is confirmed with a majority of acceptors after the request arrived. local: the state in
    * this process, which may be stale. */
@@ -1097,9 +1098,9 @@ export interface BalanceFilter {
   prefix?: string;
   /** Group by this many leading parts of the ids, which colons separate; or by account, for a trial balance. */
   group?: number | 'account';
-  /** One sum of the accounts whose ids begin with this; the longest that fits counts. group is for the other accounts. */
+  /** One sum for the accounts with this prefix. The longest matching prefix wins. group applies to the other accounts. */
   under?: readonly string[];
-  /** An RFC 3339 time: after the newest blocks that are not later. */
+  /** An RFC 3339 time: the state at that time. */
   at?: When;
   /** A day, month, quarter or year of the ledger, such as 2026-Q4, in place of effectiveFrom and effectiveBefore. */
   period?: string;
@@ -1133,18 +1134,18 @@ export interface EntryFilter {
 
 /** The query parameters of the operation GetEvents. */
 export interface EventFilter {
-  /** The cursor of an event, to continue after it; now for future events; start, the default, for all. The header Last-Event-ID
-   * stands for it where a stream was cut off. */
+  /** The cursor of the event to continue after; now for future events; start (default) for all. The header Last-Event-ID overrides
+   * it when a stream reconnects. */
   after?: string;
   /** Only accounts whose ids begin with this; empty for all. */
   prefix?: string;
-  /** Only events of this kind; as often as there are kinds. Without it, all but metadata-changed. */
+  /** Only events of this kind. Repeat it for several. Default: all but metadata-changed. */
   kind?: readonly ('account-opened' | 'posted' | 'reserved' | 'pending-posted' | 'pending-voided' | 'pending-expired' | 'metadata-changed')[];
   /** How many to ask for in one request, 1 to 1,000. A list goes on with further requests. */
   limit?: number;
   /** true: events have the balances of their shard's accounts, and other shards report theirs as synod.committed. */
   balances?: boolean;
-  /** Only events that take the balance of an account with the prefix below this, in minor units, or back. Implies balances. */
+  /** Only events in which the balance of an account with the prefix crosses this threshold, in minor units. Implies balances. */
   crosses?: bigint;
 }
 
@@ -1208,17 +1209,17 @@ export interface ReceiptQuery {
 
 /** The query parameters of the operation GetTransactions. */
 export interface TransactionFilter {
-  /** Only the transaction with this id, if there is one; as often as there are ids. */
+  /** Only the transaction with this id. Repeat it for several. */
   id?: readonly string[];
-  /** Only transactions whose id, reference or a value of whose metadata contains this, in upper or lower case. */
+  /** Only transactions whose id, reference or metadata values contain this, in upper or lower case. */
   search?: string;
   /** Only transactions with this reference. */
   reference?: string;
-  /** Only captures and refunds whose first transaction has this reference. */
+  /** Only captures and refunds whose original transaction has this reference. */
   originalReference?: string;
   /** Pairs that the metadata must have. */
   metadata?: Record<string, string>;
-  /** Only transactions whose metadata lacks this key; as often as there are keys. */
+  /** Only transactions whose metadata lacks this key. Repeat it for several. */
   without?: readonly string[];
   /** Only transactions that debit or credit this account. */
   account?: string;
@@ -1234,7 +1235,7 @@ export interface TransactionFilter {
   minAmount?: bigint;
   /** Only transactions with a transfer of at most this, in minor units. */
   maxAmount?: bigint;
-  /** With asset: only transactions whose accounts' net debits above zero add up to this. */
+  /** With asset: only transactions whose accounts' positive net debits add up to this. */
   sum?: bigint;
   /** desc: as they were recorded, newest first. effective: posted transactions, by their effective date, newest first. */
   order?: 'desc' | 'effective';

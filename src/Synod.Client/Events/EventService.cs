@@ -122,6 +122,6 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
         LogFailure(log, status == HealthStatus.Degraded ? level : LogLevel.Error, problem, e);
     }
 
-    [LoggerMessage(Message = "{Problem}, and tries again.")]
+    [LoggerMessage(Message = "{Problem}, and will retry.")]
     private static partial void LogFailure(ILogger log, LogLevel level, string problem, Exception exception);
 }

@@ -28,7 +28,7 @@ public static class SynodEventServices
         ArgumentNullException.ThrowIfNull(services);
         if (ledger == default)
         {
-            throw new ArgumentException("The ledger has no name.", nameof(ledger));
+            throw new ArgumentException("The ledger name is missing.", nameof(ledger));
         }
 
         options ??= new SynodEventOptions();
@@ -39,7 +39,9 @@ public static class SynodEventServices
         if (services.Any(service => service.ServiceType == typeof(EventSubscription)
             && ((EventSubscription)service.ImplementationInstance!).Name == subscription.Name))
         {
-            throw new InvalidOperationException($"{typeof(THandler).Name} handles the events of '{ledger}' already, and has one position.");
+            throw new InvalidOperationException(
+                $"{typeof(THandler).Name} is already registered for the events of '{ledger}'. "
+                + "Register a handler only once for each ledger.");
         }
 
         services.AddLogging().AddSingleton(subscription).TryAddScoped<THandler>();

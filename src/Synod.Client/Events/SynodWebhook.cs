@@ -47,14 +47,15 @@ public static class SynodWebhook
 
         if (!IsSigned([.. Encoding.UTF8.GetBytes($"{id}.{sent}."), .. body], signatures, keys))
         {
-            return new(WebhookFault.WrongSignature, "No signature fits: the secret is another one, or the body is not exactly as it came.");
+            return new(
+                WebhookFault.WrongSignature, "No signature matches. Check the secret, and pass the body exactly as it was received.");
         }
 
         var age = (time ?? TimeProvider.System).GetUtcNow().ToUnixTimeSeconds() - seconds;
         return Math.Abs((double)age) > Tolerance.TotalSeconds
             ? new(age > 0 ? WebhookFault.TooOld : WebhookFault.TooNew, age > 0
-                ? $"It was signed {age} seconds ago: it is a replay, or one of the two clocks is wrong."
-                : $"It is dated {-age} seconds ahead: one of the two clocks is wrong.")
+                ? $"The delivery was signed {age} seconds ago. It is a replay, or one of the two clocks is wrong."
+                : $"The delivery is dated {-age} seconds ahead. One of the two clocks is wrong.")
             : Read(body);
     }
 
@@ -75,10 +76,10 @@ public static class SynodWebhook
             keys.Add(secret?.StartsWith(SecretPrefix, StringComparison.Ordinal) == true
                 && Convert.TryFromBase64Chars(secret.AsSpan(SecretPrefix.Length), key, out var length) && length > 0
                 ? key[..length]
-                : throw new ArgumentException($"Secret {keys.Count + 1} is not {SecretPrefix} and base64.", nameof(secrets)));
+                : throw new ArgumentException($"Secret {keys.Count + 1} must be {SecretPrefix} followed by base64.", nameof(secrets)));
         }
 
-        return keys.Count > 0 ? keys : throw new ArgumentException("A webhook is verified with at least one secret.", nameof(secrets));
+        return keys.Count > 0 ? keys : throw new ArgumentException("Give at least one secret to verify the webhook with.", nameof(secrets));
     }
 
     // Joins several values of one header with spaces, the separator of signatures.
@@ -114,7 +115,8 @@ public static class SynodWebhook
         }
         catch (JsonException e)
         {
-            return new(WebhookFault.UnknownEvent, $"It is signed, but is no event that this version of the client knows. {e.Message}");
+            return new(
+                WebhookFault.UnknownEvent, $"The signature is valid, but this version of the client does not know the event. {e.Message}");
         }
     }
 }

@@ -45,8 +45,8 @@ public sealed record AccountDetails(
 }
 
 /// <summary>The amounts of an account that are held for transactions of other shards (docs/internals/cross-shard.md).</summary>
-/// <param name="Debits">The most that they may debit.</param>
-/// <param name="Credits">The most that they may credit.</param>
+/// <param name="Debits">The maximum that those transactions can debit.</param>
+/// <param name="Credits">The maximum that those transactions can credit.</param>
 public sealed record HeldAmounts(Amount Debits, Amount Credits)
 {
     /// <summary>The held and reserved amounts that would lower a balance on this side.</summary>

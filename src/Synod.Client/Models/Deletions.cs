@@ -2,7 +2,7 @@ using Synod.Proofs;
 
 namespace Synod.Client;
 
-/// <summary>How far the deletion of a ledger is.</summary>
+/// <summary>The progress of a ledger's deletion.</summary>
 /// <param name="Name">The ledger.</param>
 /// <param name="State">Its state: open if it was never deleted, or if that was undone.</param>
 /// <param name="By">The author id of the caller who deleted it; null if it is open, or access control was off.</param>

@@ -157,7 +157,7 @@ public sealed record TransferSide(AccountId Account, NormalSide Side, Amount Amo
 
 /// <summary>A page of events.</summary>
 /// <param name="Events">The events.</param>
-/// <param name="Next">The cursor after which to go on, even if there were no events.</param>
+/// <param name="Next">The cursor to continue from, even if there were no events.</param>
 internal sealed record EventSlice(IReadOnlyList<LedgerEvent> Events, string Next);
 
 /// <summary>A webhook that is to be created: an address to which a ledger's events are posted.</summary>

@@ -28,11 +28,11 @@ public sealed record ChartOfAccounts
 
     /// <summary>Why it cannot be used, in a sentence; null if it can.</summary>
     public string? Problem =>
-        Prefixes.Count > MaxPrefixes ? $"A report has up to {MaxPrefixes} prefixes."
+        Prefixes.Count > MaxPrefixes ? $"A report can have at most {MaxPrefixes} prefixes."
         : Prefixes.Where(prefix => !AccountId.TryParse(prefix, out _)).ToArray() is [var wrong, ..]
             ? $"'{wrong}' is not the beginning of an account id."
         : Prefixes.GroupBy(prefix => prefix).FirstOrDefault(same => same.Count() > 1) is { Key: var twice }
-            ? $"The prefix '{twice}' is named twice: an account has one place in a report."
+            ? $"The prefix '{twice}' is given twice. An account can appear only once in a report."
         : null;
 }
 

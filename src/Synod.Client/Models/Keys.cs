@@ -6,7 +6,7 @@ namespace Synod.Client;
 /// <param name="Name">Its name.</param>
 /// <param name="May">Its permissions.</param>
 /// <param name="CreatedAt">When it was made.</param>
-/// <param name="Author">The id that stands for the key's owner in the entries submitted with it: 32 hex digits.</param>
+/// <param name="Author">The author id of the entries submitted with it: 32 hex digits.</param>
 public sealed record KeyDetails(string Name, IReadOnlyList<string> May, Timestamp CreatedAt, string Author)
 {
     /// <summary>The secret to send with requests. Only the answer that created the key has it.</summary>
@@ -21,11 +21,11 @@ public sealed record KeyDetails(string Name, IReadOnlyList<string> May, Timestam
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? CreatedByName { get; init; }
 
-    /// <summary>The most transactions and other items that it may submit to one process in a second.</summary>
+    /// <summary>The maximum items per second that it may submit to one process.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Rate { get; init; }
 
-    /// <summary>From when on it is refused. An expired key is listed until it is revoked.</summary>
+    /// <summary>When it expires. An expired key is listed until it is revoked.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Timestamp? ExpiresAt { get; init; }
 }

@@ -18,7 +18,7 @@ public sealed record LedgerSummary(LedgerName Name, int Shards, Timestamp Create
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Together { get; init; }
 
-    /// <summary>How far its deletion is; null while it is open.</summary>
+    /// <summary>Its deletion's progress; null while it is open.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LedgerState? State { get; init; }
 }
@@ -40,7 +40,7 @@ public sealed record LedgerDetails(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Together { get; init; }
 
-    /// <summary>How far its deletion is; null while it is open.</summary>
+    /// <summary>Its deletion's progress; null while it is open.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LedgerState? State { get; init; }
 

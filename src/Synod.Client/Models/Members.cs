@@ -38,7 +38,7 @@ public sealed record MemberDetails(
 }
 
 /// <summary>Two ballots of a member that contradict each other.</summary>
-/// <param name="Says">The contradiction in words.</param>
+/// <param name="Says">A description of the contradiction.</param>
 /// <param name="Height">The block that both are about.</param>
 /// <param name="Evidence">The ballots as signed notes, which verify offline.</param>
 /// <seealso cref="Proofs.Evidence.Verify"/>

@@ -50,7 +50,7 @@ internal sealed record TransactionRequest(
         if ((command.Formulas is not null || command.Expiries is not null) && CommandSyntax.Problem(command) is { } problem)
         {
             // JSON has these within their transfers: the service would not see an amount beside a formula, or an expiry of no transfer.
-            throw new SynodProblemException(400, Problem.Of("malformed-request", problem));
+            throw new SynodProblemException(400, Problem.Malformed(problem));
         }
 
         return new(
@@ -146,7 +146,7 @@ internal sealed record MarkRequest(Dictionary<string, string?> Metadata, int? Re
 {
     // JSON has one place for a key: the service would not see that it is both set and removed.
     public static MarkRequest From(ChangeMetadata change) => CommandSyntax.Problem(change) is { } problem
-        ? throw new SynodProblemException(400, Problem.Of("malformed-request", problem))
+        ? throw new SynodProblemException(400, Problem.Malformed(problem))
         : new(
             change.Set.Pairs.Select(pair => (pair.Key, (string?)pair.Value))
                 .Concat(change.Remove.Distinct().Select(key => (key, default(string)))).ToDictionary(),
@@ -163,7 +163,7 @@ internal readonly record struct RequestedAmount(Amount Amount, Formula? Formula)
 internal sealed class RequestedAmountConverter : JsonConverter<RequestedAmount>
 {
     public override RequestedAmount Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        throw new NotSupportedException("It is only sent.");
+        throw new NotSupportedException("This type can be serialized, but not deserialized.");
 
     public override void Write(Utf8JsonWriter writer, RequestedAmount value, JsonSerializerOptions options)
     {

@@ -5,14 +5,14 @@ namespace Synod.Client;
 /// <summary>The status of the service.</summary>
 /// <param name="Status"><c>ready</c>, or the name of the problem that requests are answered with, such as <c>no-quorum</c>.</param>
 /// <param name="Reason">Why it is not ready; null if it is.</param>
-/// <param name="Warnings">Dangers that an operator must know of although the service works.</param>
+/// <param name="Warnings">Health warnings for operators.</param>
 /// <param name="Processes">The server, or the silos of the cluster.</param>
 /// <param name="Shards">The shards of all ledgers.</param>
 public sealed record ServiceDetails(
     string Status, string? Reason, IReadOnlyList<string> Warnings, IReadOnlyList<ProcessDetails> Processes,
     IReadOnlyList<ShardDetails> Shards)
 {
-    /// <summary>When the last complete <c>synod backup</c> began; null if none is noted.</summary>
+    /// <summary>When the last complete <c>synod backup</c> began; null if none is recorded.</summary>
     public Timestamp? LastBackup { get; init; }
 
     /// <summary>Whether the ledgers would survive the loss of one more copy; null if the service does not say.</summary>
@@ -56,8 +56,8 @@ public sealed record SleepDetails(int Awake, int Asleep, int Overdue, string? Sw
 public sealed record NotedFollower(string Address, bool Answers, Timestamp? NewestBlock);
 
 /// <summary>The copies of a service's ledgers.</summary>
-/// <param name="SurviveALoss">True if a majority of the acceptors would be left without one more.</param>
-/// <param name="Verdict">The same in one sentence, with the command that helps.</param>
+/// <param name="SurviveALoss">True if a majority would remain after one more acceptor is lost.</param>
+/// <param name="Verdict">A summary in one sentence, with the command to run.</param>
 public sealed record CopiesDetails(bool SurviveALoss, string Verdict);
 
 /// <summary>A process of the service.</summary>

@@ -62,7 +62,7 @@ public sealed record TransactionDetails(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Bound>? Bounds { get; init; }
 
-    /// <summary>When the reservation is posted by itself.</summary>
+    /// <summary>When it is posted automatically.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Timestamp? PostAt { get; init; }
 
@@ -92,8 +92,8 @@ public sealed record AccountBalance(
 /// <summary>How a pending transaction ended.</summary>
 /// <param name="Kind">Posted, voided or expired.</param>
 /// <param name="Transfers">The posted transfers; empty if nothing was posted.</param>
-/// <param name="Height">The block that says so.</param>
-/// <param name="Index">The entry that says so.</param>
+/// <param name="Height">The block that ended it.</param>
+/// <param name="Index">The entry that ended it.</param>
 /// <param name="Timestamp">When, in block time.</param>
 public sealed record ResolutionDetails(
     TransactionStatus Kind, IReadOnlyList<Transfer>? Transfers, ulong Height, ulong Index, Timestamp Timestamp)

@@ -92,7 +92,7 @@ internal sealed record ApiAnswer(int Status, byte[] Body, TimeSpan? RetryAfter)
     {
         try
         {
-            return JsonSerializer.Deserialize(Body, type) ?? throw new JsonException("The answer is null.");
+            return JsonSerializer.Deserialize(Body, type) ?? throw new JsonException("The response is null.");
         }
         catch (JsonException exception)
         {
@@ -102,7 +102,7 @@ internal sealed record ApiAnswer(int Status, byte[] Body, TimeSpan? RetryAfter)
 
     /// <summary>The error for a body that does not conform to the API.</summary>
     public SynodProtocolException Unreadable(Exception why) =>
-        new("The answer is not one of this API: " + why.Message, why) { IsOutcomeUnknown = IsOfWrite };
+        new("The response does not match Synod's API: " + why.Message, why) { IsOutcomeUnknown = IsOfWrite };
 
     /// <summary>The body as problem details. For any other body, such as a proxy's page, a problem is made from the status.</summary>
     public Problem ReadProblem()
@@ -122,9 +122,9 @@ internal sealed record ApiAnswer(int Status, byte[] Body, TimeSpan? RetryAfter)
 
         return new Problem(null, null, Status, Status switch
         {
-            >= 300 and < 400 when Location is not null => $"The answer redirects to {Location}. Use the service's final address.",
-            UriTooLong => "The request's address is longer than the server, or a proxy before it, takes.",
-            _ => "The answer has no problem details: it may come from a proxy or another service.",
+            >= 300 and < 400 when Location is not null => $"The response redirects to {Location}. Use the service's final address.",
+            UriTooLong => "The request's URL is too long for the server, or for a proxy in front of it.",
+            _ => "The response has no problem details. It may come from a proxy or another service.",
         });
     }
 }

@@ -73,7 +73,7 @@ internal static class RepeatedBatch
     /// <summary>Reads an answer's results. After a lost answer, an item's 429 or 503 does not show that nothing happened.</summary>
     public static IReadOnlyList<ItemResult> ResultsOf(ApiAnswer answer, Func<ApiAnswer, IReadOnlyList<ItemResult>> read) =>
         answer.FollowsUnknown
-            ? [.. read(answer).Select(item => IsPassing(item.Status) ? AsUnknown(item, "An earlier answer was lost.") : item)]
+            ? [.. read(answer).Select(item => IsPassing(item.Status) ? AsUnknown(item, "An earlier response was lost.") : item)]
             : read(answer);
 
     private static ItemResult AsUnknown(ItemResult item, string why) =>

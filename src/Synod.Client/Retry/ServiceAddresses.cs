@@ -32,12 +32,13 @@ internal sealed class ServiceAddresses
         if (options?.Addresses is not { Count: > 0 } addresses)
         {
             return new([http.BaseAddress
-                ?? throw new ArgumentException("The HTTP client needs the service's address as its base address.", nameof(http))]);
+                ?? throw new ArgumentException(
+                    "Set the HttpClient's BaseAddress to the service's address, such as http://127.0.0.1:5080.", nameof(http))]);
         }
 
         return addresses.All(IsOfService)
             ? new(addresses)
-            : throw new ArgumentException("Each address of a service is a URL such as http://a.lan:5080.", nameof(options));
+            : throw new ArgumentException("Each address of a service must be a URL such as http://a.lan:5080.", nameof(options));
     }
 
     public static bool IsOfService(Uri address) => address is { IsAbsoluteUri: true, Scheme: "http" or "https" };

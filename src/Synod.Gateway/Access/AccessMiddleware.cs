@@ -43,7 +43,8 @@ internal sealed class AccessMiddleware(
 
         if (access.IsWaiting)
         {
-            return Refuse(httpContext, new Problem(ProblemType.Starting, "The service has not loaded its access keys yet."));
+            return Refuse(httpContext, new Problem(
+                ProblemType.Starting, "The service has not loaded its API keys yet. Try again in a moment."));
         }
 
         if (access.Keys is null)
@@ -106,8 +107,8 @@ internal sealed class AccessMiddleware(
     private Problem NotAdmitted() => access.IsClosed || access.IsBehind
         ? new(ProblemType.Starting, AccessControl.ClosedMessage)
         : new(ProblemType.Unauthorized, tokens is null
-            ? "Send a key of this service as 'Authorization: Bearer KEY'."
-            : "Send a key of this service, or a token of its provider, as 'Authorization: Bearer KEY-OR-TOKEN'.");
+            ? "The API key is missing or not valid. Send it as 'Authorization: Bearer KEY'."
+            : "The API key or token is missing or not valid. Send it as 'Authorization: Bearer KEY-OR-TOKEN'.");
 
     // A stream would otherwise outlive the revocation or expiry of its key.
     private async Task AnswerWhileValidAsync(HttpContext httpContext, OperationDoc doc, AccessKey key)
@@ -155,7 +156,8 @@ internal sealed class AccessMiddleware(
 
         return _rates?.AttemptAcquire(caller.IdIn(httpContext)).IsAcquired == false
             ? Refuse(httpContext, new Problem(
-                ProblemType.Overloaded, $"These are more than {options.RequestsPerSecond} requests in a second."))
+                ProblemType.Overloaded, $"This caller has exceeded the limit of {options.RequestsPerSecond} requests per second "
+                    + "(--rate-limit). Slow down, or send batches."))
             : next(httpContext);
     }
 }

@@ -84,20 +84,30 @@ internal sealed class Caller(string name, ValueList<Permission> may, bool hasTok
         }
     }
 
-    /// <summary>
-    /// Removes from refusals the asset and overdraft of accounts that the caller may not read.
-    /// </summary>
+    /// <summary>Removes from refusals the balance, asset and overdraft of accounts that the caller may not read.</summary>
     public IReadOnlyList<CommandResult> WithoutTerms(
         LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, IReadOnlyList<CommandResult> results)
     {
         return May(Right.Read, ledger) ? results : [.. results.Select(WithoutTerms)];
 
         CommandResult WithoutTerms(CommandResult result, int i) =>
-            result is CommandResult.Refused { Why: { Code: RefusalCode.InsufficientFunds or RefusalCode.AssetMismatch } why }
-            && transactions[i].Transfers.SelectMany(transfer => new[] { transfer.Debit, transfer.Credit })
-                .Any(account => !MayRead(ledger, account))
-                ? new CommandResult.Refused(why with { Detail = Outcomes.ProblemOf(why).Type.Title })
+            result is CommandResult.Refused { Why: var why } && Redacted(why.Code) is { } detail
+            && Revealed(why, transactions[i]).Any(account => !MayRead(ledger, account))
+                ? new CommandResult.Refused(why with { Detail = detail, Explanation = null })
                 : result;
+
+        static string? Redacted(RefusalCode code) => code switch
+        {
+            RefusalCode.InsufficientFunds => "An account has insufficient funds. Only a caller that may read it is shown its balance.",
+            RefusalCode.AssetMismatch => "The accounts have different assets.",
+            _ => null,
+        };
+
+        // With a total, the amount that one account lacks depends on the balances of the others.
+        static IEnumerable<AccountId> Revealed(Refusal why, SubmitTransaction transaction) =>
+            why.Lacking is { } lacking && transaction.Total is null
+                ? [lacking]
+                : transaction.Transfers.SelectMany(transfer => new[] { transfer.Debit, transfer.Credit });
     }
 
     /// <summary>Requires the permissions to submit the given transactions.</summary>

@@ -13,7 +13,7 @@ public static class OpenDoor
         ArgumentNullException.ThrowIfNull(access);
         ArgumentNullException.ThrowIfNull(addresses);
         return access.Keys is null && addresses.FirstOrDefault(IsReachable) is { } address
-            ? $"Everyone who reaches {address} may do everything, until there is a key (synod key create, docs/operate/access.md)."
+            ? $"Authentication is off: anyone who can reach {address} has full access. Run 'synod key create' (docs/operate/access.md)."
             : null;
     }
 

@@ -28,12 +28,12 @@ internal sealed class WebPageGuard(IConfiguration configuration, string? publicU
     public Problem? Refusal(HttpRequest request, bool writes) =>
         writes && IsFromOtherSite(request) ? new Problem(
             ProblemType.OtherSite,
-            "A page of another web site sent this, and a service without keys takes no writes from one. Send it from a program, or make a "
-            + "key (synod key create).")
+            "This request came from a page of another web site, and a service without API keys refuses such writes. "
+            + "Send it from a program, or create a key (synod key create).")
         : !IsOwnName(request) ? new Problem(
             ProblemType.OtherSite,
-            $"'{request.Host.Host}' may be the name of a web site that leads here, and a service without keys does not answer to it. Name "
-            + "it in --urls, in --public-url or in the environment variable AllowedHosts, or make a key (synod key create).")
+            $"The host name '{request.Host.Host}' is not allowed: a service without API keys guards against DNS rebinding. "
+            + "Add it to --urls, --public-url or the environment variable AllowedHosts, or create a key (synod key create).")
         : null;
 
     // Browsers send Sec-Fetch-Site, but over plain http only to localhost. Otherwise a write at least has an Origin header.

@@ -18,9 +18,9 @@ internal static class AccountEndpoints
                 Id = "OpenAccounts",
                 Right = Right.Write,
                 Tag = Tag,
-                Summary = "Opens an account, or many",
-                Description = "One object is answered with the account. An array or NDJSON is answered with a result for each item, "
-                    + "in order: 201 if all are new, 200 if some were repeats, else 207.",
+                Summary = "Opens one or more accounts",
+                Description = "For one object, the response is the account. For an array or NDJSON, it has a result for each item, in "
+                    + "order: 201 if all are new, 200 if some were retries, else 207.",
                 Body = ("AccountRequest", () => AccountInput.Opening),
                 TakesMany = true,
                 Problems =
@@ -34,9 +34,9 @@ internal static class AccountEndpoints
             Id = "GetAccounts",
             ChecksCaller = true,
             Tag = Tag,
-            Summary = "Shows several accounts as they were together at one moment, now or before a date, or lists accounts",
-            Description = "With id: these accounts, in their order. Otherwise a page of accounts in the order of their ids; a page "
-                + "may have fewer than the limit, or none, and more may follow as long as next is not null.",
+            Summary = "Lists accounts, or shows several at one moment, now or before a date",
+            Description = "With id: these accounts, in that order. Otherwise a page of accounts sorted by id. "
+                + "A page may be short or empty: continue until next is null.",
             OtherAnswer = typeof(AccountPage),
             OtherType = Answers.CsvType,
             Query =
@@ -54,8 +54,8 @@ internal static class AccountEndpoints
             ChecksCaller = true,
             Tag = Tag,
             Summary = "Adds up the posted totals of accounts",
-            Description = "By asset, and with group by the first parts of the ids. Each transaction counts on all shards or on none. "
-                + "Of a period, debits and credits are its turnover, between an opening and a closing balance.",
+            Description = "Grouped by asset, and with group by the leading parts of the ids. Each transaction counts on all shards or on "
+                + "none. For a period, debits and credits are the turnover between an opening and a closing balance.",
             OtherType = Answers.CsvType,
             Query =
             [
@@ -158,8 +158,8 @@ internal static class AccountEndpoints
         var sums = await (ScanTurns.AreFor(question) ? call.AskInTurnAsync(name, question) : call.AskAsync(name, question));
         if (sums.Count > SumAccounts.MaxSums)
         {
-            call.Errors.AddAt("query.group", $"These are more than {SumAccounts.MaxSums} groups, the most of an answer: "
-                + "ask for fewer parts, or for a longer prefix.");
+            call.Errors.AddAt(
+                "query.group", $"The result has more than {SumAccounts.MaxSums} groups. Group by fewer parts, or use a longer prefix.");
             call.Errors.ThrowIfAny();
         }
 

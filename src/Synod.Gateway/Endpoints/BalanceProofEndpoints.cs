@@ -17,7 +17,7 @@ internal static class BalanceProofEndpoints
             Writes = true,
             Tag = AccountEndpoints.Tag,
             Summary = "Proves an account's balance, for anyone to verify offline",
-            Description = "The receipt of an entry that states the balance. The entry is made now, unless one of today has this balance.",
+            Description = "The receipt of an entry that states the balance. A new entry is written unless one from today has this balance.",
             Query = [QueryDoc.Witnessed],
             Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.NotYours],
         });
@@ -37,8 +37,8 @@ internal static class BalanceProofEndpoints
                 Id = "GetStatementProof",
                 Writes = true,
                 Tag = AccountEndpoints.Tag,
-                Summary = "Proves an account's balance and all that led to it, for anyone to verify offline",
-                Description = "Receipts, one after the other: of the beginning, of all that was posted, and of the balance.",
+                Summary = "Proves an account's balance with its history, for anyone to verify offline",
+                Description = "Receipts in sequence: of the starting point, of every posting, and of the balance.",
                 Query = [QueryDoc.From, QueryDoc.Witnessed],
                 Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.NotYours],
             });
@@ -48,7 +48,7 @@ internal static class BalanceProofEndpoints
             ChecksCaller = true,
             Tag = AccountEndpoints.Tag,
             Summary = "Lists the balances that were stated for proofs, newest first",
-            Description = "A proven statement can begin with each of them.",
+            Description = "A balance proof with history can begin at any of them.",
             Query = [QueryDoc.Limit, QueryDoc.Cursor],
             Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound],
         });
@@ -63,7 +63,8 @@ internal static class BalanceProofEndpoints
             Right = Right.Write,
             Tag = AccountEndpoints.Tag,
             Summary = "Proves an account's balance at the end of a closed month, for anyone to verify offline",
-            Description = "The receipt of an entry that states the balance. It is made now, unless there is one under the present key.",
+            Description =
+                "The receipt of an entry that states the balance. A new entry is written unless one exists under the current key.",
             Query = [QueryDoc.Witnessed],
             Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.BooksOpen, ProblemType.OutcomeUnknown],
         });

@@ -15,7 +15,7 @@ internal static class BatchEndpoints
             ChecksCaller = true,
             Tag = TransactionEndpoints.Tag,
             Summary = "Opens, submits, posts, voids and reverses in one request: independently, all or nothing, or as a preview",
-            Description = "A refused atomic batch is answered with the problem of the item at fault, whose number is in item.",
+            Description = "A refused atomic batch returns the problem of the item at fault, with its number in item.",
             Body = ("BatchRequest", () => BatchReader.Body),
             Problems =
             [

@@ -22,7 +22,7 @@ internal static class BlockEndpoints
                 Description = "A C2SP signed note (tlog-checkpoint). With old, the body of a request to a witness (tlog-witness).",
                 Query =
                 [
-                    new("old", "The size of an earlier tree: the response begins with the proof that the newest one continues it."),
+                    new("old", "The size of an earlier tree. The response then begins with a consistency proof from it."),
                     new("height", "With old: the checkpoint of this block, in place of the newest."),
                 ],
                 Problems = [ProblemType.LedgerNotFound, ProblemType.ShardNotFound],
@@ -51,7 +51,7 @@ internal static class BlockEndpoints
         var height = call.Query.Whole("height");
         if (height is not null && (old is null || height == 0))
         {
-            call.Errors.AddAt("query.height", "This is a height from 1, and stands with old.");
+            call.Errors.AddAt("query.height", "Give a height of 1 or more, together with 'old'.");
         }
 
         ILedgerQuestion<string?> question = old is { } size ? new ProveCheckpoint(number, size, height) : new FindCheckpoint(number);

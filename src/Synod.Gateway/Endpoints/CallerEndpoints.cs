@@ -23,7 +23,7 @@ internal static class CallerEndpoints
         {
             Id = "GetProtectedResource",
             Tag = Tag,
-            Summary = "Says where callers get tokens; it needs no key",
+            Summary = "Shows where callers get tokens; needs no key",
             IsLocal = true,
             Problems = [ProblemType.NotFound],
         });
@@ -42,7 +42,7 @@ internal static class CallerEndpoints
     {
         if (http.RequestServices.GetService<SignIn>() is not { } signIn)
         {
-            return Answers.NotFound(ProblemType.NotFound, "This service takes no tokens: it has no --issuer.");
+            return Answers.NotFound(ProblemType.NotFound, "This service does not accept tokens, because it was started without --issuer.");
         }
 
         var own = options.PublicUrl ?? $"{http.Request.Scheme}://{http.Request.Host}";

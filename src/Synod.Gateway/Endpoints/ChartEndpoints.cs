@@ -16,7 +16,7 @@ internal static class ChartEndpoints
         {
             Id = "SetChart",
             Tag = AccountEndpoints.Tag,
-            Summary = "Sets the rules by which accounts are opened, and deal with each other",
+            Summary = "Sets the rules for opening accounts and for transfers between them",
             Description = "Repeating the request is harmless, and completes a change that has not reached every shard.",
             Body = ("ChartRequest", () => ChartInput.Change),
             Problems =

@@ -16,11 +16,11 @@ internal static class DeletionEndpoints
         routes.MapPut(Route, DeleteAsync).Produces<DeletionDetails>().Document(Doc(
             "DeleteLedger", "Seals a ledger, and begins its grace period", ProblemType.UpgradeIncomplete, ProblemType.OutcomeUnknown));
         routes.MapDelete(Route, UndeleteAsync).Produces<DeletionDetails>().Document(Doc(
-            "UndeleteLedger", "Opens a sealed ledger again", ProblemType.OutcomeUnknown));
+            "UndeleteLedger", "Reopens a sealed ledger", ProblemType.OutcomeUnknown));
         routes.MapPost("/v1/ledgers/{ledger}/purge", PurgeAsync).Produces<DeletionDetails>(202).Document(Doc(
             "PurgeLedger", "Permanently destroys a sealed ledger", ProblemType.GracePeriod, ProblemType.OutcomeUnknown));
         routes.MapGet(Route, FindAsync).Produces<DeletionDetails>().Document(Doc(
-            "GetDeletion", "Shows how far the deletion of a ledger is", ProblemType.LedgerConflict));
+            "GetDeletion", "Shows the progress of a ledger's deletion", ProblemType.LedgerConflict));
     }
 
     private static OperationDoc Doc(string id, string summary, params ProblemType[] problems) => new()
@@ -28,7 +28,7 @@ internal static class DeletionEndpoints
         Id = id,
         Tag = LedgerEndpoints.Tag,
         Summary = summary,
-        Description = "Needs the right to administer all ledgers. A repeat is harmless.",
+        Description = "Needs the right to administer all ledgers. A retry is harmless.",
         Right = Right.Administer,
         Problems = [ProblemType.LedgerNotFound, .. problems],
     };

@@ -42,7 +42,8 @@ internal static class ErasureEndpoints
         }
         catch (UnavailableException e)
         {
-            throw new OutcomeUnknownException("It was erased, and the followers cannot be listed now: repeat it to see them.", e);
+            throw new OutcomeUnknownException(
+                "The metadata was erased, but the read replicas cannot be listed now. Repeat the request to see them.", e);
         }
 
         string[]? followers = known.Count == 0 ? null : [.. known.Select(follower => follower.Address)];

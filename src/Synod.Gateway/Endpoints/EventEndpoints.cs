@@ -21,8 +21,8 @@ internal static class EventEndpoints
             ChecksCaller = true,
             Tag = Tag,
             Summary = "Streams the events of a ledger",
-            Description = "CloudEvents. As JSON a page of them, which waits for the first if there is none yet; as server-sent events "
-                + "all of them, without an end. Each has the cursor after which to go on.",
+            Description = "CloudEvents, each with the cursor to continue from. JSON returns a page, and waits if there is no event yet. "
+                + "Server-sent events stream without end.",
             OtherType = EventStream.MediaType,
             Waits = true,
             Query =

@@ -53,7 +53,7 @@ public static class FollowerEndpoints
         {
             Id = "GetTimeline",
             Tag = "Health",
-            Summary = "Says whether this is a service or a read replica, and of which history",
+            Summary = "Shows whether this is a service or a read replica, and of which history",
             IsLocal = true,
             Problems = [ProblemType.Starting],
         });
@@ -69,7 +69,7 @@ public static class FollowerEndpoints
         var (wait, follower) = (call.Query.Wait(), AddressOf(call));
         if (from == 0)
         {
-            call.Errors.AddAt("query.from", "This is a height from 1.");
+            call.Errors.AddAt("query.from", "The height must be 1 or more.");
         }
 
         if (follower is not null && number == 0)
@@ -140,7 +140,8 @@ public static class FollowerEndpoints
         if (text.Length > LongestAddress || !Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
         {
             call.Errors.AddAt(
-                "header." + AddressHeader, $"This is an address such as https://copy.example.com:5080, up to {LongestAddress} characters.");
+                "header." + AddressHeader,
+                $"The address must be a URL such as https://copy.example.com:5080, of at most {LongestAddress} characters.");
             return null;
         }
 

@@ -25,7 +25,7 @@ internal static class HealthEndpoints
         {
             Id = "GetLive",
             Tag = Tag,
-            Summary = "Answers while the process runs",
+            Summary = "Succeeds while the process runs",
             IsLocal = true,
         });
         routes.MapGet("/health/ready", ReadyAsync).Produces<HealthBody>().Document(new()
@@ -40,7 +40,7 @@ internal static class HealthEndpoints
         {
             Id = "GetVoting",
             Tag = Tag,
-            Summary = "Says whether the service is ready, and this node has fetched the votes that it missed before its start",
+            Summary = "Says whether the service is ready, and this node has fetched the votes that it missed",
             IsLocal = true,
             Problems = Problems,
         });
@@ -75,7 +75,7 @@ internal static class HealthEndpoints
 
             // Always 503: a balancer must not take an overloaded service's 429 for a mistake of its own.
             return new ProblemAnswer(
-                mayKnowWhy ? problem : problem with { Detail = "Ask with a key that may read all ledgers to learn why." },
+                mayKnowWhy ? problem : problem with { Detail = "To see the reason, send an API key that may read all ledgers." },
                 StatusCodes.Status503ServiceUnavailable);
         }
 

@@ -14,7 +14,7 @@ internal static class HistoryEndpoints
             Id = "GetBalanceHistory",
             ChecksCaller = true,
             Tag = AccountEndpoints.Tag,
-            Summary = "Shows an account's balance at the end of each day or month in which something was posted, newest first",
+            Summary = "Shows an account's balance after each day or month with postings, newest first",
             OtherType = Answers.CsvType,
             Query = [QueryDoc.By, QueryDoc.Period, QueryDoc.DatesFrom, QueryDoc.DatesBefore, QueryDoc.Limit, QueryDoc.Cursor],
             Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound],

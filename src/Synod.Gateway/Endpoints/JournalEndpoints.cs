@@ -14,8 +14,8 @@ internal static class JournalEndpoints
             Id = "GetJournal",
             Tag = TransactionEndpoints.Tag,
             Summary = "Lists the postings of a period, with two lines for each transfer",
-            Description = "The oldest date first. The lines of a transaction are on one page. A page may have fewer transactions than "
-                + "the limit, or none, and more may follow as long as next is not null.",
+            Description = "Oldest date first. The lines of a transaction are on one page. A page may be short or empty: "
+                + "continue until next is null.",
             OtherType = Answers.CsvType,
             Query = [QueryDoc.Period, QueryDoc.DatesFrom, QueryDoc.DatesBefore, QueryDoc.JournalLimit, QueryDoc.Cursor],
             Problems = [ProblemType.LedgerNotFound],

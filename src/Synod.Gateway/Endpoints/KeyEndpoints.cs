@@ -30,14 +30,14 @@ internal static class KeyEndpoints
                 new("ledger", "Only keys with a permission that names this ledger."),
                 new("search", "Only keys whose names contain this, in upper or lower case."),
                 new("after", "Only keys whose names come after this one: the previous page's next."),
-                new("limit", "The most keys of the page. Without it, all keys are listed.", Max: ReadStatement.MaxLimit),
+                new("limit", "The page size. Without it, all keys are listed.", Max: ReadStatement.MaxLimit),
             ],
         });
         routes.MapPut("/v1/keys/{name}", CreateAsync).Produces<KeyDetails>(201).Document(new()
         {
             Id = "CreateKey",
             Tag = Tag,
-            Summary = "Makes a key, and shows its secret, once",
+            Summary = "Creates a key, and shows its secret once",
             Body = ("KeyRequest", () => KeyInput.Creation),
             Problems = OfMove,
         });
@@ -64,20 +64,20 @@ internal static class KeyEndpoints
         {
             Id = "GetKeyLog",
             Tag = Tag,
-            Summary = "Lists who made and revoked keys, and when",
+            Summary = "Lists who created and revoked keys, and when",
             Right = Right.Administer,
             Query =
             [
                 new("name", "Only the changes of keys with this name."),
                 new("after", "The previous page's next."),
-                QueryDoc.Limit with { Description = "The most changes of the page." },
+                QueryDoc.Limit with { Description = "The page size." },
             ],
         });
         routes.MapPut("/v1/key-log", UpgradeAsync).Produces<KeyList>().Document(new()
         {
             Id = "UpgradeKeys",
             Tag = Tag,
-            Summary = "Moves the keys to the key log for good, and lists the first 200",
+            Summary = "Permanently moves the keys to the key log, and lists the first 200",
             Problems = OfMove,
         });
         routes.MapPost("/v1/key-log", ImportAsync).Produces<KeyImportDetails>().Document(new()
@@ -159,7 +159,7 @@ internal static class KeyEndpoints
         }
 
         return KeysOf(call).Named(key) is not null
-            ? new ProblemAnswer(new Problem(ProblemType.KeyConflict, $"The key '{key}' counts. Revoke it, then erase its name."))
+            ? new ProblemAnswer(new Problem(ProblemType.KeyConflict, $"The key '{key}' is not revoked. Revoke it, then erase its name."))
             : Answers.NotFound(ProblemType.KeyNotFound, $"There was no key '{key}', or its name is erased.");
     }
 
@@ -189,7 +189,7 @@ internal static class KeyEndpoints
         {
             // Without this check, the first caller from the network would own the service.
             return AccessOf(call) is { Keys: not null } access ? await change(access) : throw new ProblemException(new Problem(
-                ProblemType.Forbidden, "The first key is made on the machine: synod key create NAME --may administer --data DIR."));
+                ProblemType.Forbidden, "Create the first key on the server's host: synod key create NAME --may administer --data DIR."));
         }
         catch (KeyRefusedException e)
         {

@@ -17,9 +17,8 @@ internal static class LedgerEndpoints
             Id = "CreateLedger",
             Tag = Tag,
             Summary = "Creates a ledger",
-            Description = "A repeat is answered with 200, and needs only the right to read the ledger. "
-                + "Without a body the ledger has one shard, and its days are those of UTC. "
-                + "With a member list the server joins a consortium.",
+            Description = "A retry returns 200, and needs only the right to read the ledger. Default: one shard, in UTC. "
+                + "With a member list, the server joins a consortium.",
             Body = ("LedgerRequest", () => LedgerInput.Creation),
             IsBodyOptional = true,
             Problems = [ProblemType.LedgerConflict, ProblemType.EffectiveInFuture, ProblemType.OutcomeUnknown],
@@ -61,7 +60,7 @@ internal static class LedgerEndpoints
         {
             Id = "AcceptClock",
             Tag = Tag,
-            Summary = "Advances the time of all ledgers to the nodes' clocks, however far ahead these are",
+            Summary = "Advances the time of all ledgers to the nodes' clocks, however far ahead",
         });
         MapKeys(routes);
     }
@@ -79,8 +78,8 @@ internal static class LedgerEndpoints
         {
             Id = "ChangeMembers",
             Tag = Tag,
-            Summary = "Gives this member the list that its consortium is to change to",
-            Description = "The response does not wait for the change, which needs the other members too. A repeat changes nothing.",
+            Summary = "Gives this member its consortium's next member list",
+            Description = "The response does not wait for the change, which needs the other members too. A retry changes nothing.",
             Body = ("NextMembersRequest", () => LedgerInput.NextMembers),
             Problems = [ProblemType.LedgerNotFound, ProblemType.LedgerConflict],
         });
@@ -88,7 +87,7 @@ internal static class LedgerEndpoints
         {
             Id = "CancelMemberChange",
             Tag = Tag,
-            Summary = "Takes back this member's request for a planned change",
+            Summary = "Withdraws this member's request for a planned change",
             Problems = [ProblemType.LedgerNotFound, ProblemType.LedgerConflict],
         });
     }
@@ -101,7 +100,7 @@ internal static class LedgerEndpoints
             Id = "GetVerifierKeys",
             ChecksCaller = true,
             Tag = Tag,
-            Summary = "Shows the verifier keys, one a shard, a line each",
+            Summary = "Shows the verifier keys, one line for each shard",
             Description = "C2SP verifier keys: <origin>+<key id>+<base64>.",
             Problems = [ProblemType.LedgerNotFound],
         });
@@ -110,8 +109,8 @@ internal static class LedgerEndpoints
             Id = "GetKeyChanges",
             ChecksCaller = true,
             Tag = Tag,
-            Summary = "Shows how the verifier keys changed: notes that each earlier key has signed for the next one",
-            Description = "A file of trusted keys can have them after the keys that they begin with.",
+            Summary = "Shows the changes of the verifier keys, each signed by the previous key",
+            Description = "In a file of trusted keys, they follow the first keys.",
             Problems = [ProblemType.LedgerNotFound],
         });
         routes.MapGet("/v1/ledgers/{ledger}/key/history", KeyHistoryAsync).Produces<string>(200, "text/plain").Document(new()
@@ -201,7 +200,8 @@ internal static class LedgerEndpoints
     private static async Task<IResult> AskMemberAsync(GatewayCall call, LedgerName name, ILedgerQuestion<ConsortiumView?> question) =>
         await call.AskAsync(name, question) is { } view
             ? Answers.Json(Details.Of(view))
-            : new ProblemAnswer(new Problem(ProblemType.LedgerConflict, "This is the ledger of one organisation: it has no members."));
+            : new ProblemAnswer(new Problem(
+                ProblemType.LedgerConflict, "This ledger does not belong to a consortium, so it has no members."));
 
     private static async Task<IResult> KeysAsync(string ledger, GatewayCall call)
     {

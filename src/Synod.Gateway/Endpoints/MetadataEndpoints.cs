@@ -19,8 +19,7 @@ internal static class MetadataEndpoints
             Right = Right.Write,
             Tag = TransactionEndpoints.Tag,
             Summary = "Sets or removes pairs of a transaction's metadata",
-            Description = "Pairs that are not named stay. Each change is a new version; one that changes nothing makes none. Closed books "
-                + "do not refuse it.",
+            Description = "Other pairs stay. Each change creates a new version, unless it changes nothing. Closed books do not prevent it.",
             Body = ("MetadataChangeRequest", () => ObjectInput.Mark),
             Problems =
             [

@@ -46,7 +46,7 @@ internal static class PendingEndpoints
                 Id = "ReverseTransaction",
                 Right = Right.Write,
                 Tag = TransactionEndpoints.Tag,
-                Summary = "Makes a new transaction that undoes a posted one, at once or by a pending transaction",
+                Summary = "Reverses or refunds a posted transaction, at once or as a pending one",
                 Body = ("ReverseRequest", () => ObjectInput.Reverse),
                 TakesKey = true,
                 Problems =

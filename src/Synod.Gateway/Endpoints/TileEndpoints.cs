@@ -64,7 +64,8 @@ internal static class TileEndpoints
                 return await BlockEndpoints.NotFoundAsync(
                     call, name, number, new Problem(ProblemType.NotFound, $"Shard {number} of '{name}' has no tile {tile} yet."));
             case { IsEmpty: true }:
-                return Answers.NotFound(ProblemType.NotFound, "An entry of this bundle has more than 65,535 bytes. Its block has it.");
+                return Answers.NotFound(
+                    ProblemType.NotFound, "An entry of this bundle has more than 65,535 bytes. Read its block instead.");
             case { } bytes:
                 // Entries have no metadata, so no erasure changes them.
                 call.Http.Response.Headers.CacheControl = "max-age=31536000, immutable";

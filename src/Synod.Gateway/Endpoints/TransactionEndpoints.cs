@@ -27,9 +27,9 @@ internal static class TransactionEndpoints
                 ChecksCaller = true,
                 Tag = Tag,
                 Summary = "Submits a transaction, or many independent ones",
-                Description = "One object is answered with the transaction. An array or NDJSON is answered with a result for each item, "
-                    + "in order: 201 if all are new, 200 if some were repeats, else 207. For a great many there is a binary body and a "
-                    + "binary answer (docs/reference/formats.md); the answer is JSON unless Accept names the other.",
+                Description = "For one object, the response is the transaction. For an array or NDJSON, it has a result for each item, in "
+                    + "order: 201 if all are new, 200 if some were retries, else 207. Large volumes can use the binary format "
+                    + "(docs/reference/formats.md). The response is JSON unless Accept asks for that format.",
                 Body = ("TransactionRequest", () => TransactionReader.Body),
                 TakesMany = true,
                 TakesBulk = true,
@@ -49,8 +49,8 @@ internal static class TransactionEndpoints
             Id = "GetTransactions",
             Tag = Tag,
             Summary = "Lists transactions, newest first",
-            Description = "Transactions that match all filters. Account, asset and amounts must match a single transfer. A page may have "
-                + "fewer than the limit, or none, and more may follow as long as next is not null.",
+            Description = "Transactions that match all filters. Account, asset and amounts must match a single transfer. "
+                + "A page may be short or empty: continue until next is null.",
             OtherType = Answers.CsvType,
             Query =
             [
@@ -81,9 +81,9 @@ internal static class TransactionEndpoints
                 Id = "GetReceipt",
                 Tag = Tag,
                 Summary = "Shows a transaction's receipt, which anyone can verify offline",
-                Description = "A C2SP tlog-proof: the entry, its inclusion proof and a signed checkpoint. Of a transaction across "
-                    + "shards several of them, one after the other: the decision, then the held leg of every other shard. "
-                    + "With of=metadata the changes of its metadata come first, from the newest back.",
+                Description = "A C2SP tlog-proof: the entry, its inclusion proof and a signed checkpoint. A cross-shard transaction has "
+                    + "several in sequence: the decision, then the prepared leg of every other shard. "
+                    + "With of=metadata, the metadata updates come first, newest first.",
                 Query = [QueryDoc.Of, QueryDoc.Witnessed],
                 Problems = [ProblemType.LedgerNotFound, ProblemType.TransactionNotFound],
             });
@@ -198,7 +198,9 @@ internal static class TransactionEndpoints
     {
         if (key is not null)
         {
-            call.Errors.AddAt("header." + HeaderInput.IdempotencyKey, "Many transactions have an id each; the header is for one.");
+            call.Errors.AddAt(
+                "header." + HeaderInput.IdempotencyKey,
+                "The header Idempotency-Key is for a single transaction. In an array, give each transaction its own id.");
             call.Errors.ThrowIfAny();
         }
     }

@@ -36,7 +36,7 @@ internal static class WebhookEndpoints
             Id = "CreateWebhook",
             Tag = Tag,
             Summary = "Creates a webhook for future events",
-            Description = "A repeat is answered with 200. Only the response 201 has the secret.",
+            Description = "A retry returns 200. Only the response 201 has the secret.",
             Body = ("WebhookRequest", () => WebhookInput.Creation),
             Problems = [ProblemType.LedgerNotFound, ProblemType.WebhookConflict, ProblemType.OutcomeUnknown],
         });
@@ -67,7 +67,7 @@ internal static class WebhookEndpoints
             Id = "ChangeWebhook",
             Tag = Tag,
             Summary = "Changes the address of a webhook",
-            Description = "Waiting events go to the new address, also those of a dead webhook. A repeat changes nothing.",
+            Description = "Waiting events go to the new address, even those of a dead webhook. A retry changes nothing.",
             Body = ("WebhookChange", () => WebhookInput.Change),
             Problems = [ProblemType.LedgerNotFound, ProblemType.WebhookNotFound, ProblemType.OutcomeUnknown],
         });
@@ -76,7 +76,7 @@ internal static class WebhookEndpoints
             Id = "ChangeWebhookSecret",
             Tag = Tag,
             Summary = "Gives a webhook a new secret",
-            Description = "Only this response has the secret. The one that it replaces signs too for a day.",
+            Description = "Only this response has the secret. Deliveries are also signed with the previous secret for a day.",
             Problems = [ProblemType.LedgerNotFound, ProblemType.WebhookNotFound, ProblemType.WebhookConflict, ProblemType.OutcomeUnknown],
         });
     }
@@ -110,7 +110,7 @@ internal static class WebhookEndpoints
         {
             Id = "ForgetFailedEvent",
             Tag = Tag,
-            Summary = "Takes an event off the list, and shows it as it was",
+            Summary = "Removes an event from the list, and shows its previous state",
             Problems =
                 [ProblemType.LedgerNotFound, ProblemType.WebhookNotFound, ProblemType.EventNotFound, ProblemType.OutcomeUnknown],
         });

@@ -43,7 +43,7 @@ internal sealed partial class EmbeddedClient
     {
         ArgumentNullException.ThrowIfNull(ids);
         Failures.ThrowIfMalformed(
-            ids.Count is 0 or > SynodClient.MaxAccounts ? $"1 to {SynodClient.MaxAccounts} accounts are read together." : null);
+            ids.Count is 0 or > SynodClient.MaxAccounts ? $"Give between 1 and {SynodClient.MaxAccounts} account ids." : null);
         return AskAsync(async call => (await call.ReadAccountsAsync(ledger, ids, null)).List.Accounts, cancellationToken);
     }
 
@@ -53,8 +53,8 @@ internal sealed partial class EmbeddedClient
         ArgumentNullException.ThrowIfNull(ids);
         IReadOnlyList<ShardCut>? cuts = known is null ? [] : KnownText.Find(ledger, known);
         Failures.ThrowIfMalformed(
-            ids.Count is 0 or > SynodClient.MaxAccounts ? $"1 to {SynodClient.MaxAccounts} accounts are read together."
-            : cuts is null ? "Pass the value of known from an earlier answer about this ledger."
+            ids.Count is 0 or > SynodClient.MaxAccounts ? $"Give between 1 and {SynodClient.MaxAccounts} account ids."
+            : cuts is null ? "Pass the value of 'known' from an earlier response about this ledger."
             : null);
         return AskAsync(async call => (await call.ReadAccountsAsync(ledger, ids, new Past(before, cuts!))).List, cancellationToken);
     }
@@ -78,7 +78,7 @@ internal sealed partial class EmbeddedClient
                 var cursors = new StatementCursor(ledger, id, OrderOf(order), call.Ledgers.TimelineOf(ledger));
                 var place = default(StatementPosition);
                 Failures.ThrowIfMalformed(
-                    cursor is null || cursors.TryRead(cursor, out place) ? null : "A cursor is the value of next from the previous page.");
+                    cursor is null || cursors.TryRead(cursor, out place) ? null : "A cursor must be 'next' of the previous page.");
                 var page = await call.ReadStatementAsync(ledger, id, OrderOf(order), dates, cursor is null ? null : place, limit);
                 return Details.Of(page, cursors.After(page));
             },

@@ -62,7 +62,7 @@ internal sealed partial class EmbeddedClient
         LedgerName ledger, BalanceQuery query, Timestamp? at, Timestamp? effectiveBefore, CancellationToken cancellationToken)
     {
         Failures.ThrowIfMalformed(
-            at is not null && effectiveBefore is not null ? "It is either at a time, or before an effective date." : null);
+            at is not null && effectiveBefore is not null ? "Give either a recording time ('at') or an effective date, not both." : null);
         var dates = new SumFilter(At: at, EffectiveBefore: effectiveBefore);
         return SumsOf(ledger, query, dates, Details.Of, CsvTables.Balances, cancellationToken);
     }
@@ -77,7 +77,7 @@ internal sealed partial class EmbeddedClient
         var filter = dates with { Prefix = query.Prefix, Parts = query.Group, Under = query.Under is [] ? null : new([.. query.Under]) };
         var question = new SumAccounts(filter, MatchOf(query.Match));
         Failures.ThrowIfMalformed(
-            filter.Parts is < 0 or > SumAccounts.MaxParts ? $"A group is made of 1 to {SumAccounts.MaxParts} parts of the ids." : null);
+            filter.Parts is < 0 or > SumAccounts.MaxParts ? $"A group must have 1 to {SumAccounts.MaxParts} parts of the ids." : null);
         return new EmbeddedList<IReadOnlyList<AccountSum>, T>(
             token => PagesAsync<IReadOnlyList<AccountSum>, ulong>(
                 (call, _) => call.AskAsync(ledger, question), _ => null, token),
@@ -89,8 +89,8 @@ internal sealed partial class EmbeddedClient
     {
         CheckPageSize(pageSize);
         var filter = FilterOf(query ?? new TransactionQuery());
-        Failures.ThrowIfMalformed(filter.MinAmount > filter.MaxAmount ? "The least amount is more than the most." : null);
-        Failures.ThrowIfMalformed(filter is { Sum: not null, Asset: null } ? "A sum needs an asset." : null);
+        Failures.ThrowIfMalformed(filter.MinAmount > filter.MaxAmount ? "The minimum amount must not be above the maximum amount." : null);
+        Failures.ThrowIfMalformed(filter is { Sum: not null, Asset: null } ? "A filter by sum also needs an asset." : null);
         Failures.ThrowIfMalformed(query?.Author is null || AccessKey.IsName(query.Author) ? null : FieldRules.Author + ".");
         Failures.ThrowIfMalformed(filter.Ids?.Count is 0 or > TransactionFilter.MaxIds ? FieldRules.TransactionIds + "." : null);
         Failures.ThrowIfMalformed(filter.Search.Length > TransactionFilter.MaxSearch ? FieldRules.Text + "." : null);
@@ -165,7 +165,7 @@ internal sealed partial class EmbeddedClient
     {
         CheckPrefix(query.Prefix);
         var (kinds, limit) = (KindsOf(query.Types), query.Crosses?.ToString(CultureInfo.InvariantCulture));
-        Failures.ThrowIfMalformed(kinds.HasFlag(EventKinds.Committed) ? "Committed events come with balances, and not by name." : null);
+        Failures.ThrowIfMalformed(kinds.HasFlag(EventKinds.Committed) ? "To get committed events, ask for balances." : null);
         Failures.ThrowIfMalformed(limit is null || FieldRules.TryParseCrosses(limit, out _) ? null : FieldRules.Crosses + ".");
         return new EventFilter(query.Prefix, kinds).WithBalances(query.Balances, query.Crosses);
     }
@@ -182,7 +182,7 @@ internal sealed partial class EmbeddedClient
         }
 
         Failures.ThrowIfMalformed(
-            cursors.TryRead(after, out var place) ? null : "This is the cursor of an event of this ledger, start, or now.");
+            cursors.TryRead(after, out var place) ? null : "Give the cursor of an event of this ledger, 'start' or 'now'.");
         return ListCursor.PositionsOf(place);
     }
 
@@ -215,7 +215,7 @@ internal sealed partial class EmbeddedClient
     {
         ArgumentNullException.ThrowIfNull(prefix);
         Failures.ThrowIfMalformed(
-            prefix.Length == 0 || AccountId.TryParse(prefix, out _) ? null : "A prefix is the beginning of an account id.");
+            prefix.Length == 0 || AccountId.TryParse(prefix, out _) ? null : "A prefix must be the beginning of an account id.");
     }
 
     private static string? MatchOf(string? match)
@@ -225,10 +225,10 @@ internal sealed partial class EmbeddedClient
     }
 
     private static void CheckDates(Timestamp? from, Timestamp? before) =>
-        Failures.ThrowIfMalformed(from >= before ? "The first date is not before the last." : null);
+        Failures.ThrowIfMalformed(from >= before ? "The start date must be before the end date." : null);
 
     private static void CheckPageSize(int limit) => Failures.ThrowIfMalformed(
-        limit is < 1 or > SynodClient.MaxPage ? $"A limit is a whole number from 1 to {SynodClient.MaxPage}." : null);
+        limit is < 1 or > SynodClient.MaxPage ? $"The limit must be a whole number from 1 to {SynodClient.MaxPage}." : null);
 
     private Task<IReadOnlyList<LedgerSummary>> ListLedgersAsync(LedgerState[]? states, CancellationToken cancellationToken) =>
         AskAsync<IReadOnlyList<LedgerSummary>>(

@@ -39,7 +39,7 @@ internal sealed partial class EmbeddedClient
         Failures.ThrowIfMalformed(
             after is null || WebhookInput.TryParse(after, cursors, out from)
                 ? null
-                : "This is the cursor of an event of this ledger, or start.");
+                : "Give the cursor of an event of this ledger, or 'start'.");
         return AskAsync(call => call.ReplayWebhookAsync(ledger, id, cursors, after is null ? null : from), cancellationToken);
     }
 

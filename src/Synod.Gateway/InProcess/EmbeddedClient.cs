@@ -21,7 +21,7 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
     {
         ArgumentNullException.ThrowIfNull(ledger);
         Failures.ThrowIfMalformed(CommandSyntax.Problem(ledger)
-            ?? (LedgerCalendar.TryFindName(ledger.TimeZone, out _) ? null : $"There is no time zone '{ledger.TimeZone}' here."));
+            ?? (LedgerCalendar.TryFindName(ledger.TimeZone, out _) ? null : $"Unknown time zone '{ledger.TimeZone}'. Use an IANA name."));
         return AskAsync(
             async call =>
             {

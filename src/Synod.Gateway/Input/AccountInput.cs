@@ -15,22 +15,22 @@ internal static class AccountInput
             .Required("asset", FieldTypes.Asset, (account, asset) => account with { Asset = asset },
                 "Its asset, CODE/scale: USD/2 counts cents.")
             .Optional("normalSide", FieldTypes.Side, (account, side) => account with { NormalSide = side },
-                "The side on which its balance grows; credit if left out.")
+                "The side on which its balance grows. Default: credit.")
             .Optional("overdraft", FieldTypes.Overdraft, (account, limit) => account with { Overdraft = limit },
-                "How far its balance may go against the normal side, in minor units, or unlimited; 0 if left out.")
+                "How far its balance may go below zero, in minor units, or unlimited. Default: 0.")
             .Optional("metadata", FieldTypes.Metadata, (account, pairs) => account with { Metadata = pairs },
                 "At most 64 pairs and 4,096 bytes. The chain holds only a salted hash of it.");
 
     public static readonly FieldTable<ChangeAccount> Change =
         new FieldTable<ChangeAccount>("A change of an account. Each given field is replaced as a whole, and the others stay.")
             .Optional("overdraft", FieldTypes.Overdraft, (change, limit) => change with { Overdraft = limit },
-                "How far its balance may go against the normal side. A limit below the account's debt applies to later transactions.")
+                "How far its balance may go below zero. A limit below the account's debt applies to later transactions.")
             .Optional("status", Status, (change, status) => change with { Status = status },
-                "frozen: nothing is taken from it any more. closed: nothing moves at all, and it has to be empty.")
+                "frozen: its balance cannot fall. closed: no transfers at all; it must be empty.")
             .Optional("metadata", FieldTypes.Metadata, (change, pairs) => change with { Metadata = pairs },
                 "At most 64 pairs and 4,096 bytes; {} for none.")
             .Optional("revision", FieldTypes.Revision, (change, revision) => change with { Revision = revision },
-                "The account's revision as the client read it. If it has another by now, nothing changes.");
+                "The revision that the client has read. If it has changed since, the request is refused.");
 
     public static ChangeAccount ReadChange(ref Utf8JsonReader json, InputErrors errors, AccountId account)
     {

@@ -6,7 +6,7 @@ namespace Synod.Gateway;
 /// <summary>Reads one batch of mixed items from JSON (docs/reference/api/batches.md).</summary>
 internal sealed class BatchReader(LedgerDates dates, GatewayOptions options)
 {
-    private const string Rule = "Items is an array of at least one item";
+    private const string Rule = "The items must be an array with at least one item";
 
     private static readonly FieldTable<Item> ItemFields = new FieldTable<Item>("An item of a batch. It has exactly one of these fields.")
         .Add(new("open", AccountInput.Opening), Kind((batch, ref json, errors) => batch.ReadAccount(ref json, errors)))
@@ -25,9 +25,9 @@ internal sealed class BatchReader(LedgerDates dates, GatewayOptions options)
         .Add(new("items", Items, "The writes; at most 1,000 with atomic or preview.", IsRequired: true),
             (batch, ref json, ref fields, field, _) => batch with { Items = batch.Reader.ReadItems(ref json, ref fields, field) })
         .Optional("atomic", FieldTypes.Flag, (batch, flag) => batch with { IsAtomic = flag },
-            "True if all items take effect, in order, or none. They have to concern one shard.")
+            "True to apply all items, in order, or none. They must be on one shard.")
         .Optional("preview", FieldTypes.Flag, (batch, flag) => batch with { IsPreview = flag },
-            "True to learn the outcome, and change nothing. Several items have to concern one shard.");
+            "True to get the outcome without changing anything. Several items must be on one shard.");
 
     private readonly LedgerDates _dates = dates;
     private readonly AccountReader _accounts = new();
@@ -65,7 +65,7 @@ internal sealed class BatchReader(LedgerDates dates, GatewayOptions options)
         var item = new Item(this);
         if (ItemFields.TryRead(ref json, errors, ref item, out _) && item.Kinds != 1)
         {
-            errors.Add("An item has one of the fields open, submit, post, void and reverse.");
+            errors.Add("An item must have exactly one of the fields open, submit, post, void and reverse.");
         }
 
         return item.Command;

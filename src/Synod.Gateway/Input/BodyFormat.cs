@@ -35,7 +35,8 @@ internal enum BodyTypes
 /// <summary>Reads the headers that say how a body is written.</summary>
 internal static class BodyFormats
 {
-    private static readonly Problem Compressed = new(ProblemType.UnsupportedMediaType, "A compressed body is not read here.")
+    private static readonly Problem Compressed = new(
+        ProblemType.UnsupportedMediaType, "Compressed bodies are not supported. Send the body without Content-Encoding.")
     {
         AcceptEncoding = "identity",
     };
@@ -47,7 +48,7 @@ internal static class BodyFormats
     public static BodyFormat Of(HttpRequest request, BodyTypes types, out Problem? refusal)
     {
         var format = FormatOf(request, types);
-        refusal = IsCompressed(request) ? Compressed : format == BodyFormat.None ? Unsupported(types) : null;
+        refusal = IsCompressed(request) ? Compressed : format == BodyFormat.None ? Unsupported(request.ContentType, types) : null;
         return format;
     }
 
@@ -76,15 +77,15 @@ internal static class BodyFormats
     private static bool IsCompressed(HttpRequest request) => request.Headers.ContentEncoding is { Count: > 0 } codings
         && codings.Any(coding => !string.IsNullOrEmpty(coding) && !coding.Equals("identity", StringComparison.OrdinalIgnoreCase));
 
-    private static Problem Unsupported(BodyTypes types)
+    private static Problem Unsupported(string? sent, BodyTypes types)
     {
         var others = types switch
         {
-            BodyTypes.Json => ".",
-            BodyTypes.JsonOrLines => " or application/x-ndjson.",
-            _ => $" or application/x-ndjson. Or it is bytes: {BulkTransactions.MediaType}.",
+            BodyTypes.Json => "",
+            BodyTypes.JsonOrLines => " Several items can also be sent as application/x-ndjson.",
+            _ => $" Several items can also be sent as application/x-ndjson or {BulkTransactions.MediaType}.",
         };
-        return new Problem(
-            ProblemType.UnsupportedMediaType, "The body is JSON in UTF-8: the header Content-Type is application/json" + others);
+        var fault = sent is null ? "The request has no Content-Type." : $"The Content-Type {InvalidText.Quote(sent)} is not supported.";
+        return new Problem(ProblemType.UnsupportedMediaType, $"{fault} Send JSON in UTF-8, with Content-Type: application/json.{others}");
     }
 }

@@ -21,7 +21,8 @@ internal sealed class BodyLimits(GatewayOptions options, TimeProvider time)
 
     /// <summary>There is no memory left for another large body.</summary>
     public Problem Exhausted => new(
-        ProblemType.Overloaded, $"Other large requests take all the {_most >> 20} MiB that there are for them. Send fewer at a time.");
+        ProblemType.Overloaded,
+        $"Other large requests are using all {_most >> 20} MiB of the memory for request bodies. Send fewer at a time.");
 
     /// <summary>The most bytes of a request's body.</summary>
     public int MaxBytes => options.MaxBodyBytes;

@@ -6,8 +6,8 @@ namespace Synod.Gateway;
 /// <summary>Reads a change of the chart of accounts from JSON (docs/reference/api/chart.md).</summary>
 internal static class ChartInput
 {
-    private const string RulesRule = "Rules is an array of rules whose text has at most 8,192 bytes";
-    private const string PatternRule = "A pattern is a string like \"customers:*:promo\"";
+    private const string RulesRule = "The rules must be an array of at most 8,192 bytes of text";
+    private const string PatternRule = "A pattern must be a string like \"customers:*:promo\"";
 
     // More rules or patterns than this make a text that is too long anyway.
     private const int Most = Setting.MaxBytes / 2;
@@ -15,7 +15,7 @@ internal static class ChartInput
     public static readonly FieldTable<ChangeChart> Change = new FieldTable<ChangeChart>("A chart of accounts.")
         .Required("rules", FieldTypes.ArrayOf(FieldTypes.Model<ChartRule>(), ReadRule, RulesRule, Most),
             (change, rules) => change with { Rules = rules },
-            "The first rule that fits an account counts. Without rules, everything is allowed.")
+            "The first rule that matches an account applies. Without rules, everything is allowed.")
         .Optional("revision", FieldTypes.Revision, (change, revision) => change with { Revision = revision },
             "The revision that the client has read: if the chart was changed since, this is refused.");
 
@@ -25,7 +25,7 @@ internal static class ChartInput
         .Optional("asset", FieldTypes.Asset, (rule, asset) => rule with { Asset = asset })
         .Optional("normalSide", FieldTypes.Side, (rule, side) => rule with { NormalSide = side })
         .Optional("overdraft", FieldTypes.Overdraft, (rule, limit) => rule with { Overdraft = limit })
-        .Optional("with", FieldTypes.ArrayOf(FieldTypes.AnyText, ReadPattern, "With is an array of patterns", Most),
+        .Optional("with", FieldTypes.ArrayOf(FieldTypes.AnyText, ReadPattern, "'with' must be an array of patterns", Most),
             (rule, patterns) => rule with { With = patterns });
 
     public static ChangeChart Read(ref Utf8JsonReader json, InputErrors errors) => Change.Read(ref json, errors, new([], null));

@@ -8,43 +8,54 @@ namespace Synod.Gateway;
 /// <summary>The rules for fields, in words for people, and the readers that several kinds of object share.</summary>
 internal static class FieldRules
 {
-    private const string IdSyntax = "a string of 1 to 128 of A-Z a-z 0-9 : _ - . /";
+    private const string IdSyntax = "a string of 1 to 128 characters (A-Z a-z 0-9 : _ - . /)";
 
-    public const string Author = "An author is the name of a key, 1 to 63 of a-z 0-9 -, or an id of 32 hex digits in lower case";
-    public const string Period = "A period is a day, month, quarter or year like 2026-11-30, 2026-11, 2026-Q4 or 2026, from 1970 on";
-    public const string Under = "These are up to 100 beginnings of account ids, each 1 to 128 of A-Z a-z 0-9 : _ - . /";
-    public const string Search = "A search is a part of an account id, up to 128 of A-Z a-z 0-9 : _ - . /";
-    public const string TransactionIds = "A list has 1 to 100 ids of transactions";
-    public const string Text = "A search has at most 256 characters";
-    public const string Crosses = "A limit is minor units as a string of an optional minus and up to 40 digits without leading zeros";
-    public const string AccountId = "An account id is " + IdSyntax;
-    public const string TransactionId = "A transaction id is " + IdSyntax;
-    public const string LedgerName = "A ledger's name is 1 to 63 of a-z 0-9 - and begins with a letter or a digit";
+    public const string Author = "An author must be the name of an API key, or an author id of 32 lower-case hex digits";
+    public const string Period =
+        "A period must be a day, month, quarter or year from 1970 on, such as 2026-11-30, 2026-11, 2026-Q4 or 2026";
+    public const string Under = "Give up to 100 prefixes of account ids, each of 1 to 128 characters (A-Z a-z 0-9 : _ - . /)";
+    public const string Search = "A search must be a part of an account id, up to 128 characters (A-Z a-z 0-9 : _ - . /)";
+    public const string TransactionIds = "Give between 1 and 100 transaction ids";
+    public const string Text = "A search must have at most 256 characters";
+    public const string Crosses =
+        "A threshold must be a string of minor units, such as \"-500\", with at most 40 digits and no leading zeros";
+    public const string AccountId = "An account id must be " + IdSyntax;
+    public const string TransactionId = "A transaction id must be " + IdSyntax;
+    public const string LedgerName = "A ledger name must have 1 to 63 characters (a-z 0-9 -), and begin with a letter or a digit";
     public const string Asset =
-        "An asset is a string CODE/scale, for example \"USD/2\": 1 to 12 of A-Z 0-9 that begin with a letter, and 0 to 38";
-    public const string NormalSide = "The normal side is the string \"credit\" or \"debit\"";
-    public const string Status = "A status is the string \"open\", \"frozen\" or \"closed\"";
-    public const string Revision = "A revision is a whole number from 0 on";
+        "An asset must be a string with a code and its number of decimal places, such as \"USD/2\"";
+    public const string NormalSide = "The normal side must be the string \"credit\" or \"debit\"";
+    public const string Status = "A status must be the string \"open\", \"frozen\" or \"closed\"";
+    public const string Revision = "A revision must be a whole number, 0 or more";
     public const string Overdraft =
-        "An overdraft is \"unlimited\" or a string of digits, minor units from 0 to 2^128 - 1 without leading zeros";
+        "An overdraft must be \"unlimited\" or a string of minor units (\"2500\" for 25.00, no leading zeros, below 2^128)";
     public const string Amount =
-        "An amount is a string of digits, minor units up to 2^128 - 1 without sign, point or leading zeros";
-    public const string NoAmount = "The amount of a transfer is at least 1. Leave out a transfer of 0, such as a fee that rounds to 0";
-    public const string Share = "A share is a string like \"4\" or \"1/3\", of numbers from 1 to 2^64 - 1";
-    public const string Reference = "A reference is a string of at most 256 bytes of UTF-8 without control characters";
-    public const string Metadata = "Metadata is an object whose values are strings";
-    public const string Shards = "Shards is a whole number from 1 to 256";
-    public const string Together = "Together is the number 1, or left out";
-    public const string Transfers = "Transfers is an array of 1 to 1,000 transfers";
-    public const string EffectiveAt = "A date is a string like \"2026-01-31T12:00:00Z\" (RFC 3339) or \"2026-01-31\", from 1970 on";
-    public const string TimeZone = "A time zone is a string like \"Europe/Prague\", of the IANA database";
-    public const string Amounts = "Amounts is an array of 1 to 1,000 amounts, one for each transfer";
+        "An amount must be a string of minor units (\"2500\" for 25.00, no sign or leading zeros, below 2^128)";
+    public const string NoAmount = "The amount of a transfer must be at least 1. Leave out a transfer of 0, such as a fee that rounds to 0";
+    public const string Share = "A share must be a string like \"4\" or \"1/3\", with numbers from 1 to 2^64 - 1";
+    public const string Reference = "A reference must be a string of at most 256 bytes of UTF-8 without control characters";
+    public const string Metadata = "Metadata must be an object whose values are strings";
+    public const string Shards = "The number of shards must be a whole number from 1 to 256";
+    public const string Together = "'together' must be the number 1";
+    public const string Transfers = "The transfers must be an array of 1 to 1,000 objects";
+    public const string EffectiveAt = "A date must be a string like \"2026-01-31T12:00:00Z\" (RFC 3339) or \"2026-01-31\", from 1970 on";
+    public const string TimeZone = "A time zone must be a string like \"Europe/Prague\", of the IANA database";
+    public const string Amounts = "The amounts must be an array of 1 to 1,000 strings, one for each transfer";
 
-    public const string Bounds = "Bounds is an array of 1 to 16 bounds";
+    public const string Pending = "'pending' must be an object, such as {} or {\"timeout\": 600}";
 
-    public const string Month = "A month is written like 2026-01, from 1970 on";
+    public const string Bounds = "The bounds must be an array of 1 to 16 objects";
 
-    public static readonly string Timeout = $"A timeout is a whole number of seconds from 1 to {PendingTerms.MaxTimeoutSeconds}";
+    public const string Month = "A month must be written like 2026-01, from 1970 on";
+
+    public static readonly string Timeout = $"A timeout must be a whole number of seconds from 1 to {PendingTerms.MaxTimeoutSeconds}";
+
+    /// <summary>The message for a text that breaks a rule.</summary>
+    public static string Broken(string rule, string? text) =>
+        (rule == Asset ? Ledger.Asset.ProblemOf(text) : null) ?? InvalidText.Message(text, rule + ".");
+
+    /// <inheritdoc cref="Broken(string, string)"/>
+    public static string Broken(string rule, ReadOnlySpan<byte> utf8) => Broken(rule, Encoding.UTF8.GetString(utf8));
 
     public static bool TryParseSide(string? text, out NormalSide side)
     {
@@ -113,7 +124,7 @@ internal static class FieldRules
 
         if (count > Ledger.Metadata.MaxPairs)
         {
-            errors.Add($"Metadata has at most {Ledger.Metadata.MaxPairs} pairs.");
+            errors.Add($"Metadata can have at most {Ledger.Metadata.MaxPairs} pairs.");
         }
 
         if (errors.Count > before)
@@ -149,7 +160,7 @@ internal static class FieldRules
 
         if (json.TokenType != JsonTokenType.String)
         {
-            errors.Add($"A value of the metadata is a string, not {StrictJson.KindOf(in json)}.");
+            errors.Add($"A metadata value must be a string, not {StrictJson.KindOf(in json)}.");
             json.Skip();
             return null;
         }

@@ -17,7 +17,7 @@ internal static class FieldTypes
         Parsed<NormalSide>(FieldRules.TryParseSide, FieldRules.NormalSide) with { Words = ["credit", "debit"] };
 
     public static readonly FieldType<bool> Flag =
-        new(JsonSchemaType.Boolean, "This is true or false", (ref json, ref fields, field, _) => fields.Flag(ref json, field));
+        new(JsonSchemaType.Boolean, "The value must be true or false", (ref json, ref fields, field, _) => fields.Flag(ref json, field));
 
     public static readonly FieldType<Metadata> Metadata =
         new(JsonSchemaType.Object, FieldRules.Metadata, (ref json, ref fields, field, _) => fields.Metadata(ref json, field))

@@ -23,7 +23,7 @@ internal static partial class HeaderInput
             return id;
         }
 
-        errors.AddAt("header." + IdempotencyKey, FieldRules.TransactionId + ". It may stand in quotes, and is there once.");
+        errors.AddAt("header." + IdempotencyKey, FieldRules.TransactionId + ". Send the header only once, with or without quotes.");
         return null;
     }
 

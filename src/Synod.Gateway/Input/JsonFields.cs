@@ -19,6 +19,9 @@ internal sealed class FieldNames(params string[] names)
     /// <summary>The same names, and one more after them.</summary>
     public FieldNames And(string name) => new([.. names, name]);
 
+    /// <summary>The names, for a message.</summary>
+    public override string ToString() => names.Length == 0 ? "none" : string.Join(", ", names);
+
     /// <summary>The number of the field of this name; -1 if there is none.</summary>
     public int Find(ReadOnlySpan<byte> name)
     {
@@ -58,14 +61,14 @@ internal struct JsonFields(FieldNames names, InputErrors errors)
     public void Require(string name, string rule) => Require(names[name], rule);
 
     /// <summary>Enters the object at the reader's position; false, with an error, if there is none.</summary>
-    public readonly bool Enter(ref Utf8JsonReader json)
+    public readonly bool Enter(ref Utf8JsonReader json, string rule = "The value must be an object")
     {
         if (json.TokenType == JsonTokenType.StartObject)
         {
             return true;
         }
 
-        errors.Add($"An object is wanted, not {StrictJson.KindOf(in json)}.");
+        errors.Add($"{rule}, not {StrictJson.KindOf(in json)}.");
         json.Skip();
         return false;
     }
@@ -118,7 +121,7 @@ internal struct JsonFields(FieldNames names, InputErrors errors)
     {
         if (!Has(field))
         {
-            Refuse(field, $"This is missing. {rule}.");
+            Refuse(field, $"The field '{names[field]}' is required. {rule}.");
         }
     }
 
@@ -161,7 +164,7 @@ internal struct JsonFields(FieldNames names, InputErrors errors)
             return value;
         }
 
-        Refuse(field, rule + ".");
+        Refuse(field, FieldRules.Broken(rule, text));
         return default;
     }
 
@@ -180,7 +183,7 @@ internal struct JsonFields(FieldNames names, InputErrors errors)
             return json.GetBoolean();
         }
 
-        Refuse(field, $"This is true or false, not {StrictJson.KindOf(in json)}.");
+        Refuse(field, $"The value must be true or false, not {StrictJson.KindOf(in json)}.");
         json.Skip();
         return false;
     }
@@ -193,7 +196,8 @@ internal struct JsonFields(FieldNames names, InputErrors errors)
             return whole;
         }
 
-        Refuse(field, json.TokenType == JsonTokenType.Number ? rule + "." : $"{rule}, not {StrictJson.KindOf(in json)}.");
+        var isNumber = json.TokenType == JsonTokenType.Number;
+        Refuse(field, isNumber ? FieldRules.Broken(rule, json.ValueSpan) : $"{rule}, not {StrictJson.KindOf(in json)}.");
         json.Skip();
         return null;
     }
@@ -211,7 +215,7 @@ internal struct JsonFields(FieldNames names, InputErrors errors)
         const int PostAt = 1;
         using var place = At(field);
         var inner = new JsonFields(PendingNames, errors);
-        if (!inner.Enter(ref json))
+        if (!inner.Enter(ref json, FieldRules.Pending))
         {
             return null;
         }
@@ -285,11 +289,11 @@ internal struct JsonFields(FieldNames names, InputErrors errors)
 
         if (!Ledger.TransactionId.TryParse(text, out var id))
         {
-            Refuse(field, FieldRules.TransactionId + ".");
+            Refuse(field, FieldRules.Broken(FieldRules.TransactionId, text));
         }
         else if (key is not null && id != key)
         {
-            Refuse(field, "The id and the header Idempotency-Key differ.");
+            Refuse(field, "The field 'id' and the header Idempotency-Key differ. Send only one of them, or the same value in both.");
         }
 
         return id;
@@ -301,7 +305,7 @@ internal struct JsonFields(FieldNames names, InputErrors errors)
         Require(field, FieldRules.AccountId);
         if (IsGood(field) && !AccountId.TryParse(text, out _))
         {
-            Refuse(field, FieldRules.AccountId + ".");
+            Refuse(field, FieldRules.Broken(FieldRules.AccountId, text));
         }
     }
 
@@ -322,8 +326,11 @@ internal struct JsonFields(FieldNames names, InputErrors errors)
             return true;
         }
 
-        using var place = errors.At(Encoding.UTF8.GetString(name));
-        errors.Add(field >= 0 ? "This field is there twice." : "Unknown field.");
+        var text = Encoding.UTF8.GetString(name);
+        using var place = errors.At(text);
+        errors.Add(field >= 0
+            ? $"Give the field '{text}' only once."
+            : $"Unknown field {InvalidText.Quote(text)}. This object takes {names}.");
         return false;
     }
 }

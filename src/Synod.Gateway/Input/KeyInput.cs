@@ -9,29 +9,29 @@ internal static class KeyInput
     /// <summary>The most changes of one import.</summary>
     public const int MaxChanges = 1_000;
 
-    private const string MayRule = "May is an array of permissions such as read or shop/write";
-    private const string ChangesRule = "Changes are an array of at most 1,000 objects";
-    private const string ChangeRule = "A change is created, revoked or forgotten";
-    private const string AuthorRule = "An author is 32 hex digits of 0-9 a-f";
-    private const string HashRule = "A hash is 64 hex digits of 0-9 a-f";
-    private const string TimeRule = "A time is written as in 2026-01-31T12:00:00Z";
+    private const string MayRule = "'may' must be an array of permissions, such as read or shop/write";
+    private const string ChangesRule = "The changes must be an array of at most 1,000 objects";
+    private const string ChangeRule = "A change must be created, revoked or forgotten";
+    private const string AuthorRule = "An author must be 32 lower-case hex digits";
+    private const string HashRule = "A hash must be 64 lower-case hex digits";
+    private const string TimeRule = "A time must be written like 2026-01-31T12:00:00Z";
 
     private static readonly FieldType<ValueList<Permission>> May =
         new(JsonSchemaType.Array, MayRule, ReadMay) { Items = FieldTypes.AnyText };
 
     private static readonly FieldType<int?> Rate =
-        FieldTypes.Whole(1, int.MaxValue, "A rate is a whole number of transactions per second, at least 1");
+        FieldTypes.Whole(1, int.MaxValue, "A rate must be a whole number of transactions per second, at least 1");
 
     private static readonly FieldType<Timestamp> Expiry =
         FieldTypes.Parsed<Timestamp>(FieldRules.TryParseTime, TimeRule) with { Format = Formats.Time };
 
     public static readonly FieldTable<Draft> Creation = new FieldTable<Draft>()
         .Required("may", May, (key, may) => key with { May = may },
-            "Its permissions: LEDGER/RIGHT:ACCOUNTS each, where LEDGER/ and :ACCOUNTS may be left out.")
+            "Its permissions, each LEDGER/RIGHT:ACCOUNTS. LEDGER/ and :ACCOUNTS are optional.")
         .Optional("rate", Rate, (key, rate) => key with { Rate = rate },
-            "The most transactions and other items that it may submit to one process in a second. It needs the key log.")
+            "The maximum items per second that it may submit to one process. It needs the key log.")
         .Optional("expiresAt", Expiry, (key, end) => key with { ExpiresAt = end },
-            "From when on it is refused with 401: a future time, in RFC 3339. It needs the key log and store format 6.");
+            "When it expires: a future time, in RFC 3339. It needs the key log and store format 6.");
 
     private static readonly FieldTable<KeyRecord> Change = new FieldTable<KeyRecord>("A change of a key, as a backup has it.")
         .Optional("may", May, (key, may) => key with { May = may }, "Its permissions. Required for a creation with a name.")
@@ -69,8 +69,8 @@ internal static class KeyInput
         {
             fields.Refuse(
                 "changes",
-                $"The changes of {wrong.Key} are no key's history: created, revoked and forgotten come in this order, each at most once "
-                + "and under one name. A valid key has a name, and a forgotten one has none.");
+                $"The changes of {wrong.Key} are not the history of one key. They must be created, revoked and forgotten, in this order, "
+                + "each at most once and under one name. A valid key has a name, and a forgotten one has none.");
         }
 
         return records;
@@ -99,7 +99,7 @@ internal static class KeyInput
         }
         else if (fields.Has("may") || fields.Has("hash") || fields.Has("rate") || fields.Has("expiresAt"))
         {
-            errors.Add("Only a creation has may, hash, rate and expiresAt.");
+            errors.Add("Only a change of the kind 'created' can have may, hash, rate and expiresAt.");
         }
 
         return record;
@@ -110,7 +110,7 @@ internal static class KeyInput
         Permission[] may = [.. fields.Items(ref json, field, int.MaxValue, MayRule, ReadPermission).OfType<Permission>()];
         if (may.Length == 0 && fields.IsGood(field))
         {
-            fields.Refuse(field, "A key permits something.");
+            fields.Refuse(field, "Give the key at least one permission.");
         }
 
         return new(may);

@@ -8,33 +8,33 @@ namespace Synod.Gateway;
 /// <summary>Reads the JSON bodies of requests about ledgers (docs/reference/api/ledgers.md).</summary>
 internal static class LedgerInput
 {
-    private const string ListRule = "A member list is a text that begins with 'synod members 1' or 'synod members 2'";
-    private const string TrustRule = "A key history is the text of a file of trusted keys";
-    private const string MemberRule = "A member's name is 1 to 32 of a-z 0-9 -";
+    private const string ListRule = "A member list must be a text that begins with 'synod members 1' or 'synod members 2'";
+    private const string TrustRule = "A key history must be the text of a file of trusted keys";
+    private const string MemberRule = "A member name must have 1 to 32 characters (a-z 0-9 -)";
 
     private static readonly FieldType<MemberList?> Members = new(JsonSchemaType.String, ListRule, ReadMembers);
     private static readonly FieldType<string?> Zone = FieldTypes.Parsed<string?>(LedgerCalendar.TryFindName, FieldRules.TimeZone);
 
     public static readonly FieldTable<Draft> Creation = new FieldTable<Draft>("How to create a ledger.")
         .Optional("shards", FieldTypes.Whole(1, ShardKey.MaxShards, FieldRules.Shards), (ledger, count) => ledger with { Shards = count },
-            "How many shards it is split into, permanently; 1 if left out.")
+            "The number of shards, which cannot change. Default: 1.")
         .Optional("together", FieldTypes.Whole(1, 1, FieldRules.Together), (ledger, parts) => ledger with { Together = parts },
             "1 to keep accounts whose ids are the same up to the first colon on one shard, permanently.")
         .Optional("timeZone", Zone, (ledger, zone) => ledger with { Zone = zone },
-            "The time zone of its days and months, by its name in the IANA database; UTC if left out. It cannot change.")
+            "The IANA time zone of its days and months, which cannot change. Default: UTC.")
         .Optional("members", Members, (ledger, list) => ledger with { Members = list },
-            "To join a consortium: its member list, as text. It goes with 'as' and 'trust', and with no other field.")
+            "To join a consortium: its member list, as text. Only 'as' and 'trust' can go with it.")
         .Optional("as", FieldTypes.Text(Member.IsName, MemberRule), (ledger, member) => ledger with { As = member },
             "The member of that list whose key this server has.")
         .Optional("trust", FieldTypes.Text(TrustRule), (ledger, history) => ledger with { Trust = history },
             "To join under a later list than the first: the ledger's key history, as GET …/key/history gives it.");
 
     public static readonly FieldTable<ChangeMembers> NextMembers =
-        new FieldTable<ChangeMembers>("The member list that a consortium is to change to.")
+        new FieldTable<ChangeMembers>("A consortium's next member list.")
             .Required("members", Members, (change, list) => change with { Members = list?.ToString() },
                 "The list, as text. It keeps the 'ledger' line of the present one.")
             .Optional("afterStop", FieldTypes.Flag, (change, flag) => change with { IsAfterStop = flag },
-                "True if the ledger cannot decide any more. All keys must then be new, and a block can be lost. False if left out.");
+                "True if the ledger has stopped. All keys must then be new, and a block can be lost. Default: false.");
 
     public static readonly FieldTable<Timestamp> Closing = new FieldTable<Timestamp>("The date before which the books are to be closed.")
         .Required("before", FieldTypes.Date, (_, date) => date ?? default,
@@ -56,7 +56,8 @@ internal static class LedgerInput
             fields.Require("as", MemberRule);
             if (ledger != new CreateLedger(name, 1))
             {
-                fields.Refuse("members", "A consortium ledger has one shard, and its days are those of UTC.");
+                fields.Refuse(
+                    "members", "A consortium ledger always has one shard and the time zone UTC. Give only members, as and trust.");
             }
         }
 

@@ -112,7 +112,9 @@ internal sealed class ListCursor(LedgerName ledger, string list, Timeline? timel
         {
             var after = Write(positions);
             throw new ProblemException(
-                new Problem(ProblemType.HistoryLost, $"{e.Message} Undo its events after the cursor {after}, and go on from there.")
+                new Problem(
+                    ProblemType.HistoryLost,
+                    $"{e.Message} Undo the events that you handled after the cursor {after}, and continue from there.")
                 {
                     After = after,
                 });
@@ -124,7 +126,8 @@ internal sealed class ListCursor(LedgerName ledger, string list, Timeline? timel
 
     private bool IsOwn(Timeline its) => its == timeline.GetValueOrDefault()
         ? true
-        : throw new HistoryLostException($"The cursor is of {its}, and the ledger is in {timeline}. Begin with the first page.");
+        : throw new HistoryLostException(
+            $"The cursor belongs to {its}, and the ledger is now in {timeline}. Start again with the first page.");
 
     private string Encode(ReadOnlySpan<byte> place) =>
         timeline.GetValueOrDefault().Mark(Base64Url.EncodeToString([.. Check(place), .. place]));

@@ -7,7 +7,7 @@ namespace Synod.Gateway;
 internal static class ObjectInput
 {
     public const string PastOverdraftDescription =
-        "True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft.";
+        "True to post regardless of overdrafts. The account then cannot pay until it is back within its overdraft.";
 
     private static readonly FieldType<TransactionId> Id =
         FieldTypes.Parsed<TransactionId>(TransactionId.TryParse, FieldRules.TransactionId, Patterns.Id);
@@ -28,7 +28,7 @@ internal static class ObjectInput
         };
 
     private static readonly FieldType<(Metadata Set, List<string> Remove)> Pairs =
-        new(JsonSchemaType.Object, "It is an object of the pairs to set, with null for a key to remove", ReadPairs)
+        new(JsonSchemaType.Object, "The metadata must be an object of the pairs to set, with null for a key to remove", ReadPairs)
         {
             Items = new(JsonSchemaType.String | JsonSchemaType.Null),
         };
@@ -60,8 +60,8 @@ internal static class ObjectInput
             .Optional("metadata", FieldTypes.Metadata, (refund, pairs) => refund with { Metadata = pairs },
                 "The refund's own metadata: at most 64 pairs and 4,096 bytes.")
             .Optional("effectiveAt", FieldTypes.Date, (refund, date) => refund with { EffectiveAt = date }, EffectiveDates.Request)
-            .Optional("amounts", Amounts("to refund nothing, do nothing"), (refund, amounts) => refund with { Amounts = amounts },
-                "One amount for each transfer of the original, 0 allowed; without it, all that is left.")
+            .Optional("amounts", Amounts("give at least one amount to refund"), (refund, amounts) => refund with { Amounts = amounts },
+                "One amount for each transfer of the original, 0 allowed. Default: all that is left.")
             .Optional("pastOverdraft", FieldTypes.Flag, (refund, flag) => refund with { PastOverdraft = flag }, PastOverdraftDescription)
             .Optional("pending", Pending, (refund, terms) => refund with { Pending = terms },
                 "Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires.");
@@ -96,7 +96,7 @@ internal static class ObjectInput
 
         if (post.Total is { } total && (total.IsZero || fields.Has("amounts")))
         {
-            fields.Refuse("total", "A total is at least 1, and comes without amounts.");
+            fields.Refuse("total", "A total must be at least 1, and cannot be combined with amounts.");
         }
 
         table.RefuseMissing(ref fields);
@@ -179,11 +179,11 @@ internal static class ObjectInput
 
         if (count is 0 or > Transfer.MaxPerTransaction)
         {
-            errors.Add($"{FieldRules.Amounts}; this one has {count}.");
+            errors.Add($"{FieldRules.Amounts}. This array has {count}.");
         }
         else if (errors.Count == before && amounts.TrueForAll(a => a.IsZero))
         {
-            errors.Add($"At least one of the amounts is not zero; {nothing}.");
+            errors.Add($"All amounts are zero: {nothing}.");
         }
 
         return amounts;
@@ -199,7 +199,7 @@ internal static class ObjectInput
         }
         else if (StrictJson.TryGetText(ref json, errors, "This string", out var text) && !Amount.TryParse(text, out amount))
         {
-            errors.Add(FieldRules.Amount + ".");
+            errors.Add(FieldRules.Broken(FieldRules.Amount, text));
         }
 
         return amount;

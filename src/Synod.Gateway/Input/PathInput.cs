@@ -16,13 +16,13 @@ internal sealed class PathInput(HttpContext httpContext, InputErrors errors)
     public LedgerName Named { get; private set; }
 
     public LedgerName Ledger(string text) =>
-        Named = LedgerName.TryParse(text, out var name) ? name : Wrong<LedgerName>("ledger", FieldRules.LedgerName);
+        Named = LedgerName.TryParse(text, out var name) ? name : Wrong<LedgerName>("ledger", text, FieldRules.LedgerName);
 
     public AccountId Account(string text) =>
-        AccountId.TryParse(Decode(text), out var id) ? id : Wrong<AccountId>("id", FieldRules.AccountId);
+        AccountId.TryParse(Decode(text), out var id) ? id : Wrong<AccountId>("id", text, FieldRules.AccountId);
 
     public TransactionId Transaction(string text) =>
-        TransactionId.TryParse(Decode(text), out var id) ? id : Wrong<TransactionId>("id", FieldRules.TransactionId);
+        TransactionId.TryParse(Decode(text), out var id) ? id : Wrong<TransactionId>("id", text, FieldRules.TransactionId);
 
     public string Webhook(string text)
     {
@@ -46,23 +46,23 @@ internal sealed class PathInput(HttpContext httpContext, InputErrors errors)
 
     public int Shard(string text) => TryParseWhole(text, out var number) && number < ShardKey.MaxShards
         ? (int)number
-        : Wrong<int>("shard", "A shard's number is 0 to 255");
+        : Wrong<int>("shard", text, "A shard number must be 0 to 255");
 
     public ulong Height(string text) => TryParseWhole(text, out var height) && height > 0
         ? height
-        : Wrong<ulong>("height", "A height is a whole number from 1");
+        : Wrong<ulong>("height", text, "A height must be a whole number, 1 or more");
 
     public DateOnly Month(string text) =>
         DateOnly.TryParseExact(text, "yyyy-MM", CultureInfo.InvariantCulture, DateTimeStyles.None, out var month)
             ? month
-            : Wrong<DateOnly>("month", FieldRules.Month);
+            : Wrong<DateOnly>("month", text, FieldRules.Month);
 
-    public TilePath Tile(string? text) => TilePath.Parse(Decode(text ?? "")) ?? Wrong<TilePath>("tile", TilePath.Rule);
+    public TilePath Tile(string? text) => TilePath.Parse(Decode(text ?? "")) ?? Wrong<TilePath>("tile", text, TilePath.Rule);
 
     /// <summary>The timeline that the path names; the first if it names none.</summary>
     public Proofs.Timeline Timeline(string? text) => Proofs.Timeline.FromId(text) is var timeline && timeline.Id == text
         ? timeline
-        : Wrong<Proofs.Timeline>("timeline", "A timeline is 8 of 0-9 a-f, and not all 0");
+        : Wrong<Proofs.Timeline>("timeline", text, "A timeline must be 8 lower-case hex digits, and not all 0");
 
     /// <summary>Reads digits without leading zeros: every number has one name.</summary>
     public static bool TryParseWhole(string? text, out ulong number) =>
@@ -79,10 +79,10 @@ internal sealed class PathInput(HttpContext httpContext, InputErrors errors)
             : text.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
     }
 
-    private T Wrong<T>(string name, string rule)
+    private T Wrong<T>(string name, string? text, string rule)
         where T : struct
     {
-        errors.AddAt("path." + name, rule + ".");
+        errors.AddAt("path." + name, FieldRules.Broken(rule, text));
         return default;
     }
 }

@@ -25,7 +25,7 @@ internal sealed record QueryDoc(
         : name == Name;
 
     public static QueryDoc Accounts { get; } = new(
-        "id", "An account; as often as there are accounts to be read. The other parameters are for lists.", MaxTimes: ReadAccounts.MaxIds,
+        "id", "An account to read. Repeat it for several. The other parameters are for lists.", MaxTimes: ReadAccounts.MaxIds,
         Pattern: Patterns.Id);
 
     public static QueryDoc Prefix { get; } = new(
@@ -39,23 +39,23 @@ internal sealed record QueryDoc(
         "search", "Only accounts whose ids contain this, in upper or lower case.", Pattern: Patterns.Prefix);
 
     public static QueryDoc Text { get; } = new(
-        "text", "Only accounts whose id or a value of whose metadata contains this, in upper or lower case. Results have their metadata.");
+        "text", "Only accounts whose id or metadata values contain this, in upper or lower case. Results have their metadata.");
 
     public static QueryDoc AccountPair { get; } = new(
-        "metadata." + Key, "Only accounts whose metadata has this value for the key that is written in place of KEY.");
+        "metadata." + Key, "Only accounts whose metadata has this value under KEY.");
 
-    public static QueryDoc Asset { get; } = new("asset", "Only accounts that count this asset.", Pattern: Patterns.Asset);
+    public static QueryDoc Asset { get; } = new("asset", "Only accounts of this asset.", Pattern: Patterns.Asset);
 
     /// <summary>The filters of transactions.</summary>
     public static IReadOnlyList<QueryDoc> Transactions { get; } =
     [
-        new("id", "Only the transaction with this id, if there is one; as often as there are ids.", MaxTimes: TransactionFilter.MaxIds,
+        new("id", "Only the transaction with this id. Repeat it for several.", MaxTimes: TransactionFilter.MaxIds,
             Pattern: Patterns.Id),
-        new("search", "Only transactions whose id, reference or a value of whose metadata contains this, in upper or lower case."),
+        new("search", "Only transactions whose id, reference or metadata values contain this, in upper or lower case."),
         new("reference", "Only transactions with this reference."),
-        new("originalReference", "Only captures and refunds whose first transaction has this reference."),
-        new("metadata." + Key, "Only transactions whose metadata has this value for the key that is written in place of KEY."),
-        new("without", "Only transactions whose metadata lacks this key; as often as there are keys.", MaxTimes: Metadata.MaxPairs),
+        new("originalReference", "Only captures and refunds whose original transaction has this reference."),
+        new("metadata." + Key, "Only transactions whose metadata has this value under KEY."),
+        new("without", "Only transactions whose metadata lacks this key. Repeat it for several.", MaxTimes: Metadata.MaxPairs),
         new("account", "Only transactions that debit or credit this account.", Pattern: Patterns.Id),
         new("author", "Only transactions that were submitted by a key of this name, or by the author with this id."),
         new("status", "Only transactions with this status.", Choices: ["posted", "pending", "voided", "expired"]),
@@ -63,7 +63,7 @@ internal sealed record QueryDoc(
         new("asset", "Only transactions that move this asset.", Pattern: Patterns.Asset),
         new("minAmount", "Only transactions with a transfer of at least this, in minor units.", Pattern: Patterns.Amount),
         new("maxAmount", "Only transactions with a transfer of at most this, in minor units.", Pattern: Patterns.Amount),
-        new("sum", "With asset: only transactions whose accounts' net debits above zero add up to this.", Pattern: Patterns.Amount),
+        new("sum", "With asset: only transactions whose accounts' positive net debits add up to this.", Pattern: Patterns.Amount),
     ];
 
     public static QueryDoc Consistency { get; } = new(
@@ -73,8 +73,8 @@ internal sealed record QueryDoc(
         "strong", ["strong", "local"]);
 
     public static QueryDoc At { get; } = new(
-        "at", "A height (after that block of the account's shard) or an RFC 3339 time (after the newest block that is not later). "
-            + "The answer is final: a block or a time that has not come yet is refused.");
+        "at", "A block height of the account's shard, or an RFC 3339 time: the state after that block, or at that time. "
+            + "The result is final, so a future block or time is refused.");
 
     public static QueryDoc EffectiveBefore { get; } = new(
         "effectiveBefore",
@@ -97,19 +97,19 @@ internal sealed record QueryDoc(
         "known", "With effectiveBefore: the value of known from an earlier response, to repeat it regardless of later postings.");
 
     public static QueryDoc AtTime { get; } = new(
-        "at", "An RFC 3339 time: after the newest blocks that are not later.", Format: Formats.Time);
+        "at", "An RFC 3339 time: the state at that time.", Format: Formats.Time);
 
     public static QueryDoc Group { get; } = new(
         "group", "Group by this many leading parts of the ids, which colons separate; or by account, for a trial balance.",
         Choices: [WireNames.EachAccount], Max: SumAccounts.MaxParts);
 
     public static QueryDoc Under { get; } = new(
-        "under", "One sum of the accounts whose ids begin with this; the longest that fits counts. group is for the other accounts.",
+        "under", "One sum for the accounts with this prefix. The longest matching prefix wins. group applies to the other accounts.",
         MaxTimes: SumAccounts.MaxUnder, Pattern: Patterns.Id);
 
-    public static QueryDoc JournalLimit { get; } = new("limit", "The most transactions of the page.", "100", Max: ReadStatement.MaxLimit);
+    public static QueryDoc JournalLimit { get; } = new("limit", "The page size.", "100", Max: ReadStatement.MaxLimit);
 
-    public static QueryDoc Limit { get; } = new("limit", "The most lines of the page.", "100", Max: ReadStatement.MaxLimit);
+    public static QueryDoc Limit { get; } = new("limit", "The page size.", "100", Max: ReadStatement.MaxLimit);
 
     public static QueryDoc From { get; } = new(
         "from", "The index of the entry with which the last statement ended, or that of a balance that was proved. "
@@ -130,11 +130,11 @@ internal sealed record QueryDoc(
     public static QueryDoc Cursor { get; } = new("cursor", "The value of next from the previous page.");
 
     public static QueryDoc AfterEvent { get; } = new(
-        "after", "The cursor of an event, to continue after it; now for future events; start, the default, for all. "
-            + "The header Last-Event-ID stands for it where a stream was cut off.");
+        "after", "The cursor of the event to continue after; now for future events; start (default) for all. "
+            + "The header Last-Event-ID overrides it when a stream reconnects.");
 
     public static QueryDoc Kind { get; } = new(
-        "kind", "Only events of this kind; as often as there are kinds. Without it, all but metadata-changed.",
+        "kind", "Only events of this kind. Repeat it for several. Default: all but metadata-changed.",
         Choices: [.. WireNames.EventNames.Select(known => known.Name)],
         MaxTimes: WireNames.EventNames.Count);
 
@@ -143,11 +143,12 @@ internal sealed record QueryDoc(
         "false", ["true", "false"]);
 
     public static QueryDoc Crosses { get; } = new(
-        "crosses", "Only events that take the balance of an account with the prefix below this, in minor units, or back. Implies balances.",
+        "crosses",
+        "Only events in which the balance of an account with the prefix crosses this threshold, in minor units. Implies balances.",
         Pattern: Patterns.Signed);
 
     public static QueryDoc Wait { get; } = new(
-        "wait", "How many seconds to wait for the first event. A stream has no end, and waits by itself.", "15", Max: 60, Min: 0);
+        "wait", "How many seconds to wait for the first event. A stream waits indefinitely.", "15", Max: 60, Min: 0);
 
     public static QueryDoc Deleted { get; } = new("deleted", "true: also the ledgers that were purged.", "false", ["true", "false"]);
 
@@ -156,7 +157,7 @@ internal sealed record QueryDoc(
         Choices: [.. ListLedgers.AllStates.Select(WireNames.Of)], MaxTimes: ListLedgers.AllStates.Length);
 
     public static QueryDoc LedgerLimit { get; } = new(
-        "limit", "The most ledgers of the page. Without it, all are listed.", Max: ReadStatement.MaxLimit);
+        "limit", "The page size. Without it, all ledgers are listed.", Max: ReadStatement.MaxLimit);
 
     public static QueryDoc Witnessed { get; } = new(
         "witnessed", "true: every part has the cosignatures of a quorum of witnesses. It waits for them, 15 seconds at most.", "false",

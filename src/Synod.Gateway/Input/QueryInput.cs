@@ -9,7 +9,8 @@ internal sealed class QueryInput
 {
     private const int DefaultLimit = 100;
     private const string MetadataPrefix = "metadata.";
-    private const string CursorRule = "A cursor is the value of next from the previous page, with the same ledger and the same filters";
+    private const string CursorRule =
+        "A cursor must be the value of 'next' from the previous page, with the same ledger and the same filters";
 
     private readonly IQueryCollection _query;
     private readonly InputErrors _errors;
@@ -25,13 +26,12 @@ internal sealed class QueryInput
         {
             if (known.FirstOrDefault(doc => doc.Is(name)) is not { } doc)
             {
-                errors.AddAt("query", known.Count == 0
-                    ? "This request has no query."
-                    : $"Only {string.Join(", ", known.Select(d => d.Name))} may stand in the query.");
+                var names = known.Count == 0 ? "none" : string.Join(", ", known.Select(d => d.Name));
+                errors.AddAt("query", $"Unknown query parameter {InvalidText.Quote(name)}. This route takes {names}.");
             }
             else if (values.Count > 1 && doc.MaxTimes is null)
             {
-                errors.AddAt("query." + name, "This is there more than once.");
+                errors.AddAt("query." + name, $"Give the query parameter {InvalidText.Quote(name)} only once.");
             }
         }
     }
@@ -40,7 +40,7 @@ internal sealed class QueryInput
     public bool IsFollower { get; init; }
 
     /// <summary>True if the query asks for a list of accounts, and not for some by their ids.</summary>
-    public bool ListsAccounts => _query.Count > 0 && !_query.Keys.Any(name => name is "id" or "effectiveBefore" or "known");
+    public bool ListsAccounts => !_query.Keys.Any(name => name is "id" or "effectiveBefore" or "known");
 
     public ReadConsistency Consistency() => One("consistency") switch
     {
@@ -48,7 +48,7 @@ internal sealed class QueryInput
         "strong" when IsFollower => throw Shard.OnlyFollows,
         null or "strong" => ReadConsistency.Strong,
         "local" => ReadConsistency.Local,
-        _ => Wrong<ReadConsistency>("consistency", "The consistency is strong or local"),
+        _ => Wrong<ReadConsistency>("consistency", "'consistency' must be strong or local"),
     };
 
     public ReceiptOf ReceiptOf() => One("of") switch
@@ -56,7 +56,7 @@ internal sealed class QueryInput
         null or "latest" => Runtime.ReceiptOf.Latest,
         "creation" => Runtime.ReceiptOf.Creation,
         "metadata" => Runtime.ReceiptOf.Metadata,
-        _ => Wrong<ReceiptOf>("of", "A receipt is of latest, creation or metadata"),
+        _ => Wrong<ReceiptOf>("of", "'of' must be latest, creation or metadata"),
     };
 
     public bool IsWitnessed() => Flag(QueryDoc.Witnessed.Name) ?? false;
@@ -71,18 +71,19 @@ internal sealed class QueryInput
 
         LedgerState StateOf(string? text) => Array.FindAll(ListLedgers.AllStates, state => WireNames.Of(state) == text) is [var found]
             ? found
-            : Wrong<LedgerState>(QueryDoc.States.Name, $"A state is one of {string.Join(", ", QueryDoc.States.Choices!)}");
+            : Wrong<LedgerState>(QueryDoc.States.Name, $"A state must be one of {string.Join(", ", QueryDoc.States.Choices!)}");
     }
 
     /// <summary>The name after which a page of ledgers begins, and its size.</summary>
     public (LedgerName? After, int Limit) LedgerPage() => (
-        Read<LedgerName>("cursor", LedgerName.TryParse, "A cursor is the value of next from the previous page"), Limit(Array.MaxLength));
+        Read<LedgerName>(
+            "cursor", LedgerName.TryParse, "A cursor must be the value of 'next' from the previous page"), Limit(Array.MaxLength));
 
     /// <summary>The entry with which a proven statement begins; 0 for the account's opening.</summary>
-    public ulong From() => Read<ulong>("from", PathInput.TryParseWhole, "This is the index of an entry") ?? 0;
+    public ulong From() => Read<ulong>("from", PathInput.TryParseWhole, "'from' must be the index of an entry") ?? 0;
 
     /// <summary>A whole number; null if it is not there.</summary>
-    public ulong? Whole(string name) => Read<ulong>(name, PathInput.TryParseWhole, "This is a whole number");
+    public ulong? Whole(string name) => Read<ulong>(name, PathInput.TryParseWhole, "The value must be a whole number");
 
     /// <summary>The order of a list.</summary>
     /// <param name="orders">The orders that the list supports, from <see cref="ListOrders"/>.</param>
@@ -91,9 +92,9 @@ internal sealed class QueryInput
     {
         null => hasDates ? ListOrders.NewestDateFirst : ListOrders.NewestFirst,
         not ListOrders.NewestDateFirst when hasDates =>
-            Wrong<string>("order", "With effective dates the order is effective") ?? ListOrders.NewestDateFirst,
+            Wrong<string>("order", "With a filter by effective dates, the order must be 'effective'") ?? ListOrders.NewestDateFirst,
         { } text when orders.Contains(text) => text,
-        _ => Wrong<string>("order", $"The order is {string.Join(" or ", orders)}") ?? ListOrders.NewestFirst,
+        _ => Wrong<string>("order", $"The order must be {string.Join(" or ", orders)}") ?? ListOrders.NewestFirst,
     };
 
     /// <summary>True if the steps of a history are months, false for days.</summary>
@@ -101,7 +102,7 @@ internal sealed class QueryInput
     {
         null or "day" => false,
         "month" => true,
-        _ => Wrong<bool>("by", "A history is by day or by month"),
+        _ => Wrong<bool>("by", "'by' must be day or month"),
     };
 
     /// <summary>A parameter that is the name of a key; null if it is not there.</summary>
@@ -116,7 +117,7 @@ internal sealed class QueryInput
     {
         null => fallback,
         { } text when PathInput.TryParseWhole(text, out var limit) && limit is >= 1 and <= ReadStatement.MaxLimit => (int)limit,
-        _ => Wrong<int>("limit", $"A limit is a whole number from 1 to {ReadStatement.MaxLimit}"),
+        _ => Wrong<int>("limit", $"The limit must be a whole number from 1 to {ReadStatement.MaxLimit}"),
     };
 
     /// <summary>The past point as of which accounts are read; null for now.</summary>
@@ -125,7 +126,7 @@ internal sealed class QueryInput
         var (before, known) = (EffectiveBefore(dates), Known(ledger));
         if (before is null && known.Count > 0)
         {
-            _errors.AddAt("query.known", "This is for effectiveBefore.");
+            _errors.AddAt("query.known", "'known' also needs effectiveBefore.");
         }
 
         return before is { } date ? new Past(date, known) : null;
@@ -141,7 +142,7 @@ internal sealed class QueryInput
         {
             if ((One("effectiveFrom") ?? One("effectiveBefore")) is not null)
             {
-                _errors.AddAt("query.period", "This stands for effectiveFrom and effectiveBefore: give it or them, but not both.");
+                _errors.AddAt("query.period", "Give either a period, or effectiveFrom and effectiveBefore, but not both.");
             }
 
             return period;
@@ -150,7 +151,7 @@ internal sealed class QueryInput
         var range = new DateRange(Date("effectiveFrom", dates), EffectiveBefore(dates));
         if (range.From >= range.Before)
         {
-            _errors.AddAt("query.effectiveFrom", "This is not before effectiveBefore.");
+            _errors.AddAt("query.effectiveFrom", "effectiveFrom must be earlier than effectiveBefore.");
         }
 
         return range;
@@ -162,13 +163,15 @@ internal sealed class QueryInput
         var texts = _query["id"];
         if (texts.Count is 0 or > ReadAccounts.MaxIds)
         {
-            _errors.AddAt("query.id", $"There are 1 to {ReadAccounts.MaxIds} ids of accounts. Or list accounts by prefix, empty for all.");
+            _errors.AddAt(
+                "query.id",
+                $"Give between 1 and {ReadAccounts.MaxIds} account ids. To list accounts, leave out id, effectiveBefore and known.");
             return [];
         }
 
         if (_query.Keys.Any(name => name is "prefix" or "match" or "search" or "text" or "asset" or "limit" or "cursor" || IsPair(name)))
         {
-            _errors.AddAt("query.id", "Accounts are read by their ids, or listed by the other parameters, but not both.");
+            _errors.AddAt("query.id", "Give either account ids or the filters of a list, not both.");
         }
 
         return [.. texts.Select(text =>
@@ -176,7 +179,7 @@ internal sealed class QueryInput
     }
 
     /// <summary>The time that is asked about; null for now.</summary>
-    public Timestamp? Time(string name) => ReadTime(name, FieldRules.TryParseTime, "This is an RFC 3339 time like 2026-01-31T12:00:00Z");
+    public Timestamp? Time(string name) => ReadTime(name, FieldRules.TryParseTime, "A time must be in RFC 3339, like 2026-01-31T12:00:00Z");
 
     public AsOf? At()
     {
@@ -195,7 +198,7 @@ internal sealed class QueryInput
             return new AsOf(null, time);
         }
 
-        _errors.AddAt("query.at", "This is a height from 1, or an RFC 3339 time like 2026-01-31T12:00:00Z.");
+        _errors.AddAt("query.at", "'at' must be a block height of 1 or more, or an RFC 3339 time like 2026-01-31T12:00:00Z.");
         return null;
     }
 
@@ -205,7 +208,8 @@ internal sealed class QueryInput
         var prefix = One("prefix") ?? "";
         return prefix.Length == 0 || AccountId.TryParse(prefix, out _)
             ? prefix
-            : Wrong<string>("prefix", "A prefix is the beginning of an account id, up to 128 of A-Z a-z 0-9 : _ - . /") ?? "";
+            : Wrong<string>(
+                "prefix", "A prefix must be the beginning of an account id, up to 128 characters (A-Z a-z 0-9 : _ - . /)") ?? "";
     }
 
     /// <summary>The pattern that the ids of accounts fit; null for any.</summary>
@@ -265,7 +269,7 @@ internal sealed class QueryInput
         };
         if (filter.At is not null && range != default)
         {
-            _errors.AddAt("query.at", "Ask by time of recording or by effective date, but not both.");
+            _errors.AddAt("query.at", "Give either a recording time ('at') or an effective date, not both.");
         }
 
         return filter;
@@ -295,12 +299,12 @@ internal sealed class QueryInput
         };
         if (filter.MinAmount > filter.MaxAmount)
         {
-            _errors.AddAt("query.minAmount", "This is more than maxAmount.");
+            _errors.AddAt("query.minAmount", "The minimum amount must not be above the maximum amount.");
         }
 
         if (filter is { Sum: not null, Asset: null })
         {
-            _errors.AddAt("query.sum", "A sum needs an asset.");
+            _errors.AddAt("query.sum", "A filter by sum also needs an asset.");
         }
 
         return filter;
@@ -325,7 +329,7 @@ internal sealed class QueryInput
             var kind = WireNames.EventKindOf(text);
             kinds |= kind != EventKinds.None
                 ? kind
-                : Wrong<EventKinds>("kind", $"A kind is one of {string.Join(", ", WireNames.EventNames.Select(known => known.Name))}");
+                : Wrong<EventKinds>("kind", $"A kind must be one of {string.Join(", ", WireNames.EventNames.Select(known => known.Name))}");
         }
 
         return kinds == EventKinds.None ? EventKinds.All : kinds;
@@ -348,7 +352,7 @@ internal sealed class QueryInput
             return ListCursor.PositionsOf(place);
         }
 
-        _errors.AddAt(path, "This is the cursor of an event of this ledger, start, or now.");
+        _errors.AddAt(path, "Give the cursor of an event of this ledger, 'start' or 'now'.");
         return [];
     }
 
@@ -357,7 +361,7 @@ internal sealed class QueryInput
     {
         null => TimeSpan.FromSeconds(15),
         { } text when PathInput.TryParseWhole(text, out var seconds) && seconds <= 60 => TimeSpan.FromSeconds(seconds),
-        _ => Wrong<TimeSpan>("wait", "This is a whole number of seconds from 0 to 60"),
+        _ => Wrong<TimeSpan>("wait", "'wait' must be a whole number of seconds from 0 to 60"),
     };
 
     private Proofs.Timeline TimelineOf(LedgerName ledger) => _http.RequestServices.GetRequiredService<ILedgerService>().TimelineOf(ledger);
@@ -374,12 +378,12 @@ internal sealed class QueryInput
             return known;
         }
 
-        _errors.AddAt("query.known", "This is the value of known from an earlier answer about this ledger.");
+        _errors.AddAt("query.known", "Pass the value of 'known' from an earlier response about this ledger.");
         return [];
     }
 
     private Timestamp? Date(string name, LedgerDates dates) => ReadTime(
-        name, dates.TryParse, "This is an RFC 3339 time like 2026-02-01T00:00:00Z, or 2026-02-01, 2026-02, 2026-Q1 or 2026, from 1970 on");
+        name, dates.TryParse, "A date must be from 1970 on, like 2026-02-01T00:00:00Z (RFC 3339), 2026-02-01, 2026-02, 2026-Q1 or 2026");
 
     private Timestamp? ReadTime(string name, TextParser<Timestamp> parser, string rule) =>
         One(name) is not { } text ? null : parser(WithPlus(text), out var time) ? time : Wrong<Timestamp>(name, rule);
@@ -392,7 +396,7 @@ internal sealed class QueryInput
         null => 0,
         WireNames.EachAccount => SumAccounts.MaxParts,
         { } text when PathInput.TryParseWhole(text, out var parts) && parts is >= 1 and <= SumAccounts.MaxParts => (int)parts,
-        _ => Wrong<int>("group", $"A group is {WireNames.EachAccount}, or made of 1 to {SumAccounts.MaxParts} parts of the ids"),
+        _ => Wrong<int>("group", $"'group' must be {WireNames.EachAccount}, or a number of id parts from 1 to {SumAccounts.MaxParts}"),
     };
 
     private ValueList<string>? Under() => _query["under"] switch
@@ -420,7 +424,7 @@ internal sealed class QueryInput
     {
         null => default,
         { Length: > 0 } text when Ledger.Reference.TryParse(text, out var reference) => reference,
-        _ => Wrong<Reference>(name, FieldRules.Reference + ", and here not empty"),
+        _ => Wrong<Reference>(name, FieldRules.Reference + ", and not empty"),
     };
 
     private bool? Flag(string name) => One(name) switch
@@ -428,7 +432,7 @@ internal sealed class QueryInput
         null => null,
         "true" => true,
         "false" => false,
-        _ => Wrong<bool?>(name, "This is true or false"),
+        _ => Wrong<bool?>(name, "The value must be true or false"),
     };
 
     private static bool IsPair(string name) => name.StartsWith(MetadataPrefix, StringComparison.Ordinal);
@@ -471,13 +475,13 @@ internal sealed class QueryInput
         "pending" => TransactionStatus.Pending,
         "voided" => TransactionStatus.Voided,
         "expired" => TransactionStatus.Expired,
-        _ => Wrong<TransactionStatus>("status", "A status is posted, pending, voided or expired"),
+        _ => Wrong<TransactionStatus>("status", "A status must be posted, pending, voided or expired"),
     };
 
     private AccountId? Account() => Read<AccountId>("account", AccountId.TryParse, FieldRules.AccountId);
 
     private Amount? Amount(string name) => Read<Amount>(
-        name, Ledger.Amount.TryParse, "An amount is digits, minor units up to 2^128 - 1 without sign, point or leading zeros");
+        name, Ledger.Amount.TryParse, "An amount must be in minor units (2500 for 25.00, no sign or leading zeros, below 2^128)");
 
     private string? One(string name) => _query.TryGetValue(name, out var values) && values.Count > 0 ? values[0] ?? "" : null;
 
@@ -487,7 +491,7 @@ internal sealed class QueryInput
 
     private T? Wrong<T>(string name, string rule)
     {
-        _errors.AddAt("query." + name, rule + ".");
+        _errors.AddAt("query." + name, _query[name] is [var text] ? FieldRules.Broken(rule, text) : rule + ".");
         return default;
     }
 }

@@ -5,7 +5,7 @@ using System.Text.Json;
 namespace Synod.Gateway;
 
 // These records only describe, for OpenAPI, the objects that are read without a field table.
-[Description("A transaction to submit: its transfers happen all or not at all. Repeating the request is harmless.")]
+[Description("A transaction to submit: all of its transfers happen, or none. Repeating the request is harmless.")]
 internal sealed record TransactionRequestBody
 {
     [RegularExpression(Patterns.Id), Description("The transaction's id. Required unless the Idempotency-Key header has it.")]
@@ -23,27 +23,29 @@ internal sealed record TransactionRequestBody
     [MaxLength(Ledger.Reference.MaxBytes), Description("The client's own reference. It is stored as plain text, and cannot be erased.")]
     public string? Reference { get; init; }
 
-    [DataType(Formats.LedgerTime), Description(EffectiveDates.Request + " Not for a reservation.")]
+    [DataType(Formats.LedgerTime), Description(EffectiveDates.Request + " Not for a pending transaction.")]
     public string? EffectiveAt { get; init; }
 
     [Description(ObjectInput.PastOverdraftDescription)]
     public bool? PastOverdraft { get; init; }
 
     [RegularExpression(Patterns.Amount)]
-    [Description("For two or more transfers without amounts: each but the last takes its debited account's available amount, up to this.")]
+    [Description(
+        "For two or more transfers without amounts: they take their debited accounts' available amounts in order, and the last takes the "
+        + "rest.")]
     public string? Total { get; init; }
 
-    [MinLength(1), MaxLength(Bound.MaxPerTransaction), Description("The ranges in which it has to leave some of its accounts.")]
+    [MinLength(1), MaxLength(Bound.MaxPerTransaction), Description("Ranges that some of its accounts must be in afterwards.")]
     public IReadOnlyList<BoundRequestBody>? Bounds { get; init; }
 }
 
 [Description("An amount to move from one account to another of the same asset.")]
 internal sealed record TransferRequestBody
 {
-    [RegularExpression(Patterns.Id), Description("The account that is debited.")]
+    [RegularExpression(Patterns.Id), Description("The account to debit.")]
     public required string Debit { get; init; }
 
-    [RegularExpression(Patterns.Id), Description("The account that is credited; another one.")]
+    [RegularExpression(Patterns.Id), Description("The account to credit. It must differ from the debited account.")]
     public required string Credit { get; init; }
 
     [Description("Minor units, at least 1; or a formula: a share of an account's free balance. Left out only with a total.")]
@@ -63,21 +65,21 @@ internal sealed record BoundRequestBody
     [RegularExpression(Patterns.Amount), Description("The least available amount.")]
     public string? AtLeast { get; init; }
 
-    [RegularExpression(Patterns.Amount), Description("The highest balance, with all reserved and held amounts that would raise it.")]
+    [RegularExpression(Patterns.Amount), Description("The highest balance, including pending amounts that would raise it.")]
     public string? AtMost { get; init; }
 }
 
 internal sealed record PendingRequestBody
 {
-    [Range(1, PendingTerms.MaxTimeoutSeconds), Description("Seconds of block time until it expires; without it, never.")]
+    [Range(1, PendingTerms.MaxTimeoutSeconds), Description("Seconds until it expires. Default: never.")]
     public long? Timeout { get; init; }
 
-    [DataType(Formats.LedgerTime), Description("When it is posted by itself: RFC 3339, or a day of the ledger. Not with a timeout.")]
+    [DataType(Formats.LedgerTime), Description("When it is posted automatically: RFC 3339, or a day of the ledger. Not with a timeout.")]
     public string? PostAt { get; init; }
 }
 
 internal sealed record PendingRefundRequestBody
 {
-    [Range(1, PendingTerms.MaxTimeoutSeconds), Description("Seconds of block time until it expires; without it, never.")]
+    [Range(1, PendingTerms.MaxTimeoutSeconds), Description("Seconds until it expires. Default: never.")]
     public long? Timeout { get; init; }
 }

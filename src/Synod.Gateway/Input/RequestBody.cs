@@ -202,7 +202,7 @@ internal sealed class RequestBody : IDisposable
     }
 
     private static Problem TooLarge(BodyLimits limits) => new(
-        ProblemType.TooLarge, $"A body has at most {limits.MaxBytes} bytes. Send the items in several requests.");
+        ProblemType.TooLarge, $"The body is larger than the limit of {limits.MaxBytes} bytes. Send the items in several requests.");
 }
 
 /// <summary>

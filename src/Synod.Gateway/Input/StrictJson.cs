@@ -28,7 +28,7 @@ internal static class StrictJson
         // The reader validates only the strings that are read, so all bytes are validated here first.
         if (!Utf8.IsValid(bytes))
         {
-            errors.Add("This is not JSON: it is not well-formed UTF-8.");
+            errors.Add("Invalid JSON: the text is not well-formed UTF-8.");
             return default;
         }
 
@@ -44,7 +44,7 @@ internal static class StrictJson
         catch (JsonException e)
         {
             errors.Forget(before);
-            errors.Add($"This is not JSON, from line {e.LineNumber + 1}, byte {e.BytePositionInLine + 1} on: {Reason(e)}");
+            errors.Add($"Invalid JSON at line {e.LineNumber + 1}, byte {e.BytePositionInLine + 1}: {Reason(e)}");
             return default;
         }
     }

@@ -25,14 +25,14 @@ internal static class Submission
     {
         if (count == 0)
         {
-            throw Malformed("There is no item in the body; at least one is wanted.");
+            throw Malformed("The body has no items. Send at least one.");
         }
 
         var most = areTogether ? Math.Min(options.MaxItems, BatchSyntax.MaxItemsTogether) : options.MaxItems;
         if (count > most)
         {
             throw new ProblemException(new Problem(
-                ProblemType.TooLarge, $"A request has at most {most} items. Send them in several requests."));
+                ProblemType.TooLarge, $"A request can have at most {most} items. Send them in several requests."));
         }
     }
 
@@ -57,7 +57,7 @@ internal sealed record Submission<T>(SubmissionShape Shape, IReadOnlyList<T> Com
     /// <exception cref="ProblemException">The body, or the only object in it, is malformed, or there are too many items.</exception>
     public static Submission<T> Read(RequestBody body, GatewayOptions options, ItemReader<T> reader) => body.Format switch
     {
-        BodyFormat.None => throw Submission.Malformed("The body is empty. One object, an array of them, or NDJSON is wanted."),
+        BodyFormat.None => throw Submission.Malformed("The body is empty. Send one object, an array of objects, or NDJSON."),
         BodyFormat.Lines => ReadLines(body.Bytes, options, reader),
         BodyFormat.Bulk => new Submission<T>(SubmissionShape.Bulk, reader.ReadBulk(body.Raw, options), []),
         _ => ReadValue(body.Bytes.Span, options, reader),

@@ -161,7 +161,7 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
 
         if (_formulas.Count > 0 && (isPending || fields.Has(Total)))
         {
-            fields.Refuse(Transfers, isPending ? CommandSyntax.ComputedReservation : "With a total, transfers have no formulas.");
+            fields.Refuse(Transfers, isPending ? CommandSyntax.ComputedReservation : "A transaction with a total cannot have formulas.");
         }
 
         if (_expiries is [var grant, ..] && (isPending || fields.Has(Total)))
@@ -221,7 +221,7 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
 
         if (count is 0 or > Transfer.MaxPerTransaction)
         {
-            errors.Add($"{FieldRules.Transfers}; this one has {count}.");
+            errors.Add($"{FieldRules.Transfers}. This array has {count}.");
         }
     }
 
@@ -306,7 +306,7 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
 
         if (!isComputed && fields.IsGood(Amount) && (!Ledger.Amount.TryParse(digits, out var amount) || amount.IsZero))
         {
-            fields.Refuse(Amount, (digits.SequenceEqual("0"u8) ? FieldRules.NoAmount : FieldRules.Amount) + ".");
+            fields.Refuse(Amount, digits.SequenceEqual("0"u8) ? FieldRules.NoAmount + "." : FieldRules.Broken(FieldRules.Amount, digits));
         }
     }
 

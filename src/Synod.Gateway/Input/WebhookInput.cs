@@ -7,16 +7,17 @@ namespace Synod.Gateway;
 /// <summary>Reads the JSON bodies of requests about webhooks (docs/guides/webhooks.md).</summary>
 internal static class WebhookInput
 {
-    private const string After = "After is the cursor of an event of this ledger, or start";
-    private static readonly string Kinds = $"Kinds is an array of {string.Join(", ", WireNames.EventNames.Select(known => known.Name))}";
-    private static readonly FieldType<string?> Url = FieldTypes.Text(text => text.Length > 0, "An address is a string");
+    private const string After = "'after' must be the cursor of an event of this ledger, or 'start'";
+    private static readonly string Kinds =
+        $"The kinds must be an array of {string.Join(", ", WireNames.EventNames.Select(known => known.Name))}";
+    private static readonly FieldType<string?> Url = FieldTypes.Text(text => text.Length > 0, "The URL must be a string");
     private static readonly FieldType<string?> Prefix = FieldTypes.Text(
-        text => text.Length == 0 || AccountId.TryParse(text, out _), "A prefix is the beginning of an account id", Patterns.Prefix);
+        text => text.Length == 0 || AccountId.TryParse(text, out _), "A prefix must be the beginning of an account id", Patterns.Prefix);
 
     private static readonly FieldType<IReadOnlyList<ulong>?> Cursor = new(JsonSchemaType.String, After, (ref json, ref fields, at, body) =>
         fields.Read<IReadOnlyList<ulong>>(ref json, at, (text, out positions) => TryParse(text, body.Cursors!, out positions), After));
 
-    public static readonly FieldTable<Draft> Creation = new FieldTable<Draft>("A webhook that is to be created.")
+    public static readonly FieldTable<Draft> Creation = new FieldTable<Draft>("A webhook to create.")
         .Required("url", Url, (hook, url) => hook with { Url = url }, "Where events are posted; https.")
         .Optional("prefix", Prefix, (hook, prefix) => hook with { Prefix = prefix },
             "Only events about an account whose id begins with this.")
@@ -28,7 +29,7 @@ internal static class WebhookInput
             "True if events have the balances of their shard's accounts. Other shards then report theirs as synod.committed.")
         .Optional("crosses", FieldTypes.Parsed<BigInteger>(FieldRules.TryParseCrosses, FieldRules.Crosses, Patterns.Signed),
             (hook, limit) => hook with { Crosses = limit },
-            "Only events that take the balance of an account with the prefix below this, in minor units, or back. Implies balances.");
+            "Only events in which the balance of an account with the prefix crosses this threshold, in minor units. Implies balances.");
 
     public static readonly FieldTable<Draft> Change = new FieldTable<Draft>("A change of a webhook.")
         .Required("url", Url, (hook, url) => hook with { Url = url }, "Where events are posted from now on; https.");

@@ -40,7 +40,7 @@ internal sealed class WebhookTargets(
             && uri.UserInfo.Length == 0 && uri.Fragment.Length == 0;
         return isAddress
             ? null
-            : $"A webhook's address begins with https:// and has at most {Webhook.MaxUrlBytes} bytes, without a password.";
+            : $"A webhook's URL must begin with https://, have at most {Webhook.MaxUrlBytes} bytes, and contain no password.";
     }
 
     /// <summary>

@@ -68,8 +68,7 @@ internal static class WireNames
 internal static class EffectiveDates
 {
     public const string Request =
-        "The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, "
-        + "when it is recorded.";
+        "The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now.";
 
     /// <summary>The date of a transaction; null if nothing is posted.</summary>
     public static Timestamp? Find(TransactionView view) => Find(view.Creation) ?? Find(view.Resolution);

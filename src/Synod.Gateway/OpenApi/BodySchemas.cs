@@ -81,7 +81,7 @@ internal static class BodySchemas
             ["share"] = OptionalText(
                 "^[1-9][0-9]{0,19}(/[1-9][0-9]{0,19})?$", "The multiple of the account's free balance, rounded down; 1 if left out."),
             ["of"] = OptionalText(Patterns.Id, "The account; the debited one if left out."),
-            ["atMost"] = OptionalText(Patterns.Amount, "The most, in minor units."),
+            ["atMost"] = OptionalText(Patterns.Amount, "The maximum, in minor units."),
         },
     };
 }

@@ -84,7 +84,7 @@ internal static class GatewayDocument
         },
         Responses = new()
         {
-            ["2XX"] = new OpenApiResponse { Description = "The event is taken." },
+            ["2XX"] = new OpenApiResponse { Description = "The event is accepted." },
             ["410"] = new OpenApiResponse { Description = "The webhook is dead until it is replayed." },
             ["default"] = new OpenApiResponse { Description = "The event is sent again, and not before Retry-After." },
         },

@@ -11,7 +11,7 @@ internal static class HeaderDocs
         (bool Applies, string Name, string Description)[] ofRequest =
         [
             (doc.TakesKey, HeaderInput.IdempotencyKey,
-                "The id, in place of the body's, bare or in quotes. If both are there they are equal."),
+                "The transaction id, with or without quotes. If the body has an id too, they must be equal."),
             (doc.HasETag, "If-None-Match", "The ETag of an earlier response."),
             (doc.OtherType == MediaTypeNames.Text.EventStream, "Last-Event-ID", "The cursor of an event, in place of after."),
         ];
@@ -38,7 +38,7 @@ internal static class HeaderDocs
         (status is "201", "Location", "Where it can be read."),
         (status is "401", "WWW-Authenticate", "The scheme: Bearer."),
         (status is "415", "Accept-Encoding", "identity, if the body was compressed."),
-        (status is "429" or "503", "Retry-After", "Seconds after which to ask again, where waiting helps."),
+        (status is "429" or "503", "Retry-After", "Seconds to wait before a retry."),
     ];
 
     private static OpenApiSchema Text() => new() { Type = JsonSchemaType.String };

@@ -26,7 +26,7 @@ internal static class OperationTransformer
 
         if (doc.HasETag)
         {
-            operation.Responses!["304"] = new OpenApiResponse { Description = "If-None-Match names the block that would be read." };
+            operation.Responses!["304"] = new OpenApiResponse { Description = "Nothing has changed since the ETag in If-None-Match." };
         }
 
         await AddProblemsAsync(operation, doc, context, cancellationToken);

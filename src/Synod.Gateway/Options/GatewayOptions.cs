@@ -84,12 +84,12 @@ public sealed record GatewayOptions
         ];
         foreach (var (name, value, least) in limits.Where(limit => limit.Value < limit.Least))
         {
-            yield return $"{name} is at least {least}, not {value}.";
+            yield return $"{name} must be at least {least}, not {value}.";
         }
 
         if (BodyTimeout <= TimeSpan.Zero)
         {
-            yield return $"{nameof(BodyTimeout)} is more than 0, not {BodyTimeout}.";
+            yield return $"{nameof(BodyTimeout)} must be more than 0, not {BodyTimeout}.";
         }
     }
 

@@ -15,14 +15,14 @@ public static class GatewayTelemetry
         "synod.gateway.requests", "{request}", "Requests that reached the ledger, by kind and outcome.");
 
     private static readonly Histogram<double> Durations = Meter.CreateHistogram(
-        "synod.gateway.request.duration", "s", "How long the ledger took, by kind and outcome.", tags: null,
+        "synod.gateway.request.duration", "s", "The ledger's response time, by kind and outcome.", tags: null,
         new InstrumentAdvice<double>
         {
             HistogramBucketBoundaries = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30],
         });
 
     private static readonly Counter<long> Problems = Meter.CreateCounter<long>(
-        "synod.gateway.problems", "{problem}", "Answers that were a problem, by type.");
+        "synod.gateway.problems", "{problem}", "Error responses, by problem type.");
 
     private static readonly UpDownCounter<long> Readers = Meter.CreateUpDownCounter<long>(
         "synod.gateway.readers", "{request}", "Requests that wait for events, blocks or witnesses.");

@@ -27,7 +27,7 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
             return;
         }
 
-        if (IsBare(httpContext.Response) && Outcomes.ProblemOfStatus(httpContext.Response.StatusCode) is { } problem)
+        if (IsBare(httpContext.Response) && Outcomes.ProblemOfStatus(httpContext.Response.StatusCode, httpContext.Request) is { } problem)
         {
             await new ProblemAnswer(problem).ExecuteAsync(httpContext);
         }

@@ -3,7 +3,9 @@ namespace Synod.Gateway;
 /// <summary>The problems of things that do not exist, in the same words over HTTP and in an application that embeds the ledger.</summary>
 internal static class Missing
 {
-    public static Problem Ledger(LedgerName ledger) => new(ProblemType.LedgerNotFound, $"There is no ledger '{ledger}'.");
+    public const string LedgerAdvice = " Check the name, or create the ledger first.";
+
+    public static Problem Ledger(LedgerName ledger) => new(ProblemType.LedgerNotFound, $"There is no ledger '{ledger}'.{LedgerAdvice}");
 
     public static Problem Account(LedgerName ledger, AccountId id, bool isPast = false) => new(
         ProblemType.AccountNotFound,

@@ -6,7 +6,8 @@ namespace Synod.Gateway;
 internal static class Outcomes
 {
     /// <summary>The problem of a refusal by the ledger's rules.</summary>
-    public static Problem ProblemOf(Refusal refusal) => new(TypeOf(refusal.Code), refusal.Detail) { Item = refusal.Item };
+    public static Problem ProblemOf(Refusal refusal) =>
+        new(TypeOf(refusal.Code), (refusal.Explanation ?? refusal.Detail) + AdviceOn(refusal.Code)) { Item = refusal.Item };
 
     /// <summary>The result that ends an atomic batch or a preview as a whole; null if each item has its own.</summary>
     public static CommandResult? OfWhole(IReadOnlyList<CommandResult> results) => results[0] is CommandResult.Refused { Why.Item: { } item }
@@ -26,7 +27,7 @@ internal static class Outcomes
         ProblemException known => known.Problem,
         RefusedException refused => ProblemOf(refused.Why),
         LedgerNotFoundException { IsDeleted: true } => new Problem(ProblemType.LedgerDeleted, exception.Message),
-        LedgerNotFoundException => new Problem(ProblemType.LedgerNotFound, exception.Message),
+        LedgerNotFoundException => new Problem(ProblemType.LedgerNotFound, exception.Message + Missing.LedgerAdvice),
         UnavailableException unavailable => new Problem(TypeOf(unavailable.Reason), exception.Message),
         OutcomeUnknownException => new Problem(ProblemType.OutcomeUnknown, exception.Message),
         UpgradeIncompleteException older => new Problem(ProblemType.UpgradeIncomplete, older.Message) { Processes = older.Processes },
@@ -35,7 +36,8 @@ internal static class Outcomes
         NotYetException => Problem.Malformed([new InputError("query.at", exception.Message)]),
         BadHttpRequestException bad => ProblemOf(bad),
         _ => new Problem(
-            ProblemType.InternalError, "It is logged under the trace id. A write may have happened: repeat it with the same id."),
+            ProblemType.InternalError,
+            "The server has logged an internal error under this trace id. A write may have happened: repeat it with the same id."),
     };
 
     // Errors that the server raised while the gateway read the body. Its own limits are not reported as a malformed body.
@@ -48,14 +50,17 @@ internal static class Outcomes
     };
 
     /// <summary>The problem of a bare status, as routing and the server set it; null if it is not one of ours.</summary>
-    public static Problem? ProblemOfStatus(int status) => status switch
+    public static Problem? ProblemOfStatus(int status, HttpRequest request) => status switch
     {
         400 => Problem.Malformed([new InputError("request", "The server cannot read this request.")]),
-        404 => new Problem(ProblemType.NotFound, "The paths are listed in /openapi/v1.json."),
-        405 => new Problem(ProblemType.MethodNotAllowed, "The header Allow lists the methods of this path."),
-        413 => new Problem(ProblemType.TooLarge, "The body is over the limit."),
-        415 => new Problem(ProblemType.UnsupportedMediaType, "The body's type is not read here."),
-        500 => new Problem(ProblemType.InternalError, "It is logged under the trace id."),
+        404 => new Problem(
+            ProblemType.NotFound, $"No route has this path. {RouteAdvice.For(request) ?? "The routes are listed in /openapi/v1.json."}"),
+        405 => new Problem(
+            ProblemType.MethodNotAllowed,
+            $"This path does not support {request.Method}. {RouteAdvice.For(request) ?? "The header Allow lists its methods."}"),
+        413 => new Problem(ProblemType.TooLarge, "The body is larger than the server's limit. Send the items in several requests."),
+        415 => new Problem(ProblemType.UnsupportedMediaType, "The Content-Type is not supported. Send application/json."),
+        500 => new Problem(ProblemType.InternalError, "The server has logged an internal error under this trace id."),
         _ => null,
     };
 
@@ -107,6 +112,21 @@ internal static class Outcomes
         {
             Reason: UnavailableReason.NoQuorum or UnavailableReason.Fenced or UnavailableReason.Stopped or UnavailableReason.Clock,
         };
+
+    // The ledger states only the fact, since audits quote it too.
+    private static string AdviceOn(RefusalCode code) => code switch
+    {
+        RefusalCode.AccountNotFound => " Check the id, or open the account first.",
+        RefusalCode.AssetMismatch => " To exchange assets, use separate transfers for each asset.",
+        RefusalCode.TransactionConflict => " Use a new id, or retry the first request unchanged.",
+        RefusalCode.NotPending => " To undo a posted transaction, reverse it.",
+        RefusalCode.NotPosted => " If it is still pending, void it instead.",
+        RefusalCode.AccountChanged or RefusalCode.MetadataChanged or RefusalCode.ChartChanged => " Read it again, and repeat your change.",
+        RefusalCode.AccountFrozen or RefusalCode.AccountClosed => " Set its status to open first.",
+        RefusalCode.AlreadyVoided or RefusalCode.AlreadyExpired => " Its amounts were released. To pay, submit a new transaction.",
+        RefusalCode.AlreadyPosted => " To give the money back, reverse it.",
+        _ => "",
+    };
 
     private static ProblemType TypeOf(UnavailableReason reason) => reason switch
     {

@@ -28,7 +28,7 @@ internal sealed record Problem(ProblemType Type, string Detail, IReadOnlyList<In
     /// <summary>The request is malformed in these places.</summary>
     public static Problem Malformed(IReadOnlyList<InputError> errors) => new(
         ProblemType.MalformedRequest,
-        errors.Count == 1 ? errors[0].Message : "Several things are wrong; see errors.",
+        errors.Count == 1 ? errors[0].Message : "The request has several errors, which are listed in 'errors'.",
         errors);
 }
 

@@ -8,7 +8,7 @@ internal sealed record ProblemBody(
     [property: Description("urn:synod:problem: and the problem's name.")] string Type,
     [property: Description("The same for every problem of this type.")] string Title,
     [property: Description("The HTTP status.")] int Status,
-    [property: Description("What happened this time.")] string Detail,
+    [property: Description("What went wrong with this request.")] string Detail,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description("The errors in the request, with their locations.")]
     IReadOnlyList<InputError>? Errors,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description("The id under which an internal error is logged.")]

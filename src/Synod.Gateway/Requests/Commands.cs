@@ -63,8 +63,10 @@ internal sealed record SubmitOne(string Kind, LedgerName Name, Command Command) 
     /// <summary>An error message if a new transaction has the id of the one that it comes from; otherwise null.</summary>
     public static string? ProblemOfId(Command command) => command switch
     {
-        CapturePending part when part.Id == part.Reservation => "This is the id of the new transaction, not that of the reservation.",
-        ReverseTransaction undo when undo.Id == undo.Reverses => "A transaction cannot reverse itself: this is the id of the new one.",
+        CapturePending part when part.Id == part.Reservation =>
+            "The id names the new transaction, so it must differ from the id of the pending transaction.",
+        ReverseTransaction undo when undo.Id == undo.Reverses =>
+            "A transaction cannot reverse itself. The id names the new transaction, so it must differ from the original's.",
         _ => null,
     };
 }

@@ -31,7 +31,9 @@ internal abstract record LedgerCommand(string Kind, LedgerName Name) : LedgerReq
     {
         if (Name == LedgerName.Directory)
         {
-            errors.AddAt("path.ledger", $"The ledger '{LedgerName.Directory}' lists the ledgers. Only the service writes to it.");
+            errors.AddAt(
+                "path.ledger",
+                $"The ledger '{LedgerName.Directory}' is the service's list of ledgers, and is read-only. Use a ledger of your own.");
         }
     }
 }

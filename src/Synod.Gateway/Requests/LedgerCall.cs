@@ -142,7 +142,8 @@ internal abstract partial class LedgerCall
         catch (UnavailableException e)
         {
             // "Unavailable" would wrongly claim that nothing happened.
-            throw new OutcomeUnknownException("It was done, and cannot be read now: repeat it with the same id to see it.", e);
+            throw new OutcomeUnknownException(
+                "The write succeeded, but its result cannot be read now. Repeat the request with the same id to see it.", e);
         }
     }
 

@@ -18,7 +18,9 @@ internal sealed record ProveMonth(LedgerName Name, AccountId Account, DateOnly M
         try
         {
             return await ledgers.AskAsync(Name, new ProveClosedBalance(Account, end, MayState), cancellationToken)
-                ?? throw new ProblemException(new(ProblemType.NotFound, $"No balance of '{Account}' is stated for {month} yet."));
+                ?? throw new ProblemException(new(
+                    ProblemType.NotFound,
+                    $"The balance of '{Account}' at the end of {month} has not been proved yet. Use PUT to prove it."));
         }
         catch (RefusedException e) when (e.Why.Code == RefusalCode.AccountNotFound)
         {

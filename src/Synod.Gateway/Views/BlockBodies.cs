@@ -17,7 +17,7 @@ internal sealed record BlockBody(
     [property: RegularExpression(Patterns.Hash), Description("The root hash of that tree.")] string Root,
     [property: RegularExpression(Patterns.Hash), Description("The digest of the state after this block.")] string StateDigest,
     [property: Description("The block's time.")] Timestamp Timestamp,
-    [property: Description("The incarnation that made it, 32 hex digits.")] string Proposer,
+    [property: Description("The id of the proposer that made it, 32 hex digits.")] string Proposer,
     [property: Description("The block's entries, in order.")] IReadOnlyList<EntryBody> Entries)
 {
     public static BlockBody From(Block block)
@@ -117,7 +117,7 @@ internal abstract record EntryBody
     public IReadOnlyList<Bound>? Bounds { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), JsonPropertyOrder(4)]
-    [Description("When the pending transaction is posted by itself; left out for never.")]
+    [Description("When the pending transaction is posted automatically; left out for never.")]
     public Timestamp? PostAt { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), JsonPropertyOrder(5)]
@@ -284,14 +284,14 @@ internal sealed record PendingVoidedBody(string Id) : EntryBody;
 [Description("A pending transaction was released at its time-out.")]
 internal sealed record PendingExpiredBody(string Id) : EntryBody;
 
-[Description("A ledger was created; stands only in the ledger synod.")]
+[Description("A ledger was created. Only the ledger synod has this entry.")]
 internal sealed record LedgerCreatedBody(
     string Name,
     int Shards,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description("Left out for UTC.")] string? TimeZone,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description(Patterns.Together)] int? Together) : EntryBody;
 
-[Description("A step in the deletion of a ledger, or its undoing; stands only in the ledger synod.")]
+[Description("A step in the deletion of a ledger, or its undoing. Only the ledger synod has this entry.")]
 internal sealed record LedgerStateChangedBody(
     string Name,
     LedgerState State,
@@ -321,10 +321,10 @@ internal sealed record TimePassedBody : EntryBody;
 [Description("The books were closed for the time before a date.")]
 internal sealed record BooksClosedBody(
     Timestamp Before,
-    [property: Description("False if this shard decides nothing more for that period; true if no shard does, and all is recorded.")]
+    [property: Description("False if this shard accepts no more postings for that period; true if no shard does, and all are recorded.")]
     bool IsSettled) : EntryBody;
 
-[Description("A setting was changed: a text that services around the ledger keep in it, such as a webhook.")]
+[Description("A configuration entry, such as a webhook, was changed.")]
 internal sealed record SettingChangedBody(
     string Name, [property: Description("Empty if it was removed.")] string Value) : EntryBody;
 

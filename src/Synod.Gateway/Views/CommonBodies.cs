@@ -62,7 +62,7 @@ internal sealed record HealthBody([property: Description("live or ready")] strin
     public IReadOnlyList<string>? Warnings { get; init; }
 }
 
-[Description("What a process is, and of which history.")]
+[Description("A process's role and history.")]
 internal sealed record RoleBody(
     [property: Description("service or follower")] string Role,
     [property: Description("The prefix of its shards' origins, with the timeline.")] string Origin,

@@ -41,18 +41,18 @@ internal sealed record TransactionPreparedBody(
     [property: Description("Those of its transfers that touch this shard.")] IReadOnlyList<Transfer> Transfers,
     [property: Description("The asset of each transfer.")] IReadOnlyList<string> Assets) : EntryBody;
 
-[Description("A hold was posted.")]
+[Description("A prepared leg was posted.")]
 internal sealed record HoldCommittedBody(
     string Id,
     [property: Description("The position in this shard's tree of the entry that held it.")] ulong Prepared,
     [property: Description("The home's entry with the decision.")] LinkBody Decision,
     [property: Description("What was posted.")] IReadOnlyList<Transfer> Transfers) : EntryBody;
 
-[Description("A hold was given back.")]
+[Description("A prepared leg was released.")]
 internal sealed record HoldReleasedBody(
     string Id,
     [property: Description("The position in this shard's tree of the entry that held it.")] ulong Prepared,
     [property: Description("The home's entry with the decision.")] LinkBody Decision) : EntryBody;
 
-[Description("This shard, their home, decided that these attempts at a transaction never happen: this one and all before it.")]
+[Description("This shard, the transaction's home, aborted this attempt and all earlier ones.")]
 internal sealed record TransactionAbortedBody(string Id, int Attempt) : EntryBody;

@@ -114,7 +114,7 @@ internal sealed partial class WebhookService(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "Webhooks of {Ledger} fail, and are tried again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Webhook delivery for {Ledger} has failed, and will be retried")]
     private partial void LogFailure(Exception e, LedgerName ledger);
 
     [LoggerMessage(Message = "{Warning} Last error: {Problem}")]

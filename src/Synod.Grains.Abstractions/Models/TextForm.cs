@@ -18,10 +18,11 @@ internal sealed record TextForm(Func<object, string> Write, Func<string, object>
         [typeof(CheckpointProof)] = new(proof => proof.ToString()!, text => CheckpointProof.Parse(Encoding.UTF8.GetBytes(text))),
         [typeof(Chart)] = new(
             chart => ((Chart)chart).Text,
-            text => Chart.TryParse(text, out var chart) ? chart : throw new FormatException("The text is no chart of accounts.")),
+            text => Chart.TryParse(text, out var chart) ? chart : throw new FormatException("The text is not a chart of accounts.")),
         [typeof(ReadPoint)] = new(
             point => point.ToString()!,
-            text => ReadPoint.TryParse(text, out var point) ? point : throw new FormatException($"'{text}' is no height and no time.")),
+            text => ReadPoint.TryParse(text, out var point) ? point : throw new FormatException(
+                $"'{text}' is neither a height nor a time.")),
         [typeof(TransactionReceipt)] = new(
             receipt => JsonSerializer.Serialize(SavedReceipt.Of((TransactionReceipt)receipt)),
             text => JsonSerializer.Deserialize<SavedReceipt>(text)!.Verify()),

@@ -16,7 +16,7 @@ internal record struct ChartRuleSurrogate(string Accounts, Asset? Asset, NormalS
 internal sealed class ChartConverter : IConverter<Chart, ChartSurrogate>
 {
     public Chart ConvertFromSurrogate(in ChartSurrogate surrogate) =>
-        Chart.TryParse(surrogate.Text, out var chart) ? chart : throw new FormatException("The text is no chart of accounts.");
+        Chart.TryParse(surrogate.Text, out var chart) ? chart : throw new FormatException("The text is not a chart of accounts.");
 
     public ChartSurrogate ConvertToSurrogate(in Chart value) => new(value.Text);
 }

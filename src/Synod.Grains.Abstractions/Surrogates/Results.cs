@@ -6,7 +6,8 @@ namespace Synod.Grains.Surrogates;
 internal record struct EntryPlaceSurrogate(int Shard, ulong Height, ulong Index, Timestamp Timestamp);
 
 [GenerateSerializer, Immutable, Alias("synod.Refusal")]
-internal record struct RefusalSurrogate(RefusalCode Code, string Detail, AccountId? Held, int? Item);
+internal record struct RefusalSurrogate(
+    RefusalCode Code, string Detail, AccountId? Held, int? Item, string? Explanation, AccountId? Lacking);
 
 [GenerateSerializer, Immutable, Alias("synod.Done")]
 internal record struct DoneSurrogate(EntryPlace Place, bool IsRepeat, Hash256 Leaf, TransactionView? Transaction);
@@ -42,10 +43,16 @@ internal sealed class EntryPlaceConverter : IConverter<EntryPlace, EntryPlaceSur
 [RegisterConverter]
 internal sealed class RefusalConverter : IConverter<Refusal, RefusalSurrogate>
 {
-    public Refusal ConvertFromSurrogate(in RefusalSurrogate surrogate) =>
-        new(surrogate.Code, surrogate.Detail) { Held = surrogate.Held, Item = surrogate.Item };
+    public Refusal ConvertFromSurrogate(in RefusalSurrogate surrogate) => new(surrogate.Code, surrogate.Detail)
+    {
+        Held = surrogate.Held,
+        Item = surrogate.Item,
+        Explanation = surrogate.Explanation,
+        Lacking = surrogate.Lacking,
+    };
 
-    public RefusalSurrogate ConvertToSurrogate(in Refusal value) => new(value.Code, value.Detail, value.Held, value.Item);
+    public RefusalSurrogate ConvertToSurrogate(in Refusal value) =>
+        new(value.Code, value.Detail, value.Held, value.Item, value.Explanation, value.Lacking);
 }
 
 [RegisterConverter]

@@ -39,7 +39,7 @@ internal sealed partial class SiloHeartbeats : SiloLoop
     public UnavailableException? Unavailable => Read(rule => rule switch
     {
         { Doubted: [var silent, ..] } => ShardLocations.NotReached(SiloAddress.FromParsableString(silent)),
-        { IsDemoted: true, IsSlow: true } => new(UnavailableReason.Starting, "The process stands still most of the time."),
+        { IsDemoted: true, IsSlow: true } => new(UnavailableReason.Starting, "The process is stalled most of the time."),
         _ => null,
     });
 
@@ -171,7 +171,7 @@ internal sealed partial class SiloHeartbeats : SiloLoop
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Demotion} The limit here is {Seconds:0.0} s.")]
     private partial void LogDemoted(string demotion, double seconds);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Silo} is off the list of demoted silos.")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "{Silo} is no longer demoted.")]
     private partial void LogReturned(string silo);
 
     [LoggerMessage(Level = LogLevel.Critical, Message = "The silo could not send its heartbeats, and tries again.")]

@@ -37,8 +37,7 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
     public async Task<IReadOnlyList<CommandResult>> SubmitAsync(
         IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
         ExtendedOptions.AreIn(commands)
-            ? throw new ArgumentException(
-                $"Totals, bounds, expiries and dates to post at need {nameof(SubmitBatchAsync)}.", nameof(commands))
+            ? throw new ArgumentException($"Totals, bounds, expiries and PostAt need {nameof(SubmitBatchAsync)}.", nameof(commands))
             : (await _service.SubmitAsync(Name, commands, cancellationToken)).ToArray();
 
     public async Task<IReadOnlyList<CommandResult>> SubmitBatchAsync(
@@ -172,7 +171,7 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
         ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, ReadStatement.MaxLimit);
         var zone = (await ReadCalendarAsync(cancellationToken)).TimeZone;
         return dates.From >= dates.Before
-            ? throw new ArgumentException("The first date is not before the last.", nameof(dates))
+            ? throw new ArgumentException("The start date must be before the end date.", nameof(dates))
             : await _service.AskAsync(Name, new ReadBalanceHistory(id, byMonth, dates, limit, zone, before, height), cancellationToken);
     }
 

@@ -34,7 +34,7 @@ public sealed record SiloVersion(int Protocol, string? Program)
     {
         ArgumentNullException.ThrowIfNull(other);
         return other.Protocol == Protocol ? null
-            : $"This silo is of {Description}, and the one at {address} of {other.Description}: they cannot work beside each other. "
-                + "Stop all silos, then start one version on all machines.";
+            : $"This silo runs {Description}, and the one at {address} runs {other.Description}: they cannot work beside each other. "
+                + "Stop all silos, then start the same version on all nodes.";
     }
 }

@@ -34,7 +34,8 @@ internal sealed partial class SiloReadiness : IDisposable
 
     /// <summary>Null while the silo takes part, otherwise why it does not.</summary>
     public UnavailableException? Unavailable => _unavailable ?? (StoodStill()
-        ? new UnavailableException(UnavailableReason.Starting, "The process stood still; the silo asks whether it is still in the cluster.")
+        ? new UnavailableException(
+            UnavailableReason.Starting, "The process was stalled. The silo is checking whether it is still in the cluster.")
         : null);
 
     /// <summary>Why the silo cannot answer at all yet; null once it has joined.</summary>
@@ -104,6 +105,6 @@ internal sealed partial class SiloReadiness : IDisposable
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The silo stood still and cannot read the list of members. It tries again.")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The silo was stalled and cannot read the membership table. It will retry.")]
     private partial void LogCannotRead(Exception e);
 }

@@ -167,7 +167,7 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
                     LogNoAnswer(log, key, e.Message);
                     throw e is TimeoutException
                         ? new UnavailableException(UnavailableReason.Overloaded, $"Shard {key} did not answer in time.", e)
-                        : new UnavailableException(UnavailableReason.Starting, $"Shard {key} has no silo that answers for it yet.", e);
+                        : new UnavailableException(UnavailableReason.Starting, $"No silo answers for shard {key} yet.", e);
                 }
             }
 

@@ -69,7 +69,7 @@ internal sealed class QuestionCodec(ICodecProvider codecs) : IFieldCodec<ShardQu
     }
 
     private static UnavailableException Unknown(string question) => new(
-        UnavailableReason.Starting, $"A silo of an older version does not know this {question}: ask again later.");
+        UnavailableReason.Starting, $"A silo of an older version does not support this {question}. Try again when all silos are upgraded.");
 
     private Part[] PartsOf(string name) => _parts.GetOrAdd(name, static (name, codecs) =>
     [

@@ -423,7 +423,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     [LoggerMessage(Level = LogLevel.Information, Message = "Reading {Late} of {All} shards before joining: {Words}")]
     private partial void LogReading(int late, int all, string words);
 
-    [LoggerMessage(Level = LogLevel.Critical, Message = "The silo could not look after its shards, and tries again.")]
+    [LoggerMessage(Level = LogLevel.Critical, Message = "The silo could not check its shards, and will retry.")]
     private partial void LogCannotLook(Exception e);
 
     [LoggerMessage(Level = LogLevel.Critical, Message = "The silo leaves the cluster, since {Shard} cannot keep its index here: {Reason}")]

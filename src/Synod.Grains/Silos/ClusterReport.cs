@@ -155,7 +155,7 @@ internal sealed class SiloReport(
     public async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
         fencing.Fence
         ?? readiness.Unavailable
-        ?? (places.IsActive ? null : new UnavailableException(UnavailableReason.Draining, "The other silos have given this one up."))
+        ?? (places.IsActive ? null : new UnavailableException(UnavailableReason.Draining, "The other silos have declared this one dead."))
         ?? heartbeats.Unavailable
         ?? shards.LedHere.Select(shard => shard.Unavailable).FirstOrDefault(why => why is { Reason: UnavailableReason.NoQuorum })
         ?? await _quorum.FindProblemAsync(cancellationToken);

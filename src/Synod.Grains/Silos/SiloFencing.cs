@@ -47,7 +47,7 @@ internal sealed class SiloFencing : SiloLoop
         }
         catch (TimeoutException)
         {
-            return new UnavailableException(UnavailableReason.Starting, "The silo does not know yet whether a follower was promoted.");
+            return new UnavailableException(UnavailableReason.Starting, "The silo does not know yet whether a read replica was promoted.");
         }
     }
 

@@ -29,7 +29,8 @@ internal sealed class GrainSlotStore(IGrainStorage storage, SlotGrainKey key) : 
         }
 
         // If a storage's table is gone, every write conflicts and every read finds nothing.
-        return _hasMetOthers ? throw new StoreException($"The votes of {key} were there and are not: is their table gone?") : null;
+        return _hasMetOthers ? throw new StoreException(
+            $"The votes of {key} have disappeared. Check that their table still exists.") : null;
     }
 
     public async ValueTask<IReadOnlyList<StoredSlot>> ReadRangeAsync(

@@ -34,8 +34,8 @@ public static class FileOwner
         var directory = DirectoryOf(path);
         return FileNode.Of(path) is { } file && FileNode.Of(directory) is { } place
             && place.User != Root && place.User != file.User && (file.Mode & ReadByOthers) == 0
-            ? $"A service that runs as the owner of '{directory}' cannot read '{path}', and goes on without it. Make that user the file's "
-                + "owner, and run such commands as root or as that user."
+            ? $"A service that runs as the owner of '{directory}' cannot read '{path}', and ignores it. "
+                + "Make that user the file's owner, and run such commands as root or as that user."
             : null;
     }
 

@@ -77,5 +77,5 @@ public static class InputFile
     }
 
     private static IOException TooLarge(string path) =>
-        new($"'{path}' is too large: a file that is read whole has at most {MaxBytes >> 20} MiB.");
+        new($"'{path}' is too large: the limit is {MaxBytes >> 20} MiB.");
 }

@@ -7,7 +7,7 @@ public static partial class LocalPath
 {
     /// <summary>An error message if the text is a URL, or a connection string of Azure Storage; otherwise null.</summary>
     public static string? ProblemOf(string text) =>
-        Address().IsMatch(text) ? "This is an address, and a path on this machine is expected." : null;
+        Address().IsMatch(text) ? "Expected a local path, not a URL." : null;
 
     // A scheme of one letter is a drive of Windows.
     [GeneratedRegex(@"^\s*[A-Za-z][A-Za-z0-9+.-]+://|(^|;)(AccountName|SharedAccessSignature|UseDevelopmentStorage)=")]

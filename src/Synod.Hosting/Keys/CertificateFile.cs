@@ -76,12 +76,12 @@ public sealed class CertificateFile
         ArgumentNullException.ThrowIfNull(urls);
         if (path is null)
         {
-            return keyPath is null ? null : throw new KeyFileException("--certificate-key is the key of a --certificate; there is none.");
+            return keyPath is null ? null : throw new KeyFileException("--certificate-key also needs --certificate.");
         }
 
         if (!isForOthers && !urls.Contains("https://", StringComparison.OrdinalIgnoreCase))
         {
-            throw new KeyFileException("--certificate is for https addresses, and --urls has none.");
+            throw new KeyFileException("--certificate needs an https address in --urls.");
         }
 
         try
@@ -129,13 +129,13 @@ public sealed class CertificateFile
             _next = Load();
             if (DescribeTime(_next) is { } wrongTime)
             {
-                _warn($"The new certificate is not used, and the one before stays: {wrongTime}");
+                _warn($"The new certificate is ignored, and the previous one stays in use: {wrongTime}");
             }
         }
         catch (Exception error) when (IsOfTheFile(error))
         {
             // Perhaps only one of the two files has been replaced so far. The change of the other one triggers another attempt.
-            _warn($"The new certificate is not used, and the one before stays: {Describe(error)}");
+            _warn($"The new certificate is ignored, and the previous one stays in use: {Describe(error)}");
         }
     }
 
@@ -159,7 +159,7 @@ public sealed class CertificateFile
         }
         catch (ArgumentException error)
         {
-            throw new CryptographicException("The private key is another certificate's.", error);
+            throw new CryptographicException("The private key belongs to another certificate.", error);
         }
     }
 }

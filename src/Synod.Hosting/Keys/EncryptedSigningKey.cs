@@ -60,7 +60,7 @@ public static class EncryptedSigningKey
             var key = Decrypt(InputFile.ReadAllText(encrypted), passphrase);
             if (File.Exists(path) && InputFile.ReadAllText(path) != key)
             {
-                throw new KeyFileException($"'{path}' is there already.");
+                throw new KeyFileException($"'{path}' already exists.");
             }
 
             DurableFile.WriteAllText(path, key, secret: true);
@@ -71,7 +71,7 @@ public static class EncryptedSigningKey
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
-            throw new KeyFileException($"'{encrypted}' cannot be decrypted: it is no signing key, or has another passphrase.", error);
+            throw new KeyFileException($"'{encrypted}' cannot be decrypted: the passphrase is wrong, or it is not a signing key.", error);
         }
     }
 

@@ -136,7 +136,7 @@ public sealed class PemCheckpointSigner : ICheckpointSigner, IDisposable
         {
             key.Connect(
                 _connect ?? throw new KeyFileException(
-                    $"The signing key '{_path}' has a key that is not in the file, and this program can only sign with one that is."),
+                    $"The signing key '{_path}' refers to an external key, and this program can only sign with a key that is in the file."),
                 keys.First(local => local.IsWhole));
         }
 

@@ -207,7 +207,7 @@ internal sealed class PemKey : ICheckpointSigner, IDisposable
         catch (Exception error)
         {
             key.Dispose();
-            throw error is CryptographicException ? Wrong(path, "it is no key of an elliptic curve", error) : error;
+            throw error is CryptographicException ? Wrong(path, "it is not an elliptic-curve key", error) : error;
         }
         finally
         {

@@ -23,7 +23,7 @@ public sealed class SigningKeyEditor(string path)
     {
         if (Path.Exists(path))
         {
-            throw new KeyFileException($"'{path}' is there already. A signing key is never overwritten: a store may need it.");
+            throw new KeyFileException($"'{path}' already exists. A signing key is never overwritten, because a store may need it.");
         }
 
         using var key = PemKey.Create();
@@ -73,7 +73,7 @@ public sealed class SigningKeyEditor(string path)
         var forgotten = Find(keys, id);
         if (forgotten == keys[0])
         {
-            throw new KeyFileException($"The key {id} is the one that signs. Use another one first.");
+            throw new KeyFileException($"The key {id} is the current signing key. Switch to another one first.");
         }
 
         Write(keys.Select(key => key == forgotten ? key.ToPublicPem() : key.ToPem()));
@@ -89,7 +89,7 @@ public sealed class SigningKeyEditor(string path)
     {
         if (File.Exists(path))
         {
-            throw new KeyFileException($"'{path}' is there. Move it away if its key is lost all the same.");
+            throw new KeyFileException($"'{path}' still exists. If its key is really lost, move the file away first.");
         }
 
         using var added = PemKey.Create();

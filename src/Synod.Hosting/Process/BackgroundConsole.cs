@@ -123,7 +123,8 @@ internal sealed class BackgroundWriter : TextWriter
     {
         if (_dropped > 0)
         {
-            Enqueue(string.Create(CultureInfo.InvariantCulture, $"{_dropped} message(s) were dropped here: nobody read them.{NewLine}"));
+            Enqueue(string.Create(
+                CultureInfo.InvariantCulture, $"{_dropped} message(s) were dropped here, because the output was not being read.{NewLine}"));
             _dropped = 0;
         }
     }

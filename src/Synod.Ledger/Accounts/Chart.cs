@@ -84,8 +84,8 @@ public sealed class Chart : IEquatable<Chart>
         .. from number in Enumerable.Range(0, Rules.Count)
            let first = _accounts.FindCover(Rules[number].Accounts)
            where first < number
-           select $"rules[{number}] '{Rules[number].Accounts}' never counts: rules[{first}] '{Rules[first].Accounts}' comes first, "
-               + "and fits all of its accounts.",
+           select $"rules[{number}] '{Rules[number].Accounts}' never applies: rules[{first}] '{Rules[first].Accounts}' comes first, and "
+               + "matches all of its accounts.",
     ];
 
     /// <inheritdoc/>

@@ -24,8 +24,8 @@ public sealed record ChartRule(string Accounts)
 
     /// <summary>An error message if the rule is malformed; otherwise null.</summary>
     public string? Problem() =>
-        !(With ?? []).Append(Accounts).All(AccountPatterns.IsValid) ? "A pattern is an account's id in which whole parts may be *."
-        : With is [] ? "With has at least one pattern, or is left out."
+        !(With ?? []).Append(Accounts).All(AccountPatterns.IsValid) ? "A pattern must be an account id, with * for whole parts."
+        : With is [] ? "Give at least one pattern in 'with', or leave it out."
         : Asset == default(Asset) || !Enum.IsDefined(NormalSide ?? default) ? "The asset or the normal side is invalid."
         : Asset is null && (NormalSide is not null || Overdraft is not null) ? "A normal side or overdraft needs an asset."
         : null;

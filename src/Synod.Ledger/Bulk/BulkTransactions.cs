@@ -71,8 +71,8 @@ public static class BulkTransactions
     }
 
     private static string? ProblemOfOptions(SubmitTransaction transaction) =>
-        ExtendedOptions.AreIn(transaction) ? "totals, bounds, expiries and dates to post at are for JSON."
-        : transaction.Formulas is not null ? "formulas are for JSON."
+        ExtendedOptions.AreIn(transaction) ? "the binary format has no totals, bounds, expiries or postAt. Use JSON."
+        : transaction.Formulas is not null ? "the binary format has no formulas. Use JSON."
         : null;
 
     // Copies columns, without an object for any of the transactions.

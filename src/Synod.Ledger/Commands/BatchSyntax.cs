@@ -14,5 +14,5 @@ public static class BatchSyntax
     private static string? ProblemOf(Command item) =>
         item is OpenAccount or SubmitTransaction or PostPending or CapturePending or VoidPending or ReverseTransaction
             ? CommandSyntax.Problem(item)
-            : "It opens, submits, posts, voids or reverses.";
+            : "An item of a batch must open an account, or submit, post, void or reverse a transaction.";
 }

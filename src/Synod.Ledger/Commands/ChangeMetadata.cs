@@ -38,11 +38,11 @@ public sealed record ChangeMetadata(TransactionId Id, Metadata Set) : Command
 
     /// <summary>An error message if its pairs or keys are malformed; otherwise null.</summary>
     internal string? Problem() =>
-        Set is null || Remove is null ? "The pairs or the keys are null: none are Metadata.None, and an empty list."
+        Set is null || Remove is null ? "Pass Metadata.None or an empty list instead of null."
         : Result is not null ? null
-        : Set.IsEmpty && Remove.Count == 0 ? "It names nothing to change: no pair to set, and no key to remove."
-        : Set.Pairs.Count + Remove.Count > Metadata.MaxPairs ? $"A change names at most {Metadata.MaxPairs} keys."
-        : Revision < 0 ? "Revisions count from 0."
+        : Set.IsEmpty && Remove.Count == 0 ? "Give at least one pair to set or one key to remove."
+        : Set.Pairs.Count + Remove.Count > Metadata.MaxPairs ? $"A change can name at most {Metadata.MaxPairs} keys."
+        : Revision < 0 ? "A revision must be 0 or more."
         : Metadata.ProblemOfKeys(Remove)
             ?? (Remove.FirstOrDefault(Set.Has) is { } key ? $"The key '{key}' is both set and removed." : null);
 }

@@ -32,8 +32,8 @@ public static class CommandSyntax
             CapturePending capture => ProblemOf(capture.Amounts, capture.Total)
                 ?? ProblemOfDate(capture.EffectiveAt) ?? ProblemOf(capture.Id) ?? ProblemOf(capture.Reservation),
             VoidPending @void => ProblemOf(@void.Id),
-            ReverseTransaction { Pending.PostAt: not null } => "A refund is not posted at a date.",
-            ReverseTransaction reverse => ProblemOf(reverse.Amounts, "to refund nothing is to do nothing")
+            ReverseTransaction { Pending.PostAt: not null } => "A refund cannot have postAt.",
+            ReverseTransaction reverse => ProblemOf(reverse.Amounts, "give at least one amount to refund")
                 ?? ProblemOf(reverse.Pending, reverse.EffectiveAt) ?? ProblemOfDate(reverse.EffectiveAt) ?? ProblemOf(reverse.Id)
                 ?? ProblemOf(reverse.Reverses) ?? ProblemOf(reverse.Metadata),
             ChangeMetadata change => change.Problem() ?? ProblemOf(change.Id),
@@ -46,8 +46,8 @@ public static class CommandSyntax
             CommitHold commit => commit.Transfers.Count == 0 ? "Nothing is posted." : ProblemOf(commit.Id),
             ReleaseHold release => ProblemOf(release.Id),
             CloseBooks close => ProblemOfDate(close.Before),
-            StateBalance state => state.Id == default ? "The account is not named." : null,
-            StateClosedBalance state => state.Id == default ? "The account is not named." : ProblemOfDate(state.Before),
+            StateBalance state => state.Id == default ? "The account id is missing." : null,
+            StateClosedBalance state => state.Id == default ? "The account id is missing." : ProblemOfDate(state.Before),
             SetChart => null,
             ChangeLedgerState change => change.EntryAt(default).IsValid ? null : $"It is no step: {LedgerStateChanged.Rule}.",
             ChangeShardState change => change.EntryAt(default).IsValid ? null : $"It is no step: {ShardStateChanged.Rule}.",
@@ -91,7 +91,7 @@ public static class CommandSyntax
     {
         if (transfers is null)
         {
-            return "A transaction has transfers.";
+            return "A transaction needs at least one transfer.";
         }
 
         // Fast path for arrays: access through the interface would cost more than the checks.
@@ -99,7 +99,7 @@ public static class CommandSyntax
         var count = array?.Length ?? transfers.Count;
         if (count is 0 or > Transfer.MaxPerTransaction)
         {
-            return $"A transaction has 1 to {Transfer.MaxPerTransaction} transfers, not {count}.";
+            return $"A transaction must have 1 to {Transfer.MaxPerTransaction} transfers, not {count}.";
         }
 
         for (var i = 0; i < count; i++)
@@ -122,7 +122,7 @@ public static class CommandSyntax
 
         if (transfer.Debit == default || transfer.Credit == default)
         {
-            return "an account is not named.";
+            return "an account id is missing.";
         }
 
         return transfer.Amount.IsZero && !mayBeNothing ? "the amount is zero. Leave out such a transfer." : null;
@@ -132,13 +132,13 @@ public static class CommandSyntax
         ProblemOf(post.Amounts, post.Total) ?? ProblemOfDate(post.EffectiveAt) ?? ProblemOf(post.Id);
 
     private static string? ProblemOf(IReadOnlyList<Amount>? amounts, Amount? total) =>
-        amounts is not null && total is not null ? "There are amounts or a total, not both."
-        : ProblemOf(total is { } sum ? [sum] : amounts, "to post nothing is to void");
+        amounts is not null && total is not null ? "Give amounts or a total, not both."
+        : ProblemOf(total is { } sum ? [sum] : amounts, "to post nothing, void the transaction");
 
     private static string? ProblemOf(IReadOnlyList<Amount>? amounts, string nothing) => amounts switch
     {
         null => null,
-        { Count: 0 or > Transfer.MaxPerTransaction } => $"There are 1 to {Transfer.MaxPerTransaction} amounts, not {amounts.Count}.",
+        { Count: 0 or > Transfer.MaxPerTransaction } => $"Give 1 to {Transfer.MaxPerTransaction} amounts, not {amounts.Count}.",
         _ => amounts.All(amount => amount.IsZero) ? $"All amounts are zero: {nothing}." : null,
     };
 
@@ -146,19 +146,19 @@ public static class CommandSyntax
     {
         if (open.Id == default || open.Asset == default)
         {
-            return "An account has an id and an asset.";
+            return "An account needs an id and an asset.";
         }
 
         return open.NormalSide is NormalSide.Credit or NormalSide.Debit
             ? ProblemOf(open.Metadata)
-            : "The normal side is credit or debit.";
+            : "The normal side must be credit or debit.";
     }
 
     private static string? ProblemOf(ChangeAccount change)
     {
         if (change.Id == default)
         {
-            return "The account is not named.";
+            return "The account id is missing.";
         }
 
         if (change is { Overdraft: null, Status: null, Metadata: null })
@@ -168,38 +168,38 @@ public static class CommandSyntax
 
         if (change.Revision < 0)
         {
-            return "Revisions count from 0.";
+            return "A revision must be 0 or more.";
         }
 
-        return change.Status is { } status && !Enum.IsDefined(status) ? "The status is open, frozen or closed." : null;
+        return change.Status is { } status && !Enum.IsDefined(status) ? "The status must be open, frozen or closed." : null;
     }
 
     private static string? ProblemOf(CreateLedger create)
     {
         if (create.Name == default || create.Name == LedgerName.Directory)
         {
-            return $"A ledger has a name, and '{LedgerName.Directory}' is kept.";
+            return $"A ledger needs a name, and '{LedgerName.Directory}' is reserved.";
         }
 
         if (create.Shards is < 1 or > ShardKey.MaxShards)
         {
-            return $"A ledger has 1 to {ShardKey.MaxShards} shards.";
+            return $"A ledger must have 1 to {ShardKey.MaxShards} shards.";
         }
 
         if (create.Together is not (null or ShardLayout.FirstPart))
         {
-            return "Together is 1, or left out.";
+            return "Set 'together' to 1, or leave it out.";
         }
 
-        return LedgerCalendar.IsName(create.TimeZone) ? null : "A time zone has a name such as Europe/Prague.";
+        return LedgerCalendar.IsName(create.TimeZone) ? null : "A time zone must be an IANA name, such as Europe/Prague.";
     }
 
     // Callers that compile without nullable references get no warning.
-    private static string? ProblemOf(Metadata? metadata) => metadata is null ? "The metadata is null: none is Metadata.None." : null;
+    private static string? ProblemOf(Metadata? metadata) => metadata is null ? "Pass Metadata.None instead of null." : null;
 
     private static string? ProblemOfDate(Timestamp? date) => date is { } time && (time.Microseconds < 0 || time > Timestamp.Max)
-        ? "A date is from 1970 to 2255."
+        ? "A date must be between 1970 and 2255."
         : null;
 
-    private static string? ProblemOf(TransactionId id) => id == default ? "The transaction is not named." : null;
+    private static string? ProblemOf(TransactionId id) => id == default ? "The transaction id is missing." : null;
 }

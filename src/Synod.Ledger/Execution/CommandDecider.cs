@@ -122,12 +122,11 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
     private Refusal? RefusalOfPart(Reservation reservation, IReadOnlyList<Amount>? amounts, Amount? total)
     {
         var (id, left, _) = reservation;
-        var misfit = amounts is not null && amounts.Count != left.Count ? $"it has {left.Count} transfers, not {amounts.Count}"
+        return amounts is not null && amounts.Count != left.Count ? Refusals.AmountCount(id, left.Count, amounts.Count)
             : total is not { } sum ? null
-            : overlay.Find(id, history)?.Creation.Additions?.Total is null ? "it was made without a total"
-            : left.Sum < sum.Value ? $"{left.Sum} remain, not {sum}"
+            : overlay.Find(id, history)?.Creation.Additions?.Total is null ? Refusals.NoTotal(id)
+            : left.Sum < sum.Value ? Refusals.TotalExceedsPending(id, left.Sum, sum, overlay.AssetOf(left[0]))
             : null;
-        return misfit is null ? null : Refusals.AmountExceedsPending(id, misfit);
     }
 
     private Decision Decide(VoidPending @void)
@@ -171,7 +170,9 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         var refund = Refund.Next(posted, original.RefundedAmounts, reverse.Amounts) with { Previous = original.Refunded?.Index };
         if ((refund.Problem() ?? (reverse.IsRest && !refund.IsLast ? "More is left than other shards hold for it." : null)) is { } problem)
         {
-            return Decision.Refused(Refusals.AmountExceedsOriginal(reverse.Reverses, problem));
+            var assets = original.Creation.Agreement?.Assets.Select(asset => (Asset?)asset) ?? posted.Select(overlay.AssetOf);
+            var amounts = Explanations.MoreThanRefundable(reverse.Reverses, refund, [.. assets]);
+            return Decision.Refused(Refusals.AmountExceedsOriginal(reverse.Reverses, problem, amounts));
         }
 
         if (RefusalOfRefundDate(reverse.EffectiveAt, original) is { } early)
@@ -246,7 +247,8 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         return behind != 0 ? Decision.Refused(Refusals.MetadataChanged(change.Id, revision))
             : metadata is null ? Decision.Refused(Refusals.MetadataLimit(change.Id, limit))
             : revision == MetadataChanged.MaxRevision
-                ? Decision.Refused(Refusals.MetadataLimit(change.Id, $"Metadata is changed at most {MetadataChanged.MaxRevision} times."))
+                ? Decision.Refused(Refusals.MetadataLimit(
+                    change.Id, $"Metadata can be changed at most {MetadataChanged.MaxRevision} times."))
             : Decision.Try(new MetadataChanged(Time, change.Id, known.Index, revision + 1, before, Commit(metadata)), metadata);
     }
 

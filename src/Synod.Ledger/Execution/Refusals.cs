@@ -1,6 +1,9 @@
+using System.Numerics;
+
 namespace Synod.Ledger;
 
 /// <summary>The messages of all refusals, in one place, so that the same refusal always reads the same.</summary>
+/// <remarks>The findings of an audit quote the details that a replay meets, so those stay as they were released.</remarks>
 internal static class Refusals
 {
     public static Refusal AccountNotFound(AccountId id) =>
@@ -16,12 +19,14 @@ internal static class Refusals
     public static Refusal AssetMismatch(Account account, Asset asset) =>
         new(RefusalCode.AssetMismatch, $"The account '{account.Id}' counts {account.Asset} and is to move {asset}.");
 
-    public static Refusal InsufficientFunds(Account account, bool isHeld, bool withoutGrants) => new(
+    public static Refusal InsufficientFunds(Account account, Shortfall shortfall, bool isHeld) => new(
         RefusalCode.InsufficientFunds,
         $"The account '{account.Id}' would pass its overdraft of {account.Overdraft} {account.Asset}."
-        + (withoutGrants ? " Its grants do not count: they pay for no refund, and for no debit that another shard decides." : ""))
+        + (shortfall.UnusableGrants > 0 ? " Its grants do not count: " + Explanations.GrantRule : ""))
     {
         Held = isHeld ? account.Id : null,
+        Lacking = account.Id,
+        Explanation = Explanations.InsufficientFunds(account, shortfall),
     };
 
     public static Refusal Overflow(AccountId id, string side, bool isHeld) =>
@@ -48,8 +53,8 @@ internal static class Refusals
     public static Refusal AlreadyExpired(TransactionId id) =>
         new(RefusalCode.AlreadyExpired, $"The reservation '{id}' has expired.");
 
-    public static Refusal AmountExceedsPending(TransactionId id, string how) =>
-        new(RefusalCode.AmountExceedsPending, $"The reservation '{id}' cannot be posted like that: {how}.");
+    public static Refusal AmountExceedsPending(TransactionId id, string how, string? explanation = null) =>
+        new(RefusalCode.AmountExceedsPending, $"The reservation '{id}' cannot be posted like that: {how}.") { Explanation = explanation };
 
     public static Refusal NotNextPart(TransactionId reservation) =>
         new(RefusalCode.NotPending, $"That is not what comes next of the reservation '{reservation}'.");
@@ -60,8 +65,8 @@ internal static class Refusals
     public static Refusal AlreadyReversed(TransactionId id, TransactionId by) =>
         new(RefusalCode.AlreadyReversed, $"The transaction '{id}' is reversed already, by '{by}'.");
 
-    public static Refusal AmountExceedsOriginal(TransactionId id, string how) =>
-        new(RefusalCode.AmountExceedsOriginal, $"The transaction '{id}' cannot be refunded like that. {how}");
+    public static Refusal AmountExceedsOriginal(TransactionId id, string how, string? explanation) =>
+        new(RefusalCode.AmountExceedsOriginal, explanation ?? $"The transaction '{id}' cannot be refunded. {how}");
 
     public static Refusal ShardFull(AccountId id, ShardKey shard, int accounts) =>
         new(RefusalCode.ShardFull, $"The account '{id}' belongs on shard {shard}, which has the most accounts possible, {accounts}.");
@@ -69,17 +74,29 @@ internal static class Refusals
     public static Refusal TooManyPendingRefunds(TransactionId id) => new(
         RefusalCode.LimitReached, $"The transaction '{id}' has {Refund.MaxPending} reserved refunds: post or void one of them first.");
 
-    public static Refusal RefundInParts(TransactionId id) =>
-        AmountExceedsPending(id, "a refund is posted once, in full or in part, and without a new id");
+    public static Refusal RefundInParts(TransactionId id) => new(
+        RefusalCode.AmountExceedsPending, $"Transaction '{id}' is a pending refund, which is posted only once. Post it without a new id.");
+
+    public static Refusal AmountCount(TransactionId id, int transfers, int amounts) =>
+        new(RefusalCode.AmountExceedsPending, Explanations.AmountCount(id, transfers, amounts));
+
+    public static Refusal NoTotal(TransactionId id) =>
+        new(RefusalCode.AmountExceedsPending, $"Transaction '{id}' was reserved without a total. Give amounts instead of a total.");
+
+    public static Refusal TotalExceedsPending(TransactionId id, BigInteger reserved, Amount total, Asset? asset) =>
+        new(RefusalCode.AmountExceedsPending, Explanations.MoreThanReserved(id, reserved, total, asset));
 
     public static Refusal MetadataChanged(TransactionId id, int revision) =>
         new(RefusalCode.MetadataChanged, $"The metadata of the transaction '{id}' was changed: its revision is {revision}.");
 
     public static Refusal MetadataLimit(TransactionId id, string limit) =>
-        new(RefusalCode.LimitReached, $"The transaction '{id}' cannot be marked like that. {limit}");
+        new(RefusalCode.LimitReached, $"The metadata of the transaction '{id}' cannot be changed. {limit}");
 
-    public static Refusal OutOfBounds(Bound bound, Asset asset) =>
-        new(RefusalCode.OutOfBounds, $"The account '{bound.Account}' would be outside {bound.AtLeast}..{bound.AtMost} {asset}.");
+    public static Refusal OutOfBounds(Bound bound, Account after, Held held) =>
+        new(RefusalCode.OutOfBounds, $"The account '{bound.Account}' would be outside {bound.AtLeast}..{bound.AtMost} {after.Asset}.")
+        {
+            Explanation = Explanations.OutOfBounds(bound, after, held),
+        };
 
     public static Refusal MixedTotal() => new(RefusalCode.AssetMismatch, "The transfers of a total have one asset.");
 
@@ -102,7 +119,9 @@ internal static class Refusals
     public static Refusal BooksOpen(Timestamp before) => new(RefusalCode.BooksOpen, $"The books are not closed before {before}.");
 
     public static Refusal NothingToMove() =>
-        new(RefusalCode.NothingToMove, "All of its amounts come to 0: there is nothing on the accounts that they are a share of.");
+        new(
+            RefusalCode.NothingToMove,
+            "All amounts of the transaction are 0, because the accounts of its formulas have no available balance.");
 
     public static Refusal Unsettled(AccountId account) => new(
         RefusalCode.Unsettled, $"Transactions of the account '{account}' are being decided, and its balance is needed.")
@@ -128,7 +147,8 @@ internal static class Refusals
 
     public static Refusal EffectiveBeforeOriginal(Timestamp date, TransactionId original, Timestamp paid) => new(
         RefusalCode.EffectiveBeforeOriginal,
-        $"It would take effect at {date}, on an earlier day than the transaction '{original}' that it undoes, effective at {paid}.");
+        $"The refund would take effect at {date}, on an earlier day than the transaction '{original}', which is effective at {paid}. "
+        + "Give a later date.");
 
     public static Refusal PeriodClosed(Timestamp date, Timestamp closedBefore) => new(
         RefusalCode.PeriodClosed,
@@ -155,6 +175,7 @@ internal static class Refusals
         + "or some of it is reserved or held.")
     {
         Held = isHeld ? account.Id : null,
+        Explanation = Explanations.AccountNotEmpty(account),
     };
 
     public static Refusal Overtaken(LedgerName ledger, int step) =>

@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Text.Json.Serialization;
 
 namespace Synod.Ledger;
@@ -16,21 +17,25 @@ public readonly record struct Bound(
 
     /// <summary>An error message if a transaction's bounds are invalid; otherwise null.</summary>
     internal static string? Problem(IReadOnlyList<Transfer> transfers, IReadOnlyList<Bound> bounds) =>
-        bounds.Count is 0 or > MaxPerTransaction ? $"There are 1 to {MaxPerTransaction} bounds."
-        : bounds.DistinctBy(bound => bound.Account).Count() < bounds.Count ? "An account has one bound."
+        bounds.Count is 0 or > MaxPerTransaction ? $"Give 1 to {MaxPerTransaction} bounds."
+        : bounds.DistinctBy(bound => bound.Account).Count() < bounds.Count ? "Give at most one bound for each account."
         : !bounds.All(bound => transfers.Any(transfer => transfer.Debit == bound.Account || transfer.Credit == bound.Account))
-            ? "A bound is for an account of the transaction."
+            ? "A bound must be for an account of the transaction."
         : bounds.Any(bound => bound is { AtLeast: null, AtMost: null } || bound.AtLeast > bound.AtMost)
-            ? "A bound has atLeast, atMost or both, and atLeast is not above atMost."
+            ? "A bound needs atLeast, atMost or both, and atLeast must not be above atMost."
         : null;
 
     /// <summary>True if the account is within the bound, however its reservations and holds end.</summary>
-    internal bool Contains(Account account, Held held)
+    internal bool Contains(Account account, Held held) =>
+        (AtLeast is not { } least || account.Free(held) >= least.Value)
+        && (AtMost is not { } most || Highest(account, held) <= most.Value);
+
+    /// <summary>The balance with all reserved and held amounts that would raise it.</summary>
+    internal static BigInteger Highest(Account account, Held held)
     {
         var coming = account.NormalSide == NormalSide.Credit
             ? account.Totals.CreditsPending.Value + held.NetCredits
             : account.Totals.DebitsPending.Value + held.NetDebits;
-        return (AtLeast is not { } least || account.Free(held) >= least.Value)
-            && (AtMost is not { } most || account.Totals.Balance(account.NormalSide) + coming <= most.Value);
+        return account.Totals.Balance(account.NormalSide) + coming;
     }
 }

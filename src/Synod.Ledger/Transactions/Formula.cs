@@ -120,7 +120,7 @@ public readonly record struct Formula(int Transfer, ulong Share, ulong Parts, Ac
         if (total is { } sum)
         {
             return sum.IsZero || transfers.Count < 2 || transfers.Any(one => !one.Amount.IsZero) || !formulas.Equals(OfTotal(transfers))
-                ? "A total is above zero, and has two or more transfers without amounts or formulas."
+                ? "A total must be above zero, and needs two or more transfers without amounts or formulas."
                 : null;
         }
 
@@ -129,19 +129,19 @@ public readonly record struct Formula(int Transfer, ulong Share, ulong Parts, Ac
         {
             if (formula.Transfer <= before || formula.Transfer >= transfers.Count || !transfers[formula.Transfer].Amount.IsZero)
             {
-                return "Formulas are in the order of their transfers, which have no other amount.";
+                return "Formulas must be in the order of their transfers, and those transfers must have no amount.";
             }
 
             if (formula.Of == default || formula.Share == 0 || formula.Parts == 0
                 || BigInteger.GreatestCommonDivisor(formula.Share, formula.Parts) != 1)
             {
-                return "A formula has a share of an account, in lowest terms.";
+                return "A formula needs an account and a share in lowest terms.";
             }
 
             before = formula.Transfer;
         }
 
-        return formulas.Count == 0 ? "There is no formula."
+        return formulas.Count == 0 ? "Give at least one formula, or leave the formulas out."
             : transfers.Count(transfer => transfer.Amount.IsZero) == formulas.Count ? null
             : "A transfer has neither an amount nor a formula.";
     }

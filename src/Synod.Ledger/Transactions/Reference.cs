@@ -53,7 +53,7 @@ public readonly record struct Reference : ITextValue<Reference>
     /// <exception cref="FormatException">The text cannot be a reference.</exception>
     public static Reference Parse(string text) => TryParse(text, out var reference)
         ? reference
-        : throw new FormatException("A reference is at most 256 bytes of UTF-8 without control characters.");
+        : throw new FormatException("A reference must have at most 256 bytes of UTF-8, without control characters.");
 
     /// <inheritdoc/>
     public override string ToString() => Value;

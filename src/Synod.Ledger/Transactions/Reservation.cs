@@ -44,10 +44,10 @@ public readonly record struct PendingTerms(long? TimeoutSeconds)
 
     /// <summary>An error message if the terms are invalid; otherwise null.</summary>
     public string? Problem() =>
-        TimeoutSeconds is < 1 or > MaxTimeoutSeconds ? $"A time-out is 1 to {MaxTimeoutSeconds} seconds."
+        TimeoutSeconds is < 1 or > MaxTimeoutSeconds ? $"A timeout must be 1 to {MaxTimeoutSeconds} seconds, not {TimeoutSeconds}."
         : PostAt is not { } date ? null
-        : TimeoutSeconds is not null ? "A reservation has a time-out or a date to post at, not both."
-        : date.Microseconds <= 0 || date > Timestamp.Max ? "A date to post at is after the first moment of 1970, and up to 2255."
+        : TimeoutSeconds is not null ? "Give a pending transaction a timeout or postAt, not both."
+        : date.Microseconds <= 0 || date > Timestamp.Max ? "postAt must be after the start of 1970, and no later than 2255."
         : null;
 
     /// <summary>

@@ -112,7 +112,7 @@ public sealed class MemberList
         list.Key = Encoding.UTF8.GetBytes(list.Write(hasAddresses: false));
         list.Hash = Hash256.Of(list.Key.Span);
         return list._members.Count is not (4 or 7 or 10)
-            ? throw new FormatException($"A consortium has 4, 7 or 10 members, and this list has {list._members.Count}.")
+            ? throw new FormatException($"A consortium must have 4, 7 or 10 members, and this list has {list._members.Count}.")
             : list.Key.Length > MaxKeyBytes
             ? throw new FormatException($"Without its addresses a member list has at most {MaxKeyBytes} bytes, not {list.Key.Length}.")
             : list;
@@ -122,17 +122,17 @@ public sealed class MemberList
     {
         (0, _) => ReadVersion(words),
         (1, ["ledger", var origin, var time]) => ReadLedger(origin, time),
-        (1, _) => "The second line is 'ledger', an origin and a time: ledger trade.example/trade/0 2026-01-01T00:00:00Z.",
+        (1, _) => "The second line must be 'ledger', an origin and a time: ledger trade.example/trade/0 2026-01-01T00:00:00Z.",
         (_, ["member", var name, var address, var key]) when hasAddresses => ReadMember(name, address, key),
         (_, ["member", var name, var key]) when !hasAddresses => ReadMember(name, null, key),
         (_, ["issuer", var asset, var name]) => ReadIssuer(asset, name),
-        _ => "A line is 'member NAME HOST:PORT KEY' or 'issuer ASSET NAME'.",
+        _ => "A line must be 'member NAME HOST:PORT KEY' or 'issuer ASSET NAME'.",
     };
 
     private string? ReadVersion(string[] words)
     {
         Version = words is ["synod", "members", "1" or "2"] ? words[2][0] - '0' : 0;
-        return Version > 0 ? null : "A member list begins with 'synod members 1' or 'synod members 2'.";
+        return Version > 0 ? null : "A member list must begin with 'synod members 1' or 'synod members 2'.";
     }
 
     private string? ReadLedger(string origin, string time)
@@ -142,7 +142,7 @@ public sealed class MemberList
         (Origin, Founded) = (origin, at);
         return !NoteSyntax.IsKeyName(origin) ? $"An origin is {NoteSyntax.KeyNameRule}."
             : isTime && at > DateTimeOffset.UnixEpoch ? null
-            : "The time is after 1970, in UTC, and written like 2026-01-01T00:00:00Z.";
+            : "The time must be after 1970, in UTC, and written like 2026-01-01T00:00:00Z.";
     }
 
     private string? ReadMember(string name, string? address, string key)

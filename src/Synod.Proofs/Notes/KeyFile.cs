@@ -4,7 +4,7 @@ namespace Synod.Proofs;
 internal sealed class KeyFile
 {
     private const string SignaturePrefix = "— ";
-    private const string Neither = "It is neither a verifier key nor the beginning of a signed change of one.";
+    private const string Neither = "Expected a verifier key or a signed key change, as 'synod signing-key history' prints them.";
 
     // Unicode's white space other than line breaks, and the byte order mark: editors and mail programs add them.
     private const string Padding =
@@ -16,6 +16,12 @@ internal sealed class KeyFile
     public KeyFile(string text, bool mayHaveKeys, string? name = null)
     {
         _name = name;
+        if (text.Contains("PRIVATE KEY-----", StringComparison.Ordinal))
+        {
+            throw new FormatException($"{name ?? "This"} is a private key. Keep it secret, and verify with the public keys "
+                + "that 'synod signing-key history' prints.");
+        }
+
         var lines = Array.ConvertAll(text.ReplaceLineEndings("\n").Split('\n'), line => line.AsSpan().Trim(Padding).ToString());
         for (var i = 0; i < lines.Length; i++)
         {
@@ -38,7 +44,7 @@ internal sealed class KeyFile
     public List<ChangeInFile> Changes { get; } = [];
 
     public FormatException Fault(int line, string message, Exception? inner = null) =>
-        new((_name is null ? "" : $"{_name} is no file of verifier keys: ") + $"Line {line}: {message}", inner);
+        new((_name is null ? "" : $"{_name} is not a file of verifier keys. ") + $"Line {line}: {message}", inner);
 
     private VerifierKey ReadKey(string text, int line)
     {

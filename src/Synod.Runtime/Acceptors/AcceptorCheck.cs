@@ -51,7 +51,7 @@ public sealed class AcceptorCheck(IStoreAcceptors store, TimeSpan timeout, TimeP
         };
 
         string Advice(string first, string command) =>
-            changeable is null ? "." : $": {first}type 'synod acceptors {command} {changeable.CommandArguments?.Store}'.";
+            changeable is null ? "." : $": {first}run 'synod acceptors {command} {changeable.CommandArguments?.Store}'.";
     }
 
     private Checks ChecksOf(AcceptorPlan plan)

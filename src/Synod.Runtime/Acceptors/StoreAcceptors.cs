@@ -187,7 +187,8 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
         await TryReplaceAsync(next, cancellationToken) ? next : throw Overtaken();
 
     /// <summary>The exception for a change that is refused because another change was written first.</summary>
-    protected static AcceptorChangeException Overtaken() => new("The acceptors were changed meanwhile. Look at them, and try again.");
+    protected static AcceptorChangeException Overtaken() => new(
+        "The acceptors were changed in the meantime. Check them with 'synod acceptors', and try again.");
 
     private sealed class FixedVotes(IReadOnlyList<ISlotStore?> votes) : StoreAcceptors("0", AcceptorPlan.First(votes.Count))
     {

@@ -71,7 +71,8 @@ public sealed partial class AccessControl
         return (key with { CreatedBy = _usesLog ? record.By : null }, secret);
 
         KeyRecord[] Create(AccessKeys keys) =>
-            keys.Named(name) is null ? [record] : throw new KeyRefusedException($"There is a key '{name}'.");
+            keys.Named(name) is null ? [record] : throw new KeyRefusedException(
+                $"A key named '{name}' already exists. Choose another name, or revoke that key first.");
     }
 
     /// <summary>
@@ -127,7 +128,7 @@ public sealed partial class AccessControl
     {
         ArgumentNullException.ThrowIfNull(requireFormat);
         var log = _log ?? throw new KeyRefusedException(
-            "A read replica, or a store of an application's own, has no key log. It holds about 100 keys, without rates or expiry.");
+            "A read replica or a custom store has no key log, so it holds only about 100 keys, without rates or expiry.");
         var keys = await ReadAsync(cancellationToken);
         await (_usesLog ? default : requireFormat());
         while (!_usesLog)

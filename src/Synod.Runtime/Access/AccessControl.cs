@@ -110,7 +110,8 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
                 _trouble = _ignored;
                 if (usedLog && !_usesLog && _keys is { Keys.Count: > 0 })
                 {
-                    log.LogWarning("The keys' text is no longer a marker. Its keys count alone, even those that the key log has revoked.");
+                    log.LogWarning(
+                        "The key document no longer points to the key log. Its own keys are accepted, even if the log revoked them.");
                 }
             }
             catch (OperationCanceledException)
@@ -120,8 +121,8 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
             catch (StoreException e)
             {
                 _trouble = IsClosed
-                    ? $"The keys of callers cannot be read, so this process accepts none. {e.Message}"
-                    : $"The keys of callers cannot be read again, so one that was revoked elsewhere still counts here. {e.Message}";
+                    ? $"The API keys cannot be read, so this process accepts none. {e.Message}"
+                    : $"The API keys cannot be reloaded, so this process still accepts keys that were revoked elsewhere. {e.Message}";
             }
 
             // Also without a change of the keys: one may have expired, or the key log may have been unreadable for too long.
@@ -180,7 +181,7 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     internal Task<AccessKeys> ReadAsync(CancellationToken cancellationToken) =>
         InTurnAsync(() => LoadAsync(_store ?? throw HasNone(), cancellationToken), cancellationToken);
 
-    private static InvalidOperationException HasNone() => new("This service keeps no keys.");
+    private static InvalidOperationException HasNone() => new("This service does not store API keys.");
 
     private static async Task<T> UseStoreAsync<T>(Func<Task<T>> use)
     {
@@ -227,7 +228,7 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
             Volatile.Write(ref _readAt, began);
             (_isSound, _isCurrent, _usesLog) = (true, true, _ofText?.MovedTo is not null);
             _ignored = _usesLog && _ofText!.Keys.Count > 0
-                ? "An older version of Synod has written keys beside the key log. They are ignored: make them again with this version."
+                ? "An older version of Synod has written keys beside the key log. They are ignored: create them again with this version."
                 : null;
             return keys ?? AccessKeys.None;
         }

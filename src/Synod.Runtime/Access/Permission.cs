@@ -59,19 +59,20 @@ public sealed record Permission(Right Right, LedgerName? Ledger, string? Account
         LedgerName ledger = default;
         if (!Rights.TryGetValue(what[(slash + 1)..], out var right))
         {
-            problem = $"'{text}' is no permission: it ends in {string.Join(", ", Rights.Keys)}, maybe with accounts after a colon.";
+            problem = $"'{text}' is not a permission. " + AdviceOn(text, what[(slash + 1)..], slash + 1);
         }
         else if (slash >= 0 && !LedgerName.TryParse(what[..slash], out ledger))
         {
-            problem = $"'{what[..slash]}' in '{text}' is no name of a ledger.";
+            problem = $"'{what[..slash]}' in '{text}' is not a valid ledger name.";
         }
         else if (accounts is not null && right is not (Right.Read or Right.Debit or Right.Credit))
         {
-            problem = $"'{text}': only read, debit and credit can be for some accounts.";
+            problem = $"'{text}' is not a permission: only read, debit and credit can be limited to accounts.";
         }
         else if (accounts is not null && (accounts.Length == 0 || accounts[..^1].Contains('*', StringComparison.Ordinal)))
         {
-            problem = $"'{text}': accounts are an id, or the beginning of ids and an asterisk.";
+            problem =
+                $"'{text}' is not a permission: give an account id after the colon, or a prefix that ends in *, such as read:sellers:*.";
         }
         else
         {
@@ -93,6 +94,11 @@ public sealed record Permission(Right Right, LedgerName? Ledger, string? Account
     /// <inheritdoc/>
     public override string ToString() =>
         (Ledger is { } ledger ? ledger + "/" : "") + WordOf(Right) + (Accounts is null ? "" : ":" + Accounts);
+
+    private static string AdviceOn(string text, string word, int start) =>
+        Rights.Keys.Where(known => known.StartsWith(word, StringComparison.OrdinalIgnoreCase)).ToList() is [var meant]
+            ? $"Did you mean {text[..start]}{meant}{text[(start + word.Length)..]}?"
+            : $"Use one of {string.Join(", ", Rights.Keys)}. To limit it to a ledger or to accounts, write shop/write or read:sellers:*.";
 
     private static string WordOf(Right right) => Rights.First(known => known.Value == right).Key;
 

@@ -58,14 +58,14 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
         if (decisionOf is null && !chainKey.IsEmpty && signer.Keys.Find(chainKey) is null)
         {
             throw new CorruptRecordException(MemberList.FromKey(chainKey.Span) is not null
-                ? $"{shard} is the ledger of a consortium, which only a server can open."
+                ? $"{shard} belongs to a consortium ledger, which only a server can open."
                 : $"{shard} is signed with another signing key. Put the right key back: receipts are verified with it.");
         }
     }
 
     /// <summary>The error for an index that belongs to another chain.</summary>
     public CorruptRecordException HasAnotherBlock(ulong height) => new(
-        $"The index of {shard} has another block {height} than the acceptors. It is derived data: move it away, and it is written anew.");
+        $"The index of {shard} has another block {height} than the acceptors. It is derived data: move it away, and it will be rebuilt.");
 
     private async ValueTask<string?> FindCheckpointAsync(BlockHeader header, CancellationToken cancellationToken)
     {

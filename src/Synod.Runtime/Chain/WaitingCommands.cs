@@ -70,12 +70,14 @@ internal sealed class WaitingCommands(IReadOnlyList<Command> commands, Validity 
 
         if (draft.Timestamp > validity.NotAfter)
         {
-            return new UnavailableException(UnavailableReason.TooLate, "The command has waited too long for its turn.");
+            return new UnavailableException(
+                UnavailableReason.TooLate, "The command waited too long in the queue, and was not executed. Try again.");
         }
 
         // Commands without a term fail too if they have a new id, so that no id bypasses the register.
         return validity.Term < TermSetting.TermIn(draft.FindSetting(TermSetting.Name)) && HasNewIds
-            ? new UnavailableException(UnavailableReason.TermOver, "Another process has taken over the ledger's register of ids.")
+            ? new UnavailableException(
+                UnavailableReason.TermOver, "Another process has taken over the ledger's register of ids. Try again.")
             : null;
     }
 

@@ -23,7 +23,7 @@ internal sealed class Contention(HoldResolver resolver, TimeSpan timeout, TimePr
 
     /// <summary>The result for a command whose time is up.</summary>
     public static CommandResult.Failed GivenUp(Refusal why) => new(new UnavailableException(
-        UnavailableReason.Overloaded, $"Transactions that are being decided stand in the way. {why.Detail}"));
+        UnavailableReason.Overloaded, $"Cross-shard transactions in progress block this request. Try again. {why.Detail}"));
 
     /// <summary>Settles the decided holds among those that may have caused a refusal.</summary>
     /// <returns>

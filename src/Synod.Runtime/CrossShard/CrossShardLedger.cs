@@ -26,7 +26,8 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     public TimeSpan Patience => options.SubmitTimeout;
 
     /// <summary>The failure of a read that was repeated for <see cref="Patience"/>.</summary>
-    public static UnavailableException TooBusy => new(UnavailableReason.Overloaded, "The accounts change faster than they can be read.");
+    public static UnavailableException TooBusy => new(
+        UnavailableReason.Overloaded, "The accounts change faster than they can be read together. Try again, or read fewer accounts.");
 
     /// <summary>For a command that may be refused because of holds.</summary>
     public Contention NewContention() => new(Resolver, options.SubmitTimeout, time);

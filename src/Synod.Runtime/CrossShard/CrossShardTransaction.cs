@@ -224,7 +224,7 @@ internal sealed class CrossShardTransaction(
                     // refusal that coordinator has already reported.
                     ledger.InBackground(ResolveOwnAsync);
                     return new CommandResult.Failed(new OutcomeUnknownException(
-                        refused.Why.Detail + " Repeat it with the same id to learn."));
+                        refused.Why.Detail + " Repeat it with the same id to learn the outcome."));
                 case CommandResult.Refused refused:
                     var (again, answer) = await MeetAsync(home, refused.Why);
                     if (!again)
@@ -321,7 +321,8 @@ internal sealed class CrossShardTransaction(
         }
 
         await AbortAsync();
-        return (false, new CommandResult.Failed(new OutcomeUnknownException(why.Detail + " Repeat it with the same id to learn.")));
+        return (false, new CommandResult.Failed(new OutcomeUnknownException(
+            why.Detail + " Repeat it with the same id to learn the outcome.")));
     }
 
     // The transaction with more attempts wins, so that none starves. Ties go to the smaller id.

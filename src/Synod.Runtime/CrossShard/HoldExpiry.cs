@@ -48,8 +48,8 @@ internal sealed class HoldExpiry(IShard shard, CrossShardLedger ledger, ShardOpt
         catch (Exception e)
         {
             // This loop has no caller that could restart it, and without it holds could last for ever. So it survives every exception.
-            log.LogCritical(e, "{Shard} could not check its holds, and tries again.", shard.Key);
-            _failure = $"The holds of {shard.Key} are not resolved. {e.Message}";
+            log.LogCritical(e, "{Shard} could not check its prepared cross-shard legs, and will retry.", shard.Key);
+            _failure = $"The prepared cross-shard legs of {shard.Key} cannot be resolved. {e.Message}";
         }
     }
 

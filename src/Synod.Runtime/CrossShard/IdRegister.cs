@@ -126,7 +126,8 @@ public sealed class IdRegister(IReadOnlyList<IShard> shards, ShardOptions option
             CommandResult.Done { IsRepeat: false } done => done.Place.Height,
             CommandResult.Failed { Why: UnavailableException why } => throw new UnavailableException(why.Reason, why.Message, why),
             CommandResult.Failed { Why: var unknown } => throw new UnavailableException(
-                UnavailableReason.NoQuorum, $"Shard {shard.Key} does not answer, and every shard has to before an id is used.", unknown),
+                UnavailableReason.NoQuorum,
+                $"Shard {shard.Key} does not answer, and a new transaction id must be checked on every shard.", unknown),
             _ => null,
         };
 }

@@ -68,7 +68,7 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
 
     /// <summary>The answer to a command whose id is claimed, and may become free again.</summary>
     public static CommandResult.Failed OnItsWay(TransactionId id) => new(new UnavailableException(
-        UnavailableReason.Overloaded, $"The transaction '{id}' is being decided with other content."));
+        UnavailableReason.Overloaded, $"A transaction with the id '{id}' and other content is in progress."));
 
     /// <summary>The id of the transaction that a command creates; null if it creates none.</summary>
     public static TransactionId? NewId(Command command) => command switch

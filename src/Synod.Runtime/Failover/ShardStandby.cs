@@ -177,15 +177,15 @@ public sealed class ShardStandby
             {
                 (pause, _caughtUp) = (LongestPause, null);
                 Forget();
-                _trouble = $"{Key} cannot be followed now, so taking it over would be slow. {e.Message}";
-                _log.LogWarning("{Shard} cannot be followed now: {Reason}", Key, e.Message);
+                _trouble = $"The standby of {Key} cannot keep up now, so a failover would be slow. {e.Message}";
+                _log.LogWarning("The standby of {Shard} cannot keep up now: {Reason}", Key, e.Message);
             }
             catch (Exception e)
             {
                 // The standby's chain is abandoned. The next leader loads its own, and finds the same fault if it is permanent.
                 _hasEnded = true;
-                _trouble = $"{Key} is not followed any more, so taking it over would be slow. {e.Message}";
-                _log.LogError(e, "{Shard} is not followed any more: {Reason}", Key, e.Message);
+                _trouble = $"The standby of {Key} has stopped, so a failover would be slow. {e.Message}";
+                _log.LogError(e, "The standby of {Shard} has stopped: {Reason}", Key, e.Message);
                 return;
             }
 

@@ -160,7 +160,8 @@ public sealed partial class LedgerShards
 
     private static CommandResult.Refused Apart(int item) => RefusedAt(item, new Refusal(
         RefusalCode.BatchApart,
-        $"One shard decides the batch alone, and item {item} concerns another. One transaction of several transfers may span shards."));
+        $"An atomic batch or a preview must stay on one shard, and item {item} is on another. "
+        + "To span shards, use one transaction with several transfers."));
 
     private static CommandResult.Refused RefusedAt(int item, Refusal why) => new(why with { Item = item });
 

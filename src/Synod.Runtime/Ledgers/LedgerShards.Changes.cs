@@ -10,7 +10,7 @@ public sealed partial class LedgerShards
     private async Task<CommandResult> ResolveBeforeAsync(IShard shard, ChangeAccount change, CommandResult.Done done)
     {
         const string Open =
-            "The account was changed, and transactions that began before that are not decided yet: repeat the request to wait for them.";
+            "The account was changed, but earlier transactions on it are still in progress. Repeat the request to wait for them.";
         var contention = _across.NewContention();
         try
         {
@@ -46,7 +46,7 @@ public sealed partial class LedgerShards
         if (before > now)
         {
             return new CommandResult.Refused(new Refusal(
-                RefusalCode.EffectiveInFuture, $"Books close at most up to now, which is {now}, and not before {before}."));
+                RefusalCode.EffectiveInFuture, $"The books cannot be closed before {before}, which is in the future. It is now {now}."));
         }
 
         // A shard that cannot write shows its head, but refuses this read. The other shards must not close without it.
@@ -76,7 +76,7 @@ public sealed partial class LedgerShards
 
     // "Unavailable" would wrongly claim that nothing happened.
     private static CommandResult.Failed HalfClosed(UnavailableException why) =>
-        new(new OutcomeUnknownException($"The closing has begun: repeat it to complete it. {why.Message}", why));
+        new(new OutcomeUnknownException($"The closing has begun. Repeat the request to complete it. {why.Message}", why));
 
     private async Task<CommandResult> CloseAllAsync(Timestamp before, bool isSettled, CancellationToken cancellationToken)
     {

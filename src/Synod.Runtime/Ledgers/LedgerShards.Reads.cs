@@ -41,7 +41,7 @@ public sealed partial class LedgerShards
         var read = await Task.WhenAll(shards.Zip(from, (shard, at) =>
             shard.AskAsync(new ReadShardEvents(filter, at.Entries, limit, mostLookedAt, at.Timeline), cancellationToken).AsTask()));
         return !read.Any(page => page.IsLost) ? read : throw new HistoryLostException(
-            $"The ledger '{info.Name}' was set back, and has lost entries that this reader has passed.")
+            $"The ledger '{info.Name}' was recovered with data loss, and has lost entries that this reader has already read.")
         {
             After = ShardPositions.Join([.. read.Zip(from, (page, at) => page.IsLost ? page.Position : at)]),
         };

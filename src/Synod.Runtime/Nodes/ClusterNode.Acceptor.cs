@@ -80,7 +80,7 @@ public sealed partial class ClusterNode
             .FindProblemsAsync(cancellationToken);
         return rest.Count(problem => problem is null) >= Quorum.Majority(plan.Acceptors.Count) ? null
             : ending.Length > 1 ? $"Without the acceptors {AcceptorPlan.NumbersOf(ending)} no majority would be left. Replace one by one."
-            : $"Without its acceptor {own} no majority would be left. Name another machine with --at.";
+            : $"Without its acceptor {own} no majority would be left. Name another node with --at.";
     }
 
     private async Task<bool> TryRefreshAsync(CancellationToken cancellationToken)
@@ -135,7 +135,7 @@ public sealed partial class ClusterNode
         {
             var votes = _description.HasAcceptor
                 ? await disk.OpenVotesAsync(_description)
-                : throw new CorruptRecordException("This directory is new, and the other machines are in use.");
+                : throw new CorruptRecordException("This directory is new, and the other nodes are in use.");
             if (await heard.FindForgottenAsync(votes, cancellationToken) is { } forgotten)
             {
                 // Saves the other nodes' marks locally, so that the acceptor stays lost even if those nodes forget them.
@@ -156,8 +156,8 @@ public sealed partial class ClusterNode
         }
         catch (CorruptRecordException e)
         {
-            _lost = $"{Plan.NameOf(_description.Place)} is lost. {e.Message} Its machine serves without it. Put its "
-                + $"newest files back, or type 'synod acceptors replace {_description.Place} --data DIR'.";
+            _lost = $"{Plan.NameOf(_description.Place)} is lost. {e.Message} Its node serves without it. "
+                + $"Put its newest files back, or run 'synod acceptors replace {_description.Place} --data DIR'.";
         }
     }
 

@@ -22,7 +22,7 @@ public sealed partial class ClusterNode
     private volatile bool _hearsMajority;
     private volatile bool _hasCaughtUp;
     private volatile UnavailableException? _notWhole =
-        new(UnavailableReason.Starting, "The machine has not compared its votes with those of all others yet.");
+        new(UnavailableReason.Starting, "The node has not compared its votes with those of all others yet.");
 
     private long _fetched;
 
@@ -36,9 +36,9 @@ public sealed partial class ClusterNode
     public UnavailableException? WhyNotWhole => IsInBase ? _notWhole : null;
 
     /// <summary>Why this node has no acceptor with the votes that it missed before its start; null if it has one.</summary>
-    public UnavailableException? WhyNotVoting => !IsInBase ? new(UnavailableReason.NoQuorum, Lost ?? "This machine has no acceptor.")
+    public UnavailableException? WhyNotVoting => !IsInBase ? new(UnavailableReason.NoQuorum, Lost ?? "This node has no acceptor.")
         : _hasCaughtUp ? null
-        : new(UnavailableReason.Starting, MissingVotes ?? "The machine has not compared its votes with those of a majority yet.");
+        : new(UnavailableReason.Starting, MissingVotes ?? "The node has not compared its votes with those of a majority yet.");
 
     /// <summary>The failures of the rounds, for operators; null for each kind that does not fail.</summary>
     internal string?[] Failures => [_mendingFailure is null ? null : MissingVotes, _notesFailure, _defect];
@@ -141,7 +141,7 @@ public sealed partial class ClusterNode
                 _hasCaughtUp |= areOfMajority && MissingVotes is null;
                 if (areOfAll || _notWhole is not { Reason: UnavailableReason.Starting })
                 {
-                    var why = MissingVotes ?? (areOfAll ? null : "The machine could not compare its votes with those of all others.");
+                    var why = MissingVotes ?? (areOfAll ? null : "The node could not compare its votes with those of all others.");
                     _notWhole = why is null ? null : new(UnavailableReason.NoQuorum, why);
                 }
             }

@@ -22,7 +22,7 @@ namespace Synod.Runtime;
 public sealed partial class ClusterNode(
     NodeDescription description, INodeDisk disk, INodePeers peers, IEntropy entropy, TimeProvider time)
 {
-    private const string Majority = "a majority of the machines";
+    private const string Majority = "a majority of the nodes";
 
     private readonly ConcurrentDictionary<int, HeardVotes> _heard = [];
 
@@ -172,7 +172,7 @@ public sealed partial class ClusterNode(
         {
             throw new StoreException(_description.Place == 0
                 ? $"It has no acceptor, and was asked for acceptor {place}."
-                : _description.Plan is null ? $"It is machine {_description.Place} of the list, and was asked as machine {place}."
+                : _description.Plan is null ? $"It is node {_description.Place} of the list, and was asked as node {place}."
                 : $"It has acceptor {_description.Place}, and was asked for acceptor {place}.");
         }
     }
@@ -260,7 +260,7 @@ public sealed partial class ClusterNode(
 
         if (other.Store != own.Store || other.Place != number || !other.HasAcceptor)
         {
-            throw new StoreException($"The machine {AddressOf(number)} does not have acceptor {number} of this store.");
+            throw new StoreException($"The node {AddressOf(number)} does not have acceptor {number} of this store.");
         }
 
         if (own.HasAcceptor)

@@ -29,7 +29,7 @@ internal static class FirstStart
 
             if (answers.Missing() is { Length: > 0 } missing)
             {
-                waiting(NodeWait.For("all machines, as every first start does", missing));
+                waiting(NodeWait.For("all nodes, as every first start does", missing));
             }
             else if (Decide(own, [.. answers.Select(answer => answer.Value!)]) is { } complete)
             {
@@ -74,7 +74,7 @@ internal static class FirstStart
     {
         if (all.DistinctBy(machine => machine.Id).Count() < all.Length)
         {
-            throw new MachineRefusedException($"Two addresses of {ListOf(own)} lead to the same directory. Each machine needs its own.");
+            throw new MachineRefusedException($"Two addresses of {ListOf(own)} lead to the same directory. Each node needs its own.");
         }
 
         var place = Array.FindIndex(all, machine => machine.Id == own.Id) + 1;
@@ -86,7 +86,7 @@ internal static class FirstStart
             return own.Backup is null && inUse.Machines.Count == all.Length
                 ? Joined(own, inUse, place)
                 : throw new MachineRefusedException(
-                    $"The machines {ListOf(inUse)} have a store already. A restore, or another list, needs empty directories on all.");
+                    $"The nodes {ListOf(inUse)} have a store already. A restore, or another list, needs empty directories on all.");
         }
 
         if (place == 0)
@@ -98,8 +98,8 @@ internal static class FirstStart
         if (all.Length == 1)
         {
             throw new MachineRefusedException(
-                $"The list names only this machine, {ListOf(own)}, and its directory has no store. To join a store, name a machine that "
-                + "has it. A new store begins with a single server, or with 3, 5 or 7 machines.");
+                $"The list names only this node, {ListOf(own)}, and its directory has no store. To join a store, name a node that has it. "
+                + "A new store begins with a single server, or with 3, 5 or 7 nodes.");
         }
 
         RequireAlike(own, all);
@@ -116,15 +116,15 @@ internal static class FirstStart
     {
         foreach (var (i, other) in all.Index())
         {
-            var (what, there, here) = ListOf(other) != ListOf(own) ? ("list of machines", ListOf(other), ListOf(own))
+            var (what, there, here) = ListOf(other) != ListOf(own) ? ("list of nodes", ListOf(other), ListOf(own))
                 : other.Backup != own.Backup ? ("backup", other.Backup, own.Backup)
                 : other.Timeline != own.Timeline ? ("timeline", other.Timeline, own.Timeline)
                 : ("origin", other.Origin, own.Origin);
             if (there != here)
             {
                 throw new MachineRefusedException(
-                    $"The {what} of the machine {own.Machines[i]} is {there ?? "none"}, and that of this one {here ?? "none"}. "
-                    + "Start all with the same.");
+                    $"The {what} of the node {own.Machines[i]} is {there ?? "none"}, and that of this one is {here ?? "none"}. "
+                    + "Start all nodes with the same value.");
             }
         }
     }

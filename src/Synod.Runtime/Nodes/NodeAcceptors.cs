@@ -55,10 +55,10 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
         ArgumentNullException.ThrowIfNull(retired);
         return Plan.All.FirstOrDefault(place => place.At == retired.At)?.Number switch
         {
-            null => $"Once its machine is stopped and its data is deleted or destroyed, type {ForgetCommand(retired.Number)}.",
-            var newer when newer > retired.Number => $"Its machine has acceptor {newer} now, and deletes the old files by itself.",
+            null => $"Once its node is stopped and its data is deleted or destroyed, run {ForgetCommand(retired.Number)}.",
+            var newer when newer > retired.Number => $"Its node has acceptor {newer} now, and deletes the old files by itself.",
             var older =>
-                $"Its machine has given up acceptor {older} for it: type 'synod acceptors replace {older} {CommandArguments?.Store}'.",
+                $"Its node has given up acceptor {older} for it: run 'synod acceptors replace {older} {CommandArguments?.Store}'.",
         };
     }
 
@@ -153,7 +153,7 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
         ArgumentNullException.ThrowIfNull(requested);
         if (requested.Next.GroupBy(place => place.At).FirstOrDefault(machine => machine.Count() > 1) is { } twice)
         {
-            throw new AcceptorChangeException($"The machine {twice.Key} would have two acceptors. Name another one with --at.");
+            throw new AcceptorChangeException($"The node {twice.Key} would have two acceptors. Name another one with --at.");
         }
 
         var answers = await AskEachAsync(
@@ -161,7 +161,7 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
         if (answers.Missing() is { Length: > 0 } missing)
         {
             throw new AcceptorChangeException(
-                $"{string.Join(' ', missing.Select(one => one.Why))} A new machine must run, with --machines and the signing key.");
+                $"{string.Join(' ', missing.Select(one => one.Why))} A new node must be running, with --machines and the signing key.");
         }
     }
 
@@ -170,7 +170,7 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
         AcceptorPlace retired, Func<ISlotStore, Task>? erase, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(retired);
-        var peer = retired.At.Length > 0 ? peers.At(retired.At) : throw new StoreException("An older version did not note its machine.");
+        var peer = retired.At.Length > 0 ? peers.At(retired.At) : throw new StoreException("An older version did not note its node.");
         using var limit = new CancellationTokenSource(AnswerTimeout, time);
         using var caller = cancellationToken.Register(limit.Cancel);
         var machine = await peer.DescribeAsync(limit.Token).AsTask().WaitAsync(limit.Token);

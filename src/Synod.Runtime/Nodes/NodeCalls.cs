@@ -18,7 +18,7 @@ public sealed record NodeWait(string Summary, string Causes)
     public override string ToString() => $"{Summary} {Causes}".TrimEnd();
 
     internal static NodeWait For(string purpose, IReadOnlyList<(int Number, string Why)> missing) => new(
-        $"Waiting for {purpose}. Missing: machine {string.Join(", ", missing.Select(one => one.Number))}.",
+        $"Waiting for {purpose}. Missing: node {string.Join(", ", missing.Select(one => one.Number))}.",
         string.Join(' ', missing.Select(one => one.Why)));
 }
 
@@ -52,7 +52,7 @@ internal static class NodeCalls
             }
             catch (OperationCanceledException)
             {
-                return new NodeAnswer<T>(number, null, $"Machine {number} did not answer in {Timeout.TotalSeconds} s.");
+                return new NodeAnswer<T>(number, null, $"Node {number} did not answer in {Timeout.TotalSeconds} s.");
             }
             catch (StoreException e)
             {

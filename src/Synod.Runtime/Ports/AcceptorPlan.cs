@@ -107,7 +107,7 @@ public sealed record AcceptorPlan(int Revision, int Set, IReadOnlyList<AcceptorP
             : removed.Except(Acceptors.Select(place => place.Number)).ToArray() is [var unknown, ..]
                 ? $"The store has no acceptor {unknown}. It has {NumbersOf(Acceptors)}."
             : !Quorum.IsValidSize(next.Length) ? $"That would leave {next.Length} acceptors. A store has 1, 3, 5 or 7."
-            : removed.Count + added.Count == 0 ? "That would change nothing."
+            : removed.Count + added.Count == 0 ? "This request would not change the acceptors."
             : Highest + added.Count > ushort.MaxValue ? "The store has used up the numbers for acceptors. Restore a backup to a new one."
             : null;
         return fault is null
@@ -146,7 +146,8 @@ public sealed record AcceptorPlan(int Revision, int Set, IReadOnlyList<AcceptorP
             place => place.At);
         var next = this with { Revision = Revision + 1, Acceptors = Move(Acceptors), Next = Move(Next), NotedRetired = null };
         return next.Acceptors.GroupBy(place => place.At).FirstOrDefault(one => one.Count() > 1) is { } twice
-            ? throw new AcceptorChangeException($"The acceptors {NumbersOf(twice)} would be at one place, {twice.Key}.")
+            ? throw new AcceptorChangeException(
+                $"The acceptors {NumbersOf(twice)} would share one location, {twice.Key}. Give each its own.")
             : next.WithRetired(Move(Retired));
 
         AcceptorPlace[] Move(IEnumerable<AcceptorPlace> places) =>

@@ -118,7 +118,8 @@ public sealed class BufferedVotes(ISlotStore store) : ISlotStore
         if (await store.ReadAsync(block.Shard, block.Slot, CancellationToken.None) is not { State.Vote: { } stored }
             || BlockCodec.FindHeader(stored.Value.Span) != BlockCodec.FindHeader(block.State.Vote!.Value.Span))
         {
-            throw new CorruptRecordException($"The copy has another block {block.Slot} of {block.Shard} on disk. Restart the follower.");
+            throw new CorruptRecordException(
+                $"The copy has another block {block.Slot} of {block.Shard} on disk. Restart the read replica.");
         }
     }
 }

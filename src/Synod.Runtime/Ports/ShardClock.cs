@@ -79,12 +79,12 @@ internal readonly record struct ClockReading(Timestamp Time, TimeSpan Ahead, Clo
     {
         ClockState.Together => null,
         ClockState.Slow =>
-            $"This machine's clock is {Difference} behind the ledger's time, which runs at nine tenths until the clock has caught up.",
+            $"This host's clock is {Difference} behind the ledger's time. That time runs at 90% speed until the clock has caught up.",
         ClockState.Waits =>
-            $"This machine's clock is {Difference} ahead of the ledger's time, which follows after ten minutes, or at once with "
-            + "`synod clock accept`.",
+            $"This host's clock is {Difference} ahead of the ledger's time, which catches up in ten minutes. "
+            + "To catch up at once, run `synod clock accept`.",
         _ =>
-            $"This machine's clock is {Difference} ahead of the ledger's time, which follows so far only after `synod clock accept`.",
+            $"This host's clock is {Difference} ahead of the ledger's time. If the clock is right, run `synod clock accept`.",
     };
 
     /// <summary>The wall clock's time, or the newest block's if that is later.</summary>

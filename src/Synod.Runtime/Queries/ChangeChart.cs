@@ -34,7 +34,7 @@ public sealed record ChangeChart(IReadOnlyList<ChartRule> Rules, int? Revision) 
             // A shard that refuses has a later revision.
             var others = await Task.WhenAll(ledger.Shards.Skip(1).Select(SetAsync));
             return others.OfType<CommandResult.Failed>().FirstOrDefault() is { Why: var why }
-                ? throw new OutcomeUnknownException("The chart has not reached every shard: send the same rules again.", why)
+                ? throw new OutcomeUnknownException("The chart has not reached every shard. Send the same rules again.", why)
                 : new ChartView(chart, IsComplete: true);
 
             async Task<CommandResult> SetAsync(IShard shard) => (await shard.SubmitAsync([new SetChart(chart)], CancellationToken.None))[0];
@@ -59,7 +59,7 @@ public sealed record ChangeChart(IReadOnlyList<ChartRule> Rules, int? Revision) 
             ? current
             : Chart.Create(next, Rules) ?? throw new RefusedException(new(
                 RefusalCode.LimitReached,
-                $"The text of a chart has at most {Setting.MaxBytes} bytes. That holds the first {Chart.CountFitting(next, Rules)} of "
-                + $"these {Rules.Count} rules: cover several accounts with one pattern."));
+                $"A chart can have at most {Setting.MaxBytes} bytes of text, so only the first {Chart.CountFitting(next, Rules)} of these "
+                + $"{Rules.Count} rules fit. Cover several accounts with one pattern."));
     }
 }

@@ -36,7 +36,7 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<B
         {
             if (await shard.AskAsync(new FindEntryReceipt(first), cancellationToken) is not { } receipt || !IsBeginning(receipt))
             {
-                return new BalanceProof(null, $"Entry {first} of shard {shard.Key.Number} is no balance of the account '{Id}'.");
+                return new BalanceProof(null, $"Entry {first} of shard {shard.Key.Number} is not a stated balance of the account '{Id}'.");
             }
 
             file.Append(receipt);
@@ -96,7 +96,7 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<B
             CommandResult.Refused { Why: { Code: RefusalCode.NotYours } refusal } => throw new RefusedException(refusal),
             CommandResult.Failed { Why: UnavailableException why } => throw why,
             var other => throw new UnavailableException(
-                UnavailableReason.Overloaded, $"The balance of '{Id}' was not written down in time: ask again.",
+                UnavailableReason.Overloaded, $"The balance of '{Id}' was not recorded in time. Try again.",
                 (other as CommandResult.Failed)?.Why),
         };
 

@@ -29,7 +29,7 @@ public sealed record ProveCheckpoint(int Shard, ulong OldSize, ulong? Height = n
         var size = Checkpoint.Parse(note.Text).TreeSize;
         if (OldSize > size)
         {
-            throw new NotYetException($"Shard {Shard} has {size} entries, and not {OldSize}.");
+            throw new NotYetException($"Shard {Shard} has only {size} entries, not {OldSize}.");
         }
 
         return new CheckpointProof(OldSize, await shard.ProveGrowthAsync(OldSize, size, cancellationToken), note).ToString();

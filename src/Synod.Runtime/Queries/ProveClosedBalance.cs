@@ -37,7 +37,8 @@ public sealed record ProveClosedBalance(AccountId Id, Timestamp Before, bool May
         }
 
         var position = await StateAsync(shard, totals, cancellationToken);
-        return await ServiceAnswer.AfterWriteAsync("The balance is stated: repeat the request for its proof.", () => ProveAsync(position));
+        return await ServiceAnswer.AfterWriteAsync(
+            "The balance is recorded. Repeat the request to get its proof.", () => ProveAsync(position));
 
         async ValueTask<ClosedBalanceProof> ProveAsync(ulong entry) =>
             new(await FindEntryReceipt.OfChosenAsync(shard, entry, cancellationToken), IsNew: known is null);

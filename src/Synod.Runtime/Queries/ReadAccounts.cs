@@ -31,7 +31,9 @@ public sealed record ReadAccounts(IReadOnlyList<AccountId> Ids) : ILedgerQuestio
 
             if (contention.IsOver)
             {
-                throw new UnavailableException(UnavailableReason.Overloaded, "The accounts change faster than they can be read.");
+                throw new UnavailableException(
+                    UnavailableReason.Overloaded,
+                    "The accounts change faster than they can be read together. Try again, or read fewer accounts.");
             }
         }
     }

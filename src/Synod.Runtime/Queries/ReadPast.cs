@@ -33,7 +33,7 @@ public sealed record ReadPast(IReadOnlyList<AccountId> Ids, Past Past)
 
         return known.Count == ledger.Shards.Count
             ? new PastAccounts(await ReadAsync(ledger, known, cancellationToken), known)
-            : throw new ArgumentException("The value of known belongs to another ledger.");
+            : throw new ArgumentException("The value of 'known' belongs to another ledger.");
     }
 
     internal override async ValueTask<IReadOnlyList<AccountView?>> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
@@ -42,7 +42,8 @@ public sealed record ReadPast(IReadOnlyList<AccountId> Ids, Past Past)
         var cut = Past.Known[shard.Key.Number];
         return shard.FindFork(new ShardPosition(cut.Last, cut.Timeline)) is null
             ? await shard.ReadPastAsync(Ids, Past.Before, cut.Size, cancellationToken)
-            : throw new HistoryLostException("The ledger was set back, and has lost entries that the earlier answer included.");
+            : throw new HistoryLostException(
+                "The ledger was recovered with data loss, and has lost entries that the earlier response included.");
     }
 
     /// <summary>

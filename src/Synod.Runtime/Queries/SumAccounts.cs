@@ -40,7 +40,7 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
     {
         if (Filter.EffectiveFrom >= Filter.EffectiveBefore || Filter is { EffectiveFrom: not null, At: not null })
         {
-            throw new ArgumentException("A period begins before its end, and is not asked for as of a time.");
+            throw new ArgumentException("A period must begin before its end, and cannot be combined with a recording time.");
         }
 
         var pattern = IdPattern.Of(Match);

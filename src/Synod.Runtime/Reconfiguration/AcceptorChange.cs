@@ -100,7 +100,7 @@ public sealed class AcceptorChange(
         {
             while (store.Plan is { Stage: not ChangeStage.None } plan && isInCharge() && await AdvanceAsync(plan, log, stop))
             {
-                log.LogInformation("The change of the acceptors is past its stage {Stage}.", plan.Stage);
+                log.LogInformation("The change of the acceptors has completed the stage {Stage}.", plan.Stage);
             }
 
             if (_mayHaveNote && store.Plan.Stage == ChangeStage.None)
@@ -120,7 +120,7 @@ public sealed class AcceptorChange(
     private void NoteTrouble(Exception why, ILogger log, CancellationToken stop)
     {
         var trouble = store.Plan.Stage == ChangeStage.None || stop.IsCancellationRequested ? null
-            : $"The change of the acceptors does not go on, and is tried again. {why.Message}";
+            : $"The change of the acceptors is stalled, and will be retried. {why.Message}";
         if (trouble is not null && trouble != store.Trouble)
         {
             log.LogWarning("{Trouble}", trouble);

@@ -87,8 +87,8 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
         catch (Exception e)
         {
             // A bug. It is reported here, since the host awaits this task only when it shuts down.
-            _warnings = [.. _warnings, $"Votes are not mended any more, until a restart: {e.Message}"];
-            log.LogError(e, "Votes are not mended any more, until a restart.");
+            _warnings = [.. _warnings, $"Vote repair has stopped until a restart: {e.Message}"];
+            log.LogError(e, "Vote repair has stopped until a restart.");
             throw;
         }
     }
@@ -213,7 +213,8 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
             }
             catch (StoreException e)
             {
-                FindingsOf(own).Undestroyed = ($"Acceptor {own.Number} keeps replaced values. {e.Message}", ports.Time.GetTimestamp());
+                FindingsOf(own).Undestroyed = (
+                    $"Acceptor {own.Number} cannot delete replaced values. {e.Message}", ports.Time.GetTimestamp());
             }
         }
     }

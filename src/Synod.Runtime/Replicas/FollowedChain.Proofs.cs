@@ -39,7 +39,8 @@ internal sealed partial class FollowedChain
         var height = Math.Min(theirs.Height, head.Height);
         var (signers, timeline) = (Shard.Read(state => state.Signers), Timeline.Of(theirs.Origin));
         var guilt = signers.Members is null && timeline != signers.Newest!.Timeline
-                ? $"It is in {timeline}, and this copy in {signers.Newest.Timeline}: one has blocks that the other lost in a setback."
+                ? $"It is in {timeline}, and this copy in {signers.Newest.Timeline}: one has blocks that the other lost in a recovery with "
+                    + "data loss."
             : FindFault(proof.Note, VerifiersOf(theirs.Origin, signers)) is null ? "The service's key has signed both."
             : "No trusted key has signed the other one.";
         throw await AccuseAsync(

@@ -77,7 +77,7 @@ public sealed partial class Follower
             }
             catch (Exception e)
             {
-                var failure = $"The deletion of the ledger '{info.Name}' does not go on in this copy, and is tried again. {e.Message}";
+                var failure = $"The deletion of the ledger '{info.Name}' is stalled in this read replica, and will be retried. {e.Message}";
                 Warn(info.Name, failure, "failed");
             }
         }

@@ -50,7 +50,7 @@ internal sealed class FollowerSources(FollowerPorts ports, ILogger log)
         }
         catch (StoreException e)
         {
-            log.LogError("The evidence against {Source} lasts only as long as this process: {Reason}", source.Name, e.Message);
+            log.LogError("The evidence against {Source} cannot be saved, and will be lost at a restart: {Reason}", source.Name, e.Message);
         }
     }
 }

@@ -86,8 +86,8 @@ public sealed class FollowerWitness
         return misfit ?? isCopied switch
         {
             true => await CosignAsync(chain, request, offered),
-            false => new(HttpStatusCode.UnprocessableEntity, "This follower has copied another tree.\n"),
-            null => new(HttpStatusCode.ServiceUnavailable, "This follower has not copied these entries yet.\n"),
+            false => new(HttpStatusCode.UnprocessableEntity, "This read replica has copied another tree.\n"),
+            null => new(HttpStatusCode.ServiceUnavailable, "This read replica has not copied these entries yet.\n"),
         };
     }
 
@@ -142,8 +142,8 @@ public sealed class FollowerWitness
         }
         catch (Exception e) when (e is StoreException or UnavailableException)
         {
-            chain.Shard.NoteRound(BackgroundWork.Witnesses, $"This follower cannot cosign {chain.Shard.Key}. {e.Message}");
-            return new(HttpStatusCode.ServiceUnavailable, "This follower cannot use its copy now. Its status says why.\n");
+            chain.Shard.NoteRound(BackgroundWork.Witnesses, $"This read replica cannot cosign {chain.Shard.Key}. {e.Message}");
+            return new(HttpStatusCode.ServiceUnavailable, "This read replica cannot use its copy now. Its status says why.\n");
         }
     }
 

@@ -11,6 +11,6 @@ public static class LedgerCalendars
         return LedgerCalendar.TryFind(zone, out var calendar)
             ? calendar
             : throw new UnavailableException(
-                UnavailableReason.Stopped, $"This machine does not know the time zone {zone}: its tzdata is missing.");
+                UnavailableReason.Stopped, $"This host does not know the time zone {zone}. Install its tzdata package.");
     }
 }

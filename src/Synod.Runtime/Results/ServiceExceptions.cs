@@ -69,7 +69,7 @@ public sealed class RefusedException(Refusal why) : Exception(why.Detail)
 
 /// <summary>A feature needs a store format that some processes may not read. The feature was not used.</summary>
 public sealed class UpgradeIncompleteException(int format, IReadOnlyList<string> processes) : Exception(
-    $"This needs store format {format}, and these processes are not known to read it: {string.Join(", ", processes)}. "
+    $"This needs store format {format}, and these processes may be too old to read it: {string.Join(", ", processes)}. "
     + "In a cluster, upgrade and start every node. Without one, stop the other servers of this store. Then try again.")
 {
     /// <summary>The store format that is needed.</summary>

@@ -148,7 +148,7 @@ public sealed record ShardStatus(ShardKey Key, string? Leader, LedShard? Led, IR
 {
     /// <summary>Why it does not answer, or takes no writes; null if it does both.</summary>
     public UnavailableException? Unavailable { get; } =
-        Led is null ? new(UnavailableReason.Starting, "No process that answers leads it.") : Led.Unavailable;
+        Led is null ? new(UnavailableReason.Starting, "No reachable process leads it.") : Led.Unavailable;
 }
 
 /// <summary>A process that follows a shard.</summary>

@@ -23,7 +23,7 @@ public sealed class TroubleGauge : IDisposable
     }
 
     private TroubleGauge(BackgroundWork[] works, Func<IReadOnlyList<Trouble>> read) => _meter.CreateObservableGauge(
-        "synod.background.trouble", () => Measure(works, read()), "1", "1 while a work in the background fails, else 0.");
+        "synod.background.trouble", () => Measure(works, read()), "1", "1 while a background task is failing, else 0.");
 
     /// <inheritdoc/>
     public void Dispose() => _meter.Dispose();

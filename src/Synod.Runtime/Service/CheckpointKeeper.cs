@@ -52,7 +52,8 @@ public sealed class CheckpointKeeper(Shard shard, ICheckpointLog log, TimeProvid
         }
         catch (StoreException e)
         {
-            shard.NoteRound(BackgroundWork.Checkpoints, $"The newest checkpoint of {shard.Key} is not kept beside the votes. {e.Message}");
+            shard.NoteRound(
+                BackgroundWork.Checkpoints, $"The newest checkpoint of {shard.Key} cannot be saved with the votes. {e.Message}");
         }
         catch (Exception e) when (e is UnavailableException or NoQuorumException)
         {

@@ -128,7 +128,7 @@ internal sealed class DeletionKeeper(LedgerDeletions steps, DeletionPorts ports,
         catch (Exception e)
         {
             // No caller could restart this loop, so it survives every exception.
-            var trouble = $"The deletion of the ledger '{ledger}' does not go on, and is tried again. {e.Message}";
+            var trouble = $"The deletion of the ledger '{ledger}' is stalled, and will be retried. {e.Message}";
             if (!stop.IsCancellationRequested && !_troubles.ContainsKey(ledger))
             {
                 ports.Log.LogWarning("{Trouble}", trouble);

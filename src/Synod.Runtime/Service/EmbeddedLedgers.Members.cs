@@ -23,7 +23,7 @@ public sealed partial class EmbeddedLedgers
             {
                 // With a founding time in the future, all later blocks would have a time in the future too.
                 throw new RefusedException(new Refusal(
-                    RefusalCode.EffectiveInFuture, $"The list's time, {Timestamp.From(list.Founded)}, has not come yet."));
+                    RefusalCode.EffectiveInFuture, $"The member list's time, {Timestamp.From(list.Founded)}, is in the future."));
             }
 
             await _joining.WaitAsync(CancellationToken.None);

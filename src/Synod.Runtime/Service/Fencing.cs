@@ -24,8 +24,8 @@ public sealed class Fencing(
     /// <summary>The setting of each ledger that keeps the signed note, so that later starts are fenced without any read replica.</summary>
     public const string SettingName = "replaced";
 
-    private const string WayOut = "To go on with this store all the same, begin a timeline: 'synod promote --data DIR --after-loss' for "
-        + "the directory of a server or an application; 'synod backup' and 'synod restore --replace --after-loss' for tables and machines.";
+    private const string WayOut = "To keep using this store, begin a new timeline. For a data directory, run 'synod promote --data DIR "
+        + "--after-loss'. For tables and nodes, run 'synod backup' and 'synod restore --replace --after-loss'.";
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
@@ -94,7 +94,7 @@ public sealed class Fencing(
         settings = [.. settings, .. ledgers.Length == 0 || LedgersMaySleep ? await ReadOldestAsync(ledgers, cancellationToken) : []];
         if (settings.Any(IsNoteOfThisTimeline))
         {
-            SetFence("This store was replaced: a follower has shown a signed change of its key, which its ledgers have saved.");
+            SetFence("This store was replaced: its ledgers have saved a signed key change from a promoted read replica.");
             return;
         }
 
@@ -118,7 +118,7 @@ public sealed class Fencing(
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
             // Without this loop nothing would fence the process, so it survives every exception.
-            Warn(["This process cannot find out now whether a follower has taken its place: " + e.Message]);
+            Warn(["This process cannot check now whether a read replica has taken its place: " + e.Message]);
             return false;
         }
     }
@@ -139,7 +139,9 @@ public sealed class Fencing(
             SetFence(Explain(successor, key));
             if (!await service.SetInEachLedgerAsync(SettingName, FindNote(successor, key)!.ToString(), cancellationToken))
             {
-                log.LogWarning("Not every ledger has saved that this store was replaced. A start that reaches no follower may serve.");
+                log.LogWarning(
+                    "Not every ledger has saved that this store was replaced. After a restart it may serve again if no read replica is "
+                    + "reachable.");
             }
         }
     }
@@ -154,12 +156,12 @@ public sealed class Fencing(
     private string Explain(FollowerAnswer successor, VerifierKey key) => successor.Role switch
     {
         { IsFollower: true } role when role.Origin == origin =>
-            $"The follower {successor.Address} has a change of the signing key {key.KeyId:x8} that this store lacks: this store is older "
-            + "than the follower's copy, as after a restore. If no other service runs, stop the follower, and type there 'synod promote "
-            + "--data DIR --after-loss', with --key and the newer key, or with --lost.",
+            $"The read replica {successor.Address} has a change of the signing key {key.KeyId:x8} that this store lacks: this store is "
+            + "older than the read replica's copy, as after a restore. If no other service runs, stop the read replica, and run there "
+            + "'synod promote --data DIR --after-loss', with --key and the newer key, or with --lost.",
         { IsFollower: true } role =>
-            $"The follower {successor.Address} follows {role.Origin}, which has replaced this store. Use that service.",
-        _ => $"The follower {successor.Address} was promoted, and has replaced the signing key {key.KeyId:x8} of this store. "
+            $"The read replica {successor.Address} follows {role.Origin}, which has replaced this store. Use that service.",
+        _ => $"The read replica {successor.Address} was promoted, and has replaced the signing key {key.KeyId:x8} of this store. "
             + "Use that service: whatever this one signed from now on would be refused.",
     };
 
@@ -170,11 +172,12 @@ public sealed class Fencing(
         _followers = [.. answers.Where(one => one.Role is not { IsFollower: false } role || (role.Origin, role.Key) != (origin, own?.Key))];
         Warn([
             .. _followers.Where(one => one.Role is { IsFollower: false } && _fence is null).Select(one =>
-                $"The follower {one.Address} says that it is a service now, {one.Role!.Origin} with the key {one.Role.Key}. If it was "
-                + "promoted in this one's place, stop this one: both take writes."),
+                $"The read replica {one.Address} says that it is a service now, {one.Role!.Origin} with the key {one.Role.Key}. "
+                + "If it was promoted in this one's place, stop this one: both take writes."),
             .. ledgers.Where(ledger => KnownFollower.In(ledger.Settings.Values).Count() >= KnownFollower.MostOfLedger).Take(1)
-                .Select(full => $"The ledger {full.Shard.Ledger} has noted {KnownFollower.MostOfLedger} followers, and notes a new one "
-                    + "only in place of one that was silent for a month. A follower that is not noted cannot fence this service."),
+                .Select(full => $"The ledger {full.Shard.Ledger} has reached the limit of {KnownFollower.MostOfLedger} known read "
+                    + "replicas. A new one is recorded only after another was silent for a month, and cannot fence this service until "
+                    + "then."),
         ]);
     }
 

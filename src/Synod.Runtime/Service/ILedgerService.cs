@@ -56,7 +56,7 @@ public partial interface ILedgerService
     Webhooks? Webhooks => null;
 
     /// <summary>Deletes its ledgers.</summary>
-    LedgerDeletions Deletions => throw new NotSupportedException("This service deletes nothing.");
+    LedgerDeletions Deletions => throw new NotSupportedException("This service does not support deleting ledgers.");
 
     /// <summary>What this process tells every caller about itself; null until it has read the list of ledgers.</summary>
     ServiceRole? Role => null;
@@ -108,7 +108,7 @@ public partial interface ILedgerService
 
     /// <summary>The newest blocks of all shards, as their leaders have them in memory, or as they were when they fell asleep.</summary>
     ValueTask<ShardHeads> ReadHeadsAsync(CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This service lists no heads.");
+        throw new NotSupportedException("This service does not support listing heads.");
 
     /// <summary>The same without reading the store. It may lack shards that sleep: see <see cref="ShardHeads.Covers"/>.</summary>
     ValueTask<ShardHeads> ReadRecentHeadsAsync(CancellationToken cancellationToken) => ReadHeadsAsync(cancellationToken);
@@ -161,7 +161,7 @@ public partial interface ILedgerService
     ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
         LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
         atomic || preview
-            ? throw new NotSupportedException("This service takes no atomic batches or previews.")
+            ? throw new NotSupportedException("This service does not support atomic batches or previews.")
             : SubmitAsync(ledger, commands, cancellationToken);
 
     /// <summary>
@@ -169,13 +169,13 @@ public partial interface ILedgerService
     /// the call completes an erasure that a failure interrupted.
     /// </summary>
     ValueTask<MetadataErasure?> EraseMetadataAsync(LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This service erases nothing.");
+        throw new NotSupportedException("This service does not support erasure.");
 
     /// <summary>
     /// Asks a ledger a question. The available questions are the records that implement <see cref="ILedgerQuestion{T}"/>.
     /// </summary>
     ValueTask<T> AskAsync<T>(LedgerName ledger, ILedgerQuestion<T> question, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This service answers no questions.");
+        throw new NotSupportedException("This service does not support queries.");
 }
 
 /// <summary>Shorthands for frequent calls.</summary>

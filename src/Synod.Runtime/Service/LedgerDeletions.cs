@@ -116,7 +116,8 @@ public sealed class LedgerDeletions
                     listed = await ReadAsync(name, cancellationToken);
                 }
 
-                return await ServiceAnswer.AfterWriteAsync($"The change of '{name}' has begun: repeat it to wait for its end.", async () =>
+                return await ServiceAnswer.AfterWriteAsync(
+                    $"The change of '{name}' has begun. Repeat the request to wait until it is done.", async () =>
                 {
                     if (chosen is { Step: > 0, State: <= LedgerState.Ending } step)
                     {

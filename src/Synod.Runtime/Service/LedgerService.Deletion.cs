@@ -26,7 +26,7 @@ public abstract partial class LedgerService
     /// <param name="stop">Ends it, without an exception.</param>
     public Task KeepDeletionsAsync(Func<IReadOnlyDictionary<LedgerName, LedgerDeletion>?> read, CancellationToken stop)
     {
-        var ports = DeletionPorts ?? throw new InvalidOperationException("This service deletes nothing.");
+        var ports = DeletionPorts ?? throw new InvalidOperationException("This service does not support deleting ledgers.");
         return (_keeper = new DeletionKeeper(Deletions, ports, () => Leads(ShardKey.Directory), ForgetAsync)).RunAsync(read, stop);
 
         Task ForgetAsync(LedgerName ledger)

@@ -24,7 +24,8 @@ public abstract partial class LedgerService
     /// <summary>The advice to let ledgers sleep, for a store that could, and has many; otherwise nothing.</summary>
     public static IEnumerable<string> AdviseSleep(IStoreAcceptors store, ShardOptions options, LedgerCensus? census) =>
         store is { KeepsAlarms: true } && options is { SleepAfter: null } && census is { Count: > MostAwakeWithoutAdvice and var count }
-            ? [$"All {count} ledgers are awake, and each takes memory and files. Give --sleep-after, such as 10m, to let idle ones sleep."]
+            ? [$"All {count} ledgers are awake, and each uses memory and open files. "
+                + "Set --sleep-after, such as 10m, to let idle ones sleep."]
             : [];
 
     /// <inheritdoc/>

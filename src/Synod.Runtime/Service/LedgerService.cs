@@ -96,13 +96,15 @@ public abstract partial class LedgerService : ILedgerService
             if (ledger.Name == LedgerName.Directory)
             {
                 return new LedgerCreation(null, new CommandResult.Refused(new Refusal(
-                    RefusalCode.LedgerConflict, $"The ledger '{ledger.Name}' lists the ledgers and is not created by users.")));
+                    RefusalCode.LedgerConflict,
+                    $"The name '{ledger.Name}' is reserved for the service's list of ledgers. Choose another name.")));
             }
 
             // Checked here, since a ledger's time zone can never be changed.
             if (!LedgerCalendar.TryFindName(ledger.TimeZone, out var zone))
             {
-                throw new ArgumentException($"There is no time zone '{ledger.TimeZone}' here.", nameof(ledger));
+                throw new ArgumentException(
+                    $"Unknown time zone '{ledger.TimeZone}'. Use an IANA name, such as Europe/Prague.", nameof(ledger));
             }
 
             // Cancellation only stops the wait: a ledger that was created must still be opened.
@@ -277,7 +279,7 @@ public abstract partial class LedgerService : ILedgerService
         }
         catch (UnavailableException e)
         {
-            throw new OutcomeUnknownException($"The ledger '{ledger.Name}' is created and does not answer yet. {e.Message}", e);
+            throw new OutcomeUnknownException($"The ledger '{ledger.Name}' was created, but does not answer yet. {e.Message}", e);
         }
     }
 

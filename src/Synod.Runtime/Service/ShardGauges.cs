@@ -30,7 +30,7 @@ public sealed class ShardGauges : IDisposable
             "synod.shard.hold.age", "s", "The age of the oldest hold for a transaction that another shard decides; 0 for none.",
             shard => shard.Read(state => state.Holds.FirstOrDefault()) is { } hold ? shard.TimeSince(hold.Since).TotalSeconds : 0);
         Add(
-            "synod.shard.time.ahead", "s", "How far the shard's time is ahead of this machine's clock; less than 0 if it is behind.",
+            "synod.shard.time.ahead", "s", "How far the shard's time is ahead of this host's clock; less than 0 if it is behind.",
             shard => shard.AheadOfClock.TotalSeconds);
         Add(
             "synod.shard.unwitnessed", "s", "The age of the oldest entry without a quorum of witnesses; 0 without witnesses.",
@@ -40,7 +40,7 @@ public sealed class ShardGauges : IDisposable
             "1 for each block, and for the index, that a read has found damaged. 0, without a block, for each shard.");
         _meter.CreateObservableGauge(
             "synod.follower.height", () => followed().Select(shard => Measured(shard.Height, shard.Key)), "{block}",
-            "The newest block that a follower has read.");
+            "The newest block that a read replica has read.");
         _meter.CreateObservableGauge(
             "synod.webhooks", () => MeasureWebhooks(led()), "{webhook}", "Webhooks that are dead, or failing for some or all events.");
 

@@ -37,7 +37,7 @@ public sealed partial class Shard
             // Only a failure of this first write can mean that nothing happened.
             await WriteDownAsync(new MetadataErased(owner, entries.Chunk(MetadataErased.MaxEntries).First()).ToText());
             return await ServiceAnswer.AfterWriteAsync(
-                "The erasure has begun: repeat it to complete it.", () => EraseAllAsync(owner, entries));
+                "The erasure has begun. Repeat the request to complete it.", () => EraseAllAsync(owner, entries));
         }
         finally
         {

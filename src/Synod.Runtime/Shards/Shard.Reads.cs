@@ -194,7 +194,7 @@ public sealed partial class Shard
             {
                 var (height, newest) = _chain.Read(s => (s.Height, s.HeadTimestamp));
                 throw new NotYetException(
-                    (asOf.Time is null ? $"There is no block {asOf.Height} yet" : $"The time {asOf.Time} has not come yet")
+                    (asOf.Time is null ? $"There is no block {asOf.Height} yet" : $"The time {asOf.Time} is in the future")
                     + $": the newest block of shard {Key.Number} is {height}, of {newest}.{(clock.Problem is { } why ? " " + why : "")}");
             }
 

@@ -73,7 +73,8 @@ public sealed partial class Shard : IShard, ILeadership
 
     /// <summary>The refusal of everything that a read replica cannot do.</summary>
     public static UnavailableException OnlyFollows => new(
-        UnavailableReason.Follower, "This is a follower. It answers reads from its copy, which may be behind: ask the service it follows.");
+        UnavailableReason.Follower,
+        "This is a read replica, whose copy may be behind. Send writes and strong reads to the service that it follows.");
 
     /// <inheritdoc/>
     public ShardKey Key { get; }

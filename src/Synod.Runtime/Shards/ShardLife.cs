@@ -200,7 +200,7 @@ internal sealed class ShardLife(
 
     /// <summary>The result of a command that the loop has taken and cannot answer.</summary>
     public static CommandResult.Failed Unknown(string why) => new(new OutcomeUnknownException(
-        why + " The command may still take effect: repeat it with the same id to learn."));
+        why + " The command may still take effect. Repeat it with the same id to learn the outcome."));
 
     // Random, between the pause and twice the pause, so that two leaders that deposed each other do not collide again.
     private TimeSpan Backoff()

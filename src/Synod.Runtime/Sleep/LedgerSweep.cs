@@ -69,7 +69,7 @@ internal sealed class LedgerSweep(
         var failures = await Workers.RunAsync(
             ledgers, SleepKeeper.WakingsAtOnce, ledger => visitAsync(LedgerName.Parse(ledger), new VisitShard(key), stop), stop);
         Trouble = failures.FirstOrDefault(failure => failure is not null) is { } first
-            ? $"The sweep over all ledgers tries some again. {first}"
+            ? $"The sweep over all ledgers has failed for some, and will retry them. {first}"
             : Trouble;
         return [.. ledgers.Where((_, i) => failures[i] is not null)];
     }

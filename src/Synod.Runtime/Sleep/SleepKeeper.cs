@@ -102,7 +102,7 @@ internal sealed class SleepKeeper
             LedgerName[] due = [.. kept.Union(_watch.Due).Where(one => _watch.IsOn && !awake.Contains(one) && _host.Leads(new(one, 0)))];
             var failures = await Workers.RunAsync(due, WakingsAtOnce, ledger => WakeAsync(ledger, stop), stop);
             return failures.FirstOrDefault(failure => failure is not null)
-                ?? (_watch.Overdue > 0 ? $"{_watch.Overdue} ledgers are not awake a minute after their time." : null);
+                ?? (_watch.Overdue > 0 ? $"{_watch.Overdue} sleeping ledgers are over a minute late for timed work." : null);
         });
         if (!hasSucceeded || !_watch.IsOn)
         {

@@ -55,7 +55,7 @@ public sealed partial class Webhooks
                 Timestamp[] signing = [.. SigningAt(state, now)];
                 if (signing.Length > MaxNewSecrets)
                 {
-                    return new WebhookCreation(state, null, $"A webhook gets at most {MaxNewSecrets} new secrets a day.");
+                    return new WebhookCreation(state, null, $"A webhook's secret can be changed at most {MaxNewSecrets} times a day.");
                 }
 
                 // A secret is derived from its time, so no time may come twice.

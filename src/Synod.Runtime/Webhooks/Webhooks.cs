@@ -79,7 +79,7 @@ public sealed partial class Webhooks
             var isNew = false;
             if (shards.Info.Members is not null)
             {
-                return new WebhookCreation(null, null, "A consortium ledger has no webhooks. Read its events instead.");
+                return new WebhookCreation(null, null, "A consortium ledger does not support webhooks. Read its events instead.");
             }
 
             while (true)
@@ -99,7 +99,7 @@ public sealed partial class Webhooks
 
                 if (all.Count >= Webhook.MaxPerLedger)
                 {
-                    return new WebhookCreation(null, null, $"A ledger has at most {Webhook.MaxPerLedger} webhooks.");
+                    return new WebhookCreation(null, null, $"A ledger can have at most {Webhook.MaxPerLedger} webhooks. Delete one first.");
                 }
 
                 var text = WebhookSettings.Write(webhook, await shards.EndsAsync(cancellationToken));

@@ -41,7 +41,7 @@ internal sealed class AzureIndexBlobs : IIndexBlobs
         }
         catch (Exception error) when (error is FormatException or ArgumentException or InvalidOperationException)
         {
-            throw Wrong("it is not made of name=value;name=value, or lacks AccountName or AccountKey", error);
+            throw Wrong("it is not in the form name=value;name=value, or lacks AccountName or AccountKey", error);
         }
     }
 
@@ -127,8 +127,8 @@ internal sealed class AzureIndexBlobs : IIndexBlobs
     };
 
     private static AzureTablesStoreException Wrong(string words, Exception? inner = null) => new(
-        $"The connection of --index-blobs cannot be used: {words}. It is UseDevelopmentStorage=true, an account's connection string, or "
-        + "the https address of an account's blob service.", inner);
+        $"The connection of --index-blobs cannot be used: {words}. It must be UseDevelopmentStorage=true, an account's connection string, "
+        + "or the https address of an account's blob service.", inner);
 
     private async Task<string> PutAsync(
         string name, ReadOnlyMemory<byte> bytes, BlobRequestConditions? conditions, CancellationToken cancellationToken)

@@ -30,7 +30,8 @@ public static class KeyVaultKeys
     public static Task<(Uri Place, ReadOnlyMemory<byte> PublicKey)> ReadAsync(Uri key, CancellationToken cancellationToken) =>
         KeyVaultKeyIdentifier.TryCreate(key, out var id)
             ? ReadAsync(new KeyClient(id.VaultUri, TableServices.Credential.Value), id, cancellationToken)
-            : throw new KeyFileException($"'{key}' is no key in a vault: that is https://VAULT.vault.azure.net/keys/NAME.");
+            : throw new KeyFileException(
+                $"'{key}' is not the address of a Key Vault key, such as https://VAULT.vault.azure.net/keys/NAME.");
 
     internal static RemoteSigning With(CryptographyClient client) => async (message, cancellationToken) =>
     {
@@ -41,7 +42,7 @@ public static class KeyVaultKeys
         }
         catch (Exception error) when (error is RequestFailedException or AuthenticationFailedException)
         {
-            throw new StoreException($"The key vault does not sign now: {FirstLineOf(error)}", error);
+            throw new StoreException($"The key vault cannot sign now: {FirstLineOf(error)}", error);
         }
     };
 

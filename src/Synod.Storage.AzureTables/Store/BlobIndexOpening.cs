@@ -23,7 +23,7 @@ public sealed class BlobIndexOpening
     public BlobIndexOpening(string connection, int? cacheMib = null)
     {
         AzureTablesStoreException.ThrowIf(cacheMib is null or >= BlobIndexOptions.LeastCacheMib ? null
-            : $"--index-cache-mib is at least {BlobIndexOptions.LeastCacheMib}, not {cacheMib}.");
+            : $"--index-cache-mib must be at least {BlobIndexOptions.LeastCacheMib}, not {cacheMib}.");
         (_blobs, _cacheMib) = (new AzureIndexBlobs(connection), cacheMib ?? BlobIndexOptions.DefaultCacheMib);
     }
 

@@ -93,7 +93,7 @@ internal sealed record StoreRow(
         }
         catch (JsonException error)
         {
-            throw new FormatException("its plan of the acceptors makes no sense", error);
+            throw new FormatException("its plan of the acceptors is invalid", error);
         }
     }
 
@@ -123,7 +123,7 @@ internal sealed record StoreRow(
         return row.StoreId.Length == 32 && StoreOptions.IsSetSize(row.Acceptors) && StoreOptions.IsOrigin(row.Origin)
             && ServiceIds.IsOne(row.ServiceId) && StoreOptions.IsTimeline(timeline)
             ? row
-            : throw new FormatException("its properties make no sense");
+            : throw new FormatException("its properties are invalid");
 
         T Get<T>(string name) => entity.TryGetValue(name, out var value) && value is T found
             ? found

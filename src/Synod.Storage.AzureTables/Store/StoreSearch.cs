@@ -32,8 +32,8 @@ internal sealed class StoreSearch
     /// <summary>The refusal of a store whose home was not found; null if no service has a row.</summary>
     public AzureTablesStoreException? Homeless => Newest(_rows) is not var (service, row) ? null : new(
         $"'{service}' holds acceptor {row.Acceptor} of store {row.StoreId}, whose first is in none of the connections. {Failure?.Message} "
-        .TrimEnd() + " Give the connections of all acceptors, or empty services for a new store. If the first account is lost for good, "
-        + "stop all silos, and type 'synod acceptors replace 1 --at CONNECTION' with the others as --store.");
+        .TrimEnd() + " Give the connections of all acceptors, or empty services for a new store. If the first account is lost permanently, "
+        + "stop all silos, and run 'synod acceptors replace 1 --at CONNECTION' with the others as --store.");
 
     /// <summary>Asks all services at once. Creates nothing.</summary>
     /// <exception cref="AzureTablesStoreException">This program does not understand a row.</exception>

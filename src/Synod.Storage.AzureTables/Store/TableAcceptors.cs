@@ -67,7 +67,7 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
     public override string Describe(AcceptorPlace place) => ServiceOf(place).ToString();
 
     public override string AdviceOn(AcceptorPlace retired) =>
-        $"Unless its account is the store's home or has another acceptor, delete the account, and type {ForgetCommand(retired.Number)}.";
+        $"Unless its account is the store's home or has another acceptor, delete the account, and run {ForgetCommand(retired.Number)}.";
 
     public ValueTask RaiseAsync(int format, CancellationToken cancellationToken) =>
         ChangeRowsAsync(row => row.Format < format ? row with { Format = format } : null, cancellationToken);

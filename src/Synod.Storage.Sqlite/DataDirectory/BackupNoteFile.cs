@@ -14,7 +14,7 @@ public sealed class BackupNoteFile(string directory) : IBackupNote
     /// <inheritdoc/>
     public ValueTask<Timestamp?> ReadAsync(CancellationToken cancellationToken) => Read(_files.LastBackup) is not { } text ? default
         : Timestamp.TryParse(text, out var began) ? new(began)
-        : throw new StoreException($"'{_files.LastBackup}' has no time. The next backup writes it anew.");
+        : throw new StoreException($"'{_files.LastBackup}' has no time. The next backup will rewrite it.");
 
     /// <inheritdoc/>
     public ValueTask WriteAsync(Timestamp began, CancellationToken cancellationToken) => Write(_files.LastBackup, began.ToString());

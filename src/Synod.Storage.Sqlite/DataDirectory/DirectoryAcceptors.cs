@@ -74,7 +74,7 @@ public sealed class DirectoryAcceptors : StoreAcceptors, IAsyncDisposable
 
     /// <inheritdoc/>
     public override string AdviceOn(AcceptorPlace retired) => IsOriginals(retired)
-        ? $"Leave it to the original, and type {ForgetCommand(retired.Number)}."
+        ? $"Leave it to the original, and run {ForgetCommand(retired.Number)}."
         : $"Delete '{FileOf(retired)}' with its -wal, -shm and directory.";
 
     /// <summary>The file of an acceptor. Its large values are in a directory of the same name, without <c>.db</c>.</summary>

@@ -16,8 +16,8 @@ internal static class FirstNode
         if (StoreManifest.Read(files.Manifest) is not { } server)
         {
             StoreDirectoryException.ThrowIf(File.Exists(files.Access)
-                ? $"'{files.Access}' has keys, which machines do not read. Delete it, and use --first-key, "
-                    + "or 'synod key create' once they run."
+                ? $"'{files.Access}' has keys, which the nodes of a cluster do not read. "
+                    + "Delete it, and use --first-key, or 'synod key create' once they run."
                 : null);
             return wanted;
         }
@@ -44,17 +44,17 @@ internal static class FirstNode
     {
         var single = $"'{files.Root}' is the directory of a single server";
         return wanted.Backup is not null || wanted.Machines.Count > 1
-                ? $"{single}. To go on with several machines, start it with --machines and only its own address, and then type "
-                    + "'synod acceptors add'."
+                ? $"{single}. To turn it into a cluster, start it with --machines and only its own address, and then run 'synod acceptors "
+                    + "add'."
             : !server.Complete ? $"{single} whose first start was interrupted. Start it once without --machines."
             : server.PlanOrFirst() is not { Acceptors: [{ At: "" }], Stage: ChangeStage.None }
-                ? $"{single}, and a machine has one acceptor, in its own directory. First change that with 'synod acceptors'."
+                ? $"{single}, and a node has one acceptor, in its own directory. First change that with 'synod acceptors'."
             : server.PlanOrFirst().Retired.Where(place => place.At.Length > 0).Select(files.Acceptor).FirstOrDefault(File.Exists) is { } old
-                ? $"{single}, and no erasure on machines would reach its retired acceptor '{old}'. Delete that first."
-            : files.IsServed() ? $"{single} that runs. Stop it first."
-            : Directory.EnumerateFiles(files.Root).Any(MemberFiles.IsKey) ? $"{single}, and a member of a consortium stays one."
+                ? $"{single}, and erasures in a cluster would not reach its retired acceptor '{old}'. Delete that first."
+            : files.IsServed() ? $"{single} that is running. Stop it first."
+            : Directory.EnumerateFiles(files.Root).Any(MemberFiles.IsKey) ? $"{single} that is a consortium member and must stay one."
             : !File.Exists(wanted.Key) || !KnowsKey(wanted.Key, server)
-                ? $"{single}, whose signing key '{wanted.Key}' is not. Leave --key out."
+                ? $"{single}, and '{wanted.Key}' is not its signing key. Leave --key out."
             : StoreOptions.Difference(files.Root, (1, server.Origin), null, wanted.Origin);
     }
 

@@ -39,7 +39,7 @@ public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDi
         _evidence = Directory.Exists(EvidenceFolder) ? [.. Directory.GetFiles(EvidenceFolder, "*.json").Order().Select(ReadEvidence)] : [];
         DurableFile.CreateDirectory(Folder);
         var path = Path.Combine(store.Root, "follower.lock");
-        StoreDirectoryException.ThrowIf(DirectoryLock.IsHeld(path) ? $"A follower runs on '{store.Root}'. Stop it first." : null);
+        StoreDirectoryException.ThrowIf(DirectoryLock.IsHeld(path) ? $"A read replica is running on '{store.Root}'. Stop it first." : null);
         _held = DirectoryLock.Take(path);
     }
 
@@ -74,7 +74,7 @@ public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDi
             StoreDirectoryException.ThrowIf(
                 IsAt(path) || (store.Acceptors is [{ Store: { } votes }] && !votes.HasSlots())
                     ? null
-                    : $"'{store.Root}' has a server's ledgers. A follower needs a directory of its own: name a new one.");
+                    : $"'{store.Root}' has a server's ledgers. A read replica needs a directory of its own: name a new one.");
             return new FollowerDirectory(store);
         }
         catch (Exception error)
@@ -165,7 +165,7 @@ public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDi
         }
         catch (FormatException)
         {
-            throw new CorruptRecordException($"'{path}' is damaged. Delete it: the copy itself keeps the follower to one history.");
+            throw new CorruptRecordException($"'{path}' is damaged. Delete it: the read replica's own copy still ties it to one history.");
         }
     }
 
@@ -202,7 +202,7 @@ public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDi
         }
         catch (JsonException error)
         {
-            throw new StoreDirectoryException($"'{path}' is no evidence of a follower: {error.Message} Move it away.", error);
+            throw new StoreDirectoryException($"'{path}' is not a read replica's evidence file: {error.Message} Move it away.", error);
         }
     }
 

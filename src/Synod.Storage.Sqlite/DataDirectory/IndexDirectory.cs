@@ -36,7 +36,7 @@ public static class IndexDirectory
             {
                 if (isFirst)
                 {
-                    reportWait($"Waiting for the end of another process, which has the index in '{root}'");
+                    reportWait($"Waiting for another process to release the index in '{root}'");
                 }
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)

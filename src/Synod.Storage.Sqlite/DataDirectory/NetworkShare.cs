@@ -31,7 +31,7 @@ public static class NetworkShare
     // Both versions of NFS have one magic number, so .NET may report version 4 as "nfs".
     internal static string? Warning(string directory, string format, DriveType type, bool isExclusive = false) =>
         (type == DriveType.Network || Formats.Contains(format)) && !(isExclusive && format is ("nfs" or "nfs4"))
-            ? $"'{directory}' is on a network share ({format}), where the locks of SQLite fail: files can be damaged when a second process "
-                + "opens them. Use a disk of this machine."
+            ? $"'{directory}' is on a network share ({format}), where the locks of SQLite fail: "
+                + "files can be damaged when a second process opens them. Use a disk of this host."
             : null;
 }

@@ -97,7 +97,7 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
     /// <exception cref="StoreDirectoryException">The directory cannot be used; the message is for an operator.</exception>
     public static SqliteStoreDirectory OpenOrCreate(string path, int? acceptors, string? origin, TimeProvider clock, string? key = null) =>
         FollowerDirectory.IsAt(path)
-            ? throw new StoreDirectoryException($"'{path}' is a follower's directory. Serve it with --follow, or see synod promote.")
+            ? throw new StoreDirectoryException($"'{path}' is a read replica's directory. Serve it with --follow, or see synod promote.")
             : OpenAnyOrCreate(path, acceptors, origin, clock, key);
 
     /// <summary>The same for a directory that may be a read replica's, whose chains the caller must not extend.</summary>

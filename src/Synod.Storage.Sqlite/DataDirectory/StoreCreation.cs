@@ -116,8 +116,8 @@ internal static class StoreCreation
             if (store.HasSlots())
             {
                 throw new StoreDirectoryException(
-                    $"'{files.Manifest}' says that the store's creation never ended, and '{path}' has votes in it: "
-                    + "the one or the other is not this store's. Restore both from the same backup.");
+                    $"'{files.Manifest}' says that the store's creation never finished, but '{path}' has votes: "
+                    + "they are not of the same store. Restore both from the same backup.");
             }
         }
         finally

@@ -65,13 +65,13 @@ internal sealed record StoreManifest
     /// <summary>Reads the file of a directory that must have one.</summary>
     /// <inheritdoc cref="Read(string)" path="/exception"/>
     public static StoreManifest Require(StoreFiles files) =>
-        Read(files.Manifest) ?? throw new StoreDirectoryException($"'{files.Root}' is no data directory: it has no synod.json.");
+        Read(files.Manifest) ?? throw new StoreDirectoryException($"'{files.Root}' is not a data directory: it has no synod.json.");
 
     /// <summary>Reads the file; null if it is not there.</summary>
     /// <exception cref="StoreDirectoryException">It cannot be read or understood, or is of a node or an unfinished restore.</exception>
     public static StoreManifest? Read(string path) => Read(path, (text, isOfMachine) => isOfMachine
         ? throw new StoreDirectoryException(
-            $"'{Path.GetDirectoryName(path)}' is the directory of one of several machines. Serve it with --machines.")
+            $"'{Path.GetDirectoryName(path)}' is the directory of a cluster node. Serve it with --machines.")
         : JsonSerializer.Deserialize<StoreManifest>(text, Json) is not { IsPlausible: true } manifest ? throw Senseless(path)
         : manifest.Restoring ? throw new StoreDirectoryException(
             $"The restore to '{Path.GetDirectoryName(path)}' has not finished. If it was interrupted, empty the directory and repeat it.")
@@ -130,7 +130,7 @@ internal sealed record StoreManifest
         }
     }
 
-    private static StoreDirectoryException Senseless(string path) => Garbage(path, "its members make no sense.", null);
+    private static StoreDirectoryException Senseless(string path) => Garbage(path, "its fields are invalid.", null);
 
     private static StoreDirectoryException Garbage(string path, string words, Exception? inner) => new(
         $"'{path}' is unreadable: {words} Nothing in the directory was changed; restore this file from a backup.", inner);

@@ -23,7 +23,7 @@ public sealed class AcceptorCommandTests : IDisposable
             var lost = acceptors[random.Next(3)];
             File.Delete(Path.Combine(_scratch.Data, $"acceptor-{lost}.db"));
             await payers.GoOnAsync();
-            await Rot.UntilStatusSaysAsync(server.Url, $"would not survive .* type 'synod acceptors replace {lost} --data ");
+            await Rot.UntilStatusSaysAsync(server.Url, $"would not survive .* run 'synod acceptors replace {lost} --data ");
 
             var done = await RunAsync($"replace {lost} --json");
 
@@ -149,7 +149,7 @@ public sealed class AcceptorCommandTests : IDisposable
         manifest["plan"]!["highest"] = 3;
         await File.WriteAllTextAsync(Manifest, manifest.ToJsonString());
 
-        Assert.Contains("make no sense", (await RunAsync("cancel", ExitCode.Usage)).Error, StringComparison.Ordinal);
+        Assert.Contains("fields are invalid", (await RunAsync("cancel", ExitCode.Usage)).Error, StringComparison.Ordinal);
     }
 
     private static IEnumerable<string> StatesOf(CliRun run) =>

@@ -140,7 +140,7 @@ public sealed class RepairTests : IDisposable
 
     [Theory]
     [InlineData("nothing", "has no backup")]
-    [InlineData("http://127.0.0.1:1", "is no data directory")]
+    [InlineData("http://127.0.0.1:1", "is not a data directory")]
     public async Task Wrong_places_are_named_and_nothing_is_made(string from, string words)
     {
         var mend = await CliRun.Of(["mend", "--data", _scratch["none"], "--from", from], CliRun.NoNetwork);

@@ -138,7 +138,7 @@ public sealed class BackupTests : IDisposable
         var back = _directory["back"];
         var refused = await CliRun.Of(["restore", Folder, "--data", back, "--replace", "--with-key", wrong]);
         Assert.Equal(ExitCode.Usage, refused.Code);
-        Assert.Contains("another passphrase", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("the passphrase is wrong", refused.Error, StringComparison.Ordinal);
         var restored = await CliRun.Of(["restore", Folder, "--data", back, "--replace", "--with-key", passphrase]);
         Assert.True(restored.Code == ExitCode.Ok, restored.Error);
         Assert.Equal(await File.ReadAllTextAsync(Key), await File.ReadAllTextAsync(Path.Combine(back, "signing.key")));

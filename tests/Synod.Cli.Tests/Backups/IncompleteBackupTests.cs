@@ -30,7 +30,7 @@ public sealed class IncompleteBackupTests : BackedUpBank
         await AssertResultAsync("", "lacks the signing key");
         await DoAsync(BackUp + WithKey);
         await AssertResultAsync("", "can be restored");
-        await DoAsync($"{Verify} --with-key {Files.Write("wrong", "another one")}", ExitCode.VerificationFailed, "another passphrase");
+        await DoAsync($"{Verify} --with-key {Files.Write("wrong", "another one")}", ExitCode.VerificationFailed, "passphrase is wrong");
 
         var saved = await File.ReadAllTextAsync(SavedKey);
         await File.WriteAllTextAsync(SavedKey, saved.Remove(100, 1));

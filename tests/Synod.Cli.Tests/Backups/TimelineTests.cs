@@ -53,7 +53,8 @@ public sealed class TimelineTests : IDisposable
             Assert.Equal(Enumerable.Range(0, 24).Select(i => $"new-{round}-{i}").Order(), events.Select(e => Text(e, "subject")).Order());
             Assert.All(events, one => Assert.EndsWith("." + timeline, Text(one, "id"), StringComparison.Ordinal));
             Assert.Contains(
-                "was set back", (await TryAsync(_url, $"webhook replay shop --after={cursor}")).Error, StringComparison.Ordinal);
+                "was recovered with data loss", (await TryAsync(_url, $"webhook replay shop --after={cursor}")).Error,
+            StringComparison.Ordinal);
 
             var ended = await JsonAsync($"{Bank}/shards/0/{log}/checkpoint", HttpStatusCode.Gone);
             Assert.Contains(log = $"timelines/{timeline}/log", Text(ended, "detail"), StringComparison.Ordinal);
@@ -173,7 +174,7 @@ public sealed class TimelineTests : IDisposable
         await RunAsync(_url, $"account open {names[4]} --asset USD/2");
 
         await Eventually.ReadAsync(receiver.NextAsync, came => Text(came.Json, "subject") == names[4]);
-        await UntilFailedAsync("The event was lost in a setback.");
+        await UntilFailedAsync("The event was lost in a recovery with data loss.");
 
         Task UntilFailedAsync(string text) =>
             Eventually.ReadAsync(

@@ -124,12 +124,12 @@ public sealed partial class PeriodCommandTests : IAsyncLifetime, IDisposable
         (string Line, string Reason)[] wrong =
         [
             ("journal --period 2025-Q5", "A period is written like"),
-            ("journal --period 1970", "begins in 1970 or later"),
+            ("journal --period 1970", "begin in 1970 or later"),
             ("journal --period 2025 --effective-from 2025-02", "not both"),
             ("journal --csv --json", "two formats"),
             ("statement show bank", "is of a period"),
             ("balances --period 2025 --at 2025-02", "not both"),
-            ("report --income sales: --assets sales:", "named twice"),
+            ("report --income sales: --assets sales:", "given twice"),
             ("report --income sales:*", "not the beginning of an account id"),
         ];
         foreach (var (line, reason) in wrong)

@@ -46,7 +46,7 @@ public sealed partial class RecipeTests : IAsyncLifetime, IDisposable
     {
         await File.WriteAllTextAsync(_directory["a.json"], """{"rules": [{"accounts": "a", "asset": "EUR/2"}, {"accounts": "a"}]}""");
         await TypeAsync("chart set a.json", ExitCode.Ok, "EUR/2");
-        await TypeAsync("chart show", ExitCode.Ok, "Warning: rules[1] 'a' never counts");
+        await TypeAsync("chart show", ExitCode.Ok, "Warning: rules[1] 'a' never applies");
         await File.WriteAllTextAsync(_directory["a.json"], (await _server.RunAsync("chart show --json")).Out);
         await TypeAsync("chart set a.json --json", ExitCode.Ok, "\"revision\":1");
     }
@@ -64,7 +64,7 @@ public sealed partial class RecipeTests : IAsyncLifetime, IDisposable
     [InlineData("chart set a.json", """{"complete": true, "rules": [{"asset": "EUR"}]}""", ExitCode.Usage, "accounts:\n  $.rules[0]")]
     [InlineData("chart set a.json", """{"rules": [{"accounts": "a", "asset": "EUR"}]}""", ExitCode.Usage, "/2")]
     [InlineData("chart set a.json", """{"rules": [], "complete": 1}""", ExitCode.Usage, "$.complete: Leave this field out.")]
-    [InlineData("chart set a.json", "{", ExitCode.Usage, "not JSON, from line 1")]
+    [InlineData("chart set a.json", "{", ExitCode.Usage, "Invalid JSON at line 1")]
     [InlineData("batch a.json", "[]", ExitCode.Usage, "no batch")]
     [InlineData("batch a.json", """{"items": "\ud800"}""", ExitCode.Usage, "no batch")]
     [InlineData("batch a.json --atomic", """{"items": [{"void": {"transaction": "t"}}]}""", ExitCode.Refused, "Item 0: ")]

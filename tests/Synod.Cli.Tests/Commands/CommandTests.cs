@@ -454,7 +454,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
             "transfer --ledger prague --debit cash --credit customers:42 --amount 100 --id t-2 --effective 2026-01-31");
         Assert.Contains("the books are closed before 2026-02-01T00:00:00.000000+01:00", late.Error, StringComparison.Ordinal);
         var future = await _server.RunAsync("account show cash --ledger prague --at 2200-01-01");
-        Assert.Contains("The time 2200-01-01T00:00:00.000000+01:00 has not come yet", future.Error, StringComparison.Ordinal);
+        Assert.Contains("The time 2200-01-01T00:00:00.000000+01:00 is in the future", future.Error, StringComparison.Ordinal);
         Assert.Equal(ExitCode.Refused, (await _server.RunAsync("ledger create prague")).Code);
         Assert.Equal(ExitCode.Usage, (await _server.RunAsync("ledger create mars --time-zone Mars/Utopia")).Code);
     }

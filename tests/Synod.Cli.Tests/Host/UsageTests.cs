@@ -84,7 +84,7 @@ public class UsageTests
         var run = await CliRun.Of(CliRun.Split(line), CliRun.NoNetwork, until: "Listening on");
 
         Assert.Equal(ExitCode.Usage, run.Code);
-        Assert.Contains("a path on this machine is expected", run.Error, StringComparison.Ordinal);
+        Assert.Contains("Expected a local path", run.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("AccountKey=b", run.Error, StringComparison.Ordinal);
     }
 

@@ -109,7 +109,7 @@ public sealed class SigningKeyTests : IDisposable
     [InlineData("--store is for --lost", "change", "--key", "nowhere", "--store", "UseDevelopmentStorage=true")]
     [InlineData("no synod.json", "change", "--lost", "--data", "nowhere")]
     [InlineData("--vault is for servers", "add", "--data", "nowhere", "--vault", "https://vault.example/keys/a")]
-    [InlineData("no key in a vault", "add", "--key", "nowhere", "--vault", "https://vault.example/")]
+    [InlineData("not the address of a Key Vault key", "add", "--key", "nowhere", "--vault", "https://vault.example/")]
     [InlineData("With --lost", "change", "--lost", "--key", "nowhere")]
     public async Task What_cannot_be_done_is_said_in_words(string words, params string[] args)
     {

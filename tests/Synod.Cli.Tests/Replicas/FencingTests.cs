@@ -68,7 +68,7 @@ public sealed class FencingTests : IDisposable
         }
 
         var refused = await Assert.ThrowsAsync<ServerStartException>(() => ServeAsync(_scratch.Data));
-        Assert.Contains("which its ledgers have saved", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("its ledgers have saved a signed key change", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -105,7 +105,7 @@ public sealed class FencingTests : IDisposable
         await RunAsync("", Restore + " --nothing-lost --force");
 
         var refused = await Assert.ThrowsAsync<ServerStartException>(() => ServeAsync(_scratch["again"]));
-        Assert.Matches("^The follower .* this store is older .* 'synod promote --data DIR --after-loss'", refused.Message);
+        Assert.Matches("^The read replica .* this store is older .* 'synod promote --data DIR --after-loss'", refused.Message);
         Assert.DoesNotContain("was promoted", refused.Message, StringComparison.Ordinal);
     }
 
@@ -140,7 +140,7 @@ public sealed class FencingTests : IDisposable
 
         await using var old = await ServeAsync(_scratch.Data);
 
-        await StatusWithAsync(_service, $"The follower {_follower} says that it is a service now");
+        await StatusWithAsync(_service, $"The read replica {_follower} says that it is a service now");
     }
 
     [Fact]

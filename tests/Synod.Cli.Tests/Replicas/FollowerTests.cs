@@ -165,7 +165,7 @@ public sealed class FollowerTests : IDisposable
             "ledger close bank --before 2020-01-01"])
         {
             var run = await TryAsync(follower.Url, write);
-            Assert.Contains("This is a follower.", run.Error, StringComparison.Ordinal);
+            Assert.Contains("This is a read replica,", run.Error, StringComparison.Ordinal);
             Assert.Equal(ExitCode.Unavailable, run.Code);
         }
 
@@ -296,7 +296,7 @@ public sealed class FollowerTests : IDisposable
             await using (var follower = await ServerProcess.StartAsync(Copy, "--follow", source.Url, "--trust", Trust, "--urls", url))
             {
                 await CaughtUpAsync(url, source.Url);
-                await AssertRefusedAsync($"promote --data {Copy} --key {key}", "A follower runs on");
+                await AssertRefusedAsync($"promote --data {Copy} --key {key}", "A read replica is running on");
             }
 
             await PayAsync(source.Url, "lost", 1);
@@ -305,7 +305,7 @@ public sealed class FollowerTests : IDisposable
             await source.StopAsync();
         }
 
-        await AssertRefusedAsync($"serve --data {Copy} --urls http://127.0.0.1:0", "is a follower's directory");
+        await AssertRefusedAsync($"serve --data {Copy} --urls http://127.0.0.1:0", "is a read replica's directory");
         await AssertRefusedAsync($"promote --data {Copy} --key {Path.Combine(Copy, "signing.key")}", "does not have the key");
         Assert.Matches(@"bank/0 +5 +20", (await RunAsync("", $"promote --data {Copy} --key {key}")).Out);
         await using (var promoted = await ServerProcess.StartAsync(Copy, "--urls", url))
@@ -315,7 +315,7 @@ public sealed class FollowerTests : IDisposable
             await RunAsync(url, "signing-key history -o " + _scratch["bank.keys"]);
             await CreateKeyAsync(url, Copy);
 
-            await AssertRefusedAsync($"serve --data {_scratch.Data} --urls http://127.0.0.1:0", $"The follower {url} was promoted");
+            await AssertRefusedAsync($"serve --data {_scratch.Data} --urls http://127.0.0.1:0", $"The read replica {url} was promoted");
         }
 
         Assert.Equal(

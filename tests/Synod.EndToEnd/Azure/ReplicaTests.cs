@@ -53,7 +53,7 @@ public sealed class ReplicaTests
         var command = ExclusiveCommand(azurite, scratch);
         await using var first = await ServerProcess.StartProgramAsync("Synod.Silo.dll", "Listening on ", command);
         await using var payers = await Payers.StartAsync(first.Url);
-        await using var second = await ServerProcess.StartProgramAsync("Synod.Silo.dll", "Waiting for the end of another process", command);
+        await using var second = await ServerProcess.StartProgramAsync("Synod.Silo.dll", "Waiting for another process to release", command);
         await payers.GoOnAsync();
         Assert.Equal(["index.db", "index.db-wal"], Directory.GetFiles(scratch.Data, "index.db*").Select(Path.GetFileName).Order());
 

@@ -21,7 +21,7 @@ public sealed class PodTests(ITestOutputHelper output)
         await using var release = new Release(node, output) { Chart = await Chart.RenderAsync("--set", "backup.claim=backups") };
         var started = Stopwatch.StartNew();
         await release.StartAsync(isPublished: false, (0, 10), (1, 11), (2, 12));
-        await release.UntilLoggedAsync("Waiting for all machines");
+        await release.UntilLoggedAsync("Waiting for all nodes");
         release.Publish();
         await release.UntilReadyAsync();
         Report("first start", started.Elapsed);

@@ -28,7 +28,7 @@ public sealed class FollowedSiloTests
         await using var again = await silo.StartAgainAsync();
 
         Assert.Equal(1, await again.EndAsync());
-        Assert.Contains($"The follower {url} was promoted", again.Output, StringComparison.Ordinal);
+        Assert.Contains($"The read replica {url} was promoted", again.Output, StringComparison.Ordinal);
 
         // The way out that the message names.
         await using var other = await AzuriteServer.StartAsync();
@@ -71,7 +71,7 @@ public sealed class FollowedSiloTests
             Assert.NotEqual(ExitCode.Ok, late.Code);
             return all.Count(one => machines[one].HasEnded) >= 2;
         })));
-        Assert.Contains(all, n => machines[n].Output.Contains($"The follower {url} was promoted", StringComparison.Ordinal));
+        Assert.Contains(all, n => machines[n].Output.Contains($"The read replica {url} was promoted", StringComparison.Ordinal));
     }
 
     /// <summary>Starts a follower, makes a ledger in the source, and waits until the follower has it and the source has noted it.</summary>

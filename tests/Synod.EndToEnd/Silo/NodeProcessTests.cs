@@ -15,7 +15,7 @@ public sealed class NodeProcessTests
     {
         using var scratch = new Scratch();
         await using var machines = new ThreeNodes(scratch);
-        await machines.StartAsync(1, "Waiting for all machines");
+        await machines.StartAsync(1, "Waiting for all nodes");
         using var http = new HttpClient { BaseAddress = new Uri(machines.UrlOf(1)) };
         using var waiting = await http.GetAsync("/health/ready");
         Assert.Equal(HttpStatusCode.ServiceUnavailable, waiting.StatusCode);
@@ -55,7 +55,7 @@ public sealed class NodeProcessTests
     {
         using var scratch = new Scratch();
         await using var machines = new ThreeNodes(scratch);
-        await machines.StartAsync(1, "Waiting for all machines");
+        await machines.StartAsync(1, "Waiting for all nodes");
         await machines.RecoverAsync();
         await RunAsync(machines, "ledger create bank");
         foreach (var i in Enumerable.Range(0, 20))

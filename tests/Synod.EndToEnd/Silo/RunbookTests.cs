@@ -45,7 +45,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
     public async Task A_dead_machine_is_replaced_by_a_new_one_and_a_wiped_one_by_itself(bool isFormat5)
     {
         await using var machines = new ThreeNodes(_scratch);
-        await machines.StartAsync(1, "Waiting for all machines");
+        await machines.StartAsync(1, "Waiting for all nodes");
         await machines.RecoverAsync();
         await using var payers = await Payers.StartAsync(machines.Server);
         await SealALedgerAsync(isFormat5, machines.Server);

@@ -177,8 +177,8 @@ public sealed class SiloProcessTests : IAsyncLifetime
 
         var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => StartSiloAsync(scratch));
 
-        Assert.Contains($"This silo is of version {ProcessStatus.OwnVersion} (silo protocol ", refused.Message, StringComparison.Ordinal);
-        Assert.Contains($" of {version}: they cannot work beside each other.", refused.Message, StringComparison.Ordinal);
+        Assert.Contains($"This silo runs version {ProcessStatus.OwnVersion} (silo protocol ", refused.Message, StringComparison.Ordinal);
+        Assert.Contains($" runs {version}: they cannot work beside each other.", refused.Message, StringComparison.Ordinal);
 
         // The other one can still be started again.
         Assert.Equal(1, await StoreFormatAsync());

@@ -40,7 +40,7 @@ public sealed class TableServicesTests
     [InlineData("AccountName=acme;AccountKey=!", "name=value")]
     [InlineData("AccountName=acme;AccountName=acme", "name=value")]
     [InlineData("TableEndpoint=https://acme.example;SharedAccessSignature=sv=1", "shared access signatures are not supported")]
-    [InlineData("AccountName=acme;AccountKey=" + Key + ";TableEndpoint=ftp://acme.example", "no http or https address")]
+    [InlineData("AccountName=acme;AccountKey=" + Key + ";TableEndpoint=ftp://acme.example", "must begin with http or https")]
     [InlineData("AccountName=acme;AccountKey=" + Key + ";TableEndpoint=http://acme.example", "not encrypted")]
     [InlineData("DefaultEndpointsProtocol=http;AccountName=acme;AccountKey=" + Key, "not encrypted")]
     [InlineData("UseDevelopmentStorage=true;DevelopmentStorageProxyUri=http://elsewhere.example", "not encrypted")]

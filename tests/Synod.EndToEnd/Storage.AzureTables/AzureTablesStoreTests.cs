@@ -192,12 +192,12 @@ public sealed class AzureTablesStoreTests : IAsyncLifetime, IDisposable
     {
         await RefusedAsync("not 2", acceptors: 2);
         await RefusedAsync("cannot be an origin", origin: "with space");
-        await RefusedAsync("A store has 1, 3, 5 or 7 acceptors, not 2", [Connection, Connection]);
+        await RefusedAsync("A store must have 1, 3, 5 or 7 acceptors, not 2", [Connection, Connection]);
         await RefusedAsync("name=value", ["nonsense"]);
         await RefusedAsync("A store needs a connection", []);
         foreach (var serviceId in new[] { "", "my_books", "my books", "books/eu", "bücher", new string('x', 64) })
         {
-            await RefusedAsync("cannot be a service id: it is 1 to 63 ASCII letters, digits, '-' and '.'", serviceId: serviceId);
+            await RefusedAsync("cannot be a service id: it must be 1 to 63 ASCII letters, digits, '-' and '.'", serviceId: serviceId);
         }
     }
 

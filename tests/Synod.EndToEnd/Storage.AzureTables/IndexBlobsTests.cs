@@ -82,7 +82,8 @@ public sealed class IndexBlobsTests : IDisposable
     [Theory]
     [InlineData("AccountKey=secret", null, "The connection of --index-blobs cannot be used")]
     [InlineData("http://127.0.0.1:1/dev", null, "is not encrypted")]
-    [InlineData("AccountName=dev;AccountKey=ZGV2;BlobEndpoint=http://127.0.0.1:1/dev", 15, "--index-cache-mib is at least 16, not 15.")]
+    [InlineData(
+        "AccountName=dev;AccountKey=ZGV2;BlobEndpoint=http://127.0.0.1:1/dev", 15, "--index-cache-mib must be at least 16, not 15.")]
     public async Task Wrong_options_are_refused_before_a_store_is_asked(string blobs, int? cacheMib, string message)
     {
         using var closed = new ClosedPort();

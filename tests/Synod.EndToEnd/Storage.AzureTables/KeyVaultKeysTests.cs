@@ -64,13 +64,13 @@ public sealed class KeyVaultKeysTests : IDisposable
             () => KeyVaultKeys.ReadAsync(new FakeKeys(p384), new KeyVaultKeyIdentifier(Place), default));
         Assert.Contains("ECDSA P-256", wrong.Message, StringComparison.Ordinal);
         wrong = await Assert.ThrowsAsync<KeyFileException>(() => KeyVaultKeys.ReadAsync(new Uri("https://vault.example/"), default));
-        Assert.Contains("no key in a vault", wrong.Message, StringComparison.Ordinal);
+        Assert.Contains("not the address of a Key Vault key", wrong.Message, StringComparison.Ordinal);
 
         // A server on a data directory does not use the vault.
         PemCheckpointSigner.Create(Key).Dispose();
         new SigningKeyEditor(Key).Add(_inVault.ExportSubjectPublicKeyInfo(), Place);
         wrong = Assert.Throws<KeyFileException>(() => PemCheckpointSigner.Load(Key));
-        Assert.Contains("not in the file", wrong.Message, StringComparison.Ordinal);
+        Assert.Contains("refers to an external key", wrong.Message, StringComparison.Ordinal);
     }
 
     private sealed class FakeSigner(ECDsa key) : CryptographyClient

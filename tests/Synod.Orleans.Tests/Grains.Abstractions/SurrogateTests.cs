@@ -135,6 +135,7 @@ public class SurrogateTests
         new Bound(Account.Id, new Amount(1), new Amount(2)), new PendingTerms { PostAt = Noon },
         new TransferExpiry(3, Noon), new Grant(Posted.Id, Noon, Account.Id, new Amount(4), new Amount(5)),
         new Refusal(RefusalCode.BatchApart, "No.") { Item = 3 },
+        new Refusal(RefusalCode.InsufficientFunds, "No.") { Explanation = "It has 1.00 EUR.", Lacking = Account.Id },
     ];
 
     private static object[] OfWebhooks =>

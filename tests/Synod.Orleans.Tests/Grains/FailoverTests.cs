@@ -102,7 +102,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
         IndexOf(_follower).BeforeAppend = () => throw new InvalidOperationException("A bug.");
         await PayAsync(_third, "t-1");
         await Eventually.TrueAsync(() => Get<ILedgerService>(_follower).Warnings.Any(
-            warning => warning.Contains("is not followed any more", StringComparison.Ordinal)));
+            warning => warning.Contains("has stopped, so a failover would be slow", StringComparison.Ordinal)));
         IndexOf(_follower).BeforeAppend = () => Task.CompletedTask;
 
         await new Load(_cluster, "u").RunThroughAsync(each: 10, () => FillDiskAsync(_leader));

@@ -52,7 +52,7 @@ public class QuestionCodecTests
         Encoding.ASCII.GetBytes(known, bytes.AsSpan(bytes.AsSpan().IndexOf("ListTransactions"u8)));
 
         var refused = Assert.Throws<UnavailableException>(() => Serializer.Deserialize<ShardQuestion>(bytes));
-        Assert.Contains($"older version does not know this {known}:", refused.Message, StringComparison.Ordinal);
+        Assert.Contains($"older version does not support this {known}.", refused.Message, StringComparison.Ordinal);
     }
 
     private static object ValueOf(Type type)

@@ -31,7 +31,7 @@ public class UseSynodTests
         AssertRefused("either a Store", options => options.Gateways = ["127.0.0.1:1"]);
         AssertRefused("must not be negative", options => options.StartTimeout = TimeSpan.FromSeconds(-1));
         AssertRefused("needs TlsHost", options => options.ValidateCertificate = (_, _, _, _) => false);
-        AssertRefused("over HTTP", options => options.Client = new() { Addresses = [new Uri("http://127.0.0.1:1")] });
+        AssertRefused("only to the HTTP client", options => options.Client = new() { Addresses = [new Uri("http://127.0.0.1:1")] });
 
         static void AssertRefused(string words, Action<SynodClusterOptions> configure) =>
             Assert.Matches(words, Assert.Throws<ArgumentException>(() => Build(client => client.UseSynod(Store, configure))).Message);
@@ -47,7 +47,7 @@ public class UseSynodTests
     [InlineData("http://a.lan:30000")]
     [InlineData("a.lan:30000,b.lan:30000")]
     public void A_gateway_is_one_host_and_port(string gateway) => Assert.StartsWith(
-        $"'{gateway}' is no address of a gateway.",
+        $"'{gateway}' is not a gateway address.",
         Assert.Throws<ArgumentException>(() => Build(client => client.UseSynod(o => o.Gateways = ["[::1]:1", gateway]))).Message,
         StringComparison.Ordinal);
 

@@ -26,14 +26,15 @@ public class PermissionTests
     }
 
     [Theory]
-    [InlineData("", "is no permission")]
-    [InlineData("rule", "is no permission")]
-    [InlineData("Read", "is no permission")]
-    [InlineData("Bank!/read", "is no name of a ledger")]
-    [InlineData("write:a", "can be for some accounts")]
-    [InlineData("read:", "accounts are an id")]
-    [InlineData("read:a*b", "accounts are an id")]
-    [InlineData("read:a**", "accounts are an id")]
+    [InlineData("", "is not a permission. Use one of read, write")]
+    [InlineData("rule", "is not a permission. Use one of read, write")]
+    [InlineData("Read", "Did you mean read?")]
+    [InlineData("shop/admin", "'shop/admin' is not a permission. Did you mean shop/administer?")]
+    [InlineData("Bank!/read", "is not a valid ledger name")]
+    [InlineData("write:a", "can be limited to accounts")]
+    [InlineData("read:", "give an account id after the colon")]
+    [InlineData("read:a*b", "give an account id after the colon")]
+    [InlineData("read:a**", "give an account id after the colon")]
     public void What_is_none_is_told_why(string text, string why)
     {
         Assert.False(Permission.TryParse(text, out _, out var problem));

@@ -151,10 +151,10 @@ public sealed class AcceptorChangeTests
     }
 
     [Theory]
-    [InlineData("here", new int[0], false, "would not survive its loss: type 'synod acceptors add --at DISK --at DISK --data DIR'.")]
+    [InlineData("here", new int[0], false, "would not survive its loss: run 'synod acceptors add --at DISK --at DISK --data DIR'.")]
     [InlineData("a b c", new int[0], true, "would survive the loss of one more copy: 3 of 3 acceptors answer.")]
-    [InlineData("a a c", new int[0], true, "not that of 'a', which has 2 of its 3 acceptors: type 'synod acceptors replace 2")]
-    [InlineData("a b c", new[] { 2 }, false, "since 2 of 3 acceptors answer: bring acceptor 2 back, or type")]
+    [InlineData("a a c", new int[0], true, "not that of 'a', which has 2 of its 3 acceptors: run 'synod acceptors replace 2")]
+    [InlineData("a b c", new[] { 2 }, false, "since 2 of 3 acceptors answer: bring acceptor 2 back, or run")]
     [InlineData("a b c d e", new[] { 4 }, true, "would survive the loss of one more copy, since 4 of 5 acceptors answer")]
     [InlineData("a b c", new[] { 1, 2 }, false, "has lost too many copies, since only 1 of 3 acceptors answer")]
     public async Task The_status_says_whether_one_more_loss_is_survived(string places, int[] lost, bool survives, string words)

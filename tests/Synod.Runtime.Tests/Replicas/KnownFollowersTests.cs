@@ -62,7 +62,7 @@ public class KnownFollowersTests
         await succession.AskAsync(default);
 
         Assert.Equal(KnownFollower.MostOfLedger, noted.Count(isNoted => isNoted));
-        Assert.Contains("has noted 256 followers", Assert.Single(succession.Troubles).Text, StringComparison.Ordinal);
+        Assert.Contains("limit of 256 known read replicas", Assert.Single(succession.Troubles).Text, StringComparison.Ordinal);
         machine.Time.Advance(TimeSpan.FromDays(32));
         Assert.True(await NoteAsync(server, "http://late"));
         Assert.Equal(KnownFollower.MostOfLedger, (await ListAsync(server, onlyRecent: false)).Length);

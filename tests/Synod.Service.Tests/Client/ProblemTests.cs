@@ -72,7 +72,7 @@ public class ProblemTests
         var problem = await Assert.ThrowsAsync<SynodProblemException>(
             () => service.RunAsync(service.Client().ReadAccountsAsync(Samples.Bank, [AccountId.Parse("a")])));
 
-        Assert.Contains("longer than the server", problem.Message, StringComparison.Ordinal);
+        Assert.Contains("too long for the server", problem.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -54,9 +54,9 @@ public class WebhookTests
     [InlineData("webhook-signature", " ", WebhookFault.Malformed, "webhook-signature is missing")]
     [InlineData("webhook-timestamp", "-1", WebhookFault.Malformed, "not a number")]
     [InlineData("webhook-timestamp", "99999999999999999999", WebhookFault.Malformed, "not a number")]
-    [InlineData("webhook-timestamp", "1769860801", WebhookFault.WrongSignature, "No signature fits")]
-    [InlineData("webhook-id", "bank_0_8", WebhookFault.WrongSignature, "No signature fits")]
-    [InlineData("webhook-signature", "v1, v1,!! v2,AAAA v1", WebhookFault.WrongSignature, "No signature fits")]
+    [InlineData("webhook-timestamp", "1769860801", WebhookFault.WrongSignature, "No signature matches")]
+    [InlineData("webhook-id", "bank_0_8", WebhookFault.WrongSignature, "No signature matches")]
+    [InlineData("webhook-signature", "v1, v1,!! v2,AAAA v1", WebhookFault.WrongSignature, "No signature matches")]
     public void A_changed_header_is_refused_in_words(string name, string value, WebhookFault fault, string words)
     {
         var headers = Headers(Body, 0, Old);

@@ -42,15 +42,15 @@ public sealed class OptionsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("\"Acceptors\": 2", "Synod:Acceptors is wrong. A store has 1, 3, 5 or 7 acceptors, not 2.")]
+    [InlineData("\"Acceptors\": 2", "Synod:Acceptors is wrong. A store must have 1, 3, 5 or 7 acceptors, not 2.")]
     [InlineData("\"Acceptors\": \"three\"", "'three' at 'Synod:Acceptors'")]
     [InlineData("\"Origin\": \"my shop\"", "Synod:Origin is wrong. 'my shop' cannot be an origin")]
-    [InlineData("\"Gateway\": {\"MaxItems\": 0}", "Synod:Gateway:MaxItems is at least 1, not 0.")]
+    [InlineData("\"Gateway\": {\"MaxItems\": 0}", "Synod:Gateway:MaxItems must be at least 1, not 0.")]
     [InlineData("\"Gateway\": {\"BodyTimeout\": \"2 minutes\"}", "Synod:Gateway:BodyTimeout")]
     [InlineData("\"Gateway\": {\"MaxItem\": 5}", "'MaxItem'")]
-    [InlineData("\"Client\": {\"Retry\": {\"MaxAttempts\": 0}}", "Synod:Client:Retry:MaxAttempts is at least 1, not 0.")]
-    [InlineData("\"WarnAt\": {\"DiskFreePercent\": 101}", "Synod:WarnAt:DiskFreePercent is from 0 to 100, not 101.")]
-    [InlineData("\"SleepAfter\": \"00:00:00\"", "Synod:SleepAfter is above 0")]
+    [InlineData("\"Client\": {\"Retry\": {\"MaxAttempts\": 0}}", "Synod:Client:Retry:MaxAttempts must be at least 1, not 0.")]
+    [InlineData("\"WarnAt\": {\"DiskFreePercent\": 101}", "Synod:WarnAt:DiskFreePercent must be from 0 to 100, not 101.")]
+    [InlineData("\"SleepAfter\": \"00:00:00\"", "Synod:SleepAfter must be above 0")]
     [InlineData("\"Client\": {\"TrustedKeys\": [\"none\"]}", "Synod:Client:TrustedKeys:0")]
     [InlineData("\"Date\": \"/var/ledger\"", "'Date'")]
     public async Task A_wrong_value_ends_the_start_by_its_name_before_a_file_is_made(string values, string expected)

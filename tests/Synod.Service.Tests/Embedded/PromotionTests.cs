@@ -26,7 +26,7 @@ public sealed class PromotionTests : IDisposable
         await using (var promoted = await StartFollowerAsync(changesKey: true))
         {
             var start = await Assert.ThrowsAsync<UnavailableException>(() => TestApplication.StartAsync(Old));
-            Assert.StartsWith($"The follower {promoted.Addresses.Single()} was promoted", start.Message, StringComparison.Ordinal);
+            Assert.StartsWith($"The read replica {promoted.Addresses.Single()} was promoted", start.Message, StringComparison.Ordinal);
         }
 
         // The ledgers have saved the note, and need the follower no more.

@@ -37,7 +37,7 @@ public sealed class HttpWitnessesTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", "make no quorum")]
+    [InlineData("", "too few for a quorum")]
     [InlineData("w.example", "The URL of w")]
     [InlineData("ftp://w.example", "The URL of w")]
     [InlineData("https://me:secret@w.example", "The URL of w")]

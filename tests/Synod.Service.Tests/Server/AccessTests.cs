@@ -13,6 +13,7 @@ public sealed class AccessTests : IAsyncLifetime
 {
     private static readonly string[] OnlyForAdministrators =
         ["ListKeys", "GetKeyLog", "GetDeletion", "ListWebhooks", "GetWebhook", "ListFailedEvents"];
+    private const string Redacted = "An account has insufficient funds. Only a caller that may read it is shown its balance.";
     private static readonly string[] OfSellers = ["bank/read:sellers:*", "bank/debit:sellers:*", "bank/credit:till"];
 
     private readonly string _root = Directory.CreateTempSubdirectory("synod-").FullName;
@@ -32,6 +33,7 @@ public sealed class AccessTests : IAsyncLifetime
         await CreateAsync("writer", "write");
         await CreateAsync("elsewhere", "other/write");
         await CreateAsync("sellers", OfSellers);
+        await CreateAsync("blind", "bank/read:till", "bank/debit:sellers:*", "bank/credit:till");
         _provider = await TokenProvider.StartAsync();
         _stranger = await TokenProvider.StartAsync();
         _server = await SynodServer.StartAsync(
@@ -92,8 +94,8 @@ public sealed class AccessTests : IAsyncLifetime
         await AssertAsync(HttpStatusCode.Forbidden, "writer", HttpMethod.Put, "/v1/ledgers/bank/chart", """{"rules": []}""");
         await AssertAsync(HttpStatusCode.Forbidden, "sellers", HttpMethod.Get, "/v1/ledgers/bank/accounts/till/proof/2026-01");
         var refused = await BatchAsync(
-            HttpStatusCode.UnprocessableEntity, "sellers", Pay.Replace("\"1\"", "\"999999\"", StringComparison.Ordinal));
-        Assert.Equal(refused.GetProperty("title").GetString(), refused.GetProperty("detail").GetString());
+            HttpStatusCode.UnprocessableEntity, "blind", Pay.Replace("\"1\"", "\"999999\"", StringComparison.Ordinal));
+        Assert.Equal(Redacted, refused.GetProperty("detail").GetString());
         await BatchAsync(HttpStatusCode.OK, "sellers", Pay);
 
         Task<JsonElement> BatchAsync(HttpStatusCode status, string key, string items, string mode = "atomic") =>
@@ -126,7 +128,7 @@ public sealed class AccessTests : IAsyncLifetime
             var isPublic = isOpen || id is "ListLedgers" or "GetCaller";
             await AssertAnswersAsync(elsewhere, isPublic, HttpStatusCode.Forbidden);
             var isOfSellers = isPublic || id == "CreateLedger"
-                || id is "GetAccount" or "GetAccounts" or "GetStatement" or "GetStatedBalances" or "GetBalanceHistory"
+                || id is "GetAccount" or "GetStatement" or "GetStatedBalances" or "GetBalanceHistory"
                     or "SubmitTransactions" or "GetBalanceProof" or "GetVerifierKeys" or "GetKeyChanges" or "GetKeyHistory"
                     or "GetCheckpoint" or "GetAccountReceipt" or "SubmitBatch" or "GetClosedBalanceProof" or "GetLogKeys";
             await AssertAnswersAsync(sellers, isOfSellers, HttpStatusCode.Forbidden);
@@ -259,9 +261,9 @@ public sealed class AccessTests : IAsyncLifetime
 
         var refused = await AnswerAsync("cashier", HttpMethod.Post, "/v1/ledgers/bank/transactions", large);
         Assert.Contains("insufficient-funds", refused, StringComparison.Ordinal);
-        Assert.DoesNotContain("7531", refused, StringComparison.Ordinal);
+        Assert.DoesNotMatch(@"75\.?31", refused);
         Assert.Contains(
-            "7531", await AnswerAsync("writer", HttpMethod.Post, "/v1/ledgers/bank/transactions", large), StringComparison.Ordinal);
+            "75.31", await AnswerAsync("writer", HttpMethod.Post, "/v1/ledgers/bank/transactions", large), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -361,7 +363,8 @@ public sealed class AccessTests : IAsyncLifetime
 
         var statement = await AssertAsync(HttpStatusCode.OK, "sellers", HttpMethod.Get, Bank + "accounts/sellers:1/entries");
         Assert.Empty(statement.GetProperty("entries")[0].GetProperty("otherSide").EnumerateArray());
-        foreach (var path in new[] { "accounts?prefix=", "accounts?id=sellers:1&id=till", "balances", "accounts/till", "transactions/t-1" })
+        string[] paths = ["accounts", "accounts?prefix=", "accounts?id=sellers:1&id=till", "balances", "accounts/till", "transactions/t-1"];
+        foreach (var path in paths)
         {
             var refused = await AssertAsync(HttpStatusCode.Forbidden, "sellers", HttpMethod.Get, Bank + path);
             Assert.Contains("lacks the permission bank/read", refused.GetProperty("detail").GetString(), StringComparison.Ordinal);
@@ -377,6 +380,24 @@ public sealed class AccessTests : IAsyncLifetime
 
         Task<JsonElement> PayAsync(HttpStatusCode status, string transaction) =>
             AssertAsync(status, "sellers", HttpMethod.Post, Bank + "transactions", transaction);
+    }
+
+    [Theory]
+    [InlineData("sellers", "Account 'sellers:1' has 0.05 USD available, and this transaction needs 9.00 USD.")]
+    [InlineData("blind", Redacted)]
+    public async Task A_refusal_shows_a_balance_only_to_a_key_that_may_read_the_account(string key, string detail)
+    {
+        const string Payment = """{"id":"big","transfers":[{"debit":"sellers:1","credit":"till","amount":"900"}]}""";
+        const string Bank = "/v1/ledgers/bank/";
+        var one = await AssertAsync(HttpStatusCode.UnprocessableEntity, key, HttpMethod.Post, Bank + "transactions", Payment);
+        var many = await AssertAsync(HttpStatusCode.MultiStatus, key, HttpMethod.Post, Bank + "transactions", $"[{Payment}]");
+        var atomic = await AssertAsync(
+            HttpStatusCode.UnprocessableEntity, key, HttpMethod.Post, Bank + "batches",
+            $$"""{"atomic":true,"items":[{"submit":{{Payment}} }]}""");
+
+        Assert.All(
+            [one, many.GetProperty("results")[0].GetProperty("problem"), atomic],
+            problem => Assert.Equal(detail, problem.GetProperty("detail").GetString()));
     }
 
     [Fact]

@@ -60,7 +60,7 @@ public sealed class ChangeTests : IDisposable
         await AssertRefusedAsync("none comes back", AskAsync(all.Keys.Text));
         await AssertRefusedAsync("is not the key", AskAsync(_fresh.Text));
         await AssertRefusedAsync("At least 2", AskAsync($"{Keys.ListOf([.. Enumerable.Range(3, 4).Select(_fresh.LineOf)], "fox")}"));
-        await AssertRefusedAsync("can decide", ChangeAsync([all[0]], _fresh.List, isAfterStop: true));
+        await AssertRefusedAsync("the ledger still works", ChangeAsync([all[0]], _fresh.List, isAfterStop: true));
         await AssertRefusedAsync("consortium change", all[0].Ledgers.JoinAsync(joining, default).AsTask());
 
         // delta would leave, and so asks without waiting for anybody.

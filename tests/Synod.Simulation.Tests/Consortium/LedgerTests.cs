@@ -151,7 +151,7 @@ public class LedgerTests
         Assert.IsType<CommandResult.Refused>((await ledgers.CreateLedgerAsync(Name, 1, default)).Result);
         Assert.IsType<CommandResult.Refused>((await JoinAsync("/trade/0", "/own/0", "acme")).Result);
         Assert.Contains("no bolt.key", (await Assert.ThrowsAsync<RefusedException>(() => JoinAsync("/trade/0", "/new/0", "bolt"))).Message);
-        Assert.Contains("not come", (await Assert.ThrowsAsync<RefusedException>(() => JoinAsync(" 2020-", " 2220-", "acme"))).Message);
+        Assert.Contains("future", (await Assert.ThrowsAsync<RefusedException>(() => JoinAsync(" 2020-", " 2220-", "acme"))).Message);
 
         await ledgers.DrainAsync();
         await all[0].CrashAsync();
@@ -171,7 +171,7 @@ public class LedgerTests
 
         var result = (await all[0].Ledgers.SubmitAsync(Name, [Open("acme:new")], default))[0];
 
-        Assert.Contains("only reads", ((CommandResult.Failed)result).Why.Message);
+        Assert.Contains("can only read", ((CommandResult.Failed)result).Why.Message);
         Assert.Equal(Consortium.Funds, await all[0].BalanceAsync("bolt:cash"));
         Assert.Null(all[0].View.Self);
     }

@@ -33,7 +33,7 @@ public sealed class BackgroundWriterTests
         _reader.Release(Everything);
         writer.End(Timeout.InfiniteTimeSpan);
 
-        Assert.Equal(["a\n", "bbb\n", "ccc\n", "3 message(s) were dropped here: nobody read them.\n", "g\n"], _read);
+        Assert.Equal(["a\n", "bbb\n", "ccc\n", "3 message(s) were dropped here, because the output was not being read.\n", "g\n"], _read);
     }
 
     [Fact]

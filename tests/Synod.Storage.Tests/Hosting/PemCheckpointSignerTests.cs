@@ -34,10 +34,10 @@ public sealed class PemCheckpointSignerTests : IDisposable
         using var rsa = RSA.Create(2048);
         Refused(p384.ExportPkcs8PrivateKeyPem(), "its curve is not P-256");
         Refused(brainpool.ExportPkcs8PrivateKeyPem(), "its curve is not P-256");
-        Refused(rsa.ExportPkcs8PrivateKeyPem(), "no key of an elliptic curve");
+        Refused(rsa.ExportPkcs8PrivateKeyPem(), "not an elliptic-curve key");
         Refused(p256.ExportSubjectPublicKeyInfoPem(), "its PEM label is 'PUBLIC KEY'");
         Refused(p256.ExportECPrivateKeyPem(), "its PEM label is 'EC PRIVATE KEY'");
-        Refused("-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n", "no key of an elliptic curve");
+        Refused("-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n", "not an elliptic-curve key");
         Refused("garbage", "it is not a PEM file");
         Refused("", "it is not a PEM file");
     }

@@ -59,9 +59,9 @@ public sealed class SigningKeyEditorTests : IDisposable
         PemCheckpointSigner.Create(Key).Dispose();
         var editor = new SigningKeyEditor(Key);
         var first = editor.List()[0].Id;
-        Refuse("is the one that signs", () => editor.Forget(first));
+        Refuse("is the current signing key", () => editor.Forget(first));
         Refuse("has no key 00000000", () => editor.Use("00000000"));
-        Refuse("is there", () => editor.ReplaceLost([]));
+        Refuse("still exists", () => editor.ReplaceLost([]));
         editor.Use(editor.Add());
         editor.Forget(first);
         Refuse("only the public half", () => editor.Use(first));

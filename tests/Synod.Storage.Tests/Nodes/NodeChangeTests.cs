@@ -83,7 +83,7 @@ public sealed class NodeChangeTests
         Assert.Empty(await acceptors.EraseRetiredAsync(default, []));
 
         Assert.Empty(Directory.GetFileSystemEntries(trio.PathOf("2"), "acceptor-2*"));
-        Assert.StartsWith("Its machine has acceptor 4 now", acceptors.AdviceOn(acceptors.Plan.Retired[0]), StringComparison.Ordinal);
+        Assert.StartsWith("Its node has acceptor 4 now", acceptors.AdviceOn(acceptors.Plan.Retired[0]), StringComparison.Ordinal);
     }
 
     [FactIf(Has.Linux)]

@@ -75,7 +75,7 @@ public sealed class NodeSlotStoreContract : SlotStoreContract
         var twice = await Assert.ThrowsAsync<StoreException>(() => WriteAsync(link.VotesOf(store, 2)));
 
         Assert.Contains($"It has the store {store}", foreign.Message, StringComparison.Ordinal);
-        Assert.Contains("was asked as machine 2", twice.Message, StringComparison.Ordinal);
+        Assert.Contains("was asked as node 2", twice.Message, StringComparison.Ordinal);
         Assert.Null(await link.VotesOf(store, 1).ReadAsync(Sample.Shard, new Slot(1), default));
     }
 

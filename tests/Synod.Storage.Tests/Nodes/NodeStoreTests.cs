@@ -152,7 +152,7 @@ public sealed class NodeStoreTests
         await stop.CancelAsync();
         await Task.WhenAll(starts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 
-        Assert.StartsWith("The origin of the machine", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith("The origin of the node", refusal.Message, StringComparison.Ordinal);
         Assert.All(Enumerable.Range(1, 3), n => Assert.Null(NodeDirectory.Describe(trio.PathOf($"{n}"))!.Store));
     }
 

@@ -113,7 +113,7 @@ public sealed class StoreCreationTests : StoreDirectoryTest
 
         MarkIncomplete();
         File.Delete(In("acceptor-3.db"));
-        Refused("has votes in it");
+        Refused("has votes: they are not of the same store");
         Assert.False(File.Exists(In("acceptor-3.db")));
     }
 

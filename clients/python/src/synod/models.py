@@ -110,9 +110,9 @@ class Held:
     """The amounts of an account that are held for transactions of other shards (docs/internals/cross-shard.md)."""
 
     debits: Amount
-    """The most that they may debit."""
+    """The maximum that those transactions can debit."""
     credits: Amount
-    """The most that they may credit."""
+    """The maximum that those transactions can credit."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -536,7 +536,7 @@ class EventPage:
     events: list[LedgerEvent]
     """The events."""
     next: str
-    """The cursor after which to go on, even if there were no events."""
+    """The cursor to continue from, even if there were no events."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -643,7 +643,7 @@ class LedgerSummary:
     together: int | None = None
     """1 if accounts whose ids have the same first part are on one shard; otherwise null. Left out if null."""
     state: Literal["open", "sealed", "ending", "deleted", "purged"] | None = None
-    """How far its deletion is; null while it is open. Left out if null."""
+    """Its deletion's progress; null while it is open. Left out if null."""
     is_new: bool = False
     """True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
     the service resend it after a lost answer. So do not tie side effects to this value."""
@@ -713,7 +713,7 @@ class LedgerDetails:
     together: int | None = None
     """1 if accounts whose ids have the same first part are on one shard; otherwise null. Left out if null."""
     state: Literal["open", "sealed", "ending", "deleted", "purged"] | None = None
-    """How far its deletion is; null while it is open. Left out if null."""
+    """Its deletion's progress; null while it is open. Left out if null."""
     timelines: list[Timeline] | None = None
     """The timelines that it has begun after restores and promotions, oldest first; null if it has none. Left out if null."""
 
@@ -757,7 +757,7 @@ class Problem:
     status: int
     """The HTTP status."""
     detail: str
-    """What happened this time."""
+    """What went wrong with this request."""
     errors: list[InputError] | None = None
     """The errors in the request, with their locations."""
     trace_id: str | None = None
@@ -835,9 +835,9 @@ class Resolution:
     transfers: list[Transfer]
     """The posted transfers; empty if nothing was posted."""
     height: int
-    """The block that says so."""
+    """The block that ended it."""
     index: int
-    """The entry that says so."""
+    """The entry that ended it."""
     timestamp: datetime
     """When, in block time."""
     grant_changes: list[GrantChange] | None = None
@@ -911,7 +911,7 @@ class Transaction:
     bounds: list[Bound] | None = None
     """The ranges in which it left some of its accounts. Left out if null."""
     post_at: datetime | None = None
-    """When the reservation is posted by itself. Left out if null."""
+    """When it is posted automatically. Left out if null."""
     grant_changes: list[GrantChange] | None = None
     """Its effects on grants; null for none, and for a caller who may not read the ledger. Left out if null."""
     is_new: bool = False
@@ -976,26 +976,26 @@ class AccountChangeRequest:
     """A change of an account. Each given field is replaced as a whole, and the others stay."""
 
     overdraft: Amount | Literal["unlimited"] | None = None
-    """How far its balance may go against the normal side. A limit below the account's debt applies to later transactions."""
+    """How far its balance may go below zero. A limit below the account's debt applies to later transactions."""
     status: Literal["open", "frozen", "closed"] | None = None
-    """frozen: nothing is taken from it any more. closed: nothing moves at all, and it has to be empty."""
+    """frozen: its balance cannot fall. closed: no transfers at all; it must be empty."""
     metadata: Mapping[str, str] | None = None
     """At most 64 pairs and 4,096 bytes; {} for none."""
     revision: int | None = None
-    """The account's revision as the client read it. If it has another by now, nothing changes."""
+    """The revision that the client has read. If it has changed since, the request is refused."""
 
 
 class AccountChangeOptions(TypedDict, total=False):
     """The optional fields of `AccountChangeRequest`, as keyword arguments."""
 
     overdraft: Amount | Literal["unlimited"] | None
-    """How far its balance may go against the normal side. A limit below the account's debt applies to later transactions."""
+    """How far its balance may go below zero. A limit below the account's debt applies to later transactions."""
     status: Literal["open", "frozen", "closed"] | None
-    """frozen: nothing is taken from it any more. closed: nothing moves at all, and it has to be empty."""
+    """frozen: its balance cannot fall. closed: no transfers at all; it must be empty."""
     metadata: Mapping[str, str] | None
     """At most 64 pairs and 4,096 bytes; {} for none."""
     revision: int | None
-    """The account's revision as the client read it. If it has another by now, nothing changes."""
+    """The revision that the client has read. If it has changed since, the request is refused."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1007,9 +1007,9 @@ class AccountRequest:
     asset: str
     """Its asset, CODE/scale: USD/2 counts cents."""
     normal_side: Literal["credit", "debit"] | None = None
-    """The side on which its balance grows; credit if left out."""
+    """The side on which its balance grows. Default: credit."""
     overdraft: Amount | Literal["unlimited"] | None = None
-    """How far its balance may go against the normal side, in minor units, or unlimited; 0 if left out."""
+    """How far its balance may go below zero, in minor units, or unlimited. Default: 0."""
     metadata: Mapping[str, str] | None = None
     """At most 64 pairs and 4,096 bytes. The chain holds only a salted hash of it."""
 
@@ -1018,9 +1018,9 @@ class AccountOptions(TypedDict, total=False):
     """The optional fields of `AccountRequest`, as keyword arguments."""
 
     normal_side: Literal["credit", "debit"] | None
-    """The side on which its balance grows; credit if left out."""
+    """The side on which its balance grows. Default: credit."""
     overdraft: Amount | Literal["unlimited"] | None
-    """How far its balance may go against the normal side, in minor units, or unlimited; 0 if left out."""
+    """How far its balance may go below zero, in minor units, or unlimited. Default: 0."""
     metadata: Mapping[str, str] | None
     """At most 64 pairs and 4,096 bytes. The chain holds only a salted hash of it."""
 
@@ -1030,7 +1030,7 @@ class ChartRequest:
     """A chart of accounts."""
 
     rules: Sequence[ChartRule]
-    """The first rule that fits an account counts. Without rules, everything is allowed."""
+    """The first rule that matches an account applies. Without rules, everything is allowed."""
     revision: int | None = None
     """The revision that the client has read: if the chart was changed since, this is refused."""
 
@@ -1047,13 +1047,13 @@ class LedgerRequest:
     """How to create a ledger."""
 
     shards: int | None = None
-    """How many shards it is split into, permanently; 1 if left out."""
+    """The number of shards, which cannot change. Default: 1."""
     together: int | None = None
     """1 to keep accounts whose ids are the same up to the first colon on one shard, permanently."""
     time_zone: str | None = None
-    """The time zone of its days and months, by its name in the IANA database; UTC if left out. It cannot change."""
+    """The IANA time zone of its days and months, which cannot change. Default: UTC."""
     members: str | None = None
-    """To join a consortium: its member list, as text. It goes with 'as' and 'trust', and with no other field."""
+    """To join a consortium: its member list, as text. Only 'as' and 'trust' can go with it."""
     as_: str | None = None
     """The member of that list whose key this server has."""
     trust: str | None = None
@@ -1064,13 +1064,13 @@ class LedgerOptions(TypedDict, total=False):
     """The optional fields of `LedgerRequest`, as keyword arguments."""
 
     shards: int | None
-    """How many shards it is split into, permanently; 1 if left out."""
+    """The number of shards, which cannot change. Default: 1."""
     together: int | None
     """1 to keep accounts whose ids are the same up to the first colon on one shard, permanently."""
     time_zone: str | None
-    """The time zone of its days and months, by its name in the IANA database; UTC if left out. It cannot change."""
+    """The IANA time zone of its days and months, which cannot change. Default: UTC."""
     members: str | None
-    """To join a consortium: its member list, as text. It goes with 'as' and 'trust', and with no other field."""
+    """To join a consortium: its member list, as text. Only 'as' and 'trust' can go with it."""
     as_: str | None
     """The member of that list whose key this server has."""
     trust: str | None
@@ -1105,7 +1105,7 @@ class PostRequest:
     total: Amount | None = None
     """Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order."""
     effective_at: When | None = None
-    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded."""
+    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now."""
 
 
 class PostOptions(TypedDict, total=False):
@@ -1118,7 +1118,7 @@ class PostOptions(TypedDict, total=False):
     total: Amount | None
     """Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order."""
     effective_at: When | None
-    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded."""
+    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1126,7 +1126,7 @@ class PendingRefund:
     """Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires."""
 
     timeout: int | None = None
-    """Seconds of block time until it expires; without it, never."""
+    """Seconds until it expires. Default: never."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1140,11 +1140,11 @@ class ReverseRequest:
     metadata: Mapping[str, str] | None = None
     """The refund's own metadata: at most 64 pairs and 4,096 bytes."""
     effective_at: When | None = None
-    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded."""
+    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now."""
     amounts: Sequence[Amount] | None = None
-    """One amount for each transfer of the original, 0 allowed; without it, all that is left."""
+    """One amount for each transfer of the original, 0 allowed. Default: all that is left."""
     past_overdraft: bool | None = None
-    """True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft."""
+    """True to post regardless of overdrafts. The account then cannot pay until it is back within its overdraft."""
     pending: PendingRefund | None = None
     """Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires."""
 
@@ -1157,11 +1157,11 @@ class ReverseOptions(TypedDict, total=False):
     metadata: Mapping[str, str] | None
     """The refund's own metadata: at most 64 pairs and 4,096 bytes."""
     effective_at: When | None
-    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded."""
+    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now."""
     amounts: Sequence[Amount] | None
-    """One amount for each transfer of the original, 0 allowed; without it, all that is left."""
+    """One amount for each transfer of the original, 0 allowed. Default: all that is left."""
     past_overdraft: bool | None
-    """True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft."""
+    """True to post regardless of overdrafts. The account then cannot pay until it is back within its overdraft."""
     pending: PendingRefund | None
     """Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires."""
 
@@ -1173,7 +1173,7 @@ class Formula:
     of: str | None = None
     """The account; the debited one if left out."""
     at_most: Amount | None = None
-    """The most, in minor units."""
+    """The maximum, in minor units."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1181,9 +1181,9 @@ class TransferRequest:
     """An amount to move from one account to another of the same asset."""
 
     debit: str
-    """The account that is debited."""
+    """The account to debit."""
     credit: str
-    """The account that is credited; another one."""
+    """The account to credit. It must differ from the debited account."""
     amount: Amount | Formula | None = None
     """Minor units, at least 1; or a formula: a share of an account's free balance. Left out only with a total."""
     expires_at: When | None = None
@@ -1195,14 +1195,14 @@ class Pending:
     """Reserves the amounts instead of posting them."""
 
     timeout: int | None = None
-    """Seconds of block time until it expires; without it, never."""
+    """Seconds until it expires. Default: never."""
     post_at: When | None = None
-    """When it is posted by itself: RFC 3339, or a day of the ledger. Not with a timeout."""
+    """When it is posted automatically: RFC 3339, or a day of the ledger. Not with a timeout."""
 
 
 @dataclass(kw_only=True, slots=True)
 class TransactionRequest:
-    """A transaction to submit: its transfers happen all or not at all. Repeating the request is harmless."""
+    """A transaction to submit: all of its transfers happen, or none. Repeating the request is harmless."""
 
     id: str
     """Chosen by the caller. It makes a repeat harmless."""
@@ -1215,14 +1215,15 @@ class TransactionRequest:
     reference: str | None = None
     """The client's own reference. It is stored as plain text, and cannot be erased."""
     effective_at: When | None = None
-    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded.
-    Not for a reservation."""
+    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now. Not for a pending
+    transaction."""
     past_overdraft: bool | None = None
-    """True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft."""
+    """True to post regardless of overdrafts. The account then cannot pay until it is back within its overdraft."""
     total: Amount | None = None
-    """For two or more transfers without amounts: each but the last takes its debited account's available amount, up to this."""
+    """For two or more transfers without amounts: they take their debited accounts' available amounts in order, and the last takes
+    the rest."""
     bounds: Sequence[Bound] | None = None
-    """The ranges in which it has to leave some of its accounts."""
+    """Ranges that some of its accounts must be in afterwards."""
 
 
 class TransactionOptions(TypedDict, total=False):
@@ -1233,19 +1234,20 @@ class TransactionOptions(TypedDict, total=False):
     reference: str | None
     """The client's own reference. It is stored as plain text, and cannot be erased."""
     effective_at: When | None
-    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded.
-    Not for a reservation."""
+    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now. Not for a pending
+    transaction."""
     past_overdraft: bool | None
-    """True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft."""
+    """True to post regardless of overdrafts. The account then cannot pay until it is back within its overdraft."""
     total: Amount | None
-    """For two or more transfers without amounts: each but the last takes its debited account's available amount, up to this."""
+    """For two or more transfers without amounts: they take their debited accounts' available amounts in order, and the last takes
+    the rest."""
     bounds: Sequence[Bound] | None
-    """The ranges in which it has to leave some of its accounts."""
+    """Ranges that some of its accounts must be in afterwards."""
 
 
 @dataclass(kw_only=True, slots=True)
 class WebhookRequest:
-    """A webhook that is to be created."""
+    """A webhook to create."""
 
     url: str
     """Where events are posted; https."""
@@ -1258,7 +1260,7 @@ class WebhookRequest:
     balances: bool | None = None
     """True if events have the balances of their shard's accounts. Other shards then report theirs as synod.committed."""
     crosses: Amount | None = None
-    """Only events that take the balance of an account with the prefix below this, in minor units, or back. Implies balances."""
+    """Only events in which the balance of an account with the prefix crosses this threshold, in minor units. Implies balances."""
 
 
 class WebhookOptions(TypedDict, total=False):
@@ -1273,7 +1275,7 @@ class WebhookOptions(TypedDict, total=False):
     balances: bool | None
     """True if events have the balances of their shard's accounts. Other shards then report theirs as synod.committed."""
     crosses: Amount | None
-    """Only events that take the balance of an account with the prefix below this, in minor units, or back. Implies balances."""
+    """Only events in which the balance of an account with the prefix crosses this threshold, in minor units. Implies balances."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1286,7 +1288,7 @@ class PostItem:
     total: Amount | None = None
     """Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order."""
     effective_at: When | None = None
-    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded."""
+    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1304,11 +1306,11 @@ class ReverseItem:
     metadata: Mapping[str, str] | None = None
     """The refund's own metadata: at most 64 pairs and 4,096 bytes."""
     effective_at: When | None = None
-    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Without it, when it is recorded."""
+    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now."""
     amounts: Sequence[Amount] | None = None
-    """One amount for each transfer of the original, 0 allowed; without it, all that is left."""
+    """One amount for each transfer of the original, 0 allowed. Default: all that is left."""
     past_overdraft: bool | None = None
-    """True to post regardless of overdrafts. The account then owes, and pays nothing until it is back within its overdraft."""
+    """True to post regardless of overdrafts. The account then cannot pay until it is back within its overdraft."""
     pending: PendingRefund | None = None
     """Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires."""
 
@@ -1320,7 +1322,7 @@ class BatchItem:
     open: AccountRequest | None = None
     """An account to open. Repeating the request is harmless."""
     submit: TransactionRequest | None = None
-    """A transaction to submit: its transfers happen all or not at all. Repeating the request is harmless."""
+    """A transaction to submit: all of its transfers happen, or none. Repeating the request is harmless."""
     post: PostItem | None = None
     void: VoidItem | None = None
     reverse: ReverseItem | None = None
@@ -1333,18 +1335,18 @@ class BatchRequest:
     items: Sequence[BatchItem]
     """The writes; at most 1,000 with atomic or preview."""
     atomic: bool | None = None
-    """True if all items take effect, in order, or none. They have to concern one shard."""
+    """True to apply all items, in order, or none. They must be on one shard."""
     preview: bool | None = None
-    """True to learn the outcome, and change nothing. Several items have to concern one shard."""
+    """True to get the outcome without changing anything. Several items must be on one shard."""
 
 
 class BatchOptions(TypedDict, total=False):
     """The optional fields of `BatchRequest`, as keyword arguments."""
 
     atomic: bool | None
-    """True if all items take effect, in order, or none. They have to concern one shard."""
+    """True to apply all items, in order, or none. They must be on one shard."""
     preview: bool | None
-    """True to learn the outcome, and change nothing. Several items have to concern one shard."""
+    """True to get the outcome without changing anything. Several items must be on one shard."""
 
 
 class AccountFilter(TypedDict, total=False):
@@ -1355,13 +1357,13 @@ class AccountFilter(TypedDict, total=False):
     search: str | None
     """Only accounts whose ids contain this, in upper or lower case."""
     asset: str | None
-    """Only accounts that count this asset."""
+    """Only accounts of this asset."""
     limit: int | None
     """How many to ask for in one request, 1 to 1,000. A list goes on with further requests."""
     cursor: str | None
     """The value of next from the previous page."""
     text: str | None
-    """Only accounts whose id or a value of whose metadata contains this, in upper or lower case. Results have their metadata."""
+    """Only accounts whose id or metadata values contain this, in upper or lower case. Results have their metadata."""
     metadata: Mapping[str, str] | None
     """Pairs that the metadata must have."""
     match: str | None
@@ -1372,8 +1374,8 @@ class AccountQuery(TypedDict, total=False):
     """The query parameters of the operation GetAccount."""
 
     at: When | None
-    """A height (after that block of the account's shard) or an RFC 3339 time (after the newest block that is not later). The answer
-    is final: a block or a time that has not come yet is refused."""
+    """A block height of the account's shard, or an RFC 3339 time: the state after that block, or at that time. The result is final,
+    so a future block or time is refused."""
     consistency: Literal["strong", "local"] | None
     """strong: linearizable, leadership is confirmed with a majority of acceptors after the request arrived. local: the state in
     this process, which may be stale."""
@@ -1397,9 +1399,9 @@ class BalanceFilter(TypedDict, total=False):
     group: int | Literal["account"] | None
     """Group by this many leading parts of the ids, which colons separate; or by account, for a trial balance."""
     under: list[str] | None
-    """One sum of the accounts whose ids begin with this; the longest that fits counts. group is for the other accounts."""
+    """One sum for the accounts with this prefix. The longest matching prefix wins. group applies to the other accounts."""
     at: When | None
-    """An RFC 3339 time: after the newest blocks that are not later."""
+    """An RFC 3339 time: the state at that time."""
     period: str | None
     """A day, month, quarter or year of the ledger, such as 2026-Q4, in place of effectiveFrom and effectiveBefore."""
     effective_from: When | None
@@ -1435,18 +1437,18 @@ class EventFilter(TypedDict, total=False):
     """The query parameters of the operation GetEvents."""
 
     after: str | None
-    """The cursor of an event, to continue after it; now for future events; start, the default, for all. The header Last-Event-ID
-    stands for it where a stream was cut off."""
+    """The cursor of the event to continue after; now for future events; start (default) for all. The header Last-Event-ID overrides
+    it when a stream reconnects."""
     prefix: str | None
     """Only accounts whose ids begin with this; empty for all."""
     kind: Sequence[Literal["account-opened", "posted", "reserved", "pending-posted", "pending-voided", "pending-expired", "metadata-changed"]] | None
-    """Only events of this kind; as often as there are kinds. Without it, all but metadata-changed."""
+    """Only events of this kind. Repeat it for several. Default: all but metadata-changed."""
     limit: int | None
     """How many to ask for in one request, 1 to 1,000. A list goes on with further requests."""
     balances: bool | None
     """true: events have the balances of their shard's accounts, and other shards report theirs as synod.committed."""
     crosses: Amount | None
-    """Only events that take the balance of an account with the prefix below this, in minor units, or back. Implies balances."""
+    """Only events in which the balance of an account with the prefix crosses this threshold, in minor units. Implies balances."""
 
 
 class HistoryFilter(TypedDict, total=False):
@@ -1516,17 +1518,17 @@ class TransactionFilter(TypedDict, total=False):
     """The query parameters of the operation GetTransactions."""
 
     id: list[str] | None
-    """Only the transaction with this id, if there is one; as often as there are ids."""
+    """Only the transaction with this id. Repeat it for several."""
     search: str | None
-    """Only transactions whose id, reference or a value of whose metadata contains this, in upper or lower case."""
+    """Only transactions whose id, reference or metadata values contain this, in upper or lower case."""
     reference: str | None
     """Only transactions with this reference."""
     original_reference: str | None
-    """Only captures and refunds whose first transaction has this reference."""
+    """Only captures and refunds whose original transaction has this reference."""
     metadata: Mapping[str, str] | None
     """Pairs that the metadata must have."""
     without: list[str] | None
-    """Only transactions whose metadata lacks this key; as often as there are keys."""
+    """Only transactions whose metadata lacks this key. Repeat it for several."""
     account: str | None
     """Only transactions that debit or credit this account."""
     author: str | None
@@ -1542,7 +1544,7 @@ class TransactionFilter(TypedDict, total=False):
     max_amount: Amount | None
     """Only transactions with a transfer of at most this, in minor units."""
     sum: Amount | None
-    """With asset: only transactions whose accounts' net debits above zero add up to this."""
+    """With asset: only transactions whose accounts' positive net debits add up to this."""
     order: Literal["desc", "effective"] | None
     """desc: as they were recorded, newest first. effective: posted transactions, by their effective date, newest first."""
     period: str | None

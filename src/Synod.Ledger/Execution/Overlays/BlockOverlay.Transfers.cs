@@ -48,8 +48,7 @@ internal sealed partial class BlockOverlay
                 Lacking = account.MayHaveFundsWithoutReservations(isPending)
                     ? new AccountSide(lacking.Id, IsDebit: lacking.NormalSide == NormalSide.Credit)
                     : null;
-                var withoutGrants = account.TakesPermanentMoney && account.Granted > 0;
-                return Refusals.InsufficientFunds(lacking, account.MayHaveFunds(isPending), withoutGrants);
+                return Refusals.InsufficientFunds(lacking, account.ShortfallOf(isPending), account.MayHaveFunds(isPending));
             }
         }
 
@@ -69,9 +68,10 @@ internal sealed partial class BlockOverlay
                 return Formula.Apart;
             }
 
-            if (!bound.Contains(account.ToAccount() with { Totals = account.Staged }, HeldOf(bound.Account)))
+            var (after, held) = (account.ToAccount() with { Totals = account.Staged }, HeldOf(bound.Account));
+            if (!bound.Contains(after, held))
             {
-                return Refusals.OutOfBounds(bound, account.Terms.Asset);
+                return Refusals.OutOfBounds(bound, after, held);
             }
         }
 
@@ -167,7 +167,7 @@ internal sealed partial class BlockOverlay
         var (left, part) = (reservation.Transfers, entry.Transfers);
         if (left.Misfit(part) is { } mismatch)
         {
-            return Refusals.AmountExceedsPending(capture.Reservation, mismatch);
+            return MoreThanReserved(reservation, part, mismatch);
         }
 
         if (capture.Previous != reservation.LastCapture || capture.IsLast != left.Equals(part))
@@ -183,6 +183,17 @@ internal sealed partial class BlockOverlay
         _ending = StageDraws(reservation, part, releasedAt: null);
         return null;
     }
+
+    private Refusal MoreThanReserved(Reservation reservation, TransferList posted, string mismatch)
+    {
+        var (id, reserved, _) = reservation;
+        var explanation = Explanations.MoreThanReserved(id, reserved, posted, [.. reserved.Select(AssetOf)]);
+        return Refusals.AmountExceedsPending(id, mismatch, explanation);
+    }
+
+    /// <summary>The asset of a transfer; null if both of its accounts are on other shards.</summary>
+    public Asset? AssetOf(Transfer transfer) =>
+        Accounts.TryGet(transfer.Debit, out var account) || Accounts.TryGet(transfer.Credit, out account) ? account.Asset : null;
 
     private void CommitCapture(TransactionPosted part, ulong index)
     {
@@ -224,7 +235,7 @@ internal sealed partial class BlockOverlay
         var reserved = reservation.Transfers;
         if (posted is not null && reserved.Misfit(posted) is { } mismatch)
         {
-            return Refusals.AmountExceedsPending(entry.Id, mismatch);
+            return MoreThanReserved(reservation, posted, mismatch);
         }
 
         if (entry.Additions?.Capture != Capture.OfEnd(reservation, posted))

@@ -161,6 +161,15 @@ internal sealed class StagedAccount(AccountOverlay accounts)
     public bool MayHaveFundsWithoutReservations(bool isPending) =>
         _reserved > 0 && WouldHaveFunds(isPending, gained: InFavour(_held), lost: 0, released: _reserved);
 
+    /// <summary>The amounts that explain why the account lacks the funds for the current entry.</summary>
+    /// <param name="isPending">True if the entry's hold may be posted in part.</param>
+    public Shortfall ShortfallOf(bool isPending)
+    {
+        var (before, own) = (ToAccount(), Held.Of(_heldDebits, _heldCredits, isPending));
+        var after = (before with { Totals = Staged }).Free(_held) - Against(own) + (isPending ? 0 : InFavour(own));
+        return new(before.Free(_held), before.Free(_held) - after, TakesPermanentMoney ? Granted : 0);
+    }
+
     private bool WouldHaveFunds(bool isPending, UInt128 gained, UInt128 lost, UInt128 released)
     {
         // A transaction that is posted as a whole may spend its own incoming amounts, even if the account is past its overdraft.

@@ -29,7 +29,7 @@ internal sealed partial class ListChange
     /// <summary>Forgets the next list. The loop then takes the member's request out of the chain.</summary>
     /// <exception cref="RefusedException">It is too late.</exception>
     public void Cancel() => Save(
-        _isStopped ? throw Conflict("A change after a stop cannot be cancelled. Until it is signed, another list can take its place.")
+        _isStopped ? throw Conflict("A change after a stop cannot be cancelled. Until it is signed, you can replace it with another list.")
         : Bound is { } bound ? throw Conflict($"The members have agreed on the list {bound}: the change cannot be cancelled any more.")
         : given.Membership with { Next = null });
 
@@ -57,7 +57,8 @@ internal sealed partial class ListChange
     {
         if (given.Membership.List.Hash != Present.Hash)
         {
-            return "This server's chain is not at the list that it has joined. Wait until it has caught up; a newcomer only joins.";
+            return "This server has not caught up to the member list that it has joined. Wait until it has. "
+                + "A new member only needs to join.";
         }
 
         if (Bound is { } bound)
@@ -70,7 +71,7 @@ internal sealed partial class ListChange
         var willSign = isAfterStop || (_isStopped && State.Signers.MisfitOf(next, isAfterStop: true) is null);
         var needed = willSign ? Present.Quorum : new Committee(Present.Members.Count).MaxFaulty + 1;
         return isAfterStop && !_isStopped && given.Contexts[0].View.Spare >= 0
-                ? "A quorum of the members takes part, so the ledger can decide. Make a planned change, which loses nothing."
+                ? "A quorum of the members is active, so the ledger still works. Make a planned change instead, which loses nothing."
             : State.Signers.MisfitOf(next, isAfterStop) is { } misfit ? misfit
             : staying < needed ? $"At least {needed} of the present members must stay in this change, and the new list has {staying}."
             : isAfterStop && next.NumberOf(given.Name) < 0 ? $"{given.Name} is not in the new list, so it has no part in this change."

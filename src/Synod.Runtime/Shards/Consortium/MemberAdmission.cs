@@ -12,13 +12,14 @@ internal sealed class MemberAdmission(Shard shard)
 
     private static Refusal? RefusalOfAll(IReadOnlyList<Command> commands, Validity validity) =>
         validity.IsIndivisible ? NotInConsortium("atomic batches or previews") with { Item = 0 }
-        : commands is not TransactionBatch and [SetChart] ? NotInConsortium("chart of accounts")
+        : commands is not TransactionBatch and [SetChart] ? NotInConsortium("a chart of accounts")
         : commands is not TransactionBatch && commands.Any(command => command is CrossShardCommand)
             ? new Refusal(RefusalCode.LedgerConflict, "The books of a consortium ledger cannot be closed.")
             : null;
 
     // Members of an older version could not read such orders.
-    private static Refusal NotInConsortium(string features) => new(RefusalCode.LedgerConflict, $"A consortium ledger has no {features}.");
+    private static Refusal NotInConsortium(string features) => new(
+        RefusalCode.LedgerConflict, $"A consortium ledger does not support {features}.");
 
     private static bool MayDateRefund(Command command) =>
         command is ReverseTransaction { EffectiveAt: not null } or PostPending { EffectiveAt: not null };
@@ -41,7 +42,7 @@ internal sealed class MemberAdmission(Shard shard)
 
             for (var i = 0; i < commands.Count; i++)
             {
-                refusals[i] = ExtendedOptions.AreIn([commands[i]]) ? NotInConsortium("totals, bounds, grants or dates to post at")
+                refusals[i] = ExtendedOptions.AreIn([commands[i]]) ? NotInConsortium("totals, bounds, grants or postAt")
                     : MayDateRefund(commands[i]) ? await RefusalOfRefundDateAsync(commands[i], cancellationToken)
                     : null;
             }

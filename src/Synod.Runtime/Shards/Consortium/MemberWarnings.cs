@@ -23,13 +23,13 @@ internal static class MemberWarnings
             var cure = view.Members.Count(member => member is { IsConnected: true, TakesPart: false }) <= maxFaulty ? ""
                 : " Too many have new journals, or are stopped. If that lasts, each member runs 'synod consortium init NAME --address "
                     + "HOST:PORT --new-key', and then 'synod consortium change FILE --after-stop' with the list of the new keys.";
-            yield return $"The ledger '{ledger}' stands still: fewer than {view.List.Quorum} of its members take part.{cure}";
+            yield return $"The ledger '{ledger}' has stalled: fewer than {view.List.Quorum} of its members take part.{cure}";
         }
 
         var wrong = view.Members.Where(member => member.ClockAhead > MemberSlot.MostAhead || -member.ClockAhead > MemberSlot.MostBehind);
         if (wrong.Count() > maxFaulty)
         {
-            yield return $"This server's clock differs from those of several members of the ledger '{ledger}'. Set it right.";
+            yield return $"This server's clock differs from those of several members of the ledger '{ledger}'. Correct it.";
             yield break;
         }
 

@@ -30,7 +30,7 @@ internal sealed partial class ShardReads
         }
 
         var found = _chain.Read(s => s.TreeSize < size
-            ? throw new NotYetException($"Shard {Key.Number} has {s.TreeSize} entries, and not {size}.")
+            ? throw new NotYetException($"Shard {Key.Number} has only {s.TreeSize} entries, not {size}.")
             : accounts.Select(id => s.TryGetAccount(id, out var a) ? (Account: a, Place: s.PlaceOf(id)) : default).ToArray());
         var row = (await _blocks.OfEntryAsync(size - 1, cancellationToken)).Row;
         var seen = new Seen(Key.Number, row.Height, row.Hash);

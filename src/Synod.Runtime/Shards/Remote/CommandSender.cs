@@ -42,7 +42,8 @@ public sealed class CommandSender(
         }
 
         var unknown = new CommandResult.Failed(new OutcomeUnknownException(
-            $"An answer of shard {shard.Key} was lost, and the command may have taken effect: repeat it with the same id to learn."));
+            $"A response of shard {shard.Key} was lost, and the command may have taken effect. "
+            + "Repeat it with the same id to learn the outcome."));
         return [.. commands.Zip(results, (command, result) => result is CommandResult.Done || IsFinal(command, result) ? result : unknown)];
     }
 
@@ -94,7 +95,7 @@ public sealed class CommandSender(
             _reading = null;
             if (time.GetElapsedTime(start) > options.SubmitTimeout)
             {
-                var why = $"Shard {shard.Key} has no silo that answers for it in time.";
+                var why = $"No silo answered for shard {shard.Key} in time.";
                 return (AllFailed(commands, new UnavailableException(UnavailableReason.Starting, why)), lost);
             }
 

@@ -20,7 +20,8 @@ internal sealed class CopyRole(Shard shard, ShardParts parts) : IShardRole
     // Only a block shows that a time is past, and a copy cannot make one.
     public Task ConfirmAsync(Timestamp time) => parts.Chain.Read(state => state.HeadTimestamp) is var newest && time > newest
         ? throw new UnavailableException(
-            UnavailableReason.Follower, $"This follower knows shard {shard.Key.Number} only up to {newest}: ask the service it follows.")
+            UnavailableReason.Follower,
+            $"This read replica knows shard {shard.Key.Number} only up to {newest}: ask the service it follows.")
         : Task.CompletedTask;
 
     // A copy makes no blocks, so its clock needs no guard.
@@ -80,7 +81,7 @@ internal sealed class CopyRole(Shard shard, ShardParts parts) : IShardRole
         if (!await UntilAsync(state => !steps.Any(step => IsOpen(step, state)), parts.Options.SubmitTimeout, cancellationToken))
         {
             throw new UnavailableException(
-                UnavailableReason.Follower, "This follower has a part of a transaction across shards, and the rest does not arrive.");
+                UnavailableReason.Follower, "This read replica has a part of a transaction across shards, and the rest does not arrive.");
         }
 
         static bool IsOpen(Command step, ShardState state) => step switch

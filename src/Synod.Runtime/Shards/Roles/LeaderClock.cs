@@ -86,7 +86,7 @@ internal sealed class LeaderClock(ShardKey key, ShardChain chain, ProcessClock p
         {
             _logged = (reading.State, reading.RefusesWrites);
             log.LogWarning(
-                "{Shard}: {Problem}{Writes}", key, reading.Problem ?? "The ledger's time is that of this machine's clock again.",
+                "{Shard}: {Problem}{Writes}", key, reading.Problem ?? "The ledger's time follows this host's clock again.",
                 reading.RefusesWrites ? " Until then nothing is written." : "");
         }
     }

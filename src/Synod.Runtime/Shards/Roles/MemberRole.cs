@@ -219,7 +219,7 @@ internal sealed class MemberRole : IShardRole
         if (_member?.Given.Name is { } name && MetadataErased.MemberOf(owner) != name)
         {
             throw new RefusedException(
-                new Refusal(RefusalCode.NotYours, $"The {owner} is not {name}'s: only its member has its metadata."));
+                new Refusal(RefusalCode.NotYours, $"The {owner} does not belong to {name}. Only its own member has its metadata."));
         }
     }
 
@@ -302,8 +302,8 @@ internal sealed class MemberRole : IShardRole
     }
 
     private static string WhyOnlyReads(ShardKey key) =>
-        $"This process only reads the consortium ledger '{key.Ledger}'. A member is a server with --member-port that has joined it, "
-        + "and is in its present list.";
+        $"This process can only read the consortium ledger '{key.Ledger}'. To write, a server needs --member-port, must have joined the "
+        + "ledger, and must be in its current member list.";
 
     private bool IsOfThisLedger(Membership membership) => membership.ReadHistory()[0].Members!.Hash == _parts.Identity.Members;
 

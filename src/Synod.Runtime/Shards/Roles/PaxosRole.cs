@@ -671,8 +671,8 @@ internal sealed class PaxosRole(Shard shard, ShardParts parts, ShardProposer pro
                 why)
             : new UnavailableException(
                 UnavailableReason.Fenced,
-                "Another process has taken over this data, and this one has stopped for good. " +
-                "Stop it, or stop the other and start this one again.",
+                "Another process has taken over this data, and this one has stopped permanently. "
+                + "Stop this one, or stop the other and restart this one.",
                 why);
         _life.End(deposed, why.BlockCannotBeChosen ? deposed : null);
         _log.Log(

@@ -178,7 +178,7 @@ internal sealed partial class BlobShard : ShardContents
     }
 
     private StoreException Incomplete() =>
-        new($"The index of {_blobs.Shard} has lost its blobs, and is being written anew from the chain.") { IsOfBlobs = true };
+        new($"The index of {_blobs.Shard} has lost its blobs, and is being rebuilt from the chain.") { IsOfBlobs = true };
 
     private void Describe(Action work)
     {

@@ -23,7 +23,7 @@ public sealed partial class BlobShardIndex
                 ? $"The index takes more than its {_options.CacheBytes >> 20} MiB of the disk, since blocks could not be uploaded. "
                     + "It grows until the blobs can be written."
                 : null,
-            _shards.Values.Any(held => held.LacksBlocks) ? "Blobs of the index have vanished. It is written anew from the chain." : null,
+            _shards.Values.Any(held => held.LacksBlocks) ? "Blobs of the index have vanished. It is being rebuilt from the chain." : null,
             FilterBytes > GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2
                 ? "The index's filters take more than half of the memory. Give this process more memory, or add silos."
                 : null,

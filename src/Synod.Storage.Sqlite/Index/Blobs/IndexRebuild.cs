@@ -54,7 +54,7 @@ internal sealed class IndexRebuild(Func<string, BlobShardIndex> open, BlobIndexO
                 {
                     throw new StoreException(
                         $"The index of {draft.Blobs.Shard} has block {current.Height}, and the votes end at block {built.Height}. "
-                        + "Votes were lost: restore them. To replace the index all the same, add --force.");
+                        + "Votes were lost: restore them. To replace the index anyway, add --force.");
                 }
 
                 if (await TryPromoteAsync(draft, built, start, current?.Height ?? 0))

@@ -63,7 +63,7 @@ public class MarkTests
     [Fact]
     public void A_malformed_change_is_named()
     {
-        Assert.Contains("nothing to change", CommandSyntax.Problem(Mark()), StringComparison.Ordinal);
+        Assert.Contains("at least one pair", CommandSyntax.Problem(Mark()), StringComparison.Ordinal);
         Assert.Equal("The key 'a' is both set and removed.", CommandSyntax.Problem(Mark(("a", "")) with { Remove = new(["a"]) }));
         Assert.Contains("1 to 64 bytes", CommandSyntax.Problem(Mark() with { Remove = new([""]) }), StringComparison.Ordinal);
     }

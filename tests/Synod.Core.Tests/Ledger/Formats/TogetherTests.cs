@@ -45,7 +45,7 @@ public class TogetherTests
     [InlineData(257)]
     public void There_is_no_other_value_than_1(int together)
     {
-        Assert.Equal("Together is 1, or left out.", CommandSyntax.Problem(Creation with { Together = together }));
+        Assert.Equal("Set 'together' to 1, or leave it out.", CommandSyntax.Problem(Creation with { Together = together }));
         Assert.Throws<ArgumentException>(() => Open(new ShardKey(Bank, 0), new ShardLayout(4, together)));
     }
 

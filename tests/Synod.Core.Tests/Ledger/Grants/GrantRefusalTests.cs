@@ -36,7 +36,7 @@ public sealed class GrantRefusalTests : IDisposable
         Assert.All(misplaced, expiries => Assert.Equal(
             "Expiries name one or more of the transfers, in order and each once.",
             CommandSyntax.Problem(grant with { Expiries = expiries })));
-        Assert.Equal("A date is from 1970 to 2255.", CommandSyntax.Problem(grant with { Expiries = [new(0, new Timestamp(-1))] }));
+        Assert.Equal("A date must be between 1970 and 2255.", CommandSyntax.Problem(grant with { Expiries = [new(0, new Timestamp(-1))] }));
         Assert.Throws<ArgumentException>(() => BulkTransactions.Encode([grant]));
     }
 

@@ -60,8 +60,9 @@ public sealed class KeyChangeTests : IDisposable
     public void What_is_wrong_with_a_file_is_said_with_its_line()
     {
         var change = Change(0, 1, 5);
-        AssertFault("Line 2: ", "neither a verifier key nor", $"{Key(0)}\nhello\n");
-        AssertFault("Line 2: ", "neither a verifier key nor", $"{Key(0)}\n{Note(0, "hello\n")}");
+        AssertFault("Line 2: ", "Expected a verifier key or", $"{Key(0)}\nhello\n");
+        AssertFault("Line 2: ", "Expected a verifier key or", $"{Key(0)}\n{Note(0, "hello\n")}");
+        AssertFault("This is a private key.", "synod signing-key history", _keys[0].ExportPkcs8PrivateKeyPem());
         AssertFault("Line 1: ", "base64", Key(0) + "x");
         AssertFault("Line 2: ", "does not hold", $"{Key(0)}\n{change.Replace("after 5", "after 6", StringComparison.Ordinal)}");
         AssertFault("Line 8: ", "two successors", $"{Key(0)}\n{change}\n{Change(0, 2, 6)}");

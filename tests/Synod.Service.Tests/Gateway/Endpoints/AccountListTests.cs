@@ -24,6 +24,16 @@ public class AccountListTests(QuietHost quiet) : IClassFixture<QuietHost>
     }
 
     [Fact]
+    public async Task Without_a_query_the_first_page_is_listed()
+    {
+        await using var host = await GatewayHost.StartAsync();
+        await host.OpenBankAsync();
+        var response = await host.Client.GetAsync(Accounts);
+        Assert.Equal(HttpStatusCode.OK, response.StatusCode);
+        Assert.Equal(await host.Client.GetStringAsync(Accounts + "?prefix="), await response.TextAsync());
+    }
+
+    [Fact]
     public async Task A_cursor_is_of_one_ledger_and_one_list()
     {
         await using var host = await GatewayHost.StartAsync();

@@ -84,17 +84,17 @@ public class AccountTests(QuietHost quiet) : IClassFixture<QuietHost>
         var problem = await response.ProblemAsync(400, "malformed-request");
         Assert.Equal(
             """
-            [{"path":"$.color","message":"Unknown field."},
-            {"path":"$.asset","message":"This field is there twice."},
-            {"path":"$.id","message":"This is missing. An account id is a string of 1 to 128 of A-Z a-z 0-9 : _ - . /."},
-            {"path":"$.asset",
-            "message":"An asset is a string CODE/scale, for example \"USD/2\": 1 to 12 of A-Z 0-9 that begin with a letter, and 0 to 38."},
-            {"path":"$.normalSide","message":"The normal side is the string \"credit\" or \"debit\"."},
+            [{"path":"$.color","message":"Unknown field 'color'. This object takes id, asset, normalSide, overdraft, metadata."},
+            {"path":"$.asset","message":"Give the field 'asset' only once."},
+            {"path":"$.id",
+            "message":"The field 'id' is required. An account id must be a string of 1 to 128 characters (A-Z a-z 0-9 : _ - . /)."},
+            {"path":"$.asset","message":"'usd' has no number of decimal places. Did you mean USD/2, for two of them?"},
+            {"path":"$.normalSide","message":"'left' is not valid. The normal side must be the string \"credit\" or \"debit\"."},
             {"path":"$.overdraft",
-            "message":"An overdraft is \"unlimited\" or a string of digits, minor units from 0 to 2^128 - 1
-             without leading zeros, not a number."},
-            {"path":"$.metadata.a","message":"A value of the metadata is a string, not a number."},
-            {"path":"$.metadata.b","message":"A value of the metadata is a string, not an array."}]
+            "message":"An overdraft must be \"unlimited\" or a string of minor units (\"2500\" for 25.00,
+             no leading zeros, below 2^128), not a number."},
+            {"path":"$.metadata.a","message":"A metadata value must be a string, not a number."},
+            {"path":"$.metadata.b","message":"A metadata value must be a string, not an array."}]
             """.ReplaceLineEndings(""),
             problem.GetProperty("errors").GetRawText());
         Assert.Equal(0, host.Ledgers.Calls);

@@ -47,7 +47,7 @@ public class AccountsTests(QuietHost quiet) : IClassFixture<QuietHost>
     }
 
     [Theory]
-    [InlineData("", "query.id")]
+    [InlineData("?effectiveBefore=2026-01-01T00:00:00Z", "query.id")]
     [InlineData("?id=", "query.id")]
     [InlineData("?id=a&id=b%20c", "query.id")]
     [InlineData("?id=a%252Fb", "query.id")]

@@ -26,27 +26,29 @@ public class BatchTests(QuietHost quiet) : IClassFixture<QuietHost>
         """{"id":"t-1","status":201,"shard":0,"height":5,"index":4}""",
         """
         {"id":"t-2","status":422,"problem":{"type":"urn:synod:problem:insufficient-funds",
-        "title":"An account would pass its overdraft.","detail":"The account 'customers:43' would pass its overdraft of 0 USD/2."}}
+        "title":"An account would pass its overdraft.",
+        "detail":"Account 'customers:43' has 0.00 USD available, and this transaction needs 0.01 USD."}}
         """.ReplaceLineEndings(""),
         """
         {"id":"t-3","status":400,"problem":{"type":"urn:synod:problem:malformed-request",
         "title":"The request is malformed.",
-        "detail":"An amount is a string of digits, minor units up to 2^128 - 1 without sign, point or leading zeros, not a number.",
+        "detail":"An amount must be a string of minor units (\"2500\" for 25.00, no sign or leading zeros, below 2^128), not a number.",
         "errors":[{"path":"$.transfers[0].amount",
-        "message":"An amount is a string of digits, minor units up to 2^128 - 1 without sign, point or leading zeros, not a number."}]}}
+        "message":"An amount must be a string of minor units (\"2500\" for 25.00, no sign or leading zeros, below 2^128), not a number."}]}}
         """.ReplaceLineEndings(""),
         """{"id":"t-1","status":200,"shard":0,"height":5,"index":4}""",
         """
         {"id":"t-1","status":409,"problem":{"type":"urn:synod:problem:transaction-conflict",
         "title":"The transaction exists with other content.",
-        "detail":"The transaction 't-1' exists with other transfers."}}
+        "detail":"The transaction 't-1' exists with other transfers. Use a new id, or retry the first request unchanged."}}
         """.ReplaceLineEndings(""),
         """
         {"id":null,"status":400,"problem":{"type":"urn:synod:problem:malformed-request",
-        "title":"The request is malformed.","detail":"Several things are wrong; see errors.",
+        "title":"The request is malformed.","detail":"The request has several errors, which are listed in 'errors'.",
         "errors":[{"path":"$.id",
-        "message":"A transaction id is a string of 1 to 128 of A-Z a-z 0-9 : _ - . /."},{"path":"$.transfers",
-        "message":"This is missing. Transfers is an array of 1 to 1,000 transfers."}]}}
+        "message":"'bad id' is not valid. A transaction id must be a string of 1 to 128 characters (A-Z a-z 0-9 : _ - . /)."},
+        {"path":"$.transfers",
+        "message":"The field 'transfers' is required. The transfers must be an array of 1 to 1,000 objects."}]}}
         """.ReplaceLineEndings(""),
     ];
 
@@ -95,8 +97,8 @@ public class BatchTests(QuietHost quiet) : IClassFixture<QuietHost>
         Assert.Equal(HttpStatusCode.MultiStatus, response.StatusCode);
         var lines = (await response.TextAsync()).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal([201, 409, 400, 400], lines.Select(line => JsonDocument.Parse(line).RootElement.GetProperty("status").GetInt32()));
-        Assert.Contains("An object is wanted, not an array.", lines[2], StringComparison.Ordinal);
-        Assert.Contains("This is not JSON, from line 1, byte 6 on", lines[3], StringComparison.Ordinal);
+        Assert.Contains("The value must be an object, not an array.", lines[2], StringComparison.Ordinal);
+        Assert.Contains("Invalid JSON at line 1, byte 6:", lines[3], StringComparison.Ordinal);
     }
 
     [Fact]

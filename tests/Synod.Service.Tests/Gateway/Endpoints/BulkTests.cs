@@ -28,9 +28,12 @@ public class BulkTests(QuietHost quiet) : IClassFixture<QuietHost>
         Assert.Equal(
             [
                 BulkResult.Done(isRepeat: false, 0, 5, 4, WatchedLedgers.Time(5)),
-                BulkResult.Not(422, "insufficient-funds", "The account 'customers:43' would pass its overdraft of 0 USD/2."),
+                BulkResult.Not(
+                    422, "insufficient-funds", "Account 'customers:43' has 0.00 USD available, and this transaction needs 0.01 USD."),
                 BulkResult.Done(isRepeat: true, 0, 5, 4, WatchedLedgers.Time(5)),
-                BulkResult.Not(409, "transaction-conflict", "The transaction 't-1' exists with other transfers."),
+                BulkResult.Not(
+                    409, "transaction-conflict",
+                    "The transaction 't-1' exists with other transfers. Use a new id, or retry the first request unchanged."),
             ],
             BulkResults.Decode(await response.Content.ReadAsByteArrayAsync()));
     }

@@ -62,7 +62,9 @@ public sealed class StatusTests
         Assert.Empty((await StatusAsync(app.GetTestClient())).GetProperty("warnings").EnumerateArray());
         addresses.Addresses.Add("http://0.0.0.0:5081");
         var warning = Assert.Single((await StatusAsync(app.GetTestClient())).GetProperty("warnings").EnumerateArray());
-        Assert.StartsWith("Everyone who reaches http://0.0.0.0:5081 may do everything", warning.GetString(), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Authentication is off: anyone who can reach http://0.0.0.0:5081 has full access",
+            warning.GetString(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -122,18 +122,18 @@ public class TransactionTests(QuietHost quiet) : IClassFixture<QuietHost>
     [InlineData("2.5", "not a number")]
     [InlineData("true", "not a boolean")]
     [InlineData("[\"1\"]", "not an array")]
-    [InlineData("\"\"", "a string of digits")]
-    [InlineData("\"-1\"", "a string of digits")]
-    [InlineData("\"+1\"", "a string of digits")]
-    [InlineData("\"1.5\"", "a string of digits")]
-    [InlineData("\"01\"", "a string of digits")]
-    [InlineData("\" 1\"", "a string of digits")]
-    [InlineData("\"1e3\"", "a string of digits")]
-    [InlineData("\"\\uff11\"", "a string of digits")]
-    [InlineData("\"340282366920938463463374607431768211456\"", "2^128 - 1")]
+    [InlineData("\"\"", "a string of minor units")]
+    [InlineData("\"-1\"", "a string of minor units")]
+    [InlineData("\"+1\"", "a string of minor units")]
+    [InlineData("\"1.5\"", "a string of minor units")]
+    [InlineData("\"01\"", "a string of minor units")]
+    [InlineData("\" 1\"", "a string of minor units")]
+    [InlineData("\"1e3\"", "a string of minor units")]
+    [InlineData("\"\\uff11\"", "a string of minor units")]
+    [InlineData("\"340282366920938463463374607431768211456\"", "below 2^128")]
     [InlineData("\"0\"", "at least 1")]
     [InlineData("\"\\ud800\"", "surrogate")]
-    [InlineData("null", "missing")]
+    [InlineData("null", "is required")]
     public async Task An_amount_is_a_string_of_digits(string amount, string message)
     {
         var host = quiet.Host;
@@ -144,7 +144,7 @@ public class TransactionTests(QuietHost quiet) : IClassFixture<QuietHost>
         Assert.Contains(message, error.GetProperty("message").GetString()!, StringComparison.Ordinal);
         if (message.StartsWith("not a", StringComparison.Ordinal))
         {
-            Assert.Contains("a string of digits", error.GetProperty("message").GetString()!, StringComparison.Ordinal);
+            Assert.Contains("a string of minor units", error.GetProperty("message").GetString()!, StringComparison.Ordinal);
         }
 
         Assert.Equal(0, host.Ledgers.Calls);

@@ -27,13 +27,13 @@ public sealed class FieldTableTests
     {
         _ = Read(Named, """{"name":"a","size":3}""");
 
-        Assert.Equal(new InputError("$.size", "Unknown field."), Assert.Single(_errors.ToList()));
+        Assert.Equal(new InputError("$.size", "Unknown field 'size'. This object takes name."), Assert.Single(_errors.ToList()));
     }
 
     [Theory]
-    [InlineData("""{"size":0}""", "This is missing. A name is a string. A size is a digit.")]
-    [InlineData("""{"size":0,"name":1}""", "A name is a string, not a number. A size is a digit.")]
-    [InlineData("[]", "An object is wanted, not an array.")]
+    [InlineData("""{"size":0}""", "The field 'name' is required. A name is a string. '0' is not valid. A size is a digit.")]
+    [InlineData("""{"size":0,"name":1}""", "A name is a string, not a number. '0' is not valid. A size is a digit.")]
+    [InlineData("[]", "The value must be an object, not an array.")]
     public void Each_fault_is_reported_once_in_the_order_of_rows(string body, string messages)
     {
         _ = Read(Sized, body);

@@ -12,30 +12,30 @@ public class ProblemTests(QuietHost quiet) : IClassFixture<QuietHost>
     private const string Transaction = """{"id":"t-1","transfers":[{"debit":"cash","credit":"customers:42","amount":"1"}]}""";
 
     [Theory]
-    [InlineData(RefusalCode.AccountNotFound, 422, "account-not-found")]
+    [InlineData(RefusalCode.AccountNotFound, 422, "account-not-found", "Check the id, or open the account first.")]
     [InlineData(RefusalCode.AccountConflict, 409, "account-conflict")]
-    [InlineData(RefusalCode.AssetMismatch, 422, "asset-mismatch")]
+    [InlineData(RefusalCode.AssetMismatch, 422, "asset-mismatch", "To exchange assets, use separate transfers for each asset.")]
     [InlineData(RefusalCode.InsufficientFunds, 422, "insufficient-funds")]
     [InlineData(RefusalCode.Overflow, 422, "overflow")]
     [InlineData(RefusalCode.TransactionNotFound, 404, "transaction-not-found")]
-    [InlineData(RefusalCode.TransactionConflict, 409, "transaction-conflict")]
-    [InlineData(RefusalCode.NotPending, 422, "not-pending")]
-    [InlineData(RefusalCode.AlreadyPosted, 422, "already-posted")]
-    [InlineData(RefusalCode.AlreadyVoided, 422, "already-voided")]
-    [InlineData(RefusalCode.AlreadyExpired, 422, "already-expired")]
+    [InlineData(RefusalCode.TransactionConflict, 409, "transaction-conflict", "Use a new id, or retry the first request unchanged.")]
+    [InlineData(RefusalCode.NotPending, 422, "not-pending", "To undo a posted transaction, reverse it.")]
+    [InlineData(RefusalCode.AlreadyPosted, 422, "already-posted", "To give the money back, reverse it.")]
+    [InlineData(RefusalCode.AlreadyVoided, 422, "already-voided", "Its amounts were released. To pay, submit a new transaction.")]
+    [InlineData(RefusalCode.AlreadyExpired, 422, "already-expired", "Its amounts were released. To pay, submit a new transaction.")]
     [InlineData(RefusalCode.AmountExceedsPending, 422, "amount-exceeds-pending")]
-    [InlineData(RefusalCode.NotPosted, 422, "not-posted")]
+    [InlineData(RefusalCode.NotPosted, 422, "not-posted", "If it is still pending, void it instead.")]
     [InlineData(RefusalCode.AlreadyReversed, 422, "already-reversed")]
     [InlineData(RefusalCode.AmountExceedsOriginal, 422, "amount-exceeds-original")]
     [InlineData(RefusalCode.EffectiveInFuture, 422, "effective-in-future")]
     [InlineData(RefusalCode.EffectiveBeforeOriginal, 422, "effective-before-original")]
     [InlineData(RefusalCode.PeriodClosed, 422, "period-closed")]
-    [InlineData(RefusalCode.AccountChanged, 409, "account-changed")]
-    [InlineData(RefusalCode.MetadataChanged, 409, "metadata-changed")]
+    [InlineData(RefusalCode.AccountChanged, 409, "account-changed", "Read it again, and repeat your change.")]
+    [InlineData(RefusalCode.MetadataChanged, 409, "metadata-changed", "Read it again, and repeat your change.")]
     [InlineData(RefusalCode.LimitReached, 422, "limit-reached")]
     [InlineData(RefusalCode.NotYours, 403, "not-yours")]
-    [InlineData(RefusalCode.AccountFrozen, 422, "account-frozen")]
-    [InlineData(RefusalCode.AccountClosed, 422, "account-closed")]
+    [InlineData(RefusalCode.AccountFrozen, 422, "account-frozen", "Set its status to open first.")]
+    [InlineData(RefusalCode.AccountClosed, 422, "account-closed", "Set its status to open first.")]
     [InlineData(RefusalCode.AccountNotEmpty, 422, "account-not-empty")]
     [InlineData(RefusalCode.NothingToMove, 422, "nothing-to-move")]
     [InlineData(RefusalCode.FormulasApart, 422, "formulas-apart")]
@@ -43,7 +43,7 @@ public class ProblemTests(QuietHost quiet) : IClassFixture<QuietHost>
     [InlineData(RefusalCode.OutOfBounds, 422, "out-of-bounds")]
     [InlineData(RefusalCode.AgainstChart, 422, "against-chart")]
     [InlineData(RefusalCode.AgainstGrant, 422, "against-grant")]
-    [InlineData(RefusalCode.ChartChanged, 409, "chart-changed")]
+    [InlineData(RefusalCode.ChartChanged, 409, "chart-changed", "Read it again, and repeat your change.")]
     [InlineData(RefusalCode.LedgerSealed, 409, "ledger-sealed")]
     [InlineData(RefusalCode.GracePeriod, 409, "grace-period")]
     [InlineData(RefusalCode.BatchApart, 422, "batch-apart")]
@@ -51,7 +51,7 @@ public class ProblemTests(QuietHost quiet) : IClassFixture<QuietHost>
     [InlineData(RefusalCode.BooksOpen, 422, "books-open")]
     [InlineData(RefusalCode.LedgerConflict, 409, "ledger-conflict")]
     [InlineData(RefusalCode.Undecided, 503, "transaction-undecided")]
-    public async Task Refusals_have_a_type_each(RefusalCode code, int status, string type)
+    public async Task Refusals_have_a_type_each(RefusalCode code, int status, string type, string advice = "")
     {
         await using var host = await GatewayHost.StartAsync();
         await host.OpenBankAsync();
@@ -59,7 +59,7 @@ public class ProblemTests(QuietHost quiet) : IClassFixture<QuietHost>
         var response = await host.PostAsync(Transactions, Transaction);
         var problem = await response.ProblemAsync(status, type);
         Assert.Equal(status == 503 ? "1" : null, response.Headers.RetryAfter?.ToString());
-        Assert.Equal("Because.", problem.GetProperty("detail").GetString());
+        Assert.Equal($"Because. {advice}".TrimEnd(), problem.GetProperty("detail").GetString());
 
         var batch = await host.PostAsync(Transactions, "[" + Transaction + "]");
         Assert.Equal(HttpStatusCode.MultiStatus, batch.StatusCode);
@@ -154,6 +154,19 @@ public class ProblemTests(QuietHost quiet) : IClassFixture<QuietHost>
             Assert.Contains("secret of the house", line.Text, StringComparison.Ordinal);
             Assert.DoesNotContain("customers:42", line.Text, StringComparison.Ordinal);
         }
+    }
+
+    [Theory]
+    [InlineData("/v1/ledgers", 405, "method-not-allowed", "use PUT /v1/ledgers/NAME.")]
+    [InlineData("/v1/ledgers/bank/transactions/t-1/refund", 404, "not-found", "/transactions/ID/reverse.")]
+    [InlineData("/v1/ledgers/bank/transactions/t-1/capture", 404, "not-found", "/transactions/ID/post.")]
+    [InlineData("/v1/ledgers/bank/transfers", 404, "not-found", "/v1/ledgers/NAME/transactions.")]
+    [InlineData("/ledgers/bank/transactions", 405, "method-not-allowed", "begin with /v1.")]
+    [InlineData("/v1/nothing", 404, "not-found", "listed in /openapi/v1.json.")]
+    public async Task A_guessed_route_is_answered_with_the_right_one(string path, int status, string type, string advice)
+    {
+        var problem = await (await quiet.Host.PostAsync(path, "{}")).ProblemAsync(status, type);
+        Assert.EndsWith(advice, problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
     }
 
     [Theory]
