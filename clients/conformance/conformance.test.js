@@ -8,6 +8,7 @@ import { payThroughKill } from './machines.js';
 import { afterCommit, page, redirect, startProxy } from './proxy.js';
 import calls from './scenarios/calls.js';
 import faults from './scenarios/faults.js';
+import grants from './scenarios/grants.js';
 import options from './scenarios/options.js';
 import proofs from './scenarios/proofs.js';
 import reservations from './scenarios/reservations.js';
@@ -39,7 +40,7 @@ after(async () => {
   console.table(table);
 });
 
-for (const { name, ledger, notDotNet, run } of [...calls, ...options, ...faults, ...webhooks, ...proofs, ...reservations]) {
+for (const { name, ledger, notDotNet, run } of [...calls, ...options, ...faults, ...webhooks, ...proofs, ...reservations, ...grants]) {
   test(name, { concurrency: true, timeout: 180_000 }, t => withEach(t, notDotNet, async driver => {
     const books = { ...await createLedger(server, apiKey, ledger), apiKey };
     await inSession(driver, Array(3).fill(server.url), books, session => run({ ...session, earlier }));
