@@ -9,6 +9,15 @@ import { promisify } from 'node:util';
 import { scratch, serve, stopAll } from '../console/tests/synod.js';
 import { inCheckout } from './drivers.js';
 
+// A job of the sample that works until its reservation has expired.
+const LATE_JOB = `import { Synod } from 'synod-client';
+  import { runJob, topUp, walletOf } from './dist/credits.js';
+  const books = new Synod({ servers: [process.env.SYNOD_SERVER] }).ledger('credits');
+  await topUp(books, 'late', 'max', 50n);
+  const work = () => books.events({ kind: ['pending-expired'] }).next().then(() => 70n);
+  const outcome = await runJob(books, { id: 'late', customer: 'max', estimate: 10n, seconds: 1 }, work);
+  console.log(outcome, (await walletOf(books, 'max')).available);`;
+
 let server;
 
 // The quick start's examples use the accounts that its first commands open.
@@ -55,6 +64,9 @@ test('TypeScript, and samples/credits', async () => {
   for (const time of ['first', 'second']) {
     assert.equal(await run('node', 'dist/main.js'), blocksOf('samples/credits/README.md', 'text'), time);
   }
+
+  write('late.js', LATE_JOB);
+  assert.equal(await run('node', 'late.js'), 'done -20n\n');
 });
 
 test('the package for a git URL is the same client', () => {

@@ -1,17 +1,24 @@
-// Prepaid credits. Each function can be repeated after a crash, because its ids come from the caller's records.
+// Prepaid credits. Each function can be repeated after a crash, because its ids and dates come from the caller's records.
 
-import { type Ledger, Refused } from 'synod-client';
+import { type BatchItem, type Ledger, Refused } from 'synod-client';
 
 const asset = 'CREDIT/0';
-const HOLD_SECONDS = 600;
 
 export const WALLETS = 'wallets:';
 
-/** The chart opens a customer's wallet at its first top-up. */
+/** A job reserves its `estimate` for at most `seconds`. */
+export interface Job { id: string; customer: string; estimate: bigint; seconds: number }
+
+/** The chart opens a customer's wallet at its first credit. */
 export async function setUp(books: Ledger): Promise<void> {
   await books.create();
   await books.setChart({
-    rules: [{ accounts: 'issued', asset, normalSide: 'debit' }, { accounts: 'used', asset }, { accounts: `${WALLETS}*`, asset }],
+    rules: [
+      { accounts: 'issued', asset, normalSide: 'debit' },
+      { accounts: 'promotions', asset, normalSide: 'debit' },
+      { accounts: 'used', asset },
+      { accounts: `${WALLETS}*`, asset },
+    ],
   });
 }
 
@@ -19,18 +26,25 @@ export async function topUp(books: Ledger, order: string, customer: string, amou
   await books.transactions.submit({ id: `top-up/${order}`, transfers: [{ debit: 'issued', credit: WALLETS + customer, amount }] });
 }
 
-export async function available(books: Ledger, customer: string): Promise<bigint> {
-  return (await books.accounts.get(WALLETS + customer)).available;
+/** Jobs spend these credits before bought ones. At the expiry, the ledger returns the rest to `promotions`. */
+export async function giveTrial(books: Ledger, customer: string, amount: bigint, expiresAt: Date): Promise<void> {
+  const transfers = [{ debit: 'promotions', credit: WALLETS + customer, amount, expiresAt }];
+  await books.transactions.submit({ id: `trial/${customer}`, transfers });
 }
 
-/** Holds a job's highest price while it works, and charges the price that it returns. The hold of a crashed job expires. */
-export async function runJob(
-  books: Ledger, job: string, customer: string, most: bigint, work: () => Promise<bigint>,
-): Promise<'done' | 'too few credits' | 'ended earlier'> {
-  const id = `job/${job}`;
+export async function walletOf(books: Ledger, customer: string): Promise<{ available: bigint; expiring: bigint }> {
+  const { available, grants } = await books.accounts.get(WALLETS + customer);
+  return { available, expiring: (grants ?? []).reduce((sum, grant) => sum + grant.left, 0n) };
+}
+
+/**
+ * Reserves a job's estimate while it works, and charges the price that it returns. A job that fails or crashes costs nothing. Two
+ * concurrent runs of one job both work, but only one price is charged.
+ */
+export async function runJob(books: Ledger, job: Job, work: () => Promise<bigint>): Promise<'done' | 'too few credits' | 'ended earlier'> {
   try {
-    const transfers = [{ debit: WALLETS + customer, credit: 'used', amount: most }];
-    if ((await books.transactions.reserve({ id, transfers, timeout: HOLD_SECONDS })).status !== 'pending') {
+    const { status } = await books.transactions.reserve({ id: `job/${job.id}`, transfers: use(job, job.estimate), timeout: job.seconds });
+    if (status !== 'pending') {
       return 'ended earlier';
     }
   } catch (error) {
@@ -46,6 +60,31 @@ export async function runJob(
     price = await work();
     return 'done';
   } finally {
-    await (price > 0n ? books.transactions.post(id, { amounts: [price < most ? price : most] }) : books.transactions.void(id));
+    await charge(books, job, price);
   }
+}
+
+async function charge(books: Ledger, job: Job, price: bigint): Promise<void> {
+  const transaction = `job/${job.id}`;
+  const covered = price < job.estimate ? price : job.estimate;
+  const end: BatchItem = covered > 0n ? { post: { transaction, amounts: [covered] } } : { void: { transaction } };
+
+  // The work is done, so the rest is charged even if that leaves a debt, which stops further jobs.
+  const rest = (amount: bigint) => ({ id: `rest/${job.id}`, transfers: use(job, amount), pastOverdraft: true });
+  try {
+    await books.batch({ atomic: true, items: price > covered ? [end, { submit: rest(price - covered) }] : [end] });
+  } catch (error) {
+    if (!(error instanceof Refused && error.code === 'already-expired')) {
+      throw error;
+    }
+
+    // The job has outlasted its reservation, which now covers nothing.
+    if (price > 0n) {
+      await books.transactions.submit(rest(price));
+    }
+  }
+}
+
+function use({ customer }: Job, amount: bigint) {
+  return [{ debit: WALLETS + customer, credit: 'used', amount }];
 }
