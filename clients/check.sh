@@ -14,7 +14,9 @@ fi
 node clients/generate/generate.js --check
 npm run --prefix clients/typescript prepare
 eslint --config clients/eslint.config.js samples/credits samples/witnesses
-(cd clients/python && ruff check && ruff format --check && mypy && pytest -q)
+python=(. ../../samples/outbox)
+(cd clients/python && ruff check --config pyproject.toml "${python[@]}" && ruff format --config pyproject.toml --check "${python[@]}")
+(cd clients/python && mypy && pytest -q)
 (cd clients/go && golangci-lint run && go test ./...)
 (cd tests/Synod.Cli.Tests/Witnesses && test -z "$(gofmt -l .)" && GO111MODULE=off GOPATH=/usr/share/gocode go vet client.go)
 node --test --test-reporter=spec --test-concurrency=1 clients/typescript/tests/*.test.js clients/conformance/*.test.js

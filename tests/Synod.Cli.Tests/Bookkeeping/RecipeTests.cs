@@ -30,15 +30,41 @@ public sealed partial class RecipeTests : IAsyncLifetime, IDisposable
     [MemberData(nameof(Titles))]
     public async Task A_recipe_works_as_it_is_written(string title)
     {
-        Assert.Empty(Step().Replace(Scripts[title], ""));
-        foreach (var step in Step().Matches(Scripts[title]).Select(match => match.Groups))
-        {
-            await (step["file"].Success
-                ? File.WriteAllTextAsync(_directory[step["file"].Value], step["text"].Value)
-                : TypeAsync(step["line"].Value, step["refused"].Success ? ExitCode.Refused : ExitCode.Ok, step["prints"].Value));
-        }
-
+        await FollowAsync(title);
         await CliRun.AssertAuditAsync(_server.Url);
+    }
+
+    [Fact]
+    public async Task The_daily_limit_holds_against_concurrent_payments_and_their_retries()
+    {
+        await FollowAsync("A daily spending limit");
+        var batch = await File.ReadAllTextAsync(_directory["pay.json"]);
+        var files = Enumerable.Range(1, 8).ToDictionary(i => $"pay-{i}", i => _directory[$"pay-{i}.json"]);
+        await Task.WhenAll(files.Select(f => File.WriteAllTextAsync(f.Value, batch.Replace("pay-1", f.Key, StringComparison.Ordinal))));
+
+        var runs = await Task.WhenAll(files.Values.Concat(files.Values).Select(file => _server.RunAsync("batch", file, "--atomic")));
+
+        var refused = runs.Where(run => run.Code != ExitCode.Ok).ToArray();
+        Assert.Equal(2 * (8 - 3), refused.Length);
+        Assert.All(refused, run => Assert.Contains("insufficient-funds", run.Error, StringComparison.Ordinal));
+        await TypeAsync("account show sales", ExitCode.Ok, "90.00 EUR");
+        await TypeAsync("transaction void pay-1-limit", ExitCode.Ok, "");
+        await TypeAsync("account show ada:limit --json", ExitCode.Ok, "\"available\":\"-6000\"");
+    }
+
+    [Theory]
+    [InlineData("A daily spending limit")]
+    [InlineData("A monthly allowance")]
+    [InlineData("A recurring fee")]
+    [InlineData("Moving in from another ledger")]
+    public async Task A_job_that_starts_again_moves_no_money_twice(string title)
+    {
+        await FollowAsync(title);
+        var journal = await _server.RunAsync("journal --json");
+        await FollowAsync(title);
+
+        Assert.Equal(ExitCode.Ok, journal.Code);
+        Assert.Equal(journal, await _server.RunAsync("journal --json"));
     }
 
     [Fact]
@@ -74,13 +100,24 @@ public sealed partial class RecipeTests : IAsyncLifetime, IDisposable
         await TypeAsync(line, code, message);
     }
 
+    private async Task FollowAsync(string title)
+    {
+        Assert.Empty(Step().Replace(Scripts[title], ""));
+        foreach (var step in Step().Matches(Scripts[title]).Select(match => match.Groups))
+        {
+            await (step["file"].Success
+                ? File.WriteAllTextAsync(_directory[step["file"].Value], step["text"].Value)
+                : TypeAsync(step["line"].Value, step["refused"].Success ? ExitCode.Refused : ExitCode.Ok, step["prints"].Value));
+        }
+    }
+
     private async Task TypeAsync(string line, ExitCode code, string prints)
     {
         var run = await _server.RunAsync(FileName().Replace(line, name => _directory[name.Value]));
         Assert.True(run.Code == code && (run.Out + run.Error).Contains(prints, StringComparison.Ordinal), $"{line}\n{run}");
     }
 
-    [GeneratedRegex("\n## (.*?)\n.*?```sh\n(.*?)```", RegexOptions.Singleline)]
+    [GeneratedRegex("\n## ([^\n]*)\n(?:(?!\n## ).)*?```sh\n(.*?)```", RegexOptions.Singleline)]
     private static partial Regex Recipe();
 
     [GeneratedRegex(@"cat > (?<file>\S+) <<'END'\n(?<text>(.*\n)*?)END\n|synod (?<line>.*?)( +# (?<refused>refused: )?(?<prints>.*))?\n")]
