@@ -58,6 +58,7 @@ public static class SynodGrains
         silo.Services.AddSingleton<ClusterLag>();
         silo.Services.AddSingleton<ClusterWrites>();
         silo.Services.AddSingleton<ClusterLedgers>();
+        silo.Services.AddSingleton<LedgerService>(services => services.GetRequiredService<ClusterLedgers>());
         silo.Services.TryAddSingleton<ILedgerService>(services => services.GetRequiredService<ClusterLedgers>());
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SiloAcceptors>();
         return silo;

@@ -59,6 +59,11 @@ internal static class TransactionEndpoints
             ],
             Problems = [ProblemType.LedgerNotFound],
         });
+        MapOne(routes);
+    }
+
+    private static void MapOne(IEndpointRouteBuilder routes)
+    {
         routes.MapGet("/v1/ledgers/{ledger}/transactions/{id}", FindAsync).Produces<TransactionDetails>().Document(new()
         {
             Id = "GetTransaction",

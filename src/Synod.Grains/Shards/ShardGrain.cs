@@ -78,7 +78,7 @@ internal sealed partial class ShardGrain(
                 Clock = ports.Clock,
                 Format = ports.Format,
                 RequireFormatAsync = (format, token) =>
-                    ServiceProvider.GetRequiredService<ClusterLedgers>().RequireFormatOnceAsync(format, isPreview: false, token),
+                    ServiceProvider.GetRequiredService<LedgerService>().RequireFormatOnceAsync(format, isPreview: false, token),
                 FirstSet = info.FirstSet,
                 Deletion = info.Deletion,
                 Witnesses = ports.Witnesses,

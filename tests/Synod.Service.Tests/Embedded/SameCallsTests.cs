@@ -111,7 +111,11 @@ public sealed class SameCallsTests : IAsyncLifetime
         await AssertSameAsync(client => client.SubmitAsync(ledger, grant));
         await AssertSameAsync(client => client.ReadAccountAsync(ledger, Ada));
         await AssertFailsSameAsync(422, "against-grant", client => client.SubmitAsync(ledger, Give("t-2", new(0, new Timestamp(1)))));
-        await AssertFailsSameAsync(400, "malformed-request", client => client.SubmitAsync(ledger, Give("t-2", new(1, expiry))));
+        foreach (var client in new ISynodClient[] { _app.Ledger, _app.OverHttp })
+        {
+            var refused = await Assert.ThrowsAsync<SynodProblemException>(() => client.SubmitAsync(ledger, Give("t-2", new(1, expiry))));
+            Assert.Equal((400, "malformed-request"), (refused.Status, refused.Problem.Code));
+        }
 
         static SubmitTransaction Give(string id, TransferExpiry expiry) => Pay(id, 5) with { Expiries = [expiry] };
     }
