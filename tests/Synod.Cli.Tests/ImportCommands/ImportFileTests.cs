@@ -125,7 +125,7 @@ public sealed class ImportFileTests : IDisposable
         var run = await DryRunWithAsync(_directory["large.json"], _directory.Write("rows.csv", Rows));
 
         Assert.Equal(ExitCode.Usage, run.Code);
-        Assert.Contains("at most 16 MiB", run.Error, StringComparison.Ordinal);
+        Assert.Contains("the limit is 16 MiB", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

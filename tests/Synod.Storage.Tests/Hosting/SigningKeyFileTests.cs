@@ -47,7 +47,7 @@ public sealed class SigningKeyFileTests : IDisposable
 
         var error = Assert.Throws<KeyFileException>(() => SigningKeyFile.Open(Key, storeIsNew: false));
 
-        Assert.Contains("at most 16 MiB", error.Message, StringComparison.Ordinal);
+        Assert.Contains("the limit is 16 MiB", error.Message, StringComparison.Ordinal);
     }
 
     [FactIf(Has.Unix)]
