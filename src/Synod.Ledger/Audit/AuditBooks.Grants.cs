@@ -5,6 +5,8 @@ namespace Synod.Ledger;
 /// <content>Credits that expire. The records of a refund are checked against its original in <see cref="AuditedDraws"/>.</content>
 internal sealed partial class AuditBooks
 {
+    private static readonly ValueList<GrantChange> NoChanges = new([]);
+
     private readonly Dictionary<AccountId, List<AuditedGrant>> _grants = [];
     private readonly Dictionary<AccountId, BigInteger> _given = [];
 
@@ -25,7 +27,7 @@ internal sealed partial class AuditBooks
     private string? BookGrants(Entry entry)
     {
         _takenFrom.Clear();
-        IReadOnlyList<GrantChange> stated = entry.Additions?.GrantChanges ?? (IReadOnlyList<GrantChange>)[];
+        var stated = entry.Additions?.GrantChanges ?? NoChanges;
         return _grants.Count == 0 && stated.Count == 0 ? null : entry switch
         {
             TransactionPosted { Additions.Capture: { } capture } part => Spend(capture.Reservation, part.Transfers, stated, null),
@@ -53,7 +55,7 @@ internal sealed partial class AuditBooks
         .Select(transfer => $"It debits the account '{transfer.Debit}' before an expired grant of it has lapsed.")
         .FirstOrDefault();
 
-    private string? Pay(TransactionEntry entry, IReadOnlyList<GrantChange> stated)
+    private string? Pay(TransactionEntry entry, ValueList<GrantChange> stated)
     {
         var (expected, expiries) = (new List<GrantChange>(), stated.Where(c => c.Kind == GrantChangeKind.Given).ToLookup(c => c.Transfer));
         for (var i = 0; i < entry.Transfers.Count; i++)
@@ -93,7 +95,7 @@ internal sealed partial class AuditBooks
         return expected.DistinctBy(change => change.Kind).Count() > 1 ? "It gives a grant, and also draws." : Differ(expected, stated);
     }
 
-    private string? Undo(Entry entry, TransferList transfers, IReadOnlyList<GrantChange> stated)
+    private string? Undo(Entry entry, TransferList transfers, ValueList<GrantChange> stated)
     {
         var reversed = stated.Where(change => change.Kind == GrantChangeKind.Drawn).Select(change => change.Transfer).ToHashSet();
         _takenFrom.UnionWith(transfers.Where((transfer, i) => !transfer.Amount.IsZero && !reversed.Contains(i)).Select(t => t.Debit));
@@ -113,7 +115,7 @@ internal sealed partial class AuditBooks
         return null;
     }
 
-    private string? Spend(TransactionId id, TransferList? posted, IReadOnlyList<GrantChange> stated, Timestamp? releasedAt)
+    private string? Spend(TransactionId id, TransferList? posted, ValueList<GrantChange> stated, Timestamp? releasedAt)
     {
         if (!_reserved.TryGetValue(id, out var reservation) || !_draws.Remove(id, out var draws))
         {
@@ -191,7 +193,7 @@ internal sealed partial class AuditBooks
         return grant;
     }
 
-    private static string? Differ(List<GrantChange> expected, IReadOnlyList<GrantChange> stated) =>
+    private static string? Differ(List<GrantChange> expected, ValueList<GrantChange> stated) =>
         expected.SequenceEqual(stated) ? null : "Its grant changes are not those that the rules for drawing lead to.";
 
     private sealed class AuditedGrant(TransactionId transaction, Timestamp expiry, AccountId giver)
