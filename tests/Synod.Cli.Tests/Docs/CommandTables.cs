@@ -19,7 +19,7 @@ internal sealed class CommandTables
 
     public string Common() => Table(_common.DistinctBy(option => option.Name).Select(Row));
 
-    /// <summary>These commands and their subcommands. An option that several of them share is described once.</summary>
+    /// <summary>These commands and their subcommands. A shared argument or option is described once.</summary>
     public string Commands(IEnumerable<string> names)
     {
         var described = new Dictionary<string, string[]>();
@@ -55,20 +55,25 @@ internal sealed class CommandTables
         return [names, (option.Required ? "Required. " : "") + option.Description + (preset.Length == 0 ? "" : $" Default: `{preset}`.")];
     }
 
+    // A silo's help adds the option's environment variable, whose name the page gives by a rule.
+    private static bool IsRepeat(string name, string[] earlier, string[] row) =>
+        earlier[0] == row[0]
+        && (earlier[1] == row[1] || $"{earlier[1]} [SYNOD_{name.TrimStart('-').Replace('-', '_').ToUpperInvariant()}]" == row[1]);
+
     private string Section(Command command, string path, Dictionary<string, string[]> described)
     {
-        var rows = command.Arguments.Select(argument => new[] { $"`{Usage(argument)}`", $"{argument.Description}" }).ToList();
-        var repeated = new List<string>();
-        foreach (var option in command.Options.Except(_common).Where(option => !option.Hidden))
+        var arguments = command.Arguments.Select(one => (Name: Usage(one), Row: new[] { $"`{Usage(one)}`", $"{one.Description}" }));
+        var options = command.Options.Except(_common).Where(option => !option.Hidden).Select(option => (option.Name, Row: Row(option)));
+        var (rows, repeated) = (new List<string[]>(), new List<string>());
+        foreach (var (name, row) in arguments.Concat(options))
         {
-            var row = Row(option);
-            if (described.TryGetValue(option.Name, out var earlier) && earlier.SequenceEqual(row))
+            if (described.TryGetValue(name, out var earlier) && IsRepeat(name, earlier, row))
             {
-                repeated.Add(option.Name);
+                repeated.Add(name);
             }
             else
             {
-                described[option.Name] = row;
+                described[name] = row;
                 rows.Add(row);
             }
         }
