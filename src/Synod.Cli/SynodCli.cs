@@ -40,11 +40,14 @@ public static class SynodCli
             return ExitCode.Ok;
         }
 
-        var (parsed, mistyped) = ParsedLine.Of(root, args);
+        var (parsed, mistyped) = ParsedLine.Of(root, CommandWords.Expand(root, args));
         if (mistyped is not null || parsed.Errors.Count > 0)
         {
-            var problems = mistyped ?? string.Join('\n', parsed.Errors.Select(error => error.Message));
-            throw CliException.Usage($"{problems}\nTry: synod {PathOf(parsed.CommandResult)}--help");
+            var path = PathOf(parsed.CommandResult);
+            var lacksCommand = parsed is { CommandResult.Command.Action: null, UnmatchedTokens: [], Errors.Count: 1 };
+            throw CliException.Usage(lacksCommand
+                ? await HelpOfAsync(root, path, cancellationToken)
+                : $"{mistyped ?? ParseErrors.Describe(parsed)}\nTry: synod {path}--help");
         }
 
         var invocation = new InvocationConfiguration { Output = host.Out, Error = host.Error, EnableDefaultExceptionHandler = false };
@@ -58,7 +61,7 @@ public static class SynodCli
     }
 
     internal static RootCommand BuildRoot(CommonOptions options) =>
-        new("The CLI of Synod, a verifiable double-entry ledger.")
+        new("The CLI of Synod, a verifiable double-entry ledger. Shortcuts: synod balance, synod capture and synod refund.")
         {
             options.Json,
             ServeCommand.Build(options),
@@ -102,6 +105,13 @@ public static class SynodCli
             BenchCommand.Build(options),
             CompletionCommand.Build(options),
         };
+
+    private static async Task<string> HelpOfAsync(RootCommand root, string path, CancellationToken cancellationToken)
+    {
+        using var help = new StringWriter { NewLine = "\n" };
+        await root.Parse(path + "--help").InvokeAsync(new InvocationConfiguration { Output = help }, cancellationToken);
+        return help.ToString().TrimEnd();
+    }
 
     private static string PathOf(CommandResult command)
     {

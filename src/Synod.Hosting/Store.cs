@@ -14,6 +14,9 @@ public abstract class Store : IAsyncDisposable
     /// <summary>Where the votes are, for an operator.</summary>
     public virtual string Place => Id;
 
+    /// <summary>True if this process created the store when it opened it.</summary>
+    public bool IsNew { get; init; }
+
     /// <summary>The prefix of the shards' origins (docs/reference/formats.md, "Checkpoint").</summary>
     public abstract string Origin { get; }
 

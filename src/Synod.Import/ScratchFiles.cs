@@ -64,8 +64,8 @@ internal sealed class ScratchFiles(string directory, string need, CancellationTo
     private void CheckCancel() => cancellationToken.ThrowIfCancellationRequested();
 
     private ScratchException Failure(Exception exception) => new(
-        $"A temporary file in '{directory}' cannot be made or written: {exception.Message}\n"
-        + $"{need} {(OperatingSystem.IsWindows() ? "TMP" : "TMPDIR")} names another place.",
+        $"Cannot write a temporary file in '{directory}': "
+        + $"{exception.Message}\n{need} Set {(OperatingSystem.IsWindows() ? "TMP" : "TMPDIR")} to use another directory.",
         exception);
 
     private sealed class ScratchFile(ScratchFiles owner, FileStream file) : Stream

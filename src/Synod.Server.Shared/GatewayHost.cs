@@ -26,9 +26,9 @@ internal sealed class GatewayHost
     {
         _options = options switch
         {
-            { RateLimit: < 1 } => throw new FormatException("--rate-limit is 1 or more."),
-            { TransactionRate: < 1 } => throw new FormatException("--transaction-rate is 1 or more."),
-            { MaxReaders: < 1 } => throw new FormatException("--max-readers is 1 or more."),
+            { RateLimit: < 1 } => throw new FormatException("--rate-limit must be at least 1."),
+            { TransactionRate: < 1 } => throw new FormatException("--transaction-rate must be at least 1."),
+            { MaxReaders: < 1 } => throw new FormatException("--max-readers must be at least 1."),
             _ => options,
         };
         Urls = urls.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
@@ -45,7 +45,7 @@ internal sealed class GatewayHost
 
         if (options.FirstKey is { } first && !AccessKey.IsHash(first))
         {
-            throw new FormatException("--first-key is the SHA-256 of a key, in 64 hex digits of 0-9 a-f.");
+            throw new FormatException("--first-key must be the SHA-256 hash of a key, as 64 lower-case hex digits.");
         }
 
         Access = new AccessControl(
@@ -135,5 +135,5 @@ internal sealed class GatewayHost
         : Uri.TryCreate(text, UriKind.Absolute, out var url)
             && url is { Scheme: "http" or "https", UserInfo: "", PathAndQuery: "/", Fragment: "" }
             ? url.GetLeftPart(UriPartial.Authority)
-            : throw new FormatException($"--public-url is an address without a path, such as https://ledger.example.com, not '{text}'.");
+            : throw new FormatException($"--public-url must be a URL without a path, such as https://ledger.example.com, not '{text}'.");
 }

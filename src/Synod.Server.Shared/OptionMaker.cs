@@ -38,9 +38,8 @@ internal sealed class OptionMaker(Func<string, string?>? variables)
 
     public Option<bool> Flag(string name, string description) => Make(name, description, false, (text, _) => text == "true");
 
-    public Option<int?> Number(string name, string description, int? otherwise = null) => Make(
-        name, description, otherwise,
-        (text, result) => int.TryParse(text, out var number) ? number : Refuse<int>(result, name, "a number"));
+    public Option<int?> Number(string name, string description, int? otherwise = null) =>
+        Checked<int>(name, description, "a whole number", text => int.TryParse(text, out var number) ? number : null, otherwise);
 
     public Option<LogFormat> Format(string name, string description) => Make(
         name, description, LogFormat.Text,
@@ -71,16 +70,16 @@ internal sealed class OptionMaker(Func<string, string?>? variables)
             }
             : null;
 
-    private Option<T?> Checked<T>(string name, string description, string wanted, Func<string, T?> parse)
+    private Option<T?> Checked<T>(string name, string description, string wanted, Func<string, T?> parse, T? otherwise = null)
         where T : struct
     {
-        var option = Make<T?>(name, description, null, (text, result) => parse(text) ?? Refuse<T>(result, name, wanted));
+        var option = Make<T?>(name, description, otherwise, (text, result) => parse(text) ?? Refuse<T>(result, name, wanted));
         option.CustomParser = result =>
         {
             var value = parse(result.Tokens[0].Value);
             if (value is null)
             {
-                result.AddError($"{name} is {wanted}, not '{result.Tokens[0].Value}'.");
+                result.AddError($"{name} must be {wanted}, not '{result.Tokens[0].Value}'.");
             }
 
             return value;
@@ -104,7 +103,7 @@ internal sealed class OptionMaker(Func<string, string?>? variables)
     private T Refuse<T>(ArgumentResult result, string name, string wanted)
         where T : struct
     {
-        result.AddError($"{VariableOf(name)} is {wanted}, not '{variables!(VariableOf(name))}'.");
+        result.AddError($"{VariableOf(name)} must be {wanted}, not '{variables!(VariableOf(name))}'.");
         return default;
     }
 }

@@ -7,10 +7,30 @@ namespace Synod.Server.Shared;
 /// <summary>A command line of any of the programs, parsed with its <c>@FILE</c>s.</summary>
 /// <param name="Result">The parser's result.</param>
 /// <param name="Mistyped">
-/// The message about a word that looks like an option, and that the parser took for a value; null for none. The command must not run then.
+/// The messages about words that look like options, and that the parser took for values; null for none. The command must not run then.
 /// </param>
 public sealed record ParsedLine(ParseResult Result, string? Mistyped)
 {
+    // The options of other tools, and what they may mean here.
+    private static readonly Dictionary<string, string[]> Synonyms = new()
+    {
+        ["--from"] = ["--debit", "--effective-from"],
+        ["--to"] = ["--credit", "--effective-before"],
+        ["--currency"] = ["--asset"],
+        ["--description"] = ["--reference"],
+        ["--memo"] = ["--reference"],
+        ["--date"] = ["--effective"],
+        ["--dry-run"] = ["--preview"],
+        ["--preview"] = ["--dry-run"],
+        ["--idempotency-key"] = ["--id"],
+        ["--host"] = ["--server", "--urls"],
+        ["--port"] = ["--server", "--urls"],
+        ["--url"] = ["--server", "--urls"],
+        ["--token"] = ["--api-key"],
+        ["--permission"] = ["--may"],
+        ["--role"] = ["--may"],
+    };
+
     /// <summary>Parses a command line.</summary>
     public static ParsedLine Of(RootCommand root, string[] arguments)
     {
@@ -40,14 +60,14 @@ public sealed record ParsedLine(ParseResult Result, string? Mistyped)
             options.AddRange(parent.Command.Options);
         }
 
-        Option? before = null;
+        var (messages, before) = (new List<string>(), default(Option));
         foreach (var token in result.Tokens.TakeWhile(token => token.Type != TokenType.DoubleDash))
         {
             // In --remove=--key, the value "--key" is a token but not a separate word, so it does not count as mistyped.
             if (token.Type == TokenType.Argument && LooksLikeOption(token.Value) && words.Contains(token.Value) && !TakesOneValue(before))
             {
                 // Only the name is shown, since the value may be a secret.
-                return Describe(token.Value.Split('=', ':')[0], options);
+                messages.Add(Describe(token.Value.Split('=', ':')[0], before, options, result.CommandResult.Command));
             }
 
             before = token.Type == TokenType.Option
@@ -55,7 +75,7 @@ public sealed record ParsedLine(ParseResult Result, string? Mistyped)
                 : null;
         }
 
-        return null;
+        return messages.Count > 0 ? string.Join('\n', messages.Distinct()) : null;
     }
 
     private static bool LooksLikeOption(string word) => word is ['-', '-', var first, ..] && char.IsLetter(first);
@@ -63,27 +83,22 @@ public sealed record ParsedLine(ParseResult Result, string? Mistyped)
     private static bool TakesOneValue(Option? option) =>
         option is { AllowMultipleArgumentsPerToken: false, Arity.MinimumNumberOfValues: > 0 };
 
-    private static string Describe(string name, List<Option> options) =>
-        options.Where(option => !option.Hidden).SelectMany(option => option.Aliases.Prepend(option.Name)).Where(LooksLikeOption)
-            .MinBy(known => Distance(name, known)) is var nearest && nearest == name
-            ? $"{name} stands in the wrong place: in front of its command, or after an option that lacks its value."
-            : $"There is no option {name}. The nearest is {nearest}.";
-
-    // Levenshtein's distance: the fewest letters to insert, delete or replace.
-    private static int Distance(string typed, string name)
+    private static string Describe(string name, Option? before, List<Option> options, Command command)
     {
-        var row = Enumerable.Range(0, name.Length + 1).ToArray();
-        foreach (var letter in typed.ToLowerInvariant())
+        var names = options.Where(option => !option.Hidden).SelectMany(option => option.Aliases.Prepend(option.Name))
+            .Where(LooksLikeOption).ToArray();
+        if (names.Contains(name))
         {
-            var diagonal = row[0]++;
-            for (var i = 1; i < row.Length; i++)
-            {
-                var replaced = diagonal + (letter == name[i - 1] ? 0 : 1);
-                diagonal = row[i];
-                row[i] = Math.Min(replaced, Math.Min(row[i], row[i - 1]) + 1);
-            }
+            return before is { Arity.MinimumNumberOfValues: > 0 }
+                ? $"{before.Name} needs a value before {name}."
+                : $"Put {name} after the command's name.";
         }
 
-        return row[^1];
+        var meant = Synonyms.GetValueOrDefault(name, []).Intersect(names).FirstOrDefault() ?? Spelling.Nearest(name, names);
+        var isArgument = name is "--name" or "--id" or "--ledger" or "--account" or "--file" && command.Arguments.Count > 0;
+        var advice = isArgument ? $" Give {command.Arguments[0].Name} directly after '{command.Name}'."
+            : meant is null ? ""
+            : $" Did you mean {meant}?";
+        return $"Unknown option {name}.{advice}";
     }
 }

@@ -51,7 +51,7 @@ internal sealed class ServiceArguments(OptionMaker make)
         + "Default: unlimited.");
 
     private readonly Option<int?> _maxReaders = make.Number(
-        "--max-readers", "The event streams and waiting reads that this process admits from any caller. Default: 1024.");
+        "--max-readers", "The maximum number of event streams and waiting reads in this process. Default: 1024.");
 
     private readonly Option<string?> _witnesses = make.Path(
         "--witnesses", "The policy file that names witnesses, and the logs that they cosign. It is reloaded when it changes.");
@@ -62,7 +62,8 @@ internal sealed class ServiceArguments(OptionMaker make)
 
     private readonly Option<int?> _indexCacheMib = make.Number(
         "--index-cache-mib",
-        "With --index-blobs, the most MiB in --data: at least 16, and 2048 by default. With only --store, warn above it.");
+        "With --index-blobs: the size limit of the cache in --data. "
+        + "At least 16, and 2048 by default. With only --store: warn if the index is larger.");
 
     private readonly Option<int?> _warnDiskFree = make.Percent(
         "--warn-disk-free", "Warn when less than this percentage of a disk is free, or never with 0. Default: 10.");

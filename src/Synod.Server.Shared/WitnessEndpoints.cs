@@ -16,7 +16,7 @@ internal static class WitnessEndpoints
 
     private const int LongestRequest = 1 << 16;
 
-    private static readonly WitnessAnswer Starting = new(HttpStatusCode.ServiceUnavailable, "This follower is starting.\n");
+    private static readonly WitnessAnswer Starting = new(HttpStatusCode.ServiceUnavailable, "This read replica is starting.\n");
 
     /// <param name="routes">The application.</param>
     /// <param name="find">Returns the witness; null until the copy is read.</param>
@@ -38,7 +38,7 @@ internal static class WitnessEndpoints
             var body = new byte[Math.Min(request.ContentLength ?? LongestRequest, LongestRequest) + 1];
             var length = await request.Body.ReadAtLeastAsync(body, body.Length, throwOnEndOfStream: false, limit.Token);
             return length > LongestRequest
-                ? new(HttpStatusCode.RequestEntityTooLarge, $"A request has at most {LongestRequest} bytes.\n")
+                ? new(HttpStatusCode.RequestEntityTooLarge, $"A request can have at most {LongestRequest} bytes.\n")
                 : await witness.AddCheckpointAsync(body.AsMemory(0, length), request.HttpContext.RequestAborted);
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)

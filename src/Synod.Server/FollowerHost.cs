@@ -103,7 +103,8 @@ internal sealed class FollowerHost : IAsyncDisposable
         };
         if (foreign is not null)
         {
-            throw new ServerStartException($"{foreign} does not go with --follow: a follower copies into a directory, and signs nothing.");
+            throw new ServerStartException(
+                $"{foreign} cannot be combined with --follow: a read replica copies into a directory, and signs nothing.");
         }
 
         if (options.Cosign is { } name && (!StoreOptions.IsOrigin(name) || name == "none"))
@@ -112,7 +113,7 @@ internal sealed class FollowerHost : IAsyncDisposable
         }
 
         var path = options.Trust ?? throw new ServerStartException(
-            "--follow needs --trust FILE, the keys of the service: synod signing-key history --ledger synod -o FILE.");
+            "--follow needs --trust FILE with the source's verifier keys. Get them with: synod signing-key history --ledger synod -o FILE");
         try
         {
             return TrustedKeys.Parse(InputFile.ReadAllText(path)) is { Count: > 0 } keys ? keys : throw new FormatException("It is empty.");

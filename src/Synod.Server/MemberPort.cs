@@ -21,18 +21,19 @@ internal static class MemberPort
         if (!ushort.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
             || (colon >= 0 && !IPAddress.TryParse(text.AsSpan(0, colon), out address)))
         {
-            throw new ServerStartException("--member-port is a port such as 7447, or an IP address and a port such as 10.0.0.5:7447.");
+            throw new ServerStartException("--member-port must be a port such as 7447, or an IP address and a port such as 10.0.0.5:7447.");
         }
 
         try
         {
             return options.Stores.Count == 0
                 ? MemberNetwork.Listen(address, port, log)
-                : throw new ServerStartException("--member-port is for a data directory, which keeps the member's key and journal.");
+                : throw new ServerStartException(
+                    "--member-port cannot be combined with --store: a member keeps its key and journal in a data directory.");
         }
         catch (SocketException e)
         {
-            throw new ServerStartException($"--member-port {text} cannot be listened on: {e.Message}", e);
+            throw new ServerStartException($"Cannot listen on --member-port {text}: {e.Message}", e);
         }
     }
 }

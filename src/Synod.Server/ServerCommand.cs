@@ -21,8 +21,7 @@ public static class ServerCommand
         "--urls", "The URLs to listen on, separated by semicolons.", "http://127.0.0.1:5080");
 
     private static readonly Option<int?> Acceptors = Make.Number(
-        "--acceptors",
-        "The number of acceptors: 1, 3, 5 or 7. A majority must survive. Fixed when the store is created. Default: 1.");
+        "--acceptors", "The number of acceptors of a new store: 1, 3, 5 or 7. 'synod acceptors' changes it later. Default: 1.");
 
     private static readonly Option<string?> Origin = Make.Text(
         "--origin", "The prefix of all checkpoint names, such as example.com/ledgers. Fixed when the store is created.");
@@ -127,7 +126,7 @@ public static class ServerCommand
         var variable = FollowedService.FirstKeyVariable + (index == 0 ? "" : $"_{index + 1}");
         var key = environment(variable)?.Trim() is { Length: > 0 } set ? set : null;
         return key?.All(c => c is > ' ' and <= '~') == false
-            ? throw new ServerStartException($"{variable} has no key: a key is one word of ASCII.")
+            ? throw new ServerStartException($"{variable} is not a valid API key: a key is ASCII without spaces.")
             : new FollowedService(url, variable, key);
     }
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using System.Net.Sockets;
 using Synod.Gateway;
 using Synod.Ledger;
@@ -73,7 +72,7 @@ public sealed class SynodServer : IAsyncDisposable
         if (options is { IndexBlobs: not null } and ({ Stores: [] } or { IsFollower: true } or { MemberPort: not null }))
         {
             // Read replicas and members cannot sign a block again, and blobs keep only some checkpoints.
-            throw new ServerStartException("--index-blobs needs --store, and goes with neither --follow nor --member-port.");
+            throw new ServerStartException("--index-blobs needs --store, and cannot be combined with --follow or --member-port.");
         }
 
         RequireThatLedgersMaySleep(options);
@@ -92,7 +91,7 @@ public sealed class SynodServer : IAsyncDisposable
 
             await server.ListenAsync(options, cancellationToken);
             await (options.IsFollower ? server.FollowAsync(options) : server.OpenAsync(options, watch, cancellationToken));
-            await server.ReportAddressesAsync();
+            await server.ReportAddressesAsync(options);
             return server;
         }
         catch (Exception e)
@@ -155,8 +154,8 @@ public sealed class SynodServer : IAsyncDisposable
         if (options.SleepAfter is not null && (options.MemberPort is not null || options.IsFollower))
         {
             throw new ServerStartException(options.IsFollower
-                ? "--sleep-after does not go with --follow: a read replica keeps all its copies open. Give the option to its source."
-                : "--sleep-after does not go with --member-port: the ledgers of a consortium stay awake. Leave it out.");
+                ? "--sleep-after cannot be combined with --follow: a read replica keeps all its copies open. Give the option to its source."
+                : "--sleep-after cannot be combined with --member-port: the ledgers of a consortium stay awake.");
         }
     }
 
@@ -182,12 +181,13 @@ public sealed class SynodServer : IAsyncDisposable
         {
             return options switch
             {
-                { Trust: not null } => throw new ServerStartException("--trust is for --follow."),
-                { Cosign: not null } => throw new ServerStartException("--cosign is for --follow."),
-                { KeepsDeleted: true } => throw new ServerStartException("--keep-deleted is for --follow."),
-                { Stores: [], ServiceId: not null } => throw new ServerStartException("--service-id is for a store on tables (--store)."),
+                { Trust: not null } => throw new ServerStartException("--trust needs --follow."),
+                { Cosign: not null } => throw new ServerStartException("--cosign needs --follow."),
+                { KeepsDeleted: true } => throw new ServerStartException("--keep-deleted needs --follow."),
+                { Stores: [], ServiceId: not null } => throw new ServerStartException("--service-id needs --store."),
                 { Stores: [] } => DirectoryStore.Open(options.Data, options.Acceptors, options.Origin, options.Key),
-                { Key: null } => throw new ServerStartException("--store needs --key FILE, the signing key; it is made for a new store."),
+                { Key: null } => throw new ServerStartException(
+                    "--store needs --key FILE, the signing key. For a new store, the file is created."),
                 _ => await TablesStore.OpenAsync(
                     options.Stores, options.Acceptors, options.Origin, options.ServiceId, options.Key,
                     id => options.Data ?? IndexDirectory.Scratch(id), ownsIndex: false,
@@ -209,7 +209,7 @@ public sealed class SynodServer : IAsyncDisposable
         catch (SocketException e)
         {
             // The system's message does not name the address. Causes: an address of another machine, or a port that this user may not bind.
-            throw new ServerStartException($"'{options.Urls}' cannot be listened on: {e.Message}", e);
+            throw new ServerStartException($"Cannot listen on '{options.Urls}': {e.Message}", e);
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
@@ -251,13 +251,9 @@ public sealed class SynodServer : IAsyncDisposable
         _follower.Start();
     }
 
-    private async Task ReportAddressesAsync()
+    private async Task ReportAddressesAsync(ServerOptions options)
     {
-        foreach (var address in Addresses)
-        {
-            await _output.WriteLineAsync($"Listening on {address}");
-        }
-
+        await StartReport.ListeningAsync(_output, Addresses, options);
         if (OpenDoor.Warning(_host.Access, Addresses) is { } warning)
         {
             await _output.WriteLineAsync(warning);
@@ -296,19 +292,22 @@ public sealed class SynodServer : IAsyncDisposable
             await _output.WriteLineAsync("Warning: " + warning);
         }
 
-        await _output.WriteLineAsync(string.Create(
-            CultureInfo.InvariantCulture,
-            $"Data in {store.Place}, {store.Acceptors.Plan.Acceptors.Count} acceptor(s), origin {store.Origin}"));
-        foreach (var (shard, recovery) in recovered)
+        var acceptors = StartReport.Count(store.Acceptors.Plan.Acceptors.Count, "acceptor");
+        await _output.WriteLineAsync($"Data in {store.Place}, {acceptors}, origin {store.Origin}");
+        if (store.IsNew)
         {
-            await _output.WriteLineAsync(string.Create(
-                CultureInfo.InvariantCulture,
-                $"Recovered {shard}: block {recovery.Height} (snapshot at {recovery.SnapshotHeight}), " +
-                $"{recovery.Entries} entries, {recovery.Accounts} accounts"));
+            await _output.WriteLineAsync("Created a new store");
+            return;
         }
 
-        await _output.WriteLineAsync(string.Create(
-            CultureInfo.InvariantCulture, $"Recovered {recovered.Count} shard(s) in {took.TotalMilliseconds:0} ms"));
+        foreach (var (shard, recovery) in recovered)
+        {
+            await _output.WriteLineAsync(
+                $"Recovered {shard}: block {recovery.Height} (snapshot at {recovery.SnapshotHeight}), "
+                + $"{StartReport.Count(recovery.Entries, "entry", "entries")}, {StartReport.Count(recovery.Accounts, "account")}");
+        }
+
+        await _output.WriteLineAsync($"Recovered {StartReport.Count(recovered.Count, "shard")} in {(long)took.TotalMilliseconds} ms");
     }
 }
 

@@ -45,7 +45,7 @@ internal static class SilentConnections
                 (reads, silence) = (pipe.Reads, pipe.Reads == reads ? silence : TimeSpan.Zero);
                 if (silence >= silo.LongestSilence)
                 {
-                    connection.Abort(new ConnectionAbortedException("The other silo is silent."));
+                    connection.Abort(new ConnectionAbortedException("The other silo does not respond."));
                     break;
                 }
 

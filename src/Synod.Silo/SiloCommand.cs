@@ -25,7 +25,7 @@ public static class SiloCommand
         {
             // Orleans keeps trying to write the list of silos. Ending now is as safe as a crash.
             await ConsoleLog.LinesOf(output, options.Log, "Synod.Silo").WriteLineAsync(
-                "Warning: The silo could not leave the cluster in time, perhaps since its storage does not answer. It ends anyway.");
+                "Warning: The silo could not leave the cluster in time, perhaps because its storage does not respond. It exits anyway.");
         }
     }
 

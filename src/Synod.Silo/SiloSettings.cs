@@ -36,10 +36,11 @@ public static class SiloSettings
     private static readonly Option<bool> ExclusiveIndex = Make.Flag(
         "--exclusive-index", "Lock the index directory, so that it can be on an NFS 4 share. A second silo waits for the lock.");
 
-    private static readonly Option<string?> Urls = Make.Text("--urls", "The URLs on which the HTTP API listens.", "http://127.0.0.1:5080");
+    private static readonly Option<string?> Urls = Make.Text(
+        "--urls", "The URLs to listen on, separated by semicolons.", "http://127.0.0.1:5080");
 
     private static readonly Option<int?> Acceptors = Make.Number(
-        "--acceptors", "The number of acceptors: 1, 3, 5 or 7. A majority must survive. Fixed when the store is created. Default: 1.");
+        "--acceptors", "The number of acceptors of a new store: 1, 3, 5 or 7. 'synod acceptors' changes it later. Default: 1.");
 
     private static readonly Option<string?> Origin = Make.Text(
         "--origin", "The prefix of all checkpoint names, such as example.com/ledgers. Fixed when the store is created.");
@@ -166,17 +167,17 @@ public static class SiloSettings
 
     private static int PortOf(ParseResult parsed, Option<int?> option) => parsed.GetValue(option) is { } port and >= 1 and <= 65_535
         ? port
-        : throw new SiloStartException($"{option.Name} is a port, 1 to 65535.");
+        : throw new SiloStartException($"{option.Name} must be a port from 1 to 65535.");
 
     private static IPEndPoint AddressOf(string text) => IPEndPoint.TryParse(text, out var address)
         ? address
-        : throw new SiloStartException($"{Advertise.Name} is an IP address, which '{text}' is not.");
+        : throw new SiloStartException($"{Advertise.Name} must be an IP address, not '{text}'.");
 
     private static TimeSpan LimitOf(string text) =>
         double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
         && FailoverLimit.IsValid(seconds)
             ? TimeSpan.FromSeconds(seconds)
-            : throw new SiloStartException($"{FailoverAfter.Name} is {FailoverLimit.Range}, written like 1.5, which '{text}' is not.");
+            : throw new SiloStartException($"{FailoverAfter.Name} must be {FailoverLimit.Range}, such as 1.5, not '{text}'.");
 
     private static SiloStartException Missing(Option option) => new($"{option.Name} or {VariableOf(option)} is missing.");
 }

@@ -76,7 +76,7 @@ public sealed class SynodSilo : IAsyncDisposable
         {
             if (options is { Machines: not null, SleepAfter: not null })
             {
-                throw new SiloStartException("--sleep-after does not go with --machines: ledgers on nodes stay awake. Leave it out.");
+                throw new SiloStartException("--sleep-after cannot be combined with --machines: ledgers on nodes stay awake.");
             }
 
             var machine = options.Machines is null && options.NodePort is null ? null : LocationOf(options);
@@ -92,7 +92,7 @@ public sealed class SynodSilo : IAsyncDisposable
             var host = new GatewayHost(options, options.Urls, output, options.HasGatewayTls);
             if (options.HasGatewayTls && host.Certificate is null)
             {
-                throw new SiloStartException("--gateway-tls needs a --certificate, which client apps see.");
+                throw new SiloStartException("--gateway-tls needs --certificate, the TLS certificate to present to Orleans clients.");
             }
 
             store = machine is null
@@ -120,7 +120,7 @@ public sealed class SynodSilo : IAsyncDisposable
     public static NodeLocation LocationOf(SiloOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        var machines = options.Machines ?? throw new SiloStartException("--machine-port is for --machines.");
+        var machines = options.Machines ?? throw new SiloStartException("--machine-port needs --machines.");
         var foreign = options switch
         {
             { Stores.Count: > 0 } => "--store",
@@ -132,7 +132,8 @@ public sealed class SynodSilo : IAsyncDisposable
             _ => null,
         };
         return foreign is not null
-            ? throw new SiloStartException($"{foreign} does not go with --machines: each machine has one acceptor, and the list of silos.")
+            ? throw new SiloStartException(
+                $"{foreign} cannot be combined with --machines: each node has one acceptor, and the nodes keep the cluster's membership.")
             : new NodeLocation(machines, machines.FindOwn(options.Advertise, options.NodePort), options.Data ?? "./data", options.Key)
             {
                 Origin = options.Origin,
@@ -172,8 +173,9 @@ public sealed class SynodSilo : IAsyncDisposable
 
     private static Task<IDisposable> OwnIndexAsync(SiloOptions options, TextWriter output, CancellationToken stop) => options switch
     {
-        { Machines: not null } => throw new SiloStartException("--exclusive-index does not go with --machines: votes need a local disk."),
-        { IndexBlobs: not null } => throw new SiloStartException("--exclusive-index does not go with --index-blobs."),
+        { Machines: not null } => throw new SiloStartException(
+            "--exclusive-index cannot be combined with --machines: votes need a local disk."),
+        { IndexBlobs: not null } => throw new SiloStartException("--exclusive-index cannot be combined with --index-blobs."),
         { Data: null } => throw new SiloStartException("--exclusive-index needs --data, the directory to lock."),
         _ when OperatingSystem.IsWindows() => throw new SiloStartException("--exclusive-index does not work on Windows."),
         _ => IndexDirectory.OwnAsync(options.Data, output.WriteLine, stop),
@@ -256,15 +258,16 @@ public sealed class SynodSilo : IAsyncDisposable
         }
         catch (SocketException e)
         {
-            throw new SiloStartException($"Port {port} cannot be listened on, perhaps since another silo runs here: {e.Message}.", e);
+            throw new SiloStartException($"Cannot listen on port {port}, perhaps because another silo uses it: {e.Message}.", e);
         }
     }
 
     private static string PlaceOf(TablesSiloStore store) =>
-        $"Data in {store.Place}, {store.Tables.Acceptors.Count} acceptor(s), origin {store.Origin}, index in {store.IndexPath}";
+        $"Data in {store.Place}, {StartReport.Count(store.Tables.Acceptors.Count, "acceptor")}, origin {store.Origin}, "
+        + $"index in {store.IndexPath}";
 
     private static string PlaceOf(NodeStore store) =>
-        $"Data on {string.Join(", ", store.Acceptors.Plan.Acceptors.Select(place => place.At))}, origin {store.Origin}; this machine has "
+        $"Data on {string.Join(", ", store.Acceptors.Plan.Acceptors.Select(place => place.At))}, origin {store.Origin}; this node has "
         + (store.Acceptors.Plan.Find(store.Description.Place) is { Number: var number }
             && store.Acceptors.WhyLost(number) is null ? $"acceptor {number}" : "no acceptor")
         + $", in {store.Root}";
@@ -280,10 +283,7 @@ public sealed class SynodSilo : IAsyncDisposable
             $"Silo on port {options.SiloPort}, client gateway on port {options.GatewayPort}, cluster {options.ClusterId}, "
             + $"service {SynodCluster.ServiceIdOf(_store)}");
         await _output.WriteLineAsync(_store is NodeSiloStore machine ? PlaceOf(machine.Machines) : PlaceOf((TablesSiloStore)_store));
-        foreach (var address in Addresses)
-        {
-            await _output.WriteLineAsync($"Listening on {address}");
-        }
+        await StartReport.ListeningAsync(_output, Addresses, options);
 
         // The gateway for client apps serves the whole API too.
         var gateway = new IPEndPoint(options.IsAlone ? IPAddress.Loopback : SynodCluster.ListeningAddress(options), options.GatewayPort);

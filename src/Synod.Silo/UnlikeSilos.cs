@@ -102,8 +102,8 @@ internal sealed partial record SiloName(SiloVersion Version, bool HasTls)
 
         var (with, without) = HasTls ? ("this one", "the other") : ("the other", "this one");
         return other.HasTls == HasTls ? null
-            : $"This silo cannot talk to the one at {address}: {with} has --silo-tls, and {without} has not. "
-                + "Give it to all silos, or to none.";
+            : $"This silo cannot connect to the one at {address}: {with} has --silo-tls, and {without} does not. "
+                + "Set it on all silos or none.";
     }
 
     [GeneratedRegex("^synod-(?<protocol>[0-9]{1,9})-(?<tls>tls-)?((?<program>.+)-)?[0-9a-f]{32}$", RegexOptions.CultureInvariant)]

@@ -8,7 +8,7 @@ namespace Synod.Silo;
 /// </summary>
 internal sealed class WaitingGateway(TextWriter output)
 {
-    private volatile NodeWait _wait = new("The machine opens its store.", "");
+    private volatile NodeWait _wait = new("The node is opening its store.", "");
 
     public Task<BareServer> ListenAsync(string[] urls, CertificateFile? certificate) => BareServer.StartAsync(
         host =>

@@ -35,7 +35,8 @@ public sealed class ContainerCommandTests : IDisposable
     {
         var run = await CliRun.Of(["serve", "--data", _scratch.Data, "--urls", "http://127.0.0.1:0", "--first-key", "synod_secret"]);
 
-        Assert.Equal((ExitCode.Usage, "--first-key is the SHA-256 of a key, in 64 hex digits of 0-9 a-f.\n"), (run.Code, run.Error));
+        Assert.Equal(
+            (ExitCode.Usage, "--first-key must be the SHA-256 hash of a key, as 64 lower-case hex digits.\n"), (run.Code, run.Error));
         Assert.False(Directory.Exists(_scratch.Data));
     }
 

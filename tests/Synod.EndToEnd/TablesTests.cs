@@ -59,7 +59,7 @@ public class TablesTests
     [Theory]
     [Trait("Tier", "Long")]
     [InlineData("--key FILE", "--store", "TABLES")]
-    [InlineData("--service-id is for a store on tables", "--service-id", "books")]
+    [InlineData("--service-id needs --store", "--service-id", "books")]
     [InlineData("cannot be a service id", "--store", "TABLES", "--key", "signing.key", "--service-id", "my_books")]
     [InlineData("name=value", "--store", "nonsense", "--key", "signing.key")]
     [InlineData("not encrypted", "--store", "ADDRESS", "--key", "signing.key")]

@@ -96,7 +96,7 @@ promise('an import leads to reconciling, where choices are refused, kept, saved 
   const user = plain(page);
   const marks = async id => Object.keys((await shop.send('GET', `/transactions/${id}`)).metadata);
   await read(page, shop.at);
-  has(await drop(page, 'november.csv', NOVEMBER.replaceAll(/,[^,\n]*$/gm, '')), 'Is an amount above zero');
+  has(await drop(page, 'november.csv', NOVEMBER.replaceAll(/,[^,\n]*$/gm, '')), 'Is a positive amount');
   await page.getByLabel('positive: in').check();
   has(await user.press('Continue'), 'may be in the books already');
   await user.press(/^Import \d/);

@@ -138,7 +138,7 @@ promise('a bank’s file is previewed, writes nothing until then, and twice is o
   const page = await visit(open);
   has(await read(page, '/ledgers/home'), 'There are no accounts yet', 'Import a bank’s file');
   const file = `${BANK_FILE.replace('Groceries', '<b>=1+1')}07/04/2025,Broken,much\n`;
-  has(await drop(page, 'april.csv', file), 'Which currency do the amounts have?');
+  has(await drop(page, 'april.csv', file), 'Which currency are the amounts in?');
   await page.getByRole('button', { name: 'Continue' }).click();
   await page.getByText('This has no answer yet').waitFor();
   await answerQuestions(page);

@@ -26,7 +26,7 @@ internal sealed class StoreAudit(AuditedStore store, AuditSession session, Cance
         var ledgers = await AuditAsync(ShardKey.Directory);
         if (only is { } name && name != LedgerName.Directory && !ledgers.Any(l => l.Name == name))
         {
-            throw CliException.Usage($"'{store.Location}' has no ledger '{name}'.");
+            throw CliException.Usage($"The store in '{store.Location}' has no ledger '{name}'.");
         }
 
         var audited = ledgers.Where(l => (only is null || l.Name == only) && !IsDeleted(l.Name)).ToArray();

@@ -6,7 +6,7 @@ namespace Synod.Cli;
 /// <summary>Audits a backup, and cuts it: to consistency, or to a point in time. Every cut is audited again.</summary>
 internal sealed class BackupAudit
 {
-    public const string RoomNeeded = "A restore audits the backup, which takes about as much room there as the ledger's blocks.";
+    public const string RoomNeeded = "A restore audits the backup, which needs about as much temporary space as the ledger's blocks.";
 
     private readonly RestoreSource _source;
     private readonly IReadOnlyList<VerifierKey> _trusted;
@@ -24,7 +24,8 @@ internal sealed class BackupAudit
         (_source, _trusted, _scratch, _note, _progress) = (source, trusted, scratch, note, progress);
         if (source is { Segments.Commit.Rescued: false, Completed: null } && !mayCut)
         {
-            throw new CliException(ExitCode.VerificationFailed, "No run of this backup was complete. restore --cut takes what it has.");
+            throw new CliException(ExitCode.VerificationFailed,
+                "No run of this backup was completed. To restore the blocks that it has, use 'synod restore --cut'.");
         }
 
         (Run, Session) = Audit();
@@ -68,14 +69,15 @@ internal sealed class BackupAudit
     /// <exception cref="CliException">The backup cannot be restored.</exception>
     public void RequireValid()
     {
-        const string Missing = "blocks are missing that others name. --cut leaves these out too.";
+        const string Missing = "other shards refer to blocks that are missing. Add --cut to drop the blocks that depend on them.";
         string[] faults =
         [
             .. Session.Verdicts.Where(verdict => verdict.Fault is not null)
                 .Select(verdict => $"{verdict.Shard}, block {verdict.Fault!.Height}: {verdict.Fault.Reason}"),
             .. Session.Ledgers.Where(verdict => verdict.Report is null || NeedsCut(verdict))
                 .Select(verdict => $"{verdict.Ledger}: {verdict.Fault?.Reason ?? Missing}"),
-            .. Run.AheadOfList.Keys.Select(shard => $"{shard}: the list of ledgers lacks a step of its deletion. --cut ends it before."),
+            .. Run.AheadOfList.Keys.Select(shard =>
+                $"{shard}: the list of ledgers lacks a step of this shard's deletion. Add --cut to end the shard before that step."),
             .. Session.Findings,
         ];
         if (faults.Length > 0)
@@ -90,7 +92,7 @@ internal sealed class BackupAudit
         var (whole, limit) = (Run, _source.Completed ?? Run.NewestBlock);
         if (time > limit)
         {
-            throw new CliException(ExitCode.Refused, $"The backup reaches only to {limit}. Give an earlier time, or omit --until.");
+            throw new CliException(ExitCode.Refused, $"The backup ends at {limit}. Give an earlier time, or omit --until.");
         }
 
         if (FindBeginning() is var earliest && time < earliest)
@@ -105,7 +107,7 @@ internal sealed class BackupAudit
         {
             if (ledger.Any(shard => whole.Heights[shard] > 0 && !whole.Signers.ContainsKey(shard)))
             {
-                _note($"'{ledger.Key}' is a consortium ledger, and is restored whole.");
+                _note($"'{ledger.Key}' is a consortium ledger, which can only be restored in full.");
                 continue;
             }
 
@@ -123,10 +125,12 @@ internal sealed class BackupAudit
         // Otherwise a retired key would sign a second successor.
         if (isReplacement && DroppedChange is { } dropped)
         {
-            var advice = LastChangeAfter(whole) is null ? "Give a later time" : "The backup is incomplete there. Use a complete one";
+            var advice = LastChangeAfter(whole) is null ? "Give a later time"
+                : "The backup is incomplete at that point. Use a complete backup";
             throw new CliException(
                 ExitCode.Refused,
-                $"--replace cannot undo the change of signing key or timeline at {dropped.Timestamp}. {advice}, or make a copy.");
+                $"--replace cannot undo the change of signing key or timeline at {dropped.Timestamp}. "
+                + $"{advice}, or omit --replace to restore a copy.");
         }
 
         Array.ForEach(ledgers, NoteOpenClosing);
@@ -191,7 +195,9 @@ internal sealed class BackupAudit
         if (steps.SelectMany(all => all).MaxBy(step => step.Before) is { Before: var date }
             && !steps.All(all => all.Any(step => step.IsSettled && step.Before == date)))
         {
-            _note($"Warning: a closing is half done. Complete it with: synod ledger close {ledger.Key} --before {date}");
+            _note(
+                "Warning: a period was closed on only some shards. "
+                + $"Finish closing it with: synod ledger close {ledger.Key} --before {date}");
         }
     }
 }

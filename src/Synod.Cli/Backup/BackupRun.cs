@@ -41,7 +41,7 @@ internal sealed class BackupRun(AuditedStore store, IBackupTarget target, Cancel
         var list = await CopyAsync(LedgerName.Directory, 1);
         if (Report.Entries == 0)
         {
-            _faults.Add($"'{store.Location}' has no list of ledgers: no server has run on it yet.");
+            _faults.Add($"'{store.Location}' has no ledgers to back up: no server has run on it yet.");
         }
 
         IsOfThisStore = list is not null && Report.Entries > 0;
@@ -125,8 +125,8 @@ internal sealed class BackupRun(AuditedStore store, IBackupTarget target, Cancel
         if (LacksMajority)
         {
             _faults.Add(
-                $"{lost} of {store.Acceptors.Count} acceptors are lost. The backup has all that is left, and can be restored. Blocks that "
-                + "only the lost ones had are missing.");
+                $"{lost} of {store.Acceptors.Count} acceptors are lost. The backup has all remaining blocks, and can be restored. "
+                + "Blocks that were only on the lost acceptors are missing.");
         }
     }
 
@@ -171,7 +171,7 @@ internal sealed class BackupRun(AuditedStore store, IBackupTarget target, Cancel
             .Select(shard => $"{shard.Key}, block {shard.Fault!.Height}: {shard.Fault.Reason}").ToList();
         if (faults.Count == 0 && !isComplete)
         {
-            faults.Add($"{ledger}: blocks are missing that others name.");
+            faults.Add($"{ledger}: some shards refer to blocks that are missing.");
         }
 
         _ledgers[ledger] = new CopiedLedger(

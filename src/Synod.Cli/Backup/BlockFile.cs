@@ -62,7 +62,7 @@ internal sealed class BlockFile : IDisposable
             var count = stream.ReadAtLeast(header, header.Length, throwOnEndOfStream: false);
             if (!Header.AsSpan().StartsWith(header.AsSpan(0, count)))
             {
-                throw new CliException(ExitCode.VerificationFailed, $"'{path}' has no blocks of a backup.");
+                throw new CliException(ExitCode.VerificationFailed, $"'{path}' is not a block file of a Synod backup.");
             }
 
             if (count < header.Length && access != FileAccess.Read)

@@ -29,8 +29,8 @@ internal static class FolderFork
             {
                 throw new CliException(
                     ExitCode.VerificationFailed,
-                    $"{shard}, block {last.Height}: The store does not have this block: '{folder.Root}' has the backup of another store "
-                    + "or timeline. Use a new folder.");
+                    $"{shard}, block {last.Height}: The store does not have this block, "
+                    + $"so '{folder.Root}' is the backup of another store or timeline. Use a new folder.");
             }
         }
 

@@ -53,7 +53,7 @@ internal static class LedgerList
     private static string? WhyNotCopied(LedgerName name, ShardState list) => list.Ledgers.GetValueOrDefault(name) switch
     {
         null => $"The backup has no ledger '{name}'.",
-        { Additions.Members: not null } => $"--ledger cannot copy '{name}', a consortium ledger.",
+        { Additions.Members: not null } => $"'{name}' is a consortium ledger, which --ledger cannot copy. Restore the whole backup.",
         _ => list.DeletionOf(name).State > LedgerState.Sealed ? $"The ledger '{name}' was deleted before this backup." : null,
     };
 }

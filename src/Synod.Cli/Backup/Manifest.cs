@@ -26,8 +26,8 @@ internal sealed record Manifest(
 
     /// <summary>A warning if later runs have saved the ledgers but not the callers' keys; otherwise null.</summary>
     internal string? StaleAccess => AccessRenewed is { } renewed && renewed < Completed
-        ? $"The API keys in the backup are those of {Timestamp.From(renewed)}: later runs could not save them. Keys that were revoked "
-            + "since work again after an import, and newer keys are missing."
+        ? $"The backup's API keys date from {Timestamp.From(renewed)}, because later runs could not save them. "
+            + "Keys that were revoked since then work again after an import, and newer keys are missing."
         : null;
 
     /// <summary>Reads a place's manifest with its entity tag; null if the place has no backup.</summary>
@@ -65,7 +65,7 @@ internal sealed record Manifest(
             using var json = JsonDocument.Parse(zip);
             if (json.RootElement.GetProperty("version").GetInt32() > Empty.Version)
             {
-                throw CliException.Usage("A later version of synod has written this backup.");
+                throw CliException.Usage("A later version of synod wrote this backup. Use that version.");
             }
 
             var manifest = json.Deserialize(ManifestJson.Default.Manifest)!;

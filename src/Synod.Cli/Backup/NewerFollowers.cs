@@ -25,7 +25,7 @@ internal sealed class NewerFollowers(RestoreRun backup, ICheckpointSigner signer
     {
         if ((await Probe.AskAsync(address, cancellationToken)).Role is not { } role)
         {
-            return ($"The follower {address} does not say how far it has come. It may have later blocks than this backup.", false);
+            return ($"The read replica {address} does not report its newest blocks. It may have later blocks than this backup.", false);
         }
 
         // Any reader can name an address. It gets proofs only for ledgers that this reader may read, and for the list's checkpoint.
@@ -41,12 +41,12 @@ internal sealed class NewerFollowers(RestoreRun backup, ICheckpointSigner signer
             var newer = parts[1..].Select((note, number) => FindNewer(new ShardKey(ledger, number), parts[0], note));
             if (newer.OfType<string>().FirstOrDefault() is { } text)
             {
-                return ($"The follower {address} has {text}", true);
+                return ($"The read replica {address} has {text}", true);
             }
         }
 
         return role.NewestBlock > backup.NewestBlock
-            ? ($"The follower {address} claims a block of {role.NewestBlock}, and this backup ends at {backup.NewestBlock}.", false)
+            ? ($"The read replica {address} reports a block from {role.NewestBlock}, but this backup ends at {backup.NewestBlock}.", false)
             : null;
     }
 

@@ -90,8 +90,9 @@ internal sealed class RestoreRun(BackupFolder folder)
             var positions = UnrecordedErasures.FindIn(folder.Read(shard).Select(found => BlockCodec.Decode(found.Bytes)));
             if (positions.Length > UnrecordedErasures.MaxEntries)
             {
-                warn($"Warning: the cut drops the erasures of {Texts.Number(positions.Length)} entries of {shard}, too many to record "
-                    + "again. Read replicas and mirrors may keep that metadata: delete them, and start new ones.");
+                warn(
+                    $"Warning: the cut drops the erasures of {Texts.Number(positions.Length)} entries of {shard}, which are too "
+                    + "many to record again. Read replicas and mirrors may still have that metadata: delete and recreate them.");
             }
             else if (positions.Length > 0)
             {
@@ -107,7 +108,7 @@ internal sealed class RestoreRun(BackupFolder folder)
         var shards = folder.Shards;
         if (!shards.Contains(ShardKey.Directory) || !folder.Read(ShardKey.Directory).Any())
         {
-            throw CliException.Usage($"'{folder.Root}' has no backup: there is no list of ledgers.");
+            throw CliException.Usage($"'{folder.Root}' has no backup. Give the folder that was passed to 'synod backup -o'.");
         }
 
         session.Progress.Expect(shards.Sum(shard => new FileInfo(folder.BlocksOf(shard)).Length));
@@ -134,8 +135,9 @@ internal sealed class RestoreRun(BackupFolder folder)
 
         foreach (var missing in _listed.Except(shards))
         {
-            session.Find($"'{folder.BlocksOf(missing)}' is missing: the backup was cut off, or the file was lost. With an empty file in "
-                + "its place, the rest is restored.");
+            session.Find(
+                $"'{folder.BlocksOf(missing)}' is missing: the backup was interrupted, or the file was lost. "
+                + "To restore the rest, create an empty file of that name.");
         }
     }
 
@@ -171,7 +173,7 @@ internal sealed class RestoreRun(BackupFolder folder)
         {
             if (await acceptor.InsertAsync(slots, cancellationToken) < slots.Length)
             {
-                throw new CliException(ExitCode.Refused, "The store has votes already. Restore to a new one.");
+                throw new CliException(ExitCode.Refused, "The target store already has data. Restore to a new, empty one.");
             }
         }
     }
@@ -250,8 +252,9 @@ internal sealed class RestoreRun(BackupFolder folder)
         // A cut may end before the saved state. The audit before the cut has compared them.
         if (!folder.IsEnded(shard) && StoredState.Read(folder.StateOf(shard)) is { State.Height: var kept } && kept > height)
         {
-            session.Find($"'{folder.BlocksOf(shard)}' was cut off: it has {height} blocks, and had {kept}. Without "
-                + $"'{folder.StateOf(shard)}', the rest is restored.");
+            session.Find(
+                $"'{folder.BlocksOf(shard)}' is truncated: it has {height} blocks instead of {kept}. "
+                + $"To restore what remains, delete '{folder.StateOf(shard)}'.");
         }
     }
 }
@@ -280,7 +283,7 @@ internal sealed class OriginalKey : IDisposable
             {
                 var saved = File.Exists(run.KeyFile)
                     ? run.KeyFile
-                    : throw new KeyFileException("The backup has no signing key, so a restore needs your own copy with --key.");
+                    : throw new KeyFileException("The backup has no signing key. Pass your own copy with --key.");
                 EncryptedSigningKey.Decrypt(saved, ReadPassphrase(passphrase), key.Path);
             }
 
@@ -300,7 +303,7 @@ internal sealed class OriginalKey : IDisposable
     /// <exception cref="CliException">The file has no passphrase.</exception>
     public static string ReadPassphrase(string path) => InputFile.ReadAllText(path).TrimEnd('\r', '\n') is { Length: > 0 } passphrase
         ? passphrase
-        : throw CliException.Usage($"'{path}' has no passphrase.");
+        : throw CliException.Usage($"'{path}' has no passphrase. Write the passphrase into this file.");
 
     /// <summary>Deletes the temporary file of a decrypted key.</summary>
     public void Dispose()

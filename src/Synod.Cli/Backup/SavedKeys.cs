@@ -53,8 +53,8 @@ internal sealed class SavedKeys(IAccessStore store, bool isAsked, TimeProvider c
             var saved = writer.Download(listed) is { } old ? Decode(old) : null;
             if (saved is not null && HasLost(keys, saved))
             {
-                Failure = "The store lacks keys of the backup, or their revocations, so the backup keeps them. Run 'synod key import', "
-                    + "or use a new place.";
+                Failure = "The backup has API keys or revocations that the store lacks, so its keys were not overwritten. "
+                    + "Run 'synod key import', or back up to a new location.";
                 return listed;
             }
 

@@ -55,7 +55,7 @@ internal sealed class SavedSigningKey(IObjectStore place, (string File, string P
         else if (signs == true)
         {
             // A restored copy has the original's chains until its first start, but its own key.
-            Warning = $"'{file}' does not sign these ledgers, so the backup keeps the signing key that it has.";
+            Warning = $"'{file}' does not sign these ledgers, so the signing key in the backup was not replaced.";
         }
         else
         {

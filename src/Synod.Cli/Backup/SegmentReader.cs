@@ -65,7 +65,7 @@ internal sealed class SegmentReader
             else if (IsReplaced(segment))
             {
                 segments = _newest.Chains.FirstOrDefault(one => one.Key == shard)?.Segments ?? throw new CliException(
-                    ExitCode.Unavailable, $"The ledger '{shard.Ledger}' was purged from the backup meanwhile. Repeat the command.");
+                    ExitCode.Unavailable, $"The ledger '{shard.Ledger}' was purged from the backup while this command ran. Run it again.");
             }
             else
             {

@@ -107,7 +107,8 @@ internal sealed class SegmentWriter : IBackupTarget
         ? _manifest with { Origin = origin }
         : throw new CliException(
             ExitCode.Refused,
-            $"'{Place.Location}' has the backup of another origin or timeline: use a new place. Erasures no longer reach this one.");
+            $"'{Place.Location}' has the backup of another origin or timeline. "
+            + "Back up to a new location. Erasures no longer reach the old backup.");
 
     /// <summary>Notes that objects uploaded so far may hold erased metadata.</summary>
     public void NoteErasure() => _manifest = _manifest with { Erasing = NextGeneration };
@@ -222,11 +223,12 @@ internal sealed class SegmentWriter : IBackupTarget
         }
         else if (!found.SequenceEqual(Marker))
         {
-            throw CliException.Usage($"'{Place.Location}' has a backup of another layout: use a new place.");
+            throw CliException.Usage($"'{Place.Location}' has a backup in another layout. Back up to a new location.");
         }
     }
 
-    private CliException Overtaken() => new(ExitCode.Unavailable, $"Another backup has written here meanwhile: '{Place.Location}'.");
+    private CliException Overtaken() => new(ExitCode.Unavailable,
+        $"Another backup wrote to '{Place.Location}' during this run. Run only one backup for each location.");
 }
 
 /// <summary>Why a deletion failed, if one did, and the retained objects that may hold erased metadata.</summary>

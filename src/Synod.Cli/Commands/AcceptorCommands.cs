@@ -52,7 +52,9 @@ internal sealed class AcceptorCommands
             }
             catch (NoQuorumException)
             {
-                session.Output.Note("No majority answers, so these are the acceptors that this directory last heard of.");
+                session.Output.Note(
+                    "No majority of the acceptors responds. "
+                    + "This list is the last one that this directory recorded, and may be out of date.");
             }
 
             await ShowAsync(session, store);
@@ -60,7 +62,7 @@ internal sealed class AcceptorCommands
     }
 
     private static Argument<int[]> Numbers(string description) =>
-        new("NUMBER") { Description = description, Arity = ArgumentArity.OneOrMore };
+        Parsed.Arguments("NUMBER", description, ArgumentArity.OneOrMore.MaximumNumberOfValues, Parsed.Whole<int>);
 
     private static Option<string[]> At(string description) => new("--at")
     {
@@ -116,7 +118,8 @@ internal sealed class AcceptorCommands
             }
 
             var machines = session.Keep(NodeReader.Open(DataOf(session), KeyVaultKeys.Connect))
-                ?? throw CliException.Usage($"'{DataOf(session)}' is no directory of a service with --machines. Only machines have names.");
+                ?? throw CliException.Usage(
+                    $"'{DataOf(session)}' is not the data directory of a cluster node (--machines). Only nodes can be renamed.");
             await machines.RenameAsync(renamed.Zip(names, (number, name) => new AcceptorPlace(number, name)), session.Cancel);
             await ShowAsync(session, machines.Acceptors);
         });
@@ -158,7 +161,7 @@ internal sealed class AcceptorCommands
         {
             return session.Get(_data) is null
                 ? (await _tables.OpenAsync(session)).Sets
-                : throw CliException.Usage("A store is in a directory (--data) or in tables (--store).");
+                : throw CliException.Usage("Give either --data for a directory or --store for Azure tables, not both.");
         }
 
         var data = DataOf(session);
@@ -177,8 +180,8 @@ internal sealed class AcceptorCommands
         }
 
         session.Output.Note(
-            "The new account is the store's home now. Start every server and silo with it as one more --store. The keys of callers were "
-            + "in the lost account: make new ones with 'synod key create' before that, or every caller may do everything.");
+            "The new storage account is now the store's home. The API keys were lost with the old account, so the service is open to all: "
+            + "first run 'synod key create'. Then start every server and silo with the new account as one more --store.");
         return (await AzureTablesStore.ReadAsync([.. stores, home], session.Get(_tables.ServiceId), session.Cancel)).Sets;
     }
 
@@ -187,14 +190,15 @@ internal sealed class AcceptorCommands
         var requested = await store.RequestChangeAsync(removed, added, session.Cancel);
         if (requested.Incoming.Any(place => place.At.Contains("AccountKey", StringComparison.OrdinalIgnoreCase)))
         {
-            session.Output.Note("Warning: the account's key is now in the table SynodStore. With an https address, no key is stored.");
+            session.Output.Note(
+                "Warning: the storage account's key is now stored in the table SynodStore. Use an HTTPS URL to avoid storing a key.");
         }
 
         if (store is DirectoryAcceptors && FollowerDirectory.IsAt(DataOf(session)))
         {
             session.Output.Note(
-                "This is a follower's directory, which keeps one copy. The change waits until it is promoted with 'synod promote' and "
-                + "served; 'synod acceptors cancel' gives it up.");
+                "This is the directory of a read replica, which keeps only one copy. "
+                + "The change starts after you run 'synod promote' and serve the directory. To withdraw it, run 'synod acceptors cancel'.");
         }
         else if (!session.Get(_noWait) && await WaitAsync(session, store, requested))
         {
@@ -220,7 +224,7 @@ internal sealed class AcceptorCommands
             {
                 if (plan.Stage == ChangeStage.Wished)
                 {
-                    session.Output.Note("No service has begun the change. It is carried out when one runs.");
+                    session.Output.Note("The change is recorded, but no running service has started it. It starts when a service runs.");
                     return false;
                 }
 
@@ -244,7 +248,8 @@ internal sealed class AcceptorCommands
         {
             throw new CliException(
                 ExitCode.Unavailable,
-                $"{string.Join(' ', problems)} The change goes on when the new acceptors answer; 'synod acceptors cancel' gives it up.");
+                $"{string.Join(' ', problems)} The change continues when the new acceptors respond. "
+                + "To withdraw it, run 'synod acceptors cancel'.");
         }
     }
 

@@ -44,6 +44,24 @@ internal sealed class AccountAssets(CommandSession session)
         }
     }
 
+    /// <summary>
+    /// Warns of amounts that were typed as digits alone. Call it after the write: such amounts need no look-up, so a key that may not read
+    /// the accounts can send them.
+    /// </summary>
+    /// <param name="typed">One amount for each transfer, or one for all.</param>
+    /// <param name="transfers">The transfers. A capture or a refund may have fewer than were typed.</param>
+    public async Task WarnIfMinorAsync(TypedAmount[] typed, IReadOnlyList<Transfer> transfers)
+    {
+        if (Array.Exists(typed, amount => amount.Minor is not null) && await TryOfAsync(transfers) is { } assets)
+        {
+            var each = assets.Distinct().ToArray() is [var only] ? typed.Select(_ => only) : assets.Count == typed.Length ? assets : [];
+            foreach (var (amount, asset) in typed.Zip(each).Distinct())
+            {
+                amount.WarnIfMinor(asset, session.Output);
+            }
+        }
+    }
+
     private async Task<Asset> ReadAsync(AccountId id, CancellationToken cancellationToken)
     {
         try

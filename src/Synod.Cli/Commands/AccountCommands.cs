@@ -20,9 +20,9 @@ internal static class AccountCommands
     private static Command BuildOpen(CommonOptions options)
     {
         var id = Parsed.Argument("ID", "The account id.", AccountId.Parse);
-        var asset = Parsed.Required("--asset", "CODE/SCALE", "The account's asset, for example USD/2.", Asset.Parse);
+        var asset = Parsed.Required("--asset", "CODE/SCALE", "The account's asset, for example USD/2.", TypedAsset.Parse);
         var side = Parsed.OneOf(
-            "--normal-side", "The side on which the balance grows. Default: credit.", "A side is",
+            "--normal-side", "The side on which the balance grows. Default: credit.",
             [("credit", NormalSide.Credit), ("debit", NormalSide.Debit)], "credit");
         var overdraft = Parsed.Option(
             "--overdraft", "N|unlimited",
@@ -35,9 +35,8 @@ internal static class AccountCommands
         };
         return options.Online(command).Does(options, async session =>
         {
-            var counts = session.Get(asset);
-            var account = new OpenAccount(
-                session.Get(id), counts, session.Get(side), session.Get(overdraft)(counts), session.MetadataOf(metadata));
+            var limit = session.Get(overdraft)(session.Get(asset), session.Output);
+            var account = new OpenAccount(session.Get(id), session.Get(asset), session.Get(side), limit, session.MetadataOf(metadata));
             var written = await session.Client.OpenAccountAsync(session.Ledger, account, session.Cancel);
             await ShowAsync(session, written.Value);
         });
@@ -51,7 +50,7 @@ internal static class AccountCommands
             "The new overdraft limit: 10000 in minor units, 100.00 or 100USD in major units.", ParseOverdraft);
         var status = Parsed.OneOf<AccountStatus?>(
             "--status",
-            "The new status. A frozen account cannot pay. A closed account cannot pay or receive, and must be empty.", "A status is",
+            "The new status. A frozen account cannot pay. A closed account cannot pay or receive, and must be empty.",
             [("open", AccountStatus.Open), ("frozen", AccountStatus.Frozen), ("closed", AccountStatus.Closed)]);
         var metadata = MetadataOption.Create();
         var without = new Option<bool>("--no-metadata") { Description = "Remove the account's metadata." };
@@ -71,7 +70,7 @@ internal static class AccountCommands
             var change = new ChangeAccount(account, session.Get(revision))
             {
                 Overdraft = session.Get(overdraft) is { } limit
-                    ? limit(await new AccountAssets(session).OfAsync(account, session.Cancel))
+                    ? limit(await new AccountAssets(session).OfAsync(account, session.Cancel), session.Output)
                     : null,
                 Status = session.Get(status),
                 Metadata = session.Get(without) ? Metadata.None : session.Get(metadata),
@@ -104,12 +103,12 @@ internal static class AccountCommands
             var (accounts, date) = (session.Get(ids), await TypedDate.InAsync(session, session.Get(before)));
             if (session.Get(at) is not null && (accounts.Length > 1 || date is not null))
             {
-                throw CliException.Usage("--at is for one account, and not with --effective-before.");
+                throw CliException.Usage("--at takes only one account, and cannot be combined with --effective-before.");
             }
 
             if (session.Get(known) is not null && date is null)
             {
-                throw CliException.Usage("--known is for --effective-before.");
+                throw CliException.Usage("--known needs --effective-before.");
             }
 
             if (date is { } time)
@@ -134,7 +133,7 @@ internal static class AccountCommands
     {
         var (prefix, match) = (PrefixArgument.Create(), ListOptions.CreateMatch());
         var search = Parsed.Option("--search", "TEXT", "Only accounts whose id contains this text, ignoring case.", text => text, () => "");
-        var asset = Parsed.Option<Asset?>("--asset", "CODE/SCALE", "Only accounts of this asset.", text => Asset.Parse(text));
+        var asset = Parsed.Option<Asset?>("--asset", "CODE/SCALE", "Only accounts of this asset.", text => TypedAsset.Parse(text));
         var lines = new ListOptions("accounts");
         var part = Parsed.Option("--text", "TEXT", "Only accounts whose id or metadata contains this text, ignoring case.", text => text);
         var metadata = MetadataOption.Create("Only accounts whose metadata has these pairs.");
@@ -177,7 +176,7 @@ internal static class AccountCommands
     {
         var id = Parsed.Argument("ID", "The account id.", AccountId.Parse);
         var order = Parsed.OneOf(
-            "--order", "The sort order: newest first, oldest first, or latest effective date first. Default: desc.", "An order is",
+            "--order", "The sort order: newest first, oldest first, or latest effective date first. Default: desc.",
             [
                 ("desc", StatementOrder.NewestFirst), ("asc", StatementOrder.OldestFirst), ("effective", StatementOrder.NewestDateFirst),
             ],
@@ -300,14 +299,14 @@ internal static class AccountCommands
     };
 
     // The amount in minor units depends on the account's asset.
-    private static Func<Asset, Overdraft> ParseOverdraft(string text)
+    private static Func<Asset, CommandOutput, Overdraft> ParseOverdraft(string text)
     {
         if (text == "unlimited")
         {
-            return _ => Overdraft.Unlimited;
+            return (_, _) => Overdraft.Unlimited;
         }
 
         var limit = TypedAmount.Parse(text);
-        return asset => new Overdraft(limit.Of(asset));
+        return (asset, output) => new Overdraft(limit.Of(asset, output));
     }
 }

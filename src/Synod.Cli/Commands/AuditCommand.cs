@@ -7,7 +7,7 @@ namespace Synod.Cli;
 /// <summary><c>synod audit</c>: check whole chains, wherever they are kept.</summary>
 internal static class AuditCommand
 {
-    public const string RoomNeeded = "An audit needs about as much room there as the ledger's blocks have.";
+    public const string RoomNeeded = "An audit needs about as much temporary space as the ledger's blocks.";
 
     public static Command Build(CommonOptions options)
     {
@@ -34,7 +34,8 @@ internal static class AuditCommand
             var unused = audit.UnusedKeys.Select(k => k.Name).ToArray();
             if (unused.Length > 0)
             {
-                throw CliException.Usage($"No audited shard is that of the key {string.Join(", ", unused)}.");
+                throw CliException.Usage(
+                    $"The key {string.Join(", ", unused)} in --key belongs to no audited shard. Pass only keys of the audited ledgers.");
             }
 
             Write(session, audit);
@@ -48,7 +49,7 @@ internal static class AuditCommand
         var isInTables = tables.IsGiven(session);
         if (isInTables == target is not null)
         {
-            throw CliException.Usage("Give either a TARGET or --store.");
+            throw CliException.Usage("Give either a TARGET (a data directory, an export file or a URL) or --store.");
         }
 
         if (isInTables)
@@ -76,7 +77,7 @@ internal static class AuditCommand
         }
         else
         {
-            throw CliException.Usage($"'{target}' is neither a directory nor a file nor the URL of a service.");
+            throw CliException.Usage($"Cannot find '{target}'. Give a data directory, an export file, or a service's URL.");
         }
     }
 
@@ -110,7 +111,7 @@ internal static class AuditCommand
 
     private static string[] Row(AuditVerdict verdict)
     {
-        var signer = verdict.IsPinned ? "trusted key" : "own word";
+        var signer = verdict.IsPinned ? "trusted key" : "unverified";
         return verdict.Report is { } report
             ?
             [
@@ -188,7 +189,8 @@ internal static class AuditCommand
 
         if (audit.Verdicts.Any(v => !v.IsPinned))
         {
-            output.WriteLine("note   Where the signer is its own word, the chain is consistent, but --key would say whose it is.");
+            output.WriteLine(
+                "note   An unverified signer is the key that the chain itself names. Pass --key to check it against a key that you trust.");
         }
 
         output.WriteLine(audit.IsSound ? "No fault was found." : "There are faults.");

@@ -44,15 +44,16 @@ internal sealed class BackupCommand
         _withKey, _key, _withAccess, VerifyBackupCommand.Build(options),
     }.Does(options, async session =>
     {
-        using var place = _places.Open(session, session.Get(_place) ?? throw CliException.Usage("Option '-o' is required."));
+        using var place = _places.Open(session, session.Get(_place) ?? throw CliException.Usage(
+            "Missing -o PLACE: the folder or bucket to back up to."));
         if (_tables.IsGiven(session) == session.Get(_data) is not null)
         {
-            throw CliException.Usage("Give a directory (--data) or tables (--store).");
+            throw CliException.Usage("Give the store to back up: either --data for a directory, or --store for Azure tables.");
         }
 
         if (session.Get(_withKey) is null ? session.Get(_key) is not null : _tables.IsGiven(session) && session.Get(_key) is null)
         {
-            throw CliException.Usage("--key names the signing key for --with-key, which needs it with tables (--store).");
+            throw CliException.Usage("--key needs --with-key. With --store, --with-key also needs --key FILE, the signing key.");
         }
 
         return session.Get(_every) is { } pause ? await RepeatAsync(session, place, pause) : await RunAsync(session, place);
@@ -62,7 +63,7 @@ internal sealed class BackupCommand
         text is [.. var digits, var unit] && int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
         && count * (unit switch { 's' => 1L, 'm' => 60, 'h' => 3600, _ => 0 }) is >= 10 and <= 168 * 3600 and var seconds
             ? TimeSpan.FromSeconds(seconds)
-            : throw new FormatException("An interval is a whole number with s, m or h, from 10s to 168h.");
+            : throw new FormatException("Use an interval from 10s to 168h, such as 30s, 5m or 6h.");
 
     private static async Task<BackupRun> ToFilesAsync(
         CommandSession session, AuditedStore store, BackupFolder folder, SavedSigningKey key, ProgressBar progress)
@@ -95,7 +96,7 @@ internal sealed class BackupCommand
         }
         catch (StoreException e)
         {
-            session.Output.Note("The ledgers are saved, but synod status will not show it: " + e.Message);
+            session.Output.Note("The ledgers are backed up, but 'synod status' will not show this backup: " + e.Message);
         }
     }
 
@@ -134,7 +135,7 @@ internal sealed class BackupCommand
             catch (Exception e) when (e is CliException { Code: ExitCode.Unavailable } or StoreException or NoQuorumException
                 || (!isFirst && e is StoreDirectoryException or KeyFileException))
             {
-                session.Output.Note($"{Timestamp.From(session.Host.Clock.GetUtcNow())} This run failed, and is repeated: {e.Message}");
+                session.Output.Note($"{Timestamp.From(session.Host.Clock.GetUtcNow())} This run failed, and will be retried: {e.Message}");
             }
 
             await Task.Delay(pause, session.Host.Clock, session.Cancel);

@@ -13,5 +13,5 @@ internal sealed class BalanceOptions
         "--crosses", "N", "Only events that take a balance below N minor units, or back up. Implies --balances.",
         text => BigInteger.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var limit)
             ? limit
-            : throw new FormatException("A limit is a whole number of minor units, such as 200 for 2.00."));
+            : throw new FormatException("Use a whole number of minor units, such as 200 for 2.00."));
 }

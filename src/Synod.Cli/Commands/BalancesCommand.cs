@@ -28,7 +28,7 @@ internal static class BalancesCommand
             var (time, (from, before)) = (await TypedDate.InAsync(session, session.Get(at)), await dates.EndsAsync(session));
             if (time is not null && (from ?? before) is not null)
             {
-                throw CliException.Usage("Give --at or effective dates, but not both.");
+                throw CliException.Usage("--at cannot be combined with --period, --effective-from or --effective-before.");
             }
 
             var query = new BalanceQuery { Prefix = session.Get(prefix), Match = session.Get(match), Group = session.Get(group) };
@@ -99,5 +99,5 @@ internal static class BalancesCommand
         text == "account" ? SynodClient.EachAccount
         : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var parts) && parts is >= 1 and <= AccountId.MaxLength
             ? parts
-            : throw new FormatException($"A group is account, or made of 1 to {AccountId.MaxLength} parts of the ids.");
+            : throw new FormatException($"Use 'account', or a number of id segments from 1 to {AccountId.MaxLength}.");
 }

@@ -44,11 +44,11 @@ internal static class BatchCommand
         {
             // Written once, since a string with half of a surrogate pair fails only then.
             return JsonNode.Parse(InputFile.ReadAllText(path), documentOptions: new() { AllowDuplicateProperties = false })
-                is JsonObject request && request.ToJsonString() is not null ? request : throw new JsonException("It is no object.");
+                is JsonObject request && request.ToJsonString() is not null ? request : throw new JsonException("Expected a JSON object.");
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
-            throw CliException.Usage($"{path} is no batch: {exception.Message}", exception);
+            throw CliException.Usage($"{path} is not a valid batch: {exception.Message}", exception);
         }
     }
 

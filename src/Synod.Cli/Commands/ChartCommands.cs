@@ -36,7 +36,7 @@ internal static class ChartCommands
         catch (JsonException exception)
         {
             var mistakes = MistakesIn(text).DefaultIfEmpty($"{exception.Path}: Leave this field out.");
-            throw CliException.Usage($"{path} is no chart of accounts:\n  {string.Join("\n  ", mistakes)}", exception);
+            throw CliException.Usage($"{path} is not a valid chart of accounts:\n  {string.Join("\n  ", mistakes)}", exception);
         }
     }
 

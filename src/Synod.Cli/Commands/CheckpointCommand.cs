@@ -23,7 +23,7 @@ internal static class CheckpointCommand
             var (trusted, path) = (KeyOption.Read(session.Get(keys)), session.Get(after));
             var earlier = path is null ? null : Verified(path, () => CheckpointProof.Parse(InputFile.ReadAllBytes(path)).Verify(trusted));
             var proof = await ReadAsync(session, session.Get(shard), earlier);
-            var newest = Verified("The service's answer", () => proof.Verify(trusted, earlier));
+            var newest = Verified("The service's response", () => proof.Verify(trusted, earlier));
 
             // The earlier file may be replaced: it has been read, and the new one is written whole or not at all.
             var (file, text) = await ProofFiles.SaveAsync(
@@ -32,7 +32,7 @@ internal static class CheckpointCommand
             session.Output.Result(report, CliJson.Default.SavedCheckpoint, _ => session.Host.Out.Write(
                 file is null ? text
                 : earlier is null ? $"The checkpoint of {newest.TreeSize} entries is in {file}.\n"
-                : $"The checkpoint of {newest.TreeSize} entries continues that of {earlier.TreeSize}, and is in {file}.\n"));
+                : $"The checkpoint of {newest.TreeSize} entries extends that of {earlier.TreeSize}, and is in {file}.\n"));
         });
     }
 
@@ -56,7 +56,7 @@ internal static class CheckpointCommand
         }
         catch (ProofException e)
         {
-            throw new CliException(ExitCode.VerificationFailed, $"{what} proves nothing. {e.Message}", e);
+            throw new CliException(ExitCode.VerificationFailed, $"{what} failed verification. {e.Message}", e);
         }
     }
 }

@@ -62,7 +62,7 @@ internal static class ConsortiumCommands
                 var report = new JoinReport(
                     written.Value.Name.Value, session.Get(name), written.IsNew, list.Hash.ToString(), key.ToString());
                 session.Output.Result(report, CliJson.Default.JoinReport, console => console.WriteFields(
-                    ("ledger", report.Ledger + (written.IsNew ? "" : " (it was there already)")),
+                    ("ledger", report.Ledger + (written.IsNew ? "" : " (already joined)")),
                     ("as", report.As),
                     ("members", string.Join(", ", list.Members.Select(member => member.Name))),
                     ("list", report.List)));
@@ -88,15 +88,15 @@ internal static class ConsortiumCommands
             {
                 ({ } path, false, var isStopped, _) => session.Client.ChangeMembersAsync(ReadList(path), isStopped, session.Cancel),
                 (null, true, false, { } ledger) => session.Client.CancelMemberChangeAsync(ledger, session.Cancel),
-                _ => throw CliException.Usage("Give the FILE of the new list, or else only --cancel and --ledger."),
+                _ => throw CliException.Usage("Give either the FILE of the new member list, or only --cancel and --ledger."),
             });
             session.Output.Result(consortium, SynodJson.Default.ConsortiumDetails, console =>
             {
                 WriteNext(console, session.Get(cancel) ? null : consortium.Next);
                 session.Host.Out.Write(
-                    session.Get(cancel) ? "This member asks for no change. A quorum of the others can still make one.\n"
+                    session.Get(cancel) ? "This member requests no change now. A quorum of the others can still make one.\n"
                     : consortium.Next is null ? "The members have agreed on this list.\n"
-                    : "The change needs the other members too. 'synod consortium status' shows how far it is.\n");
+                    : "The other members must request this change too. 'synod consortium status' shows its progress.\n");
             });
         });
     }
@@ -152,7 +152,7 @@ internal static class ConsortiumCommands
         }
         catch (FormatException exception)
         {
-            throw CliException.Usage($"{path} is no member list. {exception.Message}", exception);
+            throw CliException.Usage($"{path} is not a valid member list. {exception.Message}", exception);
         }
     }
 
@@ -192,17 +192,17 @@ internal static class ConsortiumCommands
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            return $"{path} cannot be written here: --json prints the evidence";
+            return $"cannot write {path}: use --json to print the evidence";
         }
     }
 
     private static string Verdict(ConsortiumDetails consortium) => consortium switch
     {
-        { As: null } => "This server only reads its copy of the ledger: it is no member.",
-        { Spare: < 0, Next: not null } => "This member takes no writes now. A change of the members is under way.",
-        { Spare: < 0 } => $"The ledger stands still until {-consortium.Spare} more of its members take part.",
-        { Spare: 0 } => "The ledger goes on. With one more member away it would stand still.",
-        _ => $"The ledger goes on, also with {consortium.Spare} more of its members away.",
+        { As: null } => "This server is not a member. It has a read-only copy of the ledger.",
+        { Spare: < 0, Next: not null } => "This member accepts no writes until the change of members is complete.",
+        { Spare: < 0 } => $"The ledger is halted until {-consortium.Spare} more of its members take part.",
+        { Spare: 0 } => "The ledger is running. It halts if one more member fails.",
+        _ => $"The ledger is running, and tolerates the failure of {consortium.Spare} more of its members.",
     };
 }
 

@@ -12,14 +12,14 @@ internal static class DeletionCommands
         (session, ledger) => session.Client.DeleteLedgerAsync(ledger, session.Cancel));
 
     public static Command BuildUndelete(CommonOptions options) => Build(
-        options, new("undelete", "Open a sealed ledger again."),
+        options, new("undelete", "Reopen a sealed ledger."),
         (session, ledger) => session.Client.UndeleteLedgerAsync(ledger, session.Cancel));
 
     public static Command BuildPurge(CommonOptions options)
     {
         var yes = new Option<bool>("--yes") { Description = "Do not ask for the ledger's name. Required in a script." };
         var export = Parsed.Option(
-            "--export", "FILE", "Purge only if this export passes the audit, and has every change of the books.", Parsed.Path);
+            "--export", "FILE", "Purge only if this export passes the audit and is up to date.", Parsed.Path);
         var command = new Command("purge", "Permanently destroy a sealed ledger after its grace period.") { yes, export };
         return Build(options, command, (session, ledger) => PurgeAsync(session, ledger, session.Get(yes), session.Get(export)));
     }
@@ -65,7 +65,8 @@ internal static class DeletionCommands
             }
             else if (deletion.State == LedgerState.Deleted)
             {
-                session.Output.Note($"Its data is being destroyed. That is done when 'synod ledger show {deletion.Name}' says purged.");
+                session.Output.Note(
+                    $"Its data is being destroyed. The purge is complete when 'synod ledger show {deletion.Name}' says purged.");
             }
         });
     }
@@ -102,7 +103,7 @@ internal static class DeletionCommands
 
     private static void Confirm(CliHost host, TextReader answers, LedgerName ledger)
     {
-        host.Error.Write($"This destroys all accounts and transactions of '{ledger}' for good. Type the ledger's name to go on: ");
+        host.Error.Write($"This permanently destroys all accounts and transactions of '{ledger}'. Type the ledger's name to continue: ");
         if (answers.ReadLine()?.Trim() != ledger.Value)
         {
             throw new CliException(ExitCode.Refused, "That is not the ledger's name. Nothing was purged.");

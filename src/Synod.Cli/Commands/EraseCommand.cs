@@ -24,8 +24,8 @@ internal static class EraseCommand
         {
             await session.Client.EraseAuthorAsync(session.Get(name), session.Cancel);
             session.Output.Note(
-                $"Nothing here says any more whose key '{session.Get(name)}' was. Logs and backups of the keys may, and so may a retired "
-                + "machine that 'synod status' names.");
+                $"The name of the key '{session.Get(name)}' is erased from this service. "
+                + "It may remain in logs, in backups of the keys, and on retired nodes that 'synod status' lists.");
         });
     }
 
@@ -40,7 +40,7 @@ internal static class EraseCommand
                 "backups: back up to the same folder again, and delete all other copies",
                 "exports, and whatever else was made of answers",
                 "mirrors: the next synod mirror erases it there",
-                .. (erasure.Followers ?? []).Select(url => $"the follower {url}, and its own followers: until they have caught up"),
+                .. (erasure.Followers ?? []).Select(url => $"the read replica {url}, and its own replicas: until they have caught up"),
                 .. webhooks.Select(webhook => $"the receiver of the webhook {webhook.Id}: {webhook.Url}"),
             ];
             var report = new ErasureReport(session.Get(owner).ToString(), erasure.Entries, erasure.MissingAcceptors, elsewhere);
@@ -56,8 +56,8 @@ internal static class EraseCommand
             }
 
             session.Output.Note(
-                $"Not all of it: acceptor {string.Join(", ", missing)} did not answer, and may still have it. "
-                + "Erase it again when it is back.");
+                $"The erasure is incomplete: acceptor {string.Join(", ", missing)} did not respond, and may still have the metadata. "
+                + "Run this command again when it is back.");
             return ExitCode.Unavailable;
         });
 }

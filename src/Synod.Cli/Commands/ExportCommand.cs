@@ -20,7 +20,7 @@ internal static class ExportCommand
             using var file = OutputFile.Create(session.Get(output));
             if (file.Replaces && !session.Get(force))
             {
-                throw CliException.Usage($"'{session.Get(output)}' is there already; --force replaces it.");
+                throw CliException.Usage($"'{session.Get(output)}' already exists. Add --force to overwrite it.");
             }
 
             var report = await WriteAsync(session, file.Stream, session.Get(output));

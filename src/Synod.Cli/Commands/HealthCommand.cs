@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using Synod.Runtime;
 
 namespace Synod.Cli;
@@ -19,9 +18,9 @@ internal static class HealthCommand
         var whole = new Option<bool>("--whole") { Description = "Also require that no silo, acceptor or vote is missing." };
         var wait = Parsed.Option<int?>(
             "--wait", "SECONDS", "Retry every second, for up to this long, until all addresses pass together.",
-            text => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds <= LongestWaitSeconds
-                ? seconds
-                : throw new FormatException($"--wait is a number of seconds from 0 to {LongestWaitSeconds}, which '{text}' is not."));
+            text => Parsed.Seconds(text) is >= 0 and <= LongestWaitSeconds and var seconds
+                ? (int)seconds
+                : throw new FormatException($"Use 0 to {LongestWaitSeconds} seconds, or a duration such as 5m."));
         var command = new Command(
             "health", "Check that each server address is ready. No API key is needed.") { options.Server, whole, wait };
         return command.Does(options, async session =>
@@ -59,8 +58,8 @@ internal static class HealthCommand
             using var answer = await http.GetAsync($"{server.AbsoluteUri.TrimEnd('/')}/health/{check}", cancellationToken);
             if (!answer.IsSuccessStatusCode)
             {
-                var hint = answer.Headers.Location is { } other ? $"It redirects to {other}." : "'synod status' says why.";
-                throw new CliException(ExitCode.Unavailable, $"{server} is not {check}: it answers {(int)answer.StatusCode}. {hint}");
+                var hint = answer.Headers.Location is { } other ? $"It redirects to {other}." : "Run 'synod status' for the reason.";
+                throw new CliException(ExitCode.Unavailable, $"{server} is not {check} (HTTP {(int)answer.StatusCode}). {hint}");
             }
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)

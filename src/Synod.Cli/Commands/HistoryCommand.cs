@@ -10,7 +10,7 @@ internal static class HistoryCommand
         var id = Parsed.Argument("ID", "The account id.", AccountId.Parse);
         var by = Parsed.OneOf(
             "--by",
-            "The interval between balances. Default: day.", "A step is", [("day", HistoryStep.Day), ("month", HistoryStep.Month)], "day");
+            "The interval between balances. Default: day.", [("day", HistoryStep.Day), ("month", HistoryStep.Month)], "day");
         var (dates, lines) = (new PeriodOptions(), new ListOptions("days or months"));
         var command = new Command("history", "Show an account's balance after each day or month with postings, newest first.")
         {

@@ -62,7 +62,7 @@ internal sealed class ImportCommand
     {
         if (FileStatus.Of(path) is { IsPlain: false } pipe && pipe.Id == FileStatus.Of(mapPath)?.Id)
         {
-            throw CliException.Usage($"'{path}' can be read only once: it cannot be the mapping too.");
+            throw CliException.Usage($"'{path}' is a pipe, so it cannot be both the statement and the mapping.");
         }
 
         try
@@ -89,7 +89,7 @@ internal sealed class ImportCommand
     {
         (null, { } suggest) => SuggestAsync(session, suggest),
         ({ } map, null) => ImportAsync(session, map),
-        _ => throw CliException.Usage("Give either --map MAP.json, or --suggest MAP.json to have the mapping found and written."),
+        _ => throw CliException.Usage("Give either --map MAP.json to import with a mapping, or --suggest MAP.json to create one."),
     };
 
     private async Task<ExitCode> SuggestAsync(CommandSession session, string mapPath)
@@ -121,7 +121,8 @@ internal sealed class ImportCommand
 
             session.Host.Out.WriteLine(suggestion.Questions.Count == 0
                 ? $"The mapping is in {mapPath}. Import with: synod import {path} --map {mapPath}"
-                : $"The mapping is in {mapPath}, and cannot be used before that is answered: suggest again with the answer.");
+                : $"The mapping is in {mapPath}, but cannot be used yet. "
+                    + "Run --suggest again with the options that answer the open questions.");
         });
         Warn(session, run?.Warning);
         return ExitCode.Ok;
@@ -203,11 +204,11 @@ internal sealed class ImportCommand
         };
         var why = exception is OperationCanceledException ? "Interrupted." : exception.Message;
         var far = tally.LastLine == 0
-            ? "before the first batch was answered"
+            ? "before the first batch was confirmed"
             : $"after line {tally.LastLine:N0}: {tally.Describe()}";
         return session.Output.Fail(
             code,
-            $"{why}\nThe import stopped {far}. Running the same command again is safe: what is in does not go in twice.");
+            $"{why}\nThe import stopped {far}. Running the same command again is safe: no line is imported twice.");
     }
 
     private ImportReport ReportOf(CommandSession session, ImportTally tally, string? warning, DryRun? dryRun, TimeSpan elapsed) => new(
@@ -244,7 +245,8 @@ internal static class ImportUndoCommand
         {
             session.Host.Out.WriteLine(
                 $"{report.Undone:N0} undone, {report.AlreadyUndone:N0} undone before, {report.NotThere:N0} never imported, "
-                + $"{report.Refused:N0} refused" + (report.OfOtherFiles > 0 ? $", {report.OfOtherFiles:N0} of other files stay" : ""));
+                + $"{report.Refused:N0} refused"
+                + (report.OfOtherFiles > 0 ? $", {report.OfOtherFiles:N0} kept because other files imported them" : ""));
             session.Host.Out.WriteRefused(report.RefusedLines, report.Refused);
         });
         return report.Refused > 0 ? ExitCode.LinesRefused : ExitCode.Ok;

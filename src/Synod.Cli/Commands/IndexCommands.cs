@@ -27,7 +27,7 @@ internal sealed class IndexCommands
 
     public Command Build(CommonOptions options)
     {
-        var rebuild = new Command("rebuild", "Write a ledger's index in blobs anew from the votes, while the service runs.")
+        var rebuild = new Command("rebuild", "Rebuild a ledger's index in blobs from the votes, while the service runs.")
         {
             _ledger, _tables.Stores, _tables.ServiceId, _key, _blobs, _force,
         };

@@ -42,14 +42,14 @@ internal sealed class KeyCommands
         };
         var rate = Parsed.Option<int?>(
             "--rate", "N", "The maximum transactions per second from this key to each process. It needs the key log.",
-            text => Parsed.Whole<int>(text) is > 0 and var number ? number : throw new FormatException("A rate is at least 1."));
+            text => Parsed.Whole<int>(text) is > 0 and var number ? number : throw new FormatException("Use a rate of at least 1."));
         var expires = Parsed.Option<Func<DateTimeOffset, Timestamp>>(
             "--expires", "WHEN", "When the key stops working: an RFC 3339 time, or a duration from now such as 12h or 90d. "
                 + "It needs the key log and store format 6.",
             ParseExpiry);
         var startOver = new Option<bool>("--start-over")
         {
-            Description = "With --data or --store: give up a lost key log. All its keys stop working, and only the new key counts.",
+            Description = "With --data or --store: discard a lost key log. All its keys stop working, and only the new key is valid.",
         };
         var command = new Command("create", "Create an API key. Its secret is shown only once.") { name, may, rate, expires, startOver };
         return WithLocation(command, options).Does(options, async session =>
@@ -99,7 +99,7 @@ internal sealed class KeyCommands
     {
         var ledger = Parsed.Option<LedgerName?>(
             "--ledger", "NAME", "Only keys with a permission that names this ledger.", text => LedgerName.Parse(text));
-        var search = Parsed.Option("--search", "TEXT", "Only keys whose names contain this.", text => text);
+        var search = Parsed.Option("--search", "TEXT", "Only keys whose names contain this text.", text => text);
         return WithLocation(new Command("list", "List the API keys, without their secrets.") { ledger, search }, options)
             .Does(options, async session => Print(session, await ReadAsync(session) is { } keys
                 ? [.. keys.Matching(session.Get(ledger), session.Get(search), after: null).Select(key => Details.Of(key, keys))]
@@ -151,7 +151,8 @@ internal sealed class KeyCommands
 
                 if (!await access.RevokeAsync(session.Get(name), session.Cancel))
                 {
-                    throw new CliException(ExitCode.Refused, $"There is no key '{session.Get(name)}'.");
+                    throw new CliException(ExitCode.Refused,
+                        $"There is no API key '{session.Get(name)}'. 'synod key list' shows the keys.");
                 }
 
                 Print(session, [.. access.Keys!.Keys.Take(KeyEndpoints.KeysAfterChange).Select(key => Details.Of(key, access.Keys))]);
@@ -206,7 +207,7 @@ internal sealed class KeyCommands
         var data = session.Get(_data);
         if (_tables.IsGiven(session) && data is not null)
         {
-            throw CliException.Usage("Keys are in a directory (--data) or in tables (--store).");
+            throw CliException.Usage("Give either --data for a directory or --store for Azure tables, not both.");
         }
 
         if (data is null)

@@ -43,7 +43,7 @@ internal static class KeyImportCommand
             var total = await SendAsync(session, keys, caller.Name, AccessKey.HashOf(session.Get(options.ApiKey) ?? ""));
             if (caller.Name is { } own && total.Revoked?.Contains(own) == true)
             {
-                session.Output.Note($"The backup has revoked '{own}', the key of this command. Go on with an imported key.");
+                session.Output.Note($"The import revoked '{own}', the key that this command used. Continue with an imported key.");
             }
 
             session.Output.Result(total, SynodJson.Default.KeyImportDetails, console => console.WriteFields(

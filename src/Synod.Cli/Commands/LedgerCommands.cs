@@ -28,12 +28,13 @@ internal static class LedgerCommands
         var shards = Parsed.Count("--shards", "The number of shards. It cannot be changed later.", 1, ShardKey.MaxShards);
         var together = Parsed.Option<int?>(
             "--together", "1", "Keep accounts on one shard if their ids match up to the first colon. This cannot be changed later.",
-            text => text == "1" ? ShardLayout.FirstPart : throw new FormatException("--together is 1, the only value."));
+            text => text == "1" ? ShardLayout.FirstPart : throw new FormatException("The only supported value is 1."));
         var zone = Parsed.Option(
             "--time-zone", "NAME", "The ledger's time zone, such as Europe/Prague. It cannot be changed later. Default: UTC.",
             text => LedgerCalendar.TryFindName(text, out var exact)
                 ? exact
-                : throw new FormatException("This machine knows no such time zone of the IANA database."),
+                : throw new FormatException(
+                    "Unknown time zone. Use an IANA name such as Europe/Prague or America/New_York. If yours is one, install tzdata."),
             () => LedgerCalendar.Utc);
         var command = new Command("create", "Create a ledger. Repeating the command changes nothing.") { name, shards, together, zone };
         return options.Online(command).Does(options, async session =>
@@ -47,7 +48,7 @@ internal static class LedgerCommands
                 ("together", ShowTogether(written.Value.Together)),
                 ("time zone", written.Value.TimeZone),
                 ("created", LedgerTimes.CalendarOf(written.Value.TimeZone).Show(written.Value.CreatedAt)
-                    + (written.IsNew ? "" : " (it was there already)"))));
+                    + (written.IsNew ? "" : " (already exists)"))));
             if (written.Value.State == LedgerState.Sealed)
             {
                 session.Output.Note(
@@ -60,11 +61,11 @@ internal static class LedgerCommands
     private static Command BuildList(CommonOptions options)
     {
         var deleted = new Option<bool>("--deleted") { Description = "Also list the ledgers that were purged." };
-        var prefix = Parsed.Option("--prefix", "TEXT", "Only ledgers whose names begin with this.", text => text);
-        var search = Parsed.Option("--search", "TEXT", "Only ledgers whose names contain this.", text => text);
+        var prefix = Parsed.Option("--prefix", "TEXT", "Only ledgers whose names begin with this text.", text => text);
+        var search = Parsed.Option("--search", "TEXT", "Only ledgers whose names contain this text.", text => text);
         var limit = Parsed.Option<int?>(
             "--limit", "N", "The maximum number of ledgers to show. Default: all.",
-            text => Parsed.Whole<int>(text) is > 0 and var most ? most : throw new FormatException("A limit is at least 1."));
+            text => Parsed.Whole<int>(text) is > 0 and var most ? most : throw new FormatException("Use a limit of at least 1."));
         var command = new Command("list", "List the ledgers by name.") { prefix, search, limit, deleted };
         return options.Online(command).Does(options, async session =>
         {

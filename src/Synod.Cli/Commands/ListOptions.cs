@@ -37,7 +37,7 @@ internal sealed class ListOptions(string what)
     {
         if (session.Output.IsJson)
         {
-            throw CliException.Usage("--csv and --json are two formats: name one of them.");
+            throw CliException.Usage("Give either --csv or --json, not both.");
         }
 
         var lines = -1;

@@ -28,7 +28,8 @@ internal static class MendCommand
             var follower = backup is null ? session.ClientOf([url!]) : null;
             if (NodeDirectory.Describe(session.Get(data)) is not null)
             {
-                throw CliException.Usage("Machines mend their votes from each other. If a majority lacks a block, restore a backup.");
+                throw CliException.Usage(
+                    "This is a cluster node, which repairs its votes from the other nodes. If a majority lacks a block, restore a backup.");
             }
 
             // The reader refuses a directory without a store. It also supplies the index: a writer's index would fence a running server.

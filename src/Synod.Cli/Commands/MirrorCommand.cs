@@ -12,7 +12,7 @@ internal static class MirrorCommand
     {
         var to = Parsed.Required(
             "--to", "DATABASE", "A PostgreSQL connection string (\"Host=...;Database=...\"), or a SQLite file.",
-            text => text.Length > 0 ? text : throw new FormatException("A database has a name."));
+            text => text.Length > 0 ? text : throw new FormatException("Give a PostgreSQL connection string or a SQLite file."));
         var once = new Option<bool>("--once") { Description = "Exit when the mirror is up to date." };
         var metricsFile = Parsed.Option(
             "--metrics-file", "FILE",

@@ -10,7 +10,7 @@ internal sealed class PeriodOptions
         "--period", "PERIOD", "A day, month, quarter or year in the ledger's time zone: 2026-11-30, 2026-11, 2026-Q4, 2026.",
         text => LedgerCalendar.OfUtc.TryParsePeriod(text, out _, out _)
             ? text
-            : throw new FormatException("A period is written like 2026-11-30, 2026-11, 2026-Q4 or 2026, and is from 1970 on."));
+            : throw new FormatException("Use a period such as 2026-11-30, 2026-11, 2026-Q4 or 2026, from 1970 on."));
 
     public Option<TypedDate?> From { get; } = TypedDate.EffectiveFromOption();
 
@@ -26,7 +26,7 @@ internal sealed class PeriodOptions
 
         if (session.Has(From) || session.Has(Before))
         {
-            throw CliException.Usage("--period stands for --effective-from and --effective-before: give it or them, but not both.");
+            throw CliException.Usage("--period cannot be combined with --effective-from or --effective-before.");
         }
 
         try

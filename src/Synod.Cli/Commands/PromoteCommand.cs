@@ -40,7 +40,7 @@ internal static class PromoteCommand
             }
             else if (isLost == original is not null)
             {
-                throw CliException.Usage("Give the original's signing key (--key), or say that it is --lost.");
+                throw CliException.Usage("Give either --key with the original service's signing key, or --lost if that key is gone.");
             }
             else
             {
@@ -53,13 +53,14 @@ internal static class PromoteCommand
     {
         if (hasKeyOption)
         {
-            throw CliException.Usage($"'{path}' is no follower's directory. That of a server keeps its key: leave out --key and --lost.");
+            throw CliException.Usage($"'{path}' is a server's directory, which keeps its signing key. Omit --key and --lost.");
         }
 
         var begun = setback.Decide(session, isRequired: true);
         SqliteStoreDirectory.Promote(path, begun ?? Timeline.First);
         session.Output.Result(
-            new PromotionReport([]), CliJson.Default.PromotionReport, _ => session.Host.Out.WriteLine($"'{path}' is the original now."));
+            new PromotionReport([]), CliJson.Default.PromotionReport, _ => session.Host.Out.WriteLine(
+                $"'{path}' is promoted, and now replaces the original service."));
         SetbackOptions.Announce(session, begun);
     }
 
@@ -67,7 +68,7 @@ internal static class PromoteCommand
     {
         if (!FollowerDirectory.IsAt(path))
         {
-            throw CliException.Usage($"'{path}' is no follower's directory.");
+            throw CliException.Usage($"'{path}' is not the data directory of a read replica or a server.");
         }
 
         await using var directory = await FollowerDirectory.OpenOrCreateAsync(path, session.Host.Clock);
@@ -76,7 +77,7 @@ internal static class PromoteCommand
             var copied = follower.Heads;
             if (copied[0].Height == 0)
             {
-                throw CliException.Usage($"The follower in '{path}' has not copied anything yet.");
+                throw CliException.Usage($"The read replica in '{path}' has not copied anything yet.");
             }
 
             // The first start completes a purge that has begun.
@@ -101,7 +102,7 @@ internal static class PromoteCommand
     {
         foreach (var evidence in directory.Evidence)
         {
-            session.Output.Note($"Warning: the follower has evidence against {evidence.Source}. {evidence.Fault}");
+            session.Output.Note($"Warning: the read replica has evidence against {evidence.Source}. {evidence.Fault}");
         }
 
         var dangers = new List<(string Text, string Advice)>();
@@ -111,7 +112,9 @@ internal static class PromoteCommand
             if (await NewerFollowers.Probe.GetAsync(source + "/health/ready", session.Cancel) is not null
                 && (await NewerFollowers.Probe.AskAsync(source, session.Cancel)).Role is not { IsFollower: true })
             {
-                dangers.Add(($"The source {source} still serves, and what it acknowledges from now on is lost.", "Stop the source first."));
+                dangers.Add((
+                    $"The source {source} is still serving, and any writes that it accepts from now on will be lost.",
+                    "Stop the source first."));
             }
         }
 
@@ -170,8 +173,8 @@ internal static class PromoteCommand
             ["shard", ">newest block", "made at"],
             report.Shards.Select(shard => new[] { $"{shard.Ledger}/{shard.Shard}", Texts.Number(shard.Height), shard.Timestamp ?? "" })));
         session.Output.Note(
-            "Whatever the original recorded after these blocks is lost. Serve the directory without --follow, and hand out the new "
-            + "synod signing-key history.");
+            "Anything that the original service recorded after these blocks is lost. "
+            + "Serve the directory without --follow, and give verifiers the new output of 'synod signing-key history'.");
     }
 }
 

@@ -51,7 +51,7 @@ internal static class ProofFiles
         }
         catch (ProofException exception)
         {
-            throw new CliException(ExitCode.VerificationFailed, $"{session.Get(path)} proves nothing. {exception.Message}", exception);
+            throw new CliException(ExitCode.VerificationFailed, $"{session.Get(path)} failed verification. {exception.Message}", exception);
         }
     }
 }
@@ -84,7 +84,9 @@ internal static class KeyOption
             // Without a key the command would verify nothing, and succeed.
             return TrustedKeys.ParseAll(values.Select(value => (value, TextOf(value)))) is { Count: > 0 } keys
                 ? keys
-                : throw CliException.Usage($"{values[0]} has no verifier key. Changes count only beside the key that they begin with.");
+                : throw CliException.Usage(
+                    $"{values[0]} has no verifier key. A file of key changes also needs the key that it starts from. "
+                    + "Get both with 'synod signing-key history'.");
         }
         catch (FormatException exception)
         {
@@ -101,11 +103,14 @@ internal static class KeyOption
 
         if (!File.Exists(value))
         {
-            throw CliException.Usage($"'{value}' is neither a verifier key (name+id+key) nor a file.");
+            throw CliException.Usage(
+                $"'{value}' is neither a file nor a verifier key (name+id+key). "
+                + "Get the ledger's keys with 'synod signing-key history -o FILE'.");
         }
 
         // An empty file may be a failed download of the changes that limit the other keys.
         var text = InputFile.ReadAllText(value);
-        return string.IsNullOrWhiteSpace(text) ? throw CliException.Usage($"{value} is empty: it has no verifier key.") : text;
+        return string.IsNullOrWhiteSpace(text) ? throw CliException.Usage(
+            $"{value} is empty. Get the ledger's verifier keys with 'synod signing-key history -o FILE'.") : text;
     }
 }

@@ -22,7 +22,6 @@ internal static class ReceiptCommands
         var output = ProofFiles.OutputOption();
         var of = Parsed.OneOf(
             "--of", "The entry to prove: the latest one, the creation, or all versions of the metadata. Default: latest.",
-            "It is",
             [("latest", ReceiptSubject.Latest), ("creation", ReceiptSubject.Creation), ("metadata", ReceiptSubject.Metadata)], "latest");
         var keys = KeyOption.Create(false, "Verify the receipt against these keys before it is written.");
         var (witnessed, witnesses) = (WitnessOptions.Witnessed(), WitnessOptions.Policy());
@@ -32,7 +31,9 @@ internal static class ReceiptCommands
             var (reads, policy) = (session.Get(keys) ?? [], session.Get(witnesses));
             if (policy is not null && reads.Length == 0)
             {
-                throw CliException.Usage("--witnesses verifies the receipt, which needs --key too. To get it only, use --witnessed.");
+                throw CliException.Usage(
+                    "--witnesses verifies the receipt, so it also needs --key. "
+                    + "To get a cosigned receipt without verifying it, use --witnessed.");
             }
 
             var client = session.ClientForProofs(witnessed, WitnessOptions.Read(policy));
@@ -54,7 +55,7 @@ internal static class ReceiptCommands
         var month = Parsed.Required("--month", "MONTH", "A month whose books are closed, such as 2026-01.", text =>
             DateOnly.TryParseExact(text, "yyyy-MM", CultureInfo.InvariantCulture, DateTimeStyles.None, out var first)
                 ? first
-                : throw new FormatException("A month is written like 2026-01."));
+                : throw new FormatException("Use a month such as 2026-01."));
         var (output, witnessed) = (ProofFiles.OutputOption(), WitnessOptions.Witnessed());
         var command = new Command("balance", "Get a receipt for an account's balance at the end of a closed month.")
         {
@@ -101,12 +102,12 @@ internal static class ReceiptCommands
         }
         catch (JsonException exception)
         {
-            throw CliException.Usage($"{path} is no file of versions of metadata: {exception.Message}", exception);
+            throw CliException.Usage($"{path} is not the output of 'synod transaction metadata --json': {exception.Message}", exception);
         }
 
         if (versions is null or [] || versions.Contains(null))
         {
-            throw CliException.Usage($"{path} is no file of versions of metadata.");
+            throw CliException.Usage($"{path} is not the output of 'synod transaction metadata --json'.");
         }
 
         var kept = versions.Where(version => version.Metadata is not null).ToArray();
@@ -169,10 +170,12 @@ internal static class ReceiptText
     // Programs may compare the sentence in the JSON, so only the text for people speaks of captures.
     private static string WithCaptures(string says, Entry entry) => entry switch
     {
-        PendingVoided { Additions.Capture: not null } end => $"the rest of the reservation {end.Id} was voided; its captures stay posted",
-        PendingExpired { Additions.Capture: not null } end => $"the rest of the reservation {end.Id} expired; its captures stay posted",
+        PendingVoided { Additions.Capture: not null } end =>
+            $"the rest of the pending transaction {end.Id} was voided; its captures stay posted",
+        PendingExpired { Additions.Capture: not null } end =>
+            $"the rest of the pending transaction {end.Id} expired; its captures stay posted",
         PendingPosted { Additions.Capture: not null } => $"{says}; these amounts are in addition to its captures",
-        TransactionPosted { Additions.Capture.IsLast: true } => $"{says}; it ends that reservation",
+        TransactionPosted { Additions.Capture.IsLast: true } => $"{says}; it ends that pending transaction",
         HoldReleased leg => $"the leg of transaction {leg.Id} was given back; any captures stay posted",
         _ => says,
     };

@@ -82,7 +82,8 @@ internal sealed class ReconcileCommand
 
         return refused.IsEmpty ? count : throw new CliException(
             ExitCode.Refused,
-            $"{string.Join('\n', refused.Take(ImportTally.MaxShown))}\n{refused.Count:N0} of the marks were refused. {Interrupted}");
+            $"{string.Join('\n', refused.Take(ImportTally.MaxShown))}\n{refused.Count:N0} of the metadata updates were refused. "
+            + $"{Interrupted}");
 
         async ValueTask MarkAsync(ChangeMetadata mark, CancellationToken cancel)
         {

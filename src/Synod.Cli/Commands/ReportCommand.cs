@@ -51,7 +51,7 @@ internal static class ReportCommand
         var found = reports.SelectMany(r => new[] { r.Income, r.Expenses, r.Assets, r.Liabilities, r.Equity }).SelectMany(s => s.Lines);
         foreach (var prefix in chart.Prefixes.Except(found.Select(line => line.Group)))
         {
-            session.Output.Note($"The prefix '{prefix}' names no account.");
+            session.Output.Note($"No account matches the prefix '{prefix}'.");
         }
 
         var calendar = await session.ShownCalendarAsync();

@@ -11,14 +11,14 @@ namespace Synod.Cli;
 /// <summary><c>synod restore</c>: makes a store of any kind from a backup.</summary>
 internal static class RestoreCommand
 {
-    private const string PromoteInstead = "Its copy loses less: stop it, and type there 'synod promote --data DIR --after-loss', with "
-        + "--key and the newest signing key, or with --lost.";
+    private const string PromoteInstead = "Promoting the replica loses less data: "
+        + "stop it, and run 'synod promote --data DIR --after-loss' there, with --key and the newest signing key, or with --lost.";
 
     private const string NoKeys = "The restored store has no API keys, so it is open to all. "
         + "Before it serves, give it one with 'synod key create' or --first-key.";
 
-    private const string ThenImport = " Then 'synod key import' adds the backup's, and applies its revocations. "
-        + "Until then, a --first-key works even if the original had revoked it.";
+    private const string ThenImport = " Then run 'synod key import' to add the backup's keys and apply its revocations. "
+        + "Until then, a --first-key works even if the original service had revoked it.";
 
     /// <summary>
     /// <c>synod restore</c>. A store that replaces the original gets its origin and its key. Any other store is a copy: it gets an origin
@@ -54,12 +54,13 @@ internal static class RestoreCommand
             var (path, keyFile, passphrase) = (session.Get(data), session.Get(key), session.Get(withKey));
             if (tables.IsGiven(session) == path is not null)
             {
-                throw CliException.Usage("Give a new directory (--data) or tables (--store).");
+                throw CliException.Usage("Give the store to restore to: either --data for a new directory, or --store for Azure tables.");
             }
 
             if (setback.Given(session) is { } given && !session.Get(replace))
             {
-                throw CliException.Usage($"{given} is for --replace: a copy beside the original has an origin of its own.");
+                throw CliException.Usage(
+                    $"{given} needs --replace. Without --replace, the restore makes an independent copy with its own origin.");
             }
 
             var machine = MachineOf(session, session.Get(replace), path, keyFile, session.Has(acceptors));
@@ -114,7 +115,7 @@ internal static class RestoreCommand
             dangers.Add((
                 $"The cut drops the change of signing key or timeline in {change.Shard} at {change.Timestamp}, so the key before it would "
                     + "sign a second successor.",
-                "Use a complete backup, or make a copy."));
+                "Use a complete backup, or omit --replace to restore a copy."));
         }
 
         setback.RefuseUnlessForced(session, dangers);
@@ -132,12 +133,12 @@ internal static class RestoreCommand
         return isReplacement && path is not null && key is not null && !hasAcceptors
             ? SynodSilo.LocationOf(SiloSettings.ReadMachine(session.Line, new SiloOptions([], key, "") { Data = path }))
             : throw CliException.Usage(
-                "--machines needs --replace, --data and --key, the original's signing key. It takes no --acceptors: each machine has one.");
+                "--machines needs --replace, --data, and --key with the original signing key. Omit --acceptors: each node has one.");
     }
 
     private static string? FaultOf(bool isReplacement, bool isDirectory, bool hasKey, bool hasPassphrase) =>
         !isReplacement && (hasPassphrase || (hasKey && isDirectory))
-            ? "The original's key is for --replace: a copy beside the original signs with a key of its own."
+            ? "The original signing key is used only with --replace. Without it, the restore makes an independent copy with a new key."
         : isReplacement && isDirectory && hasKey == hasPassphrase
             ? "--replace needs the original's signing key: --key FILE, or --with-key if the backup has it."
         : !isDirectory && !hasKey ? "--store needs --key FILE, the signing key that the servers will read."
@@ -193,7 +194,8 @@ internal static class RestoreCommand
     {
         if (original is null && File.Exists(key))
         {
-            throw CliException.Usage($"'{key}' is there. A copy beside the original signs with a key of its own, which is made there.");
+            throw CliException.Usage(
+                $"'{key}' already exists. Without --replace, the restore creates a new signing key: give --key a new file name.");
         }
 
         PemCheckpointSigner? signer = null;
@@ -203,7 +205,7 @@ internal static class RestoreCommand
                 session.Get(tables.Stores), acceptors, original is null ? null : run.Origin.Prefix, session.Get(tables.ServiceId),
                 isNew => signer = isNew
                     ? SigningKeyFile.Open(key, storeIsNew: true, KeyVaultKeys.Connect)
-                    : throw CliException.Usage("These tables have a store already. Restore to new ones."),
+                    : throw CliException.Usage("These tables already have a store. Restore to new ones."),
                 session.Host.Clock, session.Cancel, isRestore: true);
             await store.Format.RaiseAsync(run.Format, session.Cancel);
             await (original is null ? default : store.EnterAsync(begun ?? run.Origin.Timeline, session.Cancel));

@@ -19,7 +19,7 @@ internal sealed class RestoreScope
         "--until", "TIME", "Restore the ledgers as they were at this time: RFC 3339 with an offset.",
         text => Timestamp.TryParse(text, out var time) && text is [.., 'Z' or 'z'] or [.., '+' or '-', _, _, ':', _, _]
             ? time
-            : throw new FormatException("A time is like 2026-03-01T10:42:00+01:00, with its offset or Z."));
+            : throw new FormatException("Use a time with an offset or Z, such as 2026-03-01T10:42:00+01:00."));
 
     private readonly Option<LedgerName[]> _ledgers = Parsed.Options(
         "--ledger", "NAME", "Restore only this ledger, into a copy. Repeatable.", LedgerName.Parse);
@@ -69,7 +69,9 @@ internal sealed class RestoreScope
         }
 
         var ends = audit.GoBackTo(time, isReplacement);
-        session.Output.Note("Warning: at the first start, overdue pending transactions expire, scheduled ones post, and webhooks repeat.");
+        session.Output.Note(
+            "Warning: "
+            + "at the first start, overdue pending transactions expire, overdue scheduled ones are posted, and webhooks resend events.");
         return (audit, ends);
     }
 }

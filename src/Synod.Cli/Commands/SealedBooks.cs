@@ -20,7 +20,7 @@ internal sealed class SealedBooks(CommandSession session, LedgerName ledger)
             {
                 session.Output.Note(
                     $"Warning: scheduled transactions still post in the sealed ledger '{ledger}'. Open: {Texts.Number(due.Count)}, "
-                    + $"the last due at {due.Max()}. An export lacks those that post after it, and a purge drops those that are open.");
+                    + $"the last due at {due.Max()}. An export lacks those that post later, and a purge drops those that are still open.");
             }
         }
         catch (SynodProblemException e) when (e.Status is 403 or 410)
@@ -34,7 +34,9 @@ internal sealed class SealedBooks(CommandSession session, LedgerName ledger)
     {
         if (await FindLastChangeAsync(await HeadsAsync(), header => header.Timestamp >= sealedAt) is { } time)
         {
-            session.Output.Note($"Warning: the books of '{ledger}' have changed since the seal, last at {time}. Older exports lack that.");
+            session.Output.Note(
+                $"Warning: the books of '{ledger}' have changed since the ledger was sealed, most recently at {time}. "
+                + "Earlier exports lack these changes.");
         }
     }
 
@@ -69,12 +71,12 @@ internal sealed class SealedBooks(CommandSession session, LedgerName ledger)
         var heads = await HeadsAsync();
         if (exported.Length != heads.Count || !await heads.ToAsyncEnumerable().AllAsync(ContinuesAsync, session.Cancel))
         {
-            throw Refusal($"'{path}' is no export of this service's ledger '{ledger}'", "Export again.");
+            throw Refusal($"'{path}' is not an export of this service's ledger '{ledger}'", "Export again.");
         }
 
         if (await FindLastChangeAsync(heads, header => header.Height > exported[header.Shard.Number].Blocks) is { } last)
         {
-            throw Refusal($"The books of '{ledger}' have changed since the export '{path}', last at {last}", "Export again.");
+            throw Refusal($"The books of '{ledger}' have changed since the export '{path}', most recently at {last}", "Export again.");
         }
 
         async ValueTask<bool> ContinuesAsync(HeadDetails head, CancellationToken cancel) => exported[head.Shard] is var report

@@ -51,12 +51,12 @@ internal static class ServeCommand
         {
             if (server.MemberPort is not null)
             {
-                throw CliException.Usage("--member-port does not go with --machines: a member of a consortium is a single server.");
+                throw CliException.Usage("--member-port cannot be combined with --machines: a consortium member is a single server.");
             }
 
             if (server.IsFollower || server.Trust is not null)
             {
-                throw CliException.Usage("--follow and --trust do not go with --machines: a follower is a single server.");
+                throw CliException.Usage("--follow and --trust cannot be combined with --machines: a read replica is a single server.");
             }
 
             var silo = ServerCommand.ReadService(parsed, SiloOptionsOf(server));
@@ -76,13 +76,13 @@ internal static class ServeCommand
     {
         if (options.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } given)
         {
-            throw CliException.Usage($"{given.Name} is for --machines.");
+            throw CliException.Usage($"{given.Name} needs --machines.");
         }
     }
 
     private static string KeyIn(string data) => Path.Combine(data, SigningKeyFile.Name) is var key && File.Exists(key)
         ? key
-        : throw CliException.Usage("--machines needs --key FILE, the signing key; the first machine makes it.");
+        : throw CliException.Usage("--machines needs --key FILE, the signing key. The first node creates it.");
 
     private static SiloOptions SiloOptionsOf(ServerOptions server) => new(
         server.Stores, server.Key ?? KeyIn(server.Data ?? "./data"), server.Urls)

@@ -9,7 +9,7 @@ namespace Synod.Cli;
 /// </summary>
 internal sealed class SetbackOptions
 {
-    private const string SayWhich = "Say either --after-loss or --nothing-lost.";
+    private const string SayWhich = "Give either --after-loss or --nothing-lost.";
 
     private readonly Option<bool> _afterLoss = new("--after-loss")
     {
@@ -37,9 +37,9 @@ internal sealed class SetbackOptions
         if (begun is not null)
         {
             session.Output.Note(
-                "The first start begins a timeline. Its signed note ends the original as soon as that finds it at a follower's address, "
-                + "so a drill restores without --replace. Hand out the new synod signing-key history: without it, verifiers accept the "
-                + "lost receipts, and those of older versions refuse the new ones.");
+                "The first start begins a new timeline. The original service shuts down if it finds this timeline at the address of one of "
+                + "its read replicas, so omit --replace for a restore drill. Give verifiers the new output of 'synod signing-key history'. "
+                + "Without it, they accept receipts of lost entries, and older versions reject new receipts.");
         }
     }
 
@@ -63,7 +63,8 @@ internal sealed class SetbackOptions
         {
             session.Output.Note(isRequired
                 ? throw CliException.Usage(SayWhich)
-                : $"Warning: {SayWhich} This goes on as if nothing was lost: if blocks were, one origin gets two histories.");
+                : $"Warning: {SayWhich} Continuing as with --nothing-lost. "
+                    + "If blocks were lost, this origin will have two conflicting histories.");
         }
 
         return isLoss == true ? NewTimeline() : null;
@@ -78,7 +79,7 @@ internal sealed class SetbackOptions
             var advice = string.Join(' ', dangers.Select(one => one.Advice).Distinct());
             session.Output.Note(session.Get(_force)
                 ? "Warning: " + text
-                : throw new CliException(ExitCode.Refused, $"{text} {advice} --force goes on all the same."));
+                : throw new CliException(ExitCode.Refused, $"{text} {advice} To continue anyway, add --force."));
         }
     }
 
@@ -90,7 +91,7 @@ internal sealed class SetbackOptions
             return null;
         }
 
-        host.Error.Write("May the original have had later blocks? Yes is --after-loss, no is --nothing-lost. [Y/n] ");
+        host.Error.Write("Could the original service have had later blocks? Yes means --after-loss, no means --nothing-lost. [Y/n] ");
         return host.In.ReadLine()?.Trim().ToLowerInvariant() switch
         {
             "" or "y" or "yes" => true,

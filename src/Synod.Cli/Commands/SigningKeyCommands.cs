@@ -59,7 +59,7 @@ internal sealed class SigningKeyCommands
             }
             else if (_tables.IsGiven(session))
             {
-                throw CliException.Usage("--store is for --lost: the chains say which key it was.");
+                throw CliException.Usage("--store is used only with --lost, to find the lost key in the chains.");
             }
             else
             {
@@ -75,7 +75,8 @@ internal sealed class SigningKeyCommands
     {
         var vault = Parsed.Option(
             "--vault", "URL", "Use a key that stays in Azure Key Vault: https://VAULT.vault.azure.net/keys/NAME.",
-            text => Uri.TryCreate(text, UriKind.Absolute, out var uri) ? uri : throw new FormatException("It is the URL of a key."));
+            text => Uri.TryCreate(text, UriKind.Absolute, out var uri) ? uri : throw new FormatException(
+                "Use a key's URL, such as https://VAULT.vault.azure.net/keys/NAME."));
         var command = new Command("add", "Add an inactive signing key, so that every silo can have it before any silo uses it.") { vault };
         return Editing(command, options, async (session, editor) =>
         {
@@ -87,7 +88,8 @@ internal sealed class SigningKeyCommands
 
             if (session.Get(_key) is null)
             {
-                throw CliException.Usage("--vault is for servers and silos on Azure tables: give the file of their key (--key).");
+                throw CliException.Usage(
+                    "--vault works only for servers and silos on Azure tables. Give their signing key file with --key.");
             }
 
             var (place, publicKey) = await KeyVaultKeys.ReadAsync(key, session.Cancel);
@@ -131,7 +133,8 @@ internal sealed class SigningKeyCommands
         await session.Client.ReadLedgerAsync(ledger, session.Cancel);
         var keys = await session.Client.ReadKeysAsync(ledger, session.Cancel);
         return keys.FirstOrDefault(key => HasId(key.ToString(), id)) is { } used
-            ? throw new CliException(ExitCode.Refused, $"{used.Name} is still signed with it.")
+            ? throw new CliException(ExitCode.Refused,
+                $"This key still signs {used.Name}, so it cannot be deleted. Rotate it first with 'synod signing-key change'.")
             : keys.Select(key => key.ToString());
     }
 
@@ -204,7 +207,7 @@ internal sealed class SigningKeyCommands
         {
             if (session.Get(_data) is null == session.Get(_key) is null)
             {
-                throw CliException.Usage("Give a directory (--data) or the file of a key (--key).");
+                throw CliException.Usage("Give either --data with the data directory, or --key with the signing key file.");
             }
 
             var file = session.Get(_key) ?? DataDirectory.KeyOf(session.Get(_data)!);
@@ -218,14 +221,14 @@ internal sealed class SigningKeyCommands
     private static void Print(CommandSession session, IReadOnlyList<ListedSigningKey> keys) =>
         session.Output.Result(keys, CliJson.Default.IReadOnlyListListedSigningKey, console => console.WriteTable(
             ["key", "use"],
-            keys.Select(key => new[] { key.Id, key.Signs ? "signs" : key.CanSign ? "known" : "known, public half only" })));
+            keys.Select(key => new[] { key.Id, key.Signs ? "signs" : key.CanSign ? "known" : "known, public key only" })));
 
     private async Task<IReadOnlyList<ReadOnlyMemory<byte>>> ReadKeysAsync(CommandSession session)
     {
         if (_tables.IsGiven(session) == session.Get(_data) is not null)
         {
             throw CliException.Usage(
-                "With --lost, give the directory (--data), or the tables (--store) and the file of the new key (--key).");
+                "--lost needs either --data, or --store and --key with the file for the new key.");
         }
 
         if (session.Get(_data) is not { } path)

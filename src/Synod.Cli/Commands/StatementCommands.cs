@@ -34,7 +34,7 @@ internal static class StatementCommands
         {
             if (!session.Has(dates.Period) && !session.Has(dates.From) && !session.Has(dates.Before))
             {
-                throw CliException.Usage("A statement is of a period: name it, such as --period 2026-11.");
+                throw CliException.Usage("A statement needs a period, such as --period 2026-11.");
             }
 
             var (client, account, period) = (session.Client, session.Get(id), await dates.ReadAsync(session));
@@ -67,7 +67,7 @@ internal static class StatementCommands
             var (client, account, earlier) = (session.ClientForProofs(witnessed), session.Get(id), session.Get(after));
             if (new[] { earlier is not null, session.Has(index), session.Get(isBalanceOnly) }.Count(isNamed => isNamed) > 1)
             {
-                throw CliException.Usage("Name only one of --after, --from and --balance-only.");
+                throw CliException.Usage("Give only one of --after, --from and --balance-only.");
             }
 
             var from = earlier is null ? session.Get(index) : EndOf(earlier);
@@ -128,7 +128,7 @@ internal static class StatementCommands
         }
         catch (FormatException exception)
         {
-            throw CliException.Usage($"{path} is no statement: {exception.Message}", exception);
+            throw CliException.Usage($"{path} is not a balance proof from 'synod statement get': {exception.Message}", exception);
         }
     }
 

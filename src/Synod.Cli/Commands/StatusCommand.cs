@@ -26,9 +26,9 @@ internal static class StatusCommand
     internal static void Print(IAnsiConsole console, ServiceDetails status)
     {
         console.WriteFields([
-            ("service", status.Status + (status.Following == false ? ", but it follows no source" : "")),
+            ("service", status.Status + (status.Following == false ? ", but it is not following any source" : "")),
             ("copies", status.Copies?.Verdict),
-            ("backup", status.LastBackup?.ToString() ?? "none is noted"),
+            ("backup", status.LastBackup?.ToString() ?? "none recorded"),
             ("format", status.Format is { } format ? Texts.Number(format) : null),
             ("ledgers", status.Sleep is { } sleep ? TextOf(sleep) : null),
             .. (status.Followers ?? []).Select(follower => ("follower", (string?)TextOf(follower))),
@@ -92,7 +92,7 @@ internal static class StatusCommand
 
     private static string TextOf(SleepDetails sleep) =>
         $"{Texts.Number(sleep.Awake)} awake, {Texts.Number(sleep.Asleep)} asleep, {Texts.Number(sleep.Overdue)} overdue"
-        + (sleep.SweptKey is null ? "; a sweep is waking each once" : "");
+        + (sleep.SweptKey is null ? "; a sweep is waking each ledger once" : "");
 
     private static string TextOf(NotedFollower follower) => follower.Address
         + (!follower.Answers ? " does not answer" : follower.NewestBlock is { } newest ? $", newest block {newest}" : "");

@@ -23,14 +23,14 @@ internal static class TransactionCommands
         CommandSession session, AccountAssets assets, TransactionDetails transaction, bool isNew = true)
     {
         var moved = session.Output.IsJson ? null : await assets.TryOfAsync(transaction.Transfers);
-        var calendar = await session.ShownCalendarAsync();
+        var (calendar, posted) = (await session.ShownCalendarAsync(), transaction.Resolution?.Transfers ?? []);
         session.Output.Result(transaction, SynodJson.Default.TransactionDetails, console => console.WriteFields(
         [
-            ("transaction", transaction.Id + (isNew ? "" : " (it was there already)")),
+            ("transaction", transaction.Id + (isNew ? "" : " (already exists)")),
             ("status", StatusOf(transaction, calendar)),
-            .. transaction.Transfers.Select((t, i) => ("transfer", (string?)Texts.Of(t, moved?[i]))),
-            .. (transaction.Balances ?? []).Select(b => ("balance", (string?)$"{b.Account} {Texts.Money(b.Balance, b.Asset)}")),
-            .. (transaction.Resolution?.Transfers ?? []).Select((t, i) => ("posted", (string?)Texts.Of(t, moved?[i]))),
+            .. posted.Select((t, i) => ("posted", (string?)Texts.Of(t, moved?[i]))),
+            .. transaction.Transfers.Select((t, i) => ("transfer", (string?)Texts.Of(t, moved?[i]) + (posted is [] ? "" : " reserved"))),
+            .. (transaction.Balances ?? []).SelectMany(FieldsOf),
             .. (transaction.GrantChanges ?? []).Select(change => ("grant", (string?)Texts.Of(change, moved?[change.Transfer], calendar))),
             .. (transaction.Resolution?.GrantChanges ?? []).Select(
                 change => ("grant, posted", (string?)Texts.Of(change, moved?[change.Transfer], calendar))),
@@ -49,10 +49,16 @@ internal static class TransactionCommands
             ("reversed by", transaction.ReversedBy?.Value),
             .. transaction.Reversals.Where(reversal => reversal != transaction.ReversedBy)
                 .Select(reversal => ("refunded by", (string?)reversal.Value)),
-            ("overdrafts", transaction.PastOverdraft ? "not asked" : null),
+            ("overdrafts", transaction.PastOverdraft ? "limits ignored" : null),
             ("entry", $"shard {transaction.Shard}, block {transaction.Height}, index {transaction.Index}"),
         ]));
     }
+
+    private static (string, string?)[] FieldsOf(AccountBalance one) =>
+    [
+        ("balance", $"{one.Account} {Texts.Money(one.Balance, one.Asset)}"),
+        ("available", one.Available == one.Balance ? null : $"{one.Account} {Texts.Money(one.Available, one.Asset)}"),
+    ];
 
     private static Command BuildShow(CommonOptions options)
     {
@@ -81,16 +87,13 @@ internal static class TransactionCommands
     private static Command BuildPost(CommonOptions options)
     {
         var id = IdArgument();
-        var amounts = AmountsOption.Create(
-            "--amounts",
-            "Post in part: one amount per transfer, such as 2500 (minor units) or 25.00. Default: the full amounts.",
-            Transfer.MaxPerTransaction);
+        var amounts = PartOption("Post in part: one amount per transfer, such as 2500 (minor units) or 25.00. Default: the full amounts.");
         var effective = TypedDate.EffectiveOption();
         var part = Parsed.Option<TransactionId?>(
             "--id", "ID", "Post as a separate transaction with this id. The rest stays pending.", text => TransactionId.Parse(text));
         var total = AmountsOption.Create(
             "--total", "For a pending transaction with a total: post this sum, taken from its transfers in order.", 1);
-        var command = new Command("post", "Post a pending transaction, in full or in part.")
+        var command = new Command("post", "Post (capture) a pending transaction, in full or in part.")
         {
             id, options.Ledger, part, amounts, total, effective,
         };
@@ -101,7 +104,7 @@ internal static class TransactionCommands
                 var (reservation, date) = (session.Get(id), await TypedDate.InAsync(session, session.Get(effective)));
                 var posted = await PartAsync(session, assets, reservation, session.Get(amounts));
                 Amount? sum = session.Get(total) is not [var typed] ? null
-                    : posted is not null ? throw CliException.Usage("Name only one of --amounts and --total.")
+                    : posted is not null ? throw CliException.Usage("Give either --amounts or --total, not both.")
                     : typed.Minor
                         ?? typed.Of(await assets.OfAsync((await TransfersOfAsync(session, reservation))[0].Debit, session.Cancel));
                 var written = session.Get(part) is { } made
@@ -110,7 +113,15 @@ internal static class TransactionCommands
                     : await session.Client.PostAsync(
                         session.Ledger, new PostPending(reservation, posted) { EffectiveAt = date, Total = sum }, session.Cancel);
                 await ShowAsync(session, assets, written.Value, written.IsNew);
+                await assets.WarnIfMinorAsync([.. session.Get(amounts) ?? [], .. session.Get(total) ?? []], written.Value.Transfers);
             });
+    }
+
+    private static Option<TypedAmount[]> PartOption(string description)
+    {
+        var amounts = AmountsOption.Create("--amounts", description, Transfer.MaxPerTransaction);
+        amounts.Aliases.Add("--amount");
+        return amounts;
     }
 
     /// <summary>The amount to post or refund of each transfer, in minor units; null for the full amounts.</summary>
@@ -131,7 +142,8 @@ internal static class TransactionCommands
         if (transfers.Count != typed.Length)
         {
             var plural = transfers.Count == 1 ? "" : "s";
-            throw CliException.Usage($"'{id}' has {transfers.Count} transfer{plural}, and --amounts has {typed.Length}.");
+            throw CliException.Usage(
+                $"'{id}' has {transfers.Count} transfer{plural}, but --amounts has {typed.Length}. Give one amount per transfer.");
         }
 
         var part = new List<Amount>();
@@ -165,11 +177,10 @@ internal static class TransactionCommands
             "--reference", "TEXT", "Your own reference. It is stored permanently in plain text.", Reference.Parse);
         var effective = TypedDate.EffectiveOption();
         var metadata = MetadataOption.Create();
-        var amounts = AmountsOption.Create(
-            "--amounts", "Refund in part: one amount per transfer, which may be 0. Default: all that remains.", Transfer.MaxPerTransaction);
+        var amounts = PartOption("Refund in part: one amount per transfer, which may be 0. Default: all that remains.");
         var pastOverdraft = PastOverdraftOption();
         var pending = TransferCommand.PendingOption();
-        var command = new Command("reverse", "Reverse a posted transaction, in full or in part, with a new transaction.")
+        var command = new Command("reverse", "Reverse (refund) a posted transaction, in full or in part, with a new transaction.")
         {
             reverses, options.Ledger, id, amounts, pending, pastOverdraft, effective, reference, metadata,
         };
@@ -192,6 +203,7 @@ internal static class TransactionCommands
             };
             var written = await session.Client.ReverseAsync(session.Ledger, reversal, session.Cancel);
             await ShowAsync(session, assets, written.Value, written.IsNew);
+            await assets.WarnIfMinorAsync(session.Get(amounts) ?? [], written.Value.Transfers);
         });
     }
 
@@ -209,7 +221,7 @@ internal static class TransactionCommands
     {
         var status = Texts.Of(transaction.Status);
         return transaction.Resolution is { } resolution
-            ? $"{status}: the reservation ended {calendar.Show(resolution.Timestamp)}, block {resolution.Height}"
+            ? $"{status}: the pending transaction ended {calendar.Show(resolution.Timestamp)}, block {resolution.Height}"
             : status;
     }
 }

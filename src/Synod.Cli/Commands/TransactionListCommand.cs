@@ -19,19 +19,20 @@ internal static class TransactionListCommand
         var account = Parsed.Option<AccountId?>("--account", "ID", "Only transactions of this account.", text => AccountId.Parse(text));
         var author = Parsed.Option("--author", "NAME|ID", "Only transactions that this key or author submitted.", text => text);
         var status = Parsed.OneOf<TransactionStatus?>(
-            "--status", "Only transactions with this status.", "A status is",
+            "--status", "Only transactions with this status.",
             [
                 ("posted", TransactionStatus.Posted), ("pending", TransactionStatus.Pending), ("voided", TransactionStatus.Voided),
                 ("expired", TransactionStatus.Expired),
             ]);
         var reversed = new Option<bool>("--reversed") { Description = "Only transactions with reversals; if false, only those without." };
-        var asset = Parsed.Option<Asset?>("--asset", "CODE/SCALE", "Only transactions that move this asset.", text => Asset.Parse(text));
+        var asset = Parsed.Option<Asset?>(
+            "--asset", "CODE/SCALE", "Only transactions that move this asset.", text => TypedAsset.Parse(text));
         var least = AmountOption("--min-amount", "Only transactions that move at least this amount: 2500, or 25.00 with --asset.");
         var most = AmountOption("--max-amount", "Only transactions that move at most this amount.");
         var sum = AmountOption("--sum", "With --asset: only transactions with this total, over all their transfers.");
         var dates = new PeriodOptions();
         var order = Parsed.OneOf<StatementOrder?>(
-            "--order", "Sort newest first, by recording time or by effective date. Date filters imply effective.", "An order is",
+            "--order", "Sort newest first, by recording time or by effective date. Date filters imply effective.",
             [("desc", StatementOrder.NewestFirst), ("effective", StatementOrder.NewestDateFirst)]);
         var lines = new ListOptions("transactions");
         var command = new Command("list", "List transactions, newest first.")
@@ -45,7 +46,7 @@ internal static class TransactionListCommand
             var hasDates = (begin ?? end) is not null;
             if (session.Get(order) == StatementOrder.NewestFirst && hasDates)
             {
-                throw CliException.Usage("With effective dates the order is effective.");
+                throw CliException.Usage("Date filters sort by effective date, so they cannot be combined with --order desc.");
             }
 
             var query = new TransactionQuery
@@ -61,9 +62,9 @@ internal static class TransactionListCommand
                 Status = session.Get(status),
                 Reversed = session.Has(reversed) ? session.Get(reversed) : null,
                 Asset = counts,
-                MinAmount = MinorOf(session.Get(least), counts),
-                MaxAmount = MinorOf(session.Get(most), counts),
-                Sum = MinorOf(session.Get(sum), counts),
+                MinAmount = MinorOf(session, session.Get(least), counts),
+                MaxAmount = MinorOf(session, session.Get(most), counts),
+                Sum = MinorOf(session, session.Get(sum), counts),
                 EffectiveFrom = begin,
                 EffectiveBefore = end,
                 IsByDate = hasDates || session.Get(order) == StatementOrder.NewestDateFirst,
@@ -97,14 +98,14 @@ internal static class TransactionListCommand
     }
 
     private static TransactionId IdOf(string text) =>
-        TransactionId.TryParse(text, out var id) ? id : throw CliException.Usage($"'{text}' is no id of a transaction.");
+        TransactionId.TryParse(text, out var id) ? id : throw CliException.Usage($"'{text}' is not a valid transaction id.");
 
     private static Option<TypedAmount?> AmountOption(string name, string description) =>
         Parsed.Option<TypedAmount?>(name, "AMOUNT", description, TypedAmount.Parse);
 
-    private static Amount? MinorOf(TypedAmount? typed, Asset? asset) =>
+    private static Amount? MinorOf(CommandSession session, TypedAmount? typed, Asset? asset) =>
         typed is null ? null
+        : asset is { } counts ? typed.Of(counts, session.Output)
         : typed.Minor is { } minor ? minor
-        : asset is { } counts ? typed.Of(counts)
-        : throw CliException.Usage($"How much '{typed}' is depends on what is counted: name it with --asset.");
+        : throw CliException.Usage($"'{typed}' is in major units, so it needs --asset, such as --asset EUR/2.");
 }

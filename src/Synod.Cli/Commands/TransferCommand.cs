@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 
 namespace Synod.Cli;
 
@@ -58,33 +57,29 @@ internal static class TransferCommand
             transaction = await terms.AddToAsync(transaction, session, assets);
             if (session.Get(preview))
             {
-                return BatchCommand.Show(session, await session.Client.SubmitBatchAsync(
+                var code = BatchCommand.Show(session, await session.Client.SubmitBatchAsync(
                     session.Ledger, [transaction], atomic: false, preview: true, session.Cancel));
+                await assets.WarnIfMinorAsync(amount.TypedIn(session), transaction.Transfers);
+                return code;
             }
 
             var written = await session.Client.SubmitAsync(session.Ledger, transaction, session.Cancel);
             await TransactionCommands.ShowAsync(session, assets, written.Value, written.IsNew);
+            await assets.WarnIfMinorAsync(amount.TypedIn(session), transaction.Transfers);
             return ExitCode.Ok;
         });
     }
 
-    /// <summary><c>--pending SECONDS|never</c></summary>
+    /// <summary><c>--pending DURATION|never</c></summary>
     public static Option<PendingTerms?> PendingOption() => Parsed.Option(
-        "--pending", "SECONDS|never",
-        "Create a pending transaction that expires after this many seconds, or never.", ParsePending);
+        "--pending", "DURATION|never",
+        "Create a pending transaction that expires after this long, such as 600 (seconds), 10m or 7d.", ParsePending);
 
-    private static PendingTerms? ParsePending(string text)
-    {
-        if (text == "never")
-        {
-            return new PendingTerms(null);
-        }
-
-        return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
-            && seconds is >= 1 and <= PendingTerms.MaxTimeoutSeconds
-            ? new PendingTerms(seconds)
-            : throw new FormatException($"A time-out is 1 to {PendingTerms.MaxTimeoutSeconds} seconds, or 'never'.");
-    }
+    private static PendingTerms? ParsePending(string text) =>
+        text == "never" ? new PendingTerms(null)
+        : Parsed.Seconds(text) is >= 1 and <= PendingTerms.MaxTimeoutSeconds and var seconds ? new PendingTerms(seconds)
+        : throw new FormatException(
+            $"Use seconds, a duration such as 10m, 12h or 7d (at most {PendingTerms.MaxTimeoutSeconds / 86_400}d), or 'never'.");
 }
 
 /// <summary>
@@ -97,7 +92,7 @@ internal sealed class TransferAmount
 
     private readonly Option<(ulong Share, ulong Parts)?> _share = Parsed.Option<(ulong Share, ulong Parts)?>(
         "--share", "N|N/M", "Instead of --amount: transfer this multiple of an account's free balance, rounded down. Default: 1.",
-        text => Formula.TryParseShare(text, out var share) ? share : throw new FormatException("A share is written 4 or 1/3."));
+        text => Formula.TryParseShare(text, out var share) ? share : throw new FormatException("Use a share such as 4 or 1/3."));
 
     private readonly Option<AccountId?> _of = Parsed.Option<AccountId?>(
         "--of", "ACCOUNT", "The account whose balance --share applies to. Default: the debited account.", text => AccountId.Parse(text));
@@ -107,6 +102,9 @@ internal sealed class TransferAmount
 
     /// <summary>Its options.</summary>
     public IEnumerable<Option> Options => [_amount, _share, _of, _atMost];
+
+    /// <summary>The amount or its maximum, as it was typed.</summary>
+    public TypedAmount[] TypedIn(CommandSession session) => [.. session.Get(_amount) ?? [], .. session.Get(_atMost) ?? []];
 
     /// <summary>Reads the amount. A computed amount is 0, and has a formula.</summary>
     /// <param name="session">The session.</param>
@@ -119,12 +117,12 @@ internal sealed class TransferAmount
         var isComputed = most is not null || session.Get(_share) is not null || session.Get(_of) is not null;
         if (isComputed == amount is not null)
         {
-            throw CliException.Usage("A transfer has either --amount, or one of --share, --of and --at-most.");
+            throw CliException.Usage("Give either --amount, or a computed amount with --share, --of or --at-most.");
         }
 
         if (amount?.IsZero == true)
         {
-            throw CliException.Usage($"'{amount}' is nothing, and a transfer moves something.");
+            throw CliException.Usage($"--amount is '{amount}', but it must be greater than zero.");
         }
 
         if (amount is not null)

@@ -26,7 +26,7 @@ internal static class VerifyBackupCommand
             audit.RequireValid();
             if (audit.Session.UnusedKeys.FirstOrDefault() is { } unused)
             {
-                throw new CliException(ExitCode.VerificationFailed, $"No shard of the backup is that of the key {unused.Name}.");
+                throw new CliException(ExitCode.VerificationFailed, $"The key {unused.Name} in --key belongs to no shard of the backup.");
             }
 
             var hasSigningKey = CheckSigningKey(audit.Run, session.Get(withKey));

@@ -77,7 +77,7 @@ internal static class WebhookCommands
         {
             if (result.GetResult(url) is null && !result.GetValue(secret))
             {
-                result.AddError("Say what to change: --url, --new-secret, or both.");
+                result.AddError("Give --url, --new-secret, or both.");
             }
         });
         return options.Online(command).Does(options, async session =>
@@ -156,7 +156,7 @@ internal static class WebhookCommands
         {
             if (result.Tokens is [var token] && (token.Value.Split('.') is not { Length: 2 } numbers || !numbers.All(IsNumber)))
             {
-                result.AddError($"'{token.Value}' is no id of an event, such as 0.12.");
+                result.AddError($"'{token.Value}' is not an event id, such as 0.12.");
             }
         });
         return id;

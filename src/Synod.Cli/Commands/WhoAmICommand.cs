@@ -12,7 +12,7 @@ internal static class WhoAmICommand
                 // First, so that a caller without a token learns where to get one.
                 if (await session.Client.ReadProviderAsync(session.Cancel) is { } provider)
                 {
-                    session.Output.Note($"The service takes tokens of {provider.Issuer} for the audience '{provider.Audience}'.");
+                    session.Output.Note($"The service accepts tokens from {provider.Issuer} for the audience '{provider.Audience}'.");
                 }
 
                 var caller = await session.Client.ReadCallerAsync(session.Cancel);

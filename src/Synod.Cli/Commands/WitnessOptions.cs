@@ -28,7 +28,7 @@ internal static class WitnessOptions
         }
         catch (FormatException exception)
         {
-            throw CliException.Usage($"{path} is no policy of witnesses: {exception.Message}", exception);
+            throw CliException.Usage($"{path} is not a valid witness policy: {exception.Message}", exception);
         }
     }
 }

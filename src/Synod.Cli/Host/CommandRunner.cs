@@ -76,7 +76,8 @@ internal static class CommandRunner
         }
         catch (OutOfMemoryException)
         {
-            return output.Fail(ExitCode.Unavailable, "This machine, or synod's memory limit, is too small for this.");
+            return output.Fail(ExitCode.Unavailable,
+                "synod ran out of memory. Raise its memory limit, or use a computer with more memory.");
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -85,16 +86,24 @@ internal static class CommandRunner
         catch (Exception exception)
         {
             // The last line of defence: a defect must not look like an answer about the ledger.
-            return output.Fail(ExitCode.Defect, "This is a defect of synod; please report it.\n" + exception);
+            return output.Fail(ExitCode.Defect, "synod hit a bug. Please report it with this text.\n" + exception);
         }
     }
 
-    // Times in a refusal are shown in the ledger's time zone.
+    // A refusal is shown in the CLI's terms: with the variable for the key, and with times in the ledger's time zone.
     private static async Task<ExitCode> RunAsync(CommandSession session, Func<CommandSession, Task<ExitCode>> action)
     {
         try
         {
             return await action(session);
+        }
+        catch (SynodProblemException exception) when (exception.Status == 401)
+        {
+            var message = session.ApiKey is null
+                ? $"This service requires an API key. Set {CommonOptions.ApiKeyVariable} to the key's secret."
+                : $"The service rejected the API key. Set {CommonOptions.ApiKeyVariable} to the secret of a valid key, not to its name.\n"
+                    + exception.Message;
+            return session.Output.Fail(ExitCode.Refused, message, exception.Problem);
         }
         catch (SynodProblemException exception) when (LedgerTimes.HasTime(exception.Message))
         {
@@ -139,6 +148,8 @@ internal sealed class CommandSession(CommonOptions options, ParseResult parsed, 
     /// <summary>The ledger that was named on the command line itself; null if none was.</summary>
     public LedgerName? NamedLedger => OrNull(options.NamedLedger);
 
+    public string? ApiKey => Get(options.ApiKey) is { Length: > 0 } key ? key : null;
+
     public SynodClient Client => _client ??= ClientOf(Get(options.Server));
 
     public T Get<T>(Option<T> option) => option is TextOption<T> text && parsed.GetResult(option) is null
@@ -157,12 +168,14 @@ internal sealed class CommandSession(CommonOptions options, ParseResult parsed, 
     /// <summary>A client of the service at its addresses; one service for each run of a command.</summary>
     public SynodClient ClientOf(IReadOnlyList<Uri> addresses, bool isWitnessed = false, WitnessPolicy? policy = null)
     {
+        var transport = new ConnectionNotice(addresses, Output) { InnerHandler = Host.Transport() };
+
         // The client has its own time-outs. HttpClient's would silently cut a long answer off.
-        _http = new HttpClient(Host.Transport()) { Timeout = System.Threading.Timeout.InfiniteTimeSpan };
+        _http = new HttpClient(transport) { Timeout = System.Threading.Timeout.InfiniteTimeSpan };
         return new SynodClient(_http, new SynodClientOptions
         {
             Addresses = addresses,
-            ApiKey = Get(options.ApiKey) is { Length: > 0 } key ? key : null,
+            ApiKey = ApiKey,
             Clock = Host.Clock,
             Retry = Host.Retry with { TotalTime = Get(options.Timeout) },
             Witnessed = isWitnessed,

@@ -73,12 +73,12 @@ internal sealed class CommonOptions
     private static Uri ParseServer(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https"
             ? uri
-            : throw new FormatException("A server is a URL such as " + DefaultServer + ".");
+            : throw new FormatException("Use a URL such as " + DefaultServer + ".");
 
     private static TimeSpan ParseTimeout(string text) =>
-        int.TryParse(text, System.Globalization.NumberStyles.None, null, out var seconds) && seconds is > 0 and <= 86_400
+        Parsed.Seconds(text) is > 0 and <= 86_400 and var seconds
             ? TimeSpan.FromSeconds(seconds)
-            : throw new FormatException("A time-out is 1 to 86400 seconds.");
+            : throw new FormatException("Use 1 to 86400 seconds, or a duration such as 5m.");
 }
 
 /// <summary><c>[PREFIX]</c>: the beginning of account ids.</summary>
@@ -111,7 +111,7 @@ internal static class MetadataOption
         "--revision", "N", "Apply the change only if this is still the current revision, as printed by 'show'.",
         text => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
-            : throw new FormatException("A revision is a whole number from 0 on."));
+            : throw new FormatException("Use a whole number, 0 or greater."));
 
     public static Option<Metadata?> Create(string description = "Your own metadata, as KEY=VALUE pairs.") => new("--metadata")
     {
@@ -127,7 +127,7 @@ internal static class MetadataOption
                 var split = token.Value.IndexOf('=', StringComparison.Ordinal);
                 if (split <= 0)
                 {
-                    result.AddError($"'{token.Value}': metadata is written KEY=VALUE.");
+                    result.AddError($"'{token.Value}': Write metadata as KEY=VALUE.");
                     return null;
                 }
 
@@ -197,7 +197,7 @@ internal sealed class TablesOption
     public bool IsGiven(CommandSession session)
     {
         var isGiven = session.Get(Stores) is { Length: > 0 };
-        return isGiven || session.Get(ServiceId) is null ? isGiven : throw CliException.Usage("--service-id is for --store.");
+        return isGiven || session.Get(ServiceId) is null ? isGiven : throw CliException.Usage("--service-id needs --store.");
     }
 
     /// <summary>Opens the store to read it.</summary>

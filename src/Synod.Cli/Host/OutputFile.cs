@@ -37,7 +37,7 @@ internal sealed class OutputFile : IDisposable
         var status = FileStatus.Of(path);
         if (status is { IsPlain: true } && reads.FirstOrDefault(read => FileStatus.Of(read)?.Id == status.Id) is { } lost)
         {
-            throw CliException.Usage($"'{path}' would replace a file that this command reads, '{lost}'.");
+            throw CliException.Usage($"Writing '{path}' would overwrite '{lost}', which this command reads. Choose another output file.");
         }
 
         try

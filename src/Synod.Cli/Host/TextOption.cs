@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Numerics;
 using Synod.Hosting;
+using Synod.Server.Shared;
 
 namespace Synod.Cli;
 
@@ -39,7 +40,8 @@ internal sealed class TextOption<T> : Option<T>
         }
         catch (FormatException exception)
         {
-            throw CliException.Usage($"{Name}: {Parsed.Quote(text)} in the environment: {exception.Message}", exception);
+            throw CliException.Usage(
+                $"The default of {Name} in the environment is invalid. {Parsed.Describe(text, exception)}", exception);
         }
     }
 }
@@ -61,18 +63,16 @@ internal static class Parsed
     /// <summary>An option that takes one of some words.</summary>
     /// <param name="name">Its name, with the dashes.</param>
     /// <param name="description">The help text.</param>
-    /// <param name="subject">The beginning of the sentence that lists the words, such as <c>An order is</c>.</param>
     /// <param name="words">The words, and what they stand for.</param>
     /// <param name="fallback">The word if the option is not given; null for none.</param>
-    public static Option<T> OneOf<T>(
-        string name, string description, string subject, (string Word, T Value)[] words, string? fallback = null)
+    public static Option<T> OneOf<T>(string name, string description, (string Word, T Value)[] words, string? fallback = null)
     {
         var known = words.Select(word => word.Word).ToArray();
         return Option(name, string.Join('|', known), description, Read, () => fallback);
 
         T Read(string text) => Array.IndexOf(known, text) is >= 0 and var i
             ? words[i].Value
-            : throw new FormatException($"{subject} {string.Join(", ", known[..^1])} or {known[^1]}.");
+            : throw new FormatException($"Use {Texts.Alternatives(known)}.");
     }
 
     /// <summary>An option that may be repeated.</summary>
@@ -104,16 +104,22 @@ internal static class Parsed
         $"{description} Default: {fallback}.",
         text => int.TryParse(text, NumberStyles.None, null, out var n) && n >= 1 && n <= max
             ? n
-            : throw new FormatException($"{name} is 1 to {max}."),
+            : throw new FormatException($"Use a whole number from 1 to {max}."),
         () => fallback.ToString(CultureInfo.InvariantCulture));
 
     /// <summary>Reads a whole number that is not negative.</summary>
     public static T Whole<T>(string text)
         where T : struct, IBinaryInteger<T> =>
-        T.TryParse(text, NumberStyles.None, null, out var number) ? number : throw new FormatException("This is a whole number from 0 on.");
+        T.TryParse(text, NumberStyles.None, null, out var number) ? number : throw new FormatException("Use a whole number, 0 or greater.");
+
+    /// <summary>Reads a number of seconds, or a duration such as <c>10m</c>; -1 for any other text.</summary>
+    public static long Seconds(string text) =>
+        long.TryParse(text, NumberStyles.None, null, out var seconds)
+            ? seconds
+            : (long?)OptionMaker.ParseDuration(text)?.TotalSeconds ?? -1;
 
     /// <summary>Reads a file's name: an empty one is usually a script's variable that is not set.</summary>
-    public static string FileName(string text) => text.Length > 0 ? Path(text) : throw new FormatException("A file has a name.");
+    public static string FileName(string text) => text.Length > 0 ? Path(text) : throw new FormatException("The file name is empty.");
 
     /// <summary>Reads the path of a file or a directory.</summary>
     public static string Path(string text) => LocalPath.ProblemOf(text) is { } problem ? throw new FormatException(problem) : text;
@@ -121,6 +127,10 @@ internal static class Parsed
     /// <summary>A refused value for a message. An address with parameters or a user may hold a secret, and is left out.</summary>
     public static string Quote(string text) =>
         LocalPath.ProblemOf(text) is not null && text.AsSpan().ContainsAny('=', '@') ? "The value" : $"'{text}'";
+
+    /// <summary>Why a value is refused. The value is quoted once: the messages of the ledger's types begin with it.</summary>
+    public static string Describe(string text, FormatException exception) =>
+        exception.Message.StartsWith($"'{text}'", StringComparison.Ordinal) ? exception.Message : $"{Quote(text)}: {exception.Message}";
 
     public static T Read<T>(ArgumentResult result, Func<string, T> parse) => Read(result, result.Tokens[0].Value, parse);
 
@@ -132,7 +142,7 @@ internal static class Parsed
         }
         catch (FormatException exception)
         {
-            result.AddError($"{Quote(text)}: {exception.Message}");
+            result.AddError(Describe(text, exception));
             return default!;
         }
     }

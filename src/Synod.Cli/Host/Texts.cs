@@ -18,6 +18,10 @@ internal static class Texts
     /// <summary>An amount as <see cref="Money(BigInteger, Asset)"/>.</summary>
     public static string Money(Amount amount, Asset asset) => Money((BigInteger)amount.Value, asset);
 
+    /// <summary>Words as a choice: <c>a, b or c</c>.</summary>
+    public static string Alternatives(string[] words) =>
+        words is [var only] ? only : $"{string.Join(", ", words[..^1])} or {words[^1]}";
+
     /// <summary>A transaction's status, in a word.</summary>
     public static string Of(TransactionStatus status) => status.ToString().ToLowerInvariant();
 

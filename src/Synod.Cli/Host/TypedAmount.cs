@@ -9,7 +9,7 @@ namespace Synod.Cli;
 /// </summary>
 internal sealed record TypedAmount
 {
-    private const string Rule = "An amount is written 2500 (minor units), 25.00 or 25USD (major units).";
+    private const string Rule = "Write 25.00 or 25USD for major units, or 2500 for minor units.";
 
     private readonly string _text;
     private readonly string _whole;
@@ -33,12 +33,12 @@ internal sealed record TypedAmount
         var (number, currency) = (text[..end].TrimEnd(' '), text[end..]);
         if (number is ['+' or '-', ..])
         {
-            throw new FormatException("An amount has no sign.");
+            throw new FormatException("An amount cannot have a sign. To move money the other way, swap the debited and credited accounts.");
         }
 
         if (number.AsSpan().ContainsAny(",'_ ") || number.Count(c => c == '.') > 1)
         {
-            throw new FormatException("An amount is written without marks between thousands, and its decimals follow a point: 1234.56.");
+            throw new FormatException("Use a decimal point and no thousands separators, as in 1234.56.");
         }
 
         var point = number.IndexOf('.', StringComparison.Ordinal);
@@ -50,7 +50,8 @@ internal sealed record TypedAmount
 
         if (currency.Length > 0 && !Asset.TryParse(currency + "/0", out _))
         {
-            throw new FormatException($"'{currency}' is no currency: it is written as in the account's asset, USD of USD/2. {Rule}");
+            throw new FormatException(
+                $"'{currency}' is not a currency code. Use the code of the account's asset in capitals, such as USD for USD/2. {Rule}");
         }
 
         return new TypedAmount(text, whole, fraction, currency)
@@ -70,18 +71,36 @@ internal sealed record TypedAmount
 
         if (_currency.Length > 0 && !asset.Value.StartsWith(_currency + "/", StringComparison.Ordinal))
         {
-            throw CliException.Usage($"'{_text}' is not of the account's asset, which is {asset}.");
+            throw CliException.Usage($"'{_text}' is in another currency than the account, which holds {asset}.");
         }
 
         if (_fraction.Length > asset.Scale)
         {
-            throw CliException.Usage($"'{_text}' has {_fraction.Length} decimals, and {asset} has {asset.Scale}.");
+            throw CliException.Usage($"'{_text}' has {_fraction.Length} decimal places, but {asset} allows only {asset.Scale}.");
         }
 
         var digits = (_whole + _fraction.PadRight(asset.Scale, '0')).TrimStart('0');
         return Amount.TryParse(digits.Length == 0 ? "0" : digits, out var amount)
             ? amount
-            : throw CliException.Usage($"'{_text}' is over 2^128 - 1 minor units of {asset}.");
+            : throw CliException.Usage($"'{_text}' is too large: the maximum is 2^128 - 1 minor units of {asset}.");
+    }
+
+    /// <summary>The amount as <see cref="Of(Asset)"/>, with the warning of <see cref="WarnIfMinor"/>.</summary>
+    public Amount Of(Asset asset, CommandOutput output)
+    {
+        WarnIfMinor(asset, output);
+        return Of(asset);
+    }
+
+    /// <summary>Warns if the amount was typed as digits alone, which people often mean as major units.</summary>
+    public void WarnIfMinor(Asset asset, CommandOutput output)
+    {
+        if (Minor is { IsZero: false } minor && asset.Scale > 0)
+        {
+            output.Note(
+                $"Warning: {_text} has no decimal point, so it means minor units: {Texts.Money(minor, asset)}. "
+                + $"For {_text} {Currencies.CodeOf(asset)}, write {_text}.{new string('0', asset.Scale)}.");
+        }
     }
 
     /// <inheritdoc/>
@@ -117,7 +136,7 @@ internal static class AmountsOption
 
             if (texts.Count > most)
             {
-                result.AddError($"{name} takes {most} amount.");
+                result.AddError($"{name} takes only {most} amount.");
             }
 
             return [.. texts.Select(text => Read(text, result.AddError)).OfType<TypedAmount>()];
@@ -132,7 +151,7 @@ internal static class AmountsOption
         }
         catch (FormatException exception)
         {
-            refuse($"'{text}': {exception.Message}");
+            refuse(Parsed.Describe(text, exception));
             return null;
         }
     }

@@ -30,7 +30,7 @@ internal sealed record TypedDate(string Text, Timestamp? Moment)
 
     public static TypedDate Parse(string text) => LedgerCalendar.OfUtc.TryParse(text, out _) ? new TypedDate(text, null)
         : !TryParseMoment(text, out var moment)
-            ? throw new FormatException("A date is written like 2026-01-31T12:00:00Z, 2026-01-31, 2026-01, 2026-Q1 or 2026, from 1970 on.")
+            ? throw new FormatException("Use a date such as 2026-01-31T12:00:00Z, 2026-01-31, 2026-01, 2026-Q1 or 2026, from 1970 on.")
         : text.Contains(':', StringComparison.Ordinal) ? new TypedDate(text, moment)
 
         // A day in another spelling, such as 2026/1/31.
@@ -57,7 +57,7 @@ internal sealed record TypedDate(string Text, Timestamp? Moment)
     /// <exception cref="CliException">This machine does not know the ledger's time zone.</exception>
     public static LedgerCalendar CalendarOf(LedgerDetails ledger) => LedgerCalendar.TryFind(ledger.TimeZone, out var calendar)
         ? calendar
-        : throw CliException.Usage($"This machine does not know the ledger's time zone, {ledger.TimeZone}: its tzdata is missing.");
+        : throw CliException.Usage($"This computer does not know the ledger's time zone, {ledger.TimeZone}. Install tzdata.");
 
     // Without an offset it is in UTC.
     private static bool TryParseMoment(string text, out Timestamp time)

@@ -5,7 +5,8 @@ namespace Synod.Cli;
 /// <summary>A file that a command imports or suggests a mapping for, with scratch space for data that does not fit in memory.</summary>
 internal sealed class ImportFile : IDisposable
 {
-    private const string RoomNeeded = "An import needs some 100 bytes there for each line, and room for what comes from a pipe.";
+    private const string RoomNeeded =
+        "An import needs about 100 bytes of temporary space for each line, plus room for a file that is piped in.";
 
     private readonly string _path;
     private readonly Stream _input;

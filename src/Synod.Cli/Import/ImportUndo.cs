@@ -53,7 +53,9 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
         _isMarked = await client.ListTransactionsAsync(ledger.Name, query, 1, cancellationToken).AnyAsync(cancellationToken);
         if (map is null && !_isMarked)
         {
-            throw CliException.Usage("No transaction has the id of this file. To undo an import of an older version, add its --map.");
+            throw CliException.Usage(
+                "No transaction was imported from this file. "
+                + "If an older version of synod imported it, add --map with the mapping that it used.");
         }
 
         if (await new LedgerLines(client, ledger.Name, cancellationToken).AllowsMarkerAsync())
@@ -147,12 +149,13 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
 
             return file == input.Content.Id ? await ReverseAsync(known)
                 : _isMarked && known.Metadata is null
-                    ? new Result(Outcome.Refused, "metadata-erased", $"{id} no longer says which file brought it: reverse it by hand")
+                    ? new Result(Outcome.Refused, "metadata-erased",
+                        $"the metadata of {id} was erased, so its source file is unknown: reverse it by hand")
                 : file is not null || _isMarked ? new Result(Outcome.OfOtherFile)
                 : ledger.IsLine(LedgerLines.Of(known), line) ? await ReverseAsync(known)
                 : new Result(
                     Outcome.Refused, "transaction-conflict",
-                    $"{id} is not what this mapping makes of the line: undo with the mapping of the import");
+                    $"{id} differs from this line under this mapping: use the mapping of the original import");
         }
     }
 

@@ -139,7 +139,7 @@ internal sealed class LedgerTarget(
 
         if (unsettled is not null)
         {
-            throw Stop($"The transaction {unsettled.Id} was not carried out", unsettled);
+            throw Stop($"The transaction {unsettled.Id} was not recorded", unsettled);
         }
     }
 

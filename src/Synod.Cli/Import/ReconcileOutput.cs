@@ -72,7 +72,7 @@ internal sealed class ReconcileOutput(IAnsiConsole console, TextWriter output, A
             output.WriteLine($"{name,-24}{amount.PadLeft(rows.Max(row => row.Amount.Length))}");
         }
 
-        foreach (var note in statement.Bank is null ? ["The file has no balance of that day: add --closing-balance."] : statement.Causes)
+        foreach (var note in statement.Bank is null ? ["The file has no balance for that day: add --closing-balance."] : statement.Causes)
         {
             output.WriteLine($"  {note}");
         }

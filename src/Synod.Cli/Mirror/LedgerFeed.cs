@@ -149,7 +149,7 @@ internal sealed class ShardFeed(ChainReader reader, ShardKey shard, MirroredShar
         catch (FormatException exception)
         {
             throw new SynodProtocolException(
-                $"Block {height} of shard {shard} cannot be read, maybe by this version of synod: {exception.Message}", exception);
+                $"Block {height} of shard {shard} cannot be read, and may need a newer version of synod: {exception.Message}", exception);
         }
     }
 

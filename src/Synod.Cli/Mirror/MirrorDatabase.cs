@@ -218,7 +218,8 @@ internal abstract class MirrorDatabase(DbConnection connection) : IAsyncDisposab
                 {
                     AuthorsHeight = (ulong)rows.GetInt64(4),
                 }
-                : throw CliException.Usage($"The table {MirrorSchema.Progress.Name} is not one of a mirror."));
+                : throw CliException.Usage(
+                    $"The table {MirrorSchema.Progress.Name} exists, but does not belong to a mirror. Use another database or schema."));
         }
 
         return shards;
@@ -236,7 +237,7 @@ internal abstract class MirrorDatabase(DbConnection connection) : IAsyncDisposab
         command.CommandText = sql;
         if (await command.ExecuteNonQueryAsync(cancellationToken) != 1)
         {
-            throw CliException.Usage("Another mirror writes the same tables.");
+            throw CliException.Usage("Another mirror is writing to the same tables. Stop one of them.");
         }
     }
 }

@@ -116,5 +116,5 @@ internal sealed record MirroredShard(int Number, ulong Height, ulong Entries, Ha
 
     /// <summary>The exception for a mirror of another chain.</summary>
     public static CliException OtherChain() => CliException.Usage(
-        "The tables are of another ledger, or of this one before its store was set back. Delete them, or mirror to another place.");
+        "The tables mirror another ledger, or this ledger before a recovery with data loss. Delete them, or mirror to another database.");
 }

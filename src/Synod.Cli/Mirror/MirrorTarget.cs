@@ -16,7 +16,8 @@ internal sealed record MirrorTarget(string Name, Func<LedgerName, MirrorDatabase
         if (!text.Contains('=', StringComparison.Ordinal))
         {
             return text.Contains("://", StringComparison.Ordinal)
-                ? throw CliException.Usage("--to: PostgreSQL is named as in --to \"Host=localhost;Database=books;Username=mirror\".")
+                ? throw CliException.Usage(
+                    "--to: for PostgreSQL, use a connection string such as --to \"Host=localhost;Database=books;Username=mirror\".")
                 : new MirrorTarget(text, _ => new SqliteMirror(new SqliteConnection(
                     new SqliteConnectionStringBuilder { DataSource = text, Pooling = false }.ToString())));
         }
@@ -33,7 +34,7 @@ internal sealed record MirrorTarget(string Name, Func<LedgerName, MirrorDatabase
         }
         catch (ArgumentException exception)
         {
-            throw CliException.Usage("--to is not a connection string of PostgreSQL: " + exception.Message, exception);
+            throw CliException.Usage("--to is not a valid PostgreSQL connection string: " + exception.Message, exception);
         }
     }
 

@@ -55,9 +55,10 @@ internal sealed partial class ConsoleRelay(Uri address, TimeProvider time) : IDi
         http.Response.Headers.XContentTypeOptions = "nosniff";
 
         // Any other host name may belong to a web site that resolves it to this machine (DNS rebinding).
-        return request.Host.Host is not ("127.0.0.1" or "localhost") ? RefuseAsync(http, 403, "synod console answers only as 127.0.0.1.")
+        return request.Host.Host is not ("127.0.0.1" or "localhost") ? RefuseAsync(http, 403,
+            "Open synod console at 127.0.0.1. It refuses other host names.")
             : isApi && request.Headers[ServerHeader] != _server
-                ? RefuseAsync(http, 403, $"synod console passes on only the requests of its page for {_server}. Load the page again.")
+                ? RefuseAsync(http, 403, $"synod console forwards only requests from its own page for {_server}. Reload the page.")
             : next(http);
     }
 
@@ -106,7 +107,7 @@ internal sealed partial class ConsoleRelay(Uri address, TimeProvider time) : IDi
             await (found is null ? RefuseAsync(http, 404, "There is no such ledger.")
                 : LedgerCalendar.TryFind(found.TimeZone, out var calendar)
                     ? PreviewEndpoint.AnswerLocallyAsync(http, kind, client, new ImportLedger(found.Name, calendar), time)
-                : RefuseAsync(http, 503, $"This machine does not know the ledger's time zone, {found.TimeZone}: its tzdata is missing."));
+                : RefuseAsync(http, 503, $"This computer does not know the ledger's time zone, {found.TimeZone}. Install tzdata."));
         }
         catch (Exception e) when (e is SynodException or ScratchException)
         {

@@ -7,7 +7,7 @@ namespace Synod.Import;
 internal sealed record AccountPattern(string Match, NormalSide NormalSide, Overdraft Overdraft)
 {
     public static AccountPattern From(AccountDocument account) => new(
-        account.Match.Length > 0 ? account.Match : throw new FormatException("an entry of 'accounts' matches nothing"),
+        account.Match.Length > 0 ? account.Match : throw new FormatException("an entry of 'accounts' has an empty 'match'"),
         account.NormalSide switch
         {
             "credit" => NormalSide.Credit,
@@ -56,7 +56,7 @@ internal sealed class AccountPatterns(IReadOnlyList<AccountPattern> patterns)
         }
 
         problem = empty is not null ? $"the column {empty} is empty"
-            : !AccountId.TryParse(name, out id) ? $"'{name}' is not an id: 1 to 128 of A-Z a-z 0-9 : _ - . /"
+            : !AccountId.TryParse(name, out id) ? $"'{name}' is not a valid id: use 1 to 128 characters of A-Z a-z 0-9 : _ - . /"
             : Of(id) is null ? $"no entry of 'accounts' in the mapping matches {id}"
             : "";
         if (problem.Length == 0 && _named.Count < MaxRemembered)
@@ -75,7 +75,7 @@ internal sealed class AccountPatterns(IReadOnlyList<AccountPattern> patterns)
         {
             if (!AccountId.TryParse(name, out var id))
             {
-                throw new FormatException($"'{name}' is not an account's id");
+                throw new FormatException($"'{name}' is not a valid account id");
             }
 
             if (Of(id) is null)

@@ -32,7 +32,8 @@ internal sealed class BalanceCheck(bool isStrict)
     /// <summary>The places where the lines do not add up.</summary>
     public IEnumerable<string> Warnings =>
         Misfits > 0 && Fits == 0 && _opposite == Misfits
-            ? ["the balance falls when money comes in: that is right for a debt, as on a card, and otherwise in and out are swapped"]
+            ? ["the balance falls when money comes in: "
+                + "this is expected for a debt such as a credit card, and otherwise means that in and out are swapped"]
         : Misfits > 1 && _missing.IsZero ? _gaps.Warnings.Append("these amounts cancel out: the lines may only be out of order")
         : _gaps.Warnings;
 
@@ -111,9 +112,9 @@ internal sealed class BalanceCheck(bool isStrict)
         {
             string Text(BigInteger amount) => row.Asset.ToMajor(amount);
             throw new BalanceException(
-                $"line {row.Line.Number:N0}: the balance does not fit. After line {last.Line:N0} it is {Text(last.Balance)}, this line "
-                + $"changes it by {Text(change)}, and gives it as {Text(balance)}. A line is missing or misread, or 'balance' does not "
-                + $"belong into the mapping. The difference is {Text(balance - expected)}; with \"allowGaps\": true it is only a warning");
+                $"line {row.Line.Number:N0}: the balance does not fit. It is {Text(last.Balance)} after line {last.Line:N0}, and this line "
+                + $"changes it by {Text(change)}, but states {Text(balance)}. The difference is {Text(balance - expected)}. Either a line "
+                + "is missing or misread, or the mapping should not have 'balance'. Set \"allowGaps\": true to make this a warning");
         }
     }
 }

@@ -22,7 +22,7 @@ internal sealed class DecimalText(char decimalMark, char? thousandsMark, int sca
         var trimmed = digits.ToString().TrimStart('0');
         if (trimmed.Length == 0)
         {
-            problem = "it is zero, and a transfer moves something";
+            problem = "it is zero, but an amount must be greater than zero";
             return false;
         }
 

@@ -82,7 +82,7 @@ internal sealed record ImportMap(
     {
         try
         {
-            return JsonSerializer.Deserialize(json, type) ?? throw new FormatException("the mapping is null");
+            return JsonSerializer.Deserialize(json, type) ?? throw new FormatException("the mapping is null instead of a JSON object");
         }
         catch (JsonException exception)
         {

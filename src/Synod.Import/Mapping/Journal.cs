@@ -148,8 +148,8 @@ internal sealed class JournalEntries(IReadOnlyList<string> by, ImportMap map, Ro
         var problem = entry.Find(line => line.Move is null) is { } bad ? $"line {bad.Row.Number:N0}: {bad.Problem}"
             : entry.Exists(line => line.Asset != first.Asset) ? $"{lines} has several currencies"
             : SumOf(entry) is { IsZero: false } rest
-                ? $"{lines} does not add up to zero: its {(rest.Sign > 0 ? "debits" : "credits")} are "
-                    + $"{first.Asset.ToMajor(BigInteger.Abs(rest))} more"
+                ? $"{lines} does not add up to zero: "
+                    + $"its {(rest.Sign > 0 ? "debits" : "credits")} are too high by {first.Asset.ToMajor(BigInteger.Abs(rest))}"
             : "";
         if (problem.Length == 0)
         {

@@ -46,8 +46,8 @@ internal sealed class FlaggedAmount(
         var word = line[directionColumn];
         var isIn = inWords.Contains(word, StringComparer.OrdinalIgnoreCase);
         problem = !isIn && !outWords.Contains(word, StringComparer.OrdinalIgnoreCase)
-                ? $"{directionColumn}: '{word}' is none of the mapping's words for money that comes in or leaves"
-            : change.Sign < 0 ? $"{column}: '{line[column]}' has a sign, and {directionColumn} says the direction too"
+                ? $"{directionColumn}: '{word}' is not listed in the mapping as a word for incoming or outgoing money"
+            : change.Sign < 0 ? $"{column}: '{line[column]}' has a sign, but {directionColumn} already gives the direction"
             : "";
         change = isIn ? change : -change;
         return problem.Length == 0;

@@ -115,7 +115,7 @@ internal sealed class StatementTransfers(
         {
             if (OtherOf(line, change) is not { } template)
             {
-                problem = $"no rule of the mapping matches it, and it is money that {(change.Sign > 0 ? "comes in" : "leaves")}";
+                problem = $"no rule of the mapping matches it, and it is {(change.Sign > 0 ? "incoming" : "outgoing")} money";
                 return null;
             }
 
@@ -189,7 +189,7 @@ internal sealed class StatementTransfers(
 
             if (fee.Document.Taken == FeeDocument.Unknown && !part.IsZero)
             {
-                problem = $"{column}: the mapping does not say whether a fee is in the amount: suggest one from this file";
+                problem = $"{column}: the mapping does not say whether the amount includes the fee: run --suggest on this file";
                 return false;
             }
 

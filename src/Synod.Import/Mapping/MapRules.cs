@@ -10,7 +10,7 @@ internal static class MapRules
     {
         if (items.Contains(null))
         {
-            throw new FormatException("among the columns, dates, metadata, accounts or rules is a null");
+            throw new FormatException("the mapping has a null among its columns, dates, metadata, accounts or rules");
         }
     }
 
@@ -19,7 +19,7 @@ internal static class MapRules
         if (delimiter.Length != 1 || quote.Length != 1 || delimiter == quote
             || (delimiter + quote).Any(c => c is not ('\t' or (>= ' ' and <= '~'))))
         {
-            throw new FormatException("the delimiter and the quote are one character of printable ASCII or a tab each, and not the same");
+            throw new FormatException("the delimiter and the quote must be two different characters, each printable ASCII or a tab");
         }
     }
 
@@ -27,7 +27,7 @@ internal static class MapRules
     {
         if (count == 0)
         {
-            throw new FormatException("there is no rule");
+            throw new FormatException("the mapping needs at least one rule");
         }
     }
 
@@ -37,7 +37,7 @@ internal static class MapRules
         var id = Template.Parse(text, encode);
         return id.Literal is null
             ? id
-            : throw new FormatException("the transactions' id has no column in it, so all lines would have the same");
+            : throw new FormatException("the transaction's 'id' must use a column, or all lines would have the same id");
     }
 
     /// <summary>
@@ -47,7 +47,7 @@ internal static class MapRules
     {
         if (date.TwoDigitYearsFrom is < 1 or > 9_900)
         {
-            throw new FormatException("'twoDigitYearsFrom' is a year from 1 to 9900");
+            throw new FormatException("'twoDigitYearsFrom' must be a year from 1 to 9900");
         }
 
         var reader = new DateText(date.Format, date.TwoDigitYearsFrom);
@@ -64,11 +64,11 @@ internal static class MapRules
         }
         catch (FormatException exception)
         {
-            throw new FormatException($"'{date.Format}', the format of the dates in '{column}', is no date format", exception);
+            throw new FormatException($"'{date.Format}', the format of the dates in '{column}', is not a valid date format", exception);
         }
 
         return reader.TryParse(written, out var read) && read == probe
             ? reader
-            : throw new FormatException($"'{date.Format}', the format of the dates in '{column}', does not say year, month and day");
+            : throw new FormatException($"'{date.Format}', the format of the dates in '{column}', must include the year, month and day");
     }
 }

@@ -52,7 +52,7 @@ internal static class MapVersion1
     {
         var reader = MapRules.DateOf(column, date);
         return reader.HasTime || date.Format == DateText.Serial
-            ? throw new FormatException($"'{date.Format}', the format of the dates in '{column}', is for version 2 of the mapping")
+            ? throw new FormatException($"'{date.Format}', the format of the dates in '{column}', needs version 2 of the mapping")
             : reader;
     }
 
@@ -62,7 +62,7 @@ internal static class MapVersion1
         if (amount.Decimal.Length != 1 || amount.Thousands.Length > 1 || marks.Distinct().Count() != marks.Length
             || marks.Any(c => char.IsAsciiDigit(c) || c == '-'))
         {
-            throw new FormatException("the marks for decimals and thousands are one character each, and not the same");
+            throw new FormatException("the decimal and thousands separators must be two different single characters");
         }
 
         return new DecimalText(amount.Decimal[0], amount.Thousands.Length == 0 ? null : amount.Thousands[0], scale);

@@ -67,17 +67,18 @@ internal static class MapVersion2
 
     private static void CheckAnswered(MapDocument2 document)
     {
-        const string again = "suggest again with the option that the question at the top of the mapping names";
+        const string again = "run --suggest again with the option from the question at the top of the mapping";
         var (transaction, amount) = (document.Transaction, document.Transaction.Amount);
-        Answered("transaction.account", transaction.Account, $"whose lines are they? Write the account, or {again}");
-        Answered("transaction.amount.column", amount.Column, $"which column is the amount? Write it, or {again}");
-        Answered("transaction.amount.in", amount.In, $"which column is money that came in? Write 'in' and 'out', or {again}");
-        Answered("transaction.amount.direction", amount.Direction?.In, $"which words mean money that came in? Write them, or {again}");
-        Answered("transaction.fee.taken", transaction.Fee?.Taken, $"is the fee in the amount already? To say it, {again}");
-        Answered("transaction.extras", transaction.Extras?.Select(e => e.Taken ?? ""), $"does the column move money? To say it, {again}");
-        Answered("status", document.Status?.SelectMany(s => s.Booked ?? []), $"which lines happened? Write their words, or {again}");
+        Answered("transaction.account", transaction.Account, $"which account do the lines belong to? Enter the account, or {again}");
+        Answered("transaction.amount.column", amount.Column, $"which column is the amount? Enter it, or {again}");
+        Answered("transaction.amount.in", amount.In, $"which column is incoming money? Enter 'in' and 'out', or {again}");
+        Answered("transaction.amount.direction", amount.Direction?.In, $"which words mean incoming money? Enter them, or {again}");
+        Answered("transaction.fee.taken", transaction.Fee?.Taken, $"does the amount include the fee? To answer, {again}");
+        Answered("transaction.extras", transaction.Extras?.Select(e => e.Taken ?? ""), $"does the column move money? To answer, {again}");
+        Answered("status", document.Status?.SelectMany(s => s.Booked ?? []),
+            $"which statuses mean that a line is booked? Enter them, or {again}");
         Answered("ignore", document.Ignore?.Select(item => item.ToString()),
-            $"are the lines booked that the question names? To say it, {again}");
+            $"are the lines in the question booked? To answer, {again}");
     }
 
     private static FileStyle StyleOf(FileDocument file)
@@ -87,13 +88,13 @@ internal static class MapVersion2
         var formats = FileKind.Readable.Select(k => k.Format!).ToArray();
         if (!formats.Contains(file.Format))
         {
-            throw new FormatException($"the format '{file.Format}' is none of {string.Join(", ", formats)}");
+            throw new FormatException($"the format '{file.Format}' is unknown: use one of {string.Join(", ", formats)}");
         }
 
         return new FileStyle(
             file.Format,
             TextEncodings.Of(file.Encoding)
-                ?? throw new FormatException($"the encoding '{file.Encoding}' is not known: utf-8, windows-1252, …"),
+                ?? throw new FormatException($"the encoding '{file.Encoding}' is unknown: use a name such as utf-8 or windows-1252"),
             file.Delimiter.Length == 0 ? null : file.Delimiter[0],
             file.Quote[0],
             file.Columns,
@@ -111,16 +112,16 @@ internal static class MapVersion2
 
     private static IReadOnlyList<Asset> AssetsOf(MapDocument2 document)
     {
-        const string question = "which currency do the amounts have? Write it as EUR/2, or suggest again with --asset";
+        const string question = "which currency are the amounts in? Enter an asset such as EUR/2, or run --suggest again with --asset";
         Answered("assets", document.Assets.Count > 0 ? document.Assets[0] : null, question);
         return document.Assets.Count == 0 || (document.Assets.Count > 1 && document.Currency is null)
-            ? throw new FormatException("'assets' has one asset, or there is a column 'currency' that says which of them a line is of")
+            ? throw new FormatException("'assets' must have exactly one asset, unless a 'currency' column selects one for each line")
             : [.. document.Assets.Select(Asset.Parse)];
     }
 
     private static DateText DateOf(string column, DateDocument date)
     {
-        const string question = "does the day stand first, or the month? Write the format, or suggest again with --dates";
+        const string question = "does the day or the month come first? Enter the format, or run --suggest again with --dates";
         Answered($"dates.{column}.format", date.Format, question);
         return MapRules.DateOf(column, date);
     }
@@ -133,13 +134,13 @@ internal static class MapVersion2
         return hasDigest == (same.Count > 0 || date is not null)
             ? new LineId(id, same, transaction.Texts ?? [], date)
             : throw new FormatException(
-                $"an 'id' with {{{LineId.Digest}}} needs 'texts' and 'effectiveAt', or 'same', the columns that equal lines have in "
-                + "common; no other id has 'same'");
+                $"an 'id' with {{{LineId.Digest}}} needs either 'texts' and 'effectiveAt', or 'same', the columns that identify equal "
+                + "lines; other ids cannot have 'same'");
     }
 
     private static NumberText NumbersOf(AmountDocument2 amount) => amount.Decimal is null or "." or ","
         ? new NumberText(amount.Decimal?[0], amount.Decimals)
-        : throw new FormatException("the 'decimal' mark is '.' or ','");
+        : throw new FormatException("the 'decimal' separator must be '.' or ','");
 
     private static StatementTransfers TransfersOf(MapDocument2 document, NumberText numbers, AccountPatterns accounts)
     {
@@ -163,7 +164,7 @@ internal static class MapVersion2
         { Column: null, More: null, Net: { } net, Negative: false, Taken: null } when amount.Column is not null =>
             new LineFee(fee, AmountOf(amount with { Column = net }, numbers), AccountOf(fee.To)!),
         _ => throw new FormatException(
-            $"a fee has a 'column', or 'net' beside an amount of one column; and 'taken' is '{FeeDocument.Unknown}' or is left out"),
+            $"a fee needs a 'column', or 'net' if the amount is a single column; 'taken' must be '{FeeDocument.Unknown}' or omitted"),
     };
 
     private static JournalTransfers JournalOf(MapDocument2 document, NumberText numbers, AccountPatterns accounts)
@@ -173,7 +174,8 @@ internal static class MapVersion2
             || transaction.Extras is not null || document.Rules is not null || document.File?.Order == FileDocument.NewestFirst)
         {
             throw new FormatException(
-                "a 'journal' has 'by' or 'against'; its mapping has 'effectiveAt', and no 'rules', 'fee', 'extras', 'balance' or 'order'");
+                "a 'journal' needs 'by' or 'against'; "
+                + "its mapping needs 'effectiveAt', and cannot have 'rules', 'fee', 'extras', 'balance' or 'order'");
         }
 
         var against = journal.Against is null ? null : Template.Parse(journal.Against, IdText.OfAccount);
@@ -185,10 +187,10 @@ internal static class MapVersion2
 
     private static LineAmount AmountOf(AmountDocument2 amount, NumberText numbers)
     {
-        Answered("transaction.amount.positive", amount.Positive, "does a number above zero come 'in', or go 'out'? Write one of the two");
+        Answered("transaction.amount.positive", amount.Positive, "is a positive amount incoming or outgoing money? Enter 'in' or 'out'");
         if (amount.Positive is not (null or "in" or "out") && (amount.Positive != Either || amount.In is null))
         {
-            throw new FormatException($"'positive' is 'in' or 'out', and for two columns also '{Either}'");
+            throw new FormatException($"'positive' must be 'in' or 'out', or '{Either}' if the amount has two columns");
         }
 
         return amount switch
@@ -198,7 +200,8 @@ internal static class MapVersion2
                 new FlaggedAmount(column, direction.Column, direction.In, direction.Out, numbers),
             { Column: null, Direction: null, In: { } received, Out: { } spent } =>
                 new TwoAmounts(received, spent, amount.Positive, numbers),
-            _ => throw new FormatException("an amount has a 'column', perhaps with a 'direction', or it has the columns 'in' and 'out'"),
+            _ => throw new FormatException(
+                "an amount needs either a 'column', with an optional 'direction', or the columns 'in' and 'out'"),
         };
     }
 
@@ -207,7 +210,7 @@ internal static class MapVersion2
 
     private static IReadOnlyList<ColumnCondition> ConditionsOf(JsonElement ignored) => ignored.ValueKind == JsonValueKind.Object
         ? ColumnCondition.Of(ignored.Deserialize(MapJson.Default.DictionaryStringJsonElement))
-        : throw new FormatException($"'ignore' has '{string.Join("', '", Ignorables.Keys)}', and conditions as 'when' has them");
+        : throw new FormatException($"'ignore' accepts only '{string.Join("', '", Ignorables.Keys)}', and conditions like those of 'when'");
 
     private static void Answered(string field, IEnumerable<string>? values, string question) =>
         Answered(field, values?.FirstOrDefault(value => value == Open), question);

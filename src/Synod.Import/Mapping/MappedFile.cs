@@ -144,8 +144,8 @@ internal sealed class MappedFile : IAsyncDisposable
 
     private static string[] HeaderOf(TableRow? first) => first switch
     {
-        null => throw new FormatException("the file is empty, and the mapping expects the names of its columns in the first line"),
-        { Problem.Length: > 0 } => throw new FormatException($"line {first.Number}, the names of the columns: {first.Problem}"),
+        null => throw new FormatException("the file is empty, but the mapping expects column names in the first line"),
+        { Problem.Length: > 0 } => throw new FormatException($"line {first.Number}, the header: {first.Problem}"),
         _ => first.Fields,
     };
 
@@ -225,7 +225,7 @@ internal sealed class MappedFile : IAsyncDisposable
         row => !row.IsBlank && (map.File.Columns is not null || !row.Fields.AsSpan().SequenceEqual(header.Fields));
 
     private static FormatException Missing(IEnumerable<string> missing, IEnumerable<string> header) =>
-        new($"the mapping speaks of {Quoted(missing)}, and the file's columns are {Quoted(header)}");
+        new($"the mapping uses {Quoted(missing)}, but the file's columns are {Quoted(header)}");
 
     private static string Quoted(IEnumerable<string> names) => string.Join(", ", names.Select(n => $"'{n}'"));
 }

@@ -33,7 +33,7 @@ internal sealed class NumberText(char? decimalMark, int decimals)
         problem = text.Length == 0 ? "it is empty"
             : number is null ? $"'{text}' is not a number such as {Example(asset)}"
             : number.Word.Length > 0 && !Currencies.IsWrittenAs(asset, number.Word)
-                ? $"'{text}' is not of the currency {Currencies.CodeOf(asset)}"
+                ? $"'{text}' is not in the currency {Currencies.CodeOf(asset)}"
             : ProblemOf(number, asset.Scale) is { } why ? $"'{text}' {why}"
             : "";
         if (problem.Length > 0)
@@ -89,15 +89,16 @@ internal sealed class NumberText(char? decimalMark, int decimals)
         return number.Exponent is > MaxExponent or < -MaxExponent
                 ? "was shortened by a spreadsheet: its last digits are not in the file"
             : number.IsAmbiguous && decimalMark is null && scale > 0
-                ? "can be read in two ways, with decimals and without: name the 'decimal' mark in the mapping"
+                ? "can be read in two ways, with a decimal or a thousands separator: set 'decimal' in the mapping"
             : number.IsAmbiguous && decimalMark == mark && Math.Max(scale, decimals) < GroupLength
-                ? $"can be read in two ways, with decimals and without: if '{mark}' is the decimal mark, write \"decimals\": 3 there"
+                ? "can be read in two ways, with a decimal or a thousands separator: "
+                    + $"if '{mark}' marks decimals, set \"decimals\": 3 in the mapping"
             : number.DecimalMark is not null && decimalMark is not null && decimalMark != mark
-                ? $"has the decimal mark '{mark}', and the mapping '{decimalMark}'"
+                ? $"has the decimal mark '{mark}', but the mapping has '{decimalMark}'"
             : number.GroupMark is not null && decimalMark == mark
                 ? $"has the decimal mark '{mark}' more than once"
             : !AreGroups(Split(number, keepMarks: true).Whole)
-                ? "has marks that do not stand between groups of three digits"
+                ? "has thousands separators that are not between groups of three digits"
             : null;
     }
 

@@ -63,7 +63,7 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
         }
 
         problem = WidthProblem(line.Fields) ?? (status != LineStatus.Unknown ? problem
-            : $"{column}: '{named[column]}' is not known: write it under 'booked' or 'notBooked' of the mapping's 'status'");
+            : $"{column}: '{named[column]}' is an unknown status: add it to 'booked' or 'notBooked' in the mapping's 'status'");
         var asset = first?.Asset ?? map.Assets[0];
         var move = problem.Length == 0 && TryAsset(named, first is not null, ref asset, out problem)
             ? map.Transfers.Of(named, asset, out problem)
@@ -84,7 +84,7 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
         {
             return map.Ignores.HasFlag(Ignorable.Zero)
                 ? LeaveOut(line, "its amount is zero")
-                : Refuse(line, "its amount is zero, and a transfer moves something");
+                : Refuse(line, "its amount is zero, but must be greater than zero");
         }
 
         if (!TryId(read, out var id, out problem))
@@ -257,7 +257,7 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
 
         if (isEffective && !reader.TryFindMoment(date, Calendar, out moment))
         {
-            return $"{column}: {reader.ToIso(date)} is before 1970, when the time of ledgers begins";
+            return $"{column}: {reader.ToIso(date)} is before 1970, the earliest date that a ledger accepts";
         }
 
         _lastDates[d] = (text, reader.ToIso(date), moment);
@@ -287,7 +287,7 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
             }
         }
 
-        problem = $"{column}: '{values[column]}' is none of the mapping's assets, {string.Join(", ", map.Assets)}";
+        problem = $"{column}: '{values[column]}' is not among the mapping's assets, {string.Join(", ", map.Assets)}";
         return false;
     }
 
@@ -299,7 +299,7 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
         var isId = TransactionId.TryParse(text, out id) && empty is null;
         problem = isId ? ""
             : empty is not null ? $"the column {empty} is empty"
-            : $"'{text}' is not an id: 1 to 128 of A-Z a-z 0-9 : _ - . /";
+            : $"'{text}' is not a valid id: use 1 to 128 characters of A-Z a-z 0-9 : _ - . /";
         return isId;
     }
 

@@ -48,7 +48,7 @@ internal sealed class Template
                 var end = c == '{' ? text.IndexOf('}', i) : -1;
                 if (end <= i + 1)
                 {
-                    throw new FormatException($"the template '{text}' has a brace that is not closed, not open, or empty");
+                    throw new FormatException($"the template '{text}' has an unmatched brace or empty braces");
                 }
 
                 Flush(literal, parts);

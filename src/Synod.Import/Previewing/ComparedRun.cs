@@ -25,7 +25,7 @@ internal sealed class ComparedRun(DryRun run, ImportGuard guard, ILedgerLines so
             }
             else if (known is not null)
             {
-                tally.Refuse(row, "transaction-conflict", $"{id} is in the ledger with other transfers, another reference or another day");
+                tally.Refuse(row, "transaction-conflict", $"{id} is already in the ledger with different transfers, reference or date");
             }
             else if (ledger.WhyClosed(line.EffectiveAt) is { } why)
             {

@@ -109,6 +109,6 @@ internal sealed class CsvLines
         null when text.Contains('\uFFFD', StringComparison.Ordinal) =>
             $"it is not in the encoding that the mapping names, {_style.Encoding.WebName}",
         null => "",
-        _ => "a quote stands in the middle of a field",
+        _ => "a field has a quote in its middle",
     };
 }

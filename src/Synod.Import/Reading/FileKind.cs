@@ -64,7 +64,7 @@ internal sealed partial record FileKind(string? Format, string Name)
             : Begins("{1:") || Begins(":20:") || (Has("\n:20:") && Has("\n:25:")) || SwiftFields().IsMatch(text) ? Swift
             : Begins("<") && (Has("BkToCstmrStmt") || Has("BkToCstmrAcctRpt") || Has("BkToCstmrDbtCdtNtfctn")) ? Camt
             : Begins("<!doctype html") || Begins("<html") || (Begins("<") && Has("<table")) ? new(null, "a web page")
-            : Begins("<?xml") ? new(null, "an XML file, and no camt.053 statement, camt.052 report or camt.054 notification")
+            : Begins("<?xml") ? new(null, "an XML file, but not a camt.053 statement, camt.052 report or camt.054 notification")
             : Begins("{\\rtf") ? new(null, "an RTF document")
             : Begins("{\"") || Begins("{\n") || Begins("{\r") || Begins("[{") || Begins("[\n") ? new(null, "a JSON file")
             : Begins("!Type:") || Begins("!Account") ? new(null, "a QIF file")

@@ -77,7 +77,7 @@ internal static partial class SwiftStatement
         var match = Line().Match(value) is { Success: true } whole ? whole : Line().Match(string.Concat(value.Split('\n', 2)));
         if (!match.Success || !TryDate(match.Groups["value"].Value, out var valueDate))
         {
-            throw new FormatException($"':61:{value.Split('\n')[0]}' is no line of an MT940 statement");
+            throw new FormatException($"':61:{value.Split('\n')[0]}' is not a valid MT940 statement line");
         }
 
         // RC takes a credit back, and RD a debit. EC and ED are only expected.

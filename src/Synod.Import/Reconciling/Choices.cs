@@ -12,21 +12,21 @@ internal sealed class ChoiceException(AnswerOption option, string message) : Exc
 internal static class ReconcileOption
 {
     public static readonly AnswerOption Accept =
-        new("accept", "RULE", "Accept the proposals of a rule, or that of the line with this number", Repeats: true);
+        new("accept", "RULE", "Accept all proposals of a rule, or the proposal for this line number", Repeats: true);
 
     public static readonly AnswerOption Match =
         new("match", "LINES=IDS", "Match lines with postings by hand: 4,6=payout-1,payout-2", Repeats: true);
 
     public static readonly AnswerOption FeeAccount =
-        new("fee-account", "ID", "Book the difference of accepted and hand-made matches to this account");
+        new("fee-account", "ID", "Book the difference of accepted and manual matches to this account");
 
     public static readonly AnswerOption Unmatch =
-        new("unmatch", "LINE", "Take back the match of a line or a posting, and reverse the line's fee or import", Repeats: true);
+        new("unmatch", "LINE", "Undo the match of a line or a posting, and reverse the line's fee or import", Repeats: true);
 
-    public static readonly AnswerOption Clear = new("clear", "ID", "Mark a posting that needs no line", Repeats: true);
+    public static readonly AnswerOption Clear = new("clear", "ID", "Mark a posting as reconciled without a line", Repeats: true);
     public static readonly AnswerOption Book = new("book", "LINE", "Import an unmatched line", Repeats: true);
     public static readonly AnswerOption ClosingBalance =
-        new("closing-balance", "AMOUNT", "The bank's balance: 35885.60. Default: the file's");
+        new("closing-balance", "AMOUNT", "The bank's closing balance, such as 35885.60. Default: the file's");
 
     public static readonly AnswerOption ClosingDate = new("closing-date", "DAY", "The day of that balance. Default: the file's");
     public static readonly AnswerOption Account = new("account", "ID", "The account, if the file has several");
@@ -47,13 +47,13 @@ internal sealed class Choices(IEnumerable<(AnswerOption Option, string Value)> g
 
     public int Days => Of(ReconcileOption.Days) is not { } text ? Matcher.DefaultDays
         : NumberOf(text) is { } days and <= AccountPostings.DaysAfter ? (int)days
-        : throw new ChoiceException(ReconcileOption.Days, $"This is a whole number from 0 to {AccountPostings.DaysAfter}.");
+        : throw new ChoiceException(ReconcileOption.Days, $"Use a whole number from 0 to {AccountPostings.DaysAfter}.");
 
     public IEnumerable<(string[] Lines, string[] Postings)> Matches => _given[ReconcileOption.Match].Select(text =>
         text.Split('=').Select(Split).ToArray() is [{ Length: > 0 and <= Matcher.MaxLines } lines, [_, ..] postings]
             ? (lines, postings)
             : throw new ChoiceException(
-                ReconcileOption.Match, $"A match has up to {Matcher.MaxLines} lines, and postings: 4,6=payout-1,payout-2."));
+                ReconcileOption.Match, $"Use LINES=IDS with up to {Matcher.MaxLines} lines, such as 4,6=payout-1,payout-2."));
 
     public static long? NumberOf(string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
@@ -65,11 +65,11 @@ internal sealed class Choices(IEnumerable<(AnswerOption Option, string Value)> g
 
     public AccountId? AccountOf(AnswerOption option) => Of(option) is not { } text ? null
         : AccountId.TryParse(text, out var id) ? id
-        : throw new ChoiceException(option, $"'{text}' is no id of an account.");
+        : throw new ChoiceException(option, $"'{text}' is not a valid account id.");
 
     public DateOnly? DayOf(AnswerOption option) => Of(option) is not { } text ? null
         : LedgerDays.FromIso(text) is { Year: >= 1970 and <= LedgerDays.LastYear } day ? day
-        : throw new ChoiceException(option, $"A day is written like 2026-11-30, from 1970 to {LedgerDays.LastYear}.");
+        : throw new ChoiceException(option, $"Use a day such as 2026-11-30, from 1970 to {LedgerDays.LastYear}.");
 
     private static string[] Split(string list) => list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 }

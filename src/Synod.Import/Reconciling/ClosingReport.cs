@@ -83,7 +83,8 @@ internal sealed class ClosingReport
     {
         if (rest == 2 * _bank)
         {
-            yield return $"The balance fits with the other sign, as a debt does: use --closing-balance {_books.Asset.ToMajor(-rest / 2)}.";
+            yield return
+                $"The balance fits with the opposite sign, as for a debt: use --closing-balance {_books.Asset.ToMajor(-rest / 2)}.";
         }
 
         if (_date > _linesEnd)
@@ -99,8 +100,8 @@ internal sealed class ClosingReport
             yield return $"The older posting {old.Id} has this amount. If it is not yet at the bank, count it with --since {old.Day:O}.";
         }
 
-        yield return $"A file of the days before {_statement.First:O} may not be reconciled yet.";
+        yield return $"The statement for the days before {_statement.First:O} may not be reconciled yet.";
         yield return "A line of an earlier file, or the opening balance, may not be in the books.";
-        yield return $"A posting before {_open.Since:O} may not be at the bank: --since counts older ones.";
+        yield return $"A posting before {_open.Since:O} may not have reached the bank: use --since to count older postings.";
     }
 }

@@ -104,7 +104,8 @@ internal sealed class ImportGuard(
         var isNew = _overlap.PostingOf(row) is null;
         if (isNew && await (_earlier ??= new(file, source, _overlap)).ClaimAsync(row) is { } earlier)
         {
-            return $"this file brought {earlier} by another mapping: run `synod import undo` first, or import with --allow-similar";
+            return $"this file was already imported as {earlier} with another mapping: "
+                + "run `synod import undo` first, or import with --allow-similar";
         }
 
         return await _contra.ClaimAsync(row, isNew) is { } half && isNew

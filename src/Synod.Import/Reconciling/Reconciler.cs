@@ -16,7 +16,8 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
     {
         if (!BankStatement.IsMadeBy(map))
         {
-            throw new FormatException("only a statement can be reconciled, by a mapping of version 2 with 'effectiveAt' and no 'journal'");
+            throw new FormatException(
+                "reconciling needs a bank statement with a version 2 mapping that has 'effectiveAt' and no 'journal'");
         }
 
         await using var file = await MappedFile.OpenAsync(map, content, scratch);
@@ -34,7 +35,7 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
         {
             var names = string.Join(", ", statements.Take(ImportTally.MaxShown).Select(each => each.Account));
             var question = new OpenQuestion(
-                $"Which account is to be reconciled? For --account, the file has {names}.",
+                $"Choose the account to reconcile with --account. The file has {names}.",
                 [.. statements.Select(each => new OpenReading(ReconcileOption.Account.Name, each.Account.Value, null))]);
             return (Reconciliation.Asking(mapText, [question]), []);
         }
@@ -44,7 +45,8 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
         var bank = choices.Of(ReconcileOption.ClosingBalance) is not { } typed
             ? statement.BalanceOn(date)
             : Marks.AmountOf(typed, books.Asset)
-                ?? throw new ChoiceException(ReconcileOption.ClosingBalance, $"A balance is written like {books.Asset.ToMajor(-3588560)}.");
+                ?? throw new ChoiceException(ReconcileOption.ClosingBalance,
+                    $"Write the balance as a number such as {books.Asset.ToMajor(-3588560)}.");
         var balance = books.Sign * await source.ReadDebitAsync(books.Account, ledger.Calendar.BeginOf(date.AddDays(1)));
         await books.ReadAsync(
             statement.Lines, statement.First, new[] { statement.Last, date }.Max(), choices.DayOf(ReconcileOption.Since), most, most / 2);
@@ -70,7 +72,7 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
     {
         null => throw new ChoiceException(ReconcileOption.Account, $"The mapping's account '{books.Account}' is not in the ledger."),
         var (asset, _) when asset != books.Asset =>
-            throw new ChoiceException(ReconcileOption.Account, $"'{books.Account}' counts {asset}, and the file counts {books.Asset}."),
+            throw new ChoiceException(ReconcileOption.Account, $"'{books.Account}' holds {asset}, but the file is in {books.Asset}."),
         var (_, side) when (side == NormalSide.Debit) != (books.Sign > 0) =>
             $"'{books.Account}' has another normal side than in the mapping, so its amounts are shown with the opposite sign",
         _ => null,

@@ -121,7 +121,7 @@ internal sealed class Worksheet(BankStatement statement, AccountPostings books, 
         {
             return booked.Amount == difference && !_matchOf.ContainsKey(booked) && !match.Postings.Contains(booked)
                 ? booked
-                : throw new ChoiceException(option, $"Line {line.Number} has another fee, {id}: unmatch the line first.");
+                : throw new ChoiceException(option, $"Line {line.Number} already has another fee, {id}: unmatch the line first.");
         }
 
         if (choices.AccountOf(ReconcileOption.FeeAccount) is not { } fees || fees == books.Account || size > UInt128.MaxValue)
@@ -175,7 +175,8 @@ internal sealed class Worksheet(BankStatement statement, AccountPostings books, 
         {
             Undo(import.Id == books.CurrentId(line.Id) && import.ImportedDay is not null
                 ? import
-                : throw new ChoiceException(ReconcileOption.Unmatch, $"{import.Id} is no import of this file's lines: undo its own file."));
+                : throw new ChoiceException(ReconcileOption.Unmatch,
+                    $"{import.Id} was not imported from this file: run 'synod import undo' on the file that it came from."));
         }
 
         // A fee has the id that its line had in the mark, and no mark yet after an interruption.
@@ -210,7 +211,8 @@ internal sealed class Worksheet(BankStatement statement, AccountPostings books, 
         name.All(char.IsLetter) && Enum.TryParse<MatchRule>(name, true, out var rule) && rule is >= MatchRule.Equal and <= MatchRule.Day
             ? rule
             : throw new ChoiceException(
-                ReconcileOption.Accept, $"'{name}' is no line's number, and none of equal, late, transfer, fee, amount and day.");
+                ReconcileOption.Accept,
+                    $"'{name}' is neither a line number nor a rule. The rules are equal, late, transfer, fee, amount and day.");
 
     private BankLine? FindLine(string number) => _lines.GetValueOrDefault(Choices.NumberOf(number) ?? 0);
 

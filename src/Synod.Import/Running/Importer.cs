@@ -82,7 +82,7 @@ internal sealed class Importer(ImportMap map, IImportTarget target, ImportTally 
         tally.Refuse(
             row,
             "transaction-conflict",
-            $"it has the id of line {first}, {id}: lines that are all to go in need ids of their own");
+            $"it has the same id as line {first}, {id}: each imported line needs a unique id");
         return null;
     }
 
@@ -103,7 +103,7 @@ internal sealed class Importer(ImportMap map, IImportTarget target, ImportTally 
                     tally.Refuse(
                         row,
                         "malformed",
-                        $"the account {id} counts {asset}, and this line is of {row.Asset}: put the currency into the account's name");
+                        $"the account {id} holds {asset}, but this line is in {row.Asset}: put the currency into the account's name");
                     return false;
                 }
             }

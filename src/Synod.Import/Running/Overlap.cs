@@ -103,7 +103,8 @@ internal sealed class Overlap(ImportMap map, MappedFile file, ILedgerLines ledge
             if (strangers.Find(line => IsIdOf(row.Withdrawn!, _booked.LineIdOf(line))) is { } booked)
             {
                 _booked.PassOver(row.Withdrawn!.Account, booked);
-                tally.Refuse(row, "taken-back", $"{row.Problem}, but an earlier file brought it as {booked.Id}: reverse that by hand");
+                tally.Refuse(row, "taken-back",
+                    $"{row.Problem}, but an earlier file imported it as {booked.Id}: reverse that transaction by hand");
             }
             else
             {

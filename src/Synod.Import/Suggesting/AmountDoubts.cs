@@ -102,7 +102,7 @@ internal sealed class AmountDoubts(StatementColumns columns, AmountSource source
             new(AnswerOption.Positive, way, Amount(a => a with { Positive = way == "in" && isIn == true ? null : way }));
         return new Doubt(
             isIn is null ? Asking.UnlessProved : Asking.IfRefuted,
-            $"Is an amount above zero in '{Column.Name}' money that came in, or money that left?",
+            $"Is a positive amount in '{Column.Name}' incoming or outgoing money?",
             isIn == false ? [Way("out"), Way("in")] : [Way("in"), Way("out")],
             Amount(a => a with { Positive = MapVersion2.Open }));
     }
@@ -143,7 +143,7 @@ internal sealed class AmountDoubts(StatementColumns columns, AmountSource source
                 a with { Direction = a.Direction! with { In = [.. a.Direction.In, .. received], Out = [.. a.Direction.Out, .. spent] } });
         return new Doubt(
             Asking.UnlessProved,
-            $"Does '{word}' in '{Direction!.Name}' mean money that came in, or money that left?",
+            $"Does '{word}' in '{Direction!.Name}' mean incoming or outgoing money?",
             [
                 new(AnswerOption.In, word, Add([word], [])),
                 new(AnswerOption.Out, word, Add([], [word])),
@@ -163,7 +163,7 @@ internal sealed class AmountDoubts(StatementColumns columns, AmountSource source
         var isSigned = second.Negative * 2 >= first.NonZero + second.NonZero && first.Negative == 0;
         yield return new Doubt(
             source.IsNamed || isSigned ? Asking.IfRefuted : Asking.UnlessProved,
-            $"Which column is money that came in, '{first.Name}' or '{second.Name}'?",
+            $"Which column is incoming money, '{first.Name}' or '{second.Name}'?",
             [Way(first, second), Way(second, first)],
             Amount(a => a with { In = MapVersion2.Open, Out = MapVersion2.Open }));
     }
@@ -190,7 +190,7 @@ internal sealed class AmountDoubts(StatementColumns columns, AmountSource source
             : fee;
         return new Doubt(
             hasFees ? Asking.UnlessProved : Asking.Never,
-            $"Is '{fee.Column}' taken beside the amount, or is it in the amount already?",
+            $"Is the fee in '{fee.Column}' charged on top of the amount, or included in it?",
             [
                 new(AnswerOption.Fee, "extra", Transaction(t => t with { Fee = extra })),
                 new(AnswerOption.Fee, "included", document => document),

@@ -9,7 +9,7 @@ internal sealed record Category(string Text, AccountId Account)
     /// <exception cref="FormatException">The text or the account is missing or malformed.</exception>
     public static Category Parse(string typed) => typed.LastIndexOf('=') is > 0 and var at && typed[..at].Trim() is { Length: > 0 } text
         ? new Category(text, AccountId.Parse(typed[(at + 1)..].Trim()))
-        : throw new FormatException("A category is a text and an account, such as rent=costs:rent.");
+        : throw new FormatException("Use TEXT=ACCOUNT, such as rent=costs:rent.");
 
     /// <summary>Adds its rules before the last one, which takes all other lines.</summary>
     /// <exception cref="FormatException">The table has no texts, or the account is the statement's own.</exception>
@@ -20,7 +20,7 @@ internal sealed record Category(string Text, AccountId Account)
             : (Account.Value, Account.Value);
         if (account == document.Transaction.Account)
         {
-            throw new FormatException($"the category '{Text}' names {Account}, the account whose statement the file is");
+            throw new FormatException($"the category '{Text}' names {Account}, the statement's own account: choose another account");
         }
 
         var contains = MapChanges.Condition("contains", [Text]);

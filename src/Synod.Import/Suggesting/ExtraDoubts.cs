@@ -53,7 +53,7 @@ internal sealed class ExtraDoubts(StatementColumns columns, AmountSource source,
             : "";
         return new Doubt(
             Asking.UnlessProved,
-            $"Does '{column.Name}'{example} move money beside the amount?",
+            $"Does '{column.Name}'{example} move money in addition to the amount?",
             [
                 new(AnswerOption.Unrelated, column.Name, same => same),
                 new(AnswerOption.Deduct, column.Name, With(deducted)),

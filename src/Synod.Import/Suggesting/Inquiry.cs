@@ -36,7 +36,7 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
         var choices = tried.Select(t => new Choice(AnswerOption.Amount, t.Draft.Amount, _ => Apply(t.Draft, t.Fitting[0]))).ToArray();
         var document = choices[0].Apply(best.Draft.Document);
         var question =
-            await AskAsync("Which column is the amount by which the account changed?", choices, choice => choice.Apply(document));
+            await AskAsync("Which column is the amount?", choices, choice => choice.Apply(document));
         return new Suggestion(OpenAmount(document), new Dictionary<string, string>(), [question]);
     }
 
@@ -141,8 +141,8 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
         document.Transaction.Balance is { } column && new ColumnName(column).IsBalanceAfter
         && await trial.GapsAsync(document) is [var first, _, ..] && !answers.Has(AnswerOption.Unrelated, column)
             ? new OpenQuestion(
-                $"Most balances in '{column}' contradict the amounts: {first}. Does the file have only some of the account's lines, or is "
-                + $"that column something else? Then say {SuggestAnswers.Typed(AnswerOption.Unrelated, column)}.",
+                $"Most balances in '{column}' contradict the amounts: {first}. If the file has only some of the account's lines, "
+                + $"or that column is not a balance, add {SuggestAnswers.Typed(AnswerOption.Unrelated, column)}.",
                 [new(AnswerOption.Unrelated.Name, column, null)])
             : null;
 

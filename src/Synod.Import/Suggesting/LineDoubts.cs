@@ -39,7 +39,7 @@ internal sealed class LineDoubts(StatementColumns columns, string account)
         var isSure = isFlag || (!column.Says.Is(ColumnRole.Direction) && !words.Except([.. marks, .. received, .. spent]).Any());
         return marks.Take(MaxAskedWords).Select(word => new Doubt(
             isSure ? Asking.Never : Asking.UnlessProved,
-            $"Did the lines happen whose '{column.Name}' is '{word}'?",
+            $"Are lines with '{word}' in '{column.Name}' booked?",
             [new(AnswerOption.NotBooked, word, Ignore(Condition(column.Name, [word]))), new(AnswerOption.Booked, word, same => same)],
             Ignore(Word(MapVersion2.Open))));
     }
@@ -58,7 +58,7 @@ internal sealed class LineDoubts(StatementColumns columns, string account)
 
         return words.Except(own).Take(MaxAskedWords).Select(word => new Doubt(
             Asking.UnlessProved,
-            $"Did the lines whose '{column.Name}' is '{word}' change this account?",
+            $"Do lines with '{word}' in '{column.Name}' change this account's balance?",
             [new(AnswerOption.NotBooked, word, Status(column, [], [word])), new(AnswerOption.Booked, word, Status(column, [word], []))],
             Status(column, [MapVersion2.Open], []))).Append(Doubt.Silent([Status(column, own, [])]));
     }
@@ -87,7 +87,7 @@ internal sealed class LineDoubts(StatementColumns columns, string account)
             var booked = new Choice(AnswerOption.Booked, word, status == LineStatus.Booked ? same => same : Status(column, [word], []));
             var notBooked = new Choice(
                 AnswerOption.NotBooked, word, status == LineStatus.NotBooked ? same => same : Status(column, [], [word]));
-            var question = $"Did the lines happen whose '{column.Name}' is '{word}'?";
+            var question = $"Are lines with '{word}' in '{column.Name}' booked?";
             var open = Status(column, [MapVersion2.Open], []);
 
             // An unknown word that all lines have needs no question. A reversed line is booked if the balances include it.
@@ -134,7 +134,7 @@ internal sealed class LineDoubts(StatementColumns columns, string account)
         };
         yield return new Doubt(
             isSure ? Asking.Never : Asking.UnlessProved,
-            $"Does '{of.Name}' say which of your accounts a line is of?",
+            $"Does '{of.Name}' say which of your accounts a line belongs to?",
             [new(AnswerOption.Accounts, of.Name, each), new(AnswerOption.Accounts, "none", same => same)],
             Transaction(t => t with { Account = MapVersion2.Open }))
         {
@@ -156,7 +156,7 @@ internal sealed class LineDoubts(StatementColumns columns, string account)
         var text = row.Fields.First(cell => SummaryWords.Of([cell]) == Summary.Opening);
         yield return new Doubt(
             Asking.Always,
-            $"Is '{text}' to be booked, or does it only repeat what the account had?",
+            $"Should '{text}' be booked, or does it only carry over the account's balance?",
             [new(AnswerOption.Booked, text, same => same), new(AnswerOption.NotBooked, text, leaveOut)],
             Ignore(Word(MapVersion2.Open)));
     }

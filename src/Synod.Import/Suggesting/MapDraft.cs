@@ -78,7 +78,7 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
         if (document.Assets[0] == MapVersion2.Open)
         {
             questions.Add(new(
-                "Which currency do the amounts have? Say it with --asset, for example --asset EUR/2.",
+                "Which currency are the amounts in? Give it with --asset, such as --asset EUR/2.",
                 [new(AnswerOption.Asset.Name, null, null)]));
         }
 
@@ -105,14 +105,17 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
             && (c.Name == transaction.Amount.Column || c.Name == transaction.Amount.In || c.Name == transaction.Amount.Out))?.Ambiguous;
         suggestion = ambiguous is null ? suggestion : suggestion.With(
             "transaction.amount",
-            $"'{ambiguous}' can be read in two ways, and no line decides: it is refused until \"decimal\" is \",\" or \".\" here.");
+            $"'{ambiguous}' can be read in two ways, with a decimal or a thousands separator. "
+            + "Such lines are refused until you set \"decimal\" to \",\" or \".\" here.");
         var fees = columns.Named(ColumnRole.Fee).Count(c => c.IsMoney && !c.Says.Is(ColumnRole.Net) && c.Name != transaction.Amount.Column);
         suggestion = fees > 1 && transaction.Fee is { Column: { } total, More: null }
-            ? suggestion.With("transaction.fee", $"'{total}' is taken as the total of the other fees. Any on top belong in \"more\".")
+            ? suggestion.With("transaction.fee",
+                $"'{total}' is treated as the total of the other fees. List any additional fees in \"more\".")
             : suggestion;
         return !transaction.Id.EndsWith($"{{{LineId.Digest}}}", StringComparison.Ordinal) ? suggestion : suggestion.With(
             "transaction.id",
-            "Lines have no id: equal ones are numbered, so that two coffees are two, and a line that comes again is one.");
+            "The lines have no id, so equal lines are numbered: "
+            + "two equal payments both count, and a line that is imported again counts once.");
 
         bool IsOfFees(AccountDocument account) => account != document.Accounts[0] && account.Match is Fees or Fees + ":*";
     }
@@ -129,11 +132,11 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
         OpenReading Way(string order) => new(
             AnswerOption.Dates.Name, order,
             first is not null && date.Dates.FormatOf(order)!.TryParse(date.In(first), out var day)
-                ? $"line {first.Number:N0} is of {day.ToString("d MMMM yyyy", CultureInfo.InvariantCulture)}"
+                ? $"line {first.Number:N0} is dated {day.ToString("d MMMM yyyy", CultureInfo.InvariantCulture)}"
                 : null);
         OpenReading[] ways = [Way("dmy"), Way("mdy")];
         var text = string.Join("; with ", ways.Select(way => $"--dates {way.Value}, {way.Outcome ?? "it does"}"));
-        return new OpenQuestion($"Does the day stand first in '{date.Name}', or the month? With {text}.", ways);
+        return new OpenQuestion($"Does the day or the month come first in '{date.Name}'? With {text}.", ways);
     }
 
     private Draft Statement(AmountSource source)

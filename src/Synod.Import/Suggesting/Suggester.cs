@@ -16,7 +16,7 @@ internal static class Suggester
     {
         if (file.Kind.Format is not { } format)
         {
-            throw new FormatException($"this is {file.Kind.Name}. Banks give statements as CSV, xlsx, camt.053, MT940 or OFX too");
+            throw new FormatException($"this is {file.Kind.Name}. Download the statement as CSV, xlsx, camt.053, MT940 or OFX");
         }
 
         var (encoding, isSure) = answers.Of(AnswerOption.Encoding) is { } named ? (named, true) : file.DetectEncoding();
@@ -37,9 +37,9 @@ internal static class Suggester
         }
 
         suggestion = isSure ? suggestion : suggestion.With(
-            "file", $"Old encodings look alike: see that the letters are right, or name another than {encoding} with --encoding.");
+            "file", $"The encoding {encoding} is a guess. Check the accented letters, and set --encoding if they are wrong.");
         return answers.Unused.ToArray() is { Length: > 0 } unused
-            ? suggestion.With("version", $"The file leaves nothing open that {string.Join(" or ", unused)} would answer.")
+            ? suggestion.With("version", $"This file does not need {string.Join(" or ", unused)}.")
             : suggestion;
     }
 }

@@ -10,27 +10,28 @@ internal sealed record AnswerOption(string Name, string Value, string Descriptio
     public const string DefaultAccount = "bank";
 
     public static readonly AnswerOption Account =
-        new("account", "NAME", $"the account whose statement the file is. Default: {DefaultAccount}");
+        new("account", "NAME", $"the account that the statement belongs to. Default: {DefaultAccount}");
 
     public static readonly AnswerOption Asset =
-        new("asset", "CODE[/SCALE]", "what the amounts count, such as EUR or BTC/8, if the file does not say it");
+        new("asset", "CODE[/SCALE]", "the currency, such as EUR or BTC/8, if the file does not state it");
 
-    public static readonly AnswerOption Dates = new("dates", "dmy|mdy", "whether days or months stand first, if the file does not say it");
-    public static readonly AnswerOption Encoding = new("encoding", "NAME", "the file's encoding, if the one that was found is wrong");
+    public static readonly AnswerOption Dates = new("dates", "dmy|mdy", "whether the day or the month comes first, if that is ambiguous");
+    public static readonly AnswerOption Encoding = new("encoding", "NAME", "the file's encoding, if the detected one is wrong");
     public static readonly AnswerOption Amount = new("amount", "COLUMN", "the column of the amounts");
-    public static readonly AnswerOption Positive = new("positive", "in|out", "whether an amount above zero came in or left");
-    public static readonly AnswerOption In = new("in", "WORD", "a word, or a column, that means money that came in", Repeats: true);
-    public static readonly AnswerOption Out = new("out", "WORD", "a word that means money that left", Repeats: true);
-    public static readonly AnswerOption Fee = new("fee", "extra|included", "whether a fee is taken beside the amount, or is in it");
-    public static readonly AnswerOption Booked = new("booked", "WORD", "a word of lines that happened", Repeats: true);
-    public static readonly AnswerOption NotBooked = new("not-booked", "WORD", "a word of lines that did not happen", Repeats: true);
+    public static readonly AnswerOption Positive = new("positive", "in|out", "whether a positive amount is incoming or outgoing money");
+    public static readonly AnswerOption In = new("in", "WORD", "a word or column that means incoming money", Repeats: true);
+    public static readonly AnswerOption Out = new("out", "WORD", "a word that means outgoing money", Repeats: true);
+    public static readonly AnswerOption Fee = new("fee", "extra|included",
+        "whether the fee is charged on top of the amount, or included in it");
+    public static readonly AnswerOption Booked = new("booked", "WORD", "a status of lines that are booked", Repeats: true);
+    public static readonly AnswerOption NotBooked = new("not-booked", "WORD", "a status of lines that are not booked", Repeats: true);
     public static readonly AnswerOption Accounts =
-        new("accounts", "COLUMN", "the column that says which own account a line is of, or none");
+        new("accounts", "COLUMN", "the column that names your account for each line, or none");
 
-    public static readonly AnswerOption Deduct = new("deduct", "COLUMN", "a column of money that left beside the amount", Repeats: true);
-    public static readonly AnswerOption Add = new("add", "COLUMN", "a column of money that came in beside the amount", Repeats: true);
+    public static readonly AnswerOption Deduct = new("deduct", "COLUMN", "a column of additional outgoing money", Repeats: true);
+    public static readonly AnswerOption Add = new("add", "COLUMN", "a column of additional incoming money", Repeats: true);
     public static readonly AnswerOption Unrelated =
-        new("unrelated", "COLUMN", "a column that moves no money, or is in the amount already", Repeats: true);
+        new("unrelated", "COLUMN", "a column that moves no money, or is included in the amount", Repeats: true);
 
     public static readonly AnswerOption Category =
         new("category", "TEXT=ACCOUNT", "a text and the account for lines that contain it, such as rent=costs:rent", Repeats: true);
@@ -45,9 +46,10 @@ internal sealed record AnswerOption(string Name, string Value, string Descriptio
         this == Account ? AccountId.Parse(text).Value
         : this == Asset ? (Currencies.AssetOf(text.Trim()) ?? Ledger.Asset.Parse(text)).Value
         : this == Category && Import.Category.Parse(text) is var category ? $"{category.Text}={category.Account}"
-        : this == Encoding && TextEncodings.Of(text) is null ? throw new FormatException("An encoding is utf-8, windows-1252, big5, …")
+        : this == Encoding && TextEncodings.Of(text) is null ? throw new FormatException(
+            "Unknown encoding. Use a name such as utf-8, windows-1252 or big5.")
         : Value.Split('|') is [var one, var other] && text != one && text != other
-            ? throw new FormatException(this == Dates ? "Dates are dmy or mdy." : $"This is {one} or {other}.")
+            ? throw new FormatException(this == Dates ? "Use dmy or mdy." : $"Use {one} or {other}.")
         : text;
 }
 

@@ -15,7 +15,7 @@ namespace Synod.Server.Shared;
 /// </summary>
 public static class PreviewEndpoint
 {
-    private const string RoomNeeded = "A preview needs some 200 MB there.";
+    private const string RoomNeeded = "A preview needs about 200 MB of temporary space.";
 
     // Each preview keeps its upload and its answer in temporary files. Only one is processed at a time, so previews use one core at most.
     private const int MaxUnderWay = 8;
@@ -78,7 +78,8 @@ public static class PreviewEndpoint
 
         if (!await places.WaitAsync(0, call.Http.RequestAborted))
         {
-            throw new ProblemException(new Problem(ProblemType.Overloaded, $"{MaxUnderWay} previews are under way already."));
+            throw new ProblemException(new Problem(ProblemType.Overloaded,
+                $"{MaxUnderWay} previews are already running. Try again shortly."));
         }
 
         using var limit = new CancellationTokenSource(call.Options.BodyTimeout, call.Time);
@@ -98,7 +99,8 @@ public static class PreviewEndpoint
                 call.ThrowIfRevoked();
                 late = new Problem(
                     ProblemType.TooLarge,
-                    $"The file takes longer than {Timeouts.ImportPreview.TotalSeconds} seconds to read. The terminal has no such limit.");
+                    $"The file takes longer than {Timeouts.ImportPreview.TotalSeconds} seconds to read. "
+                    + "Use the CLI, which has no time limit.");
                 limit.CancelAfter(Timeouts.ImportPreview);
 
                 // This computes for seconds, so it gets its own thread. On a pool thread it would hold up other requests.

@@ -28,9 +28,9 @@ internal sealed record PreviewForm(Stream File, string? Mapping, SuggestAnswers 
 
     private static readonly Problem TooLarge = new(
         ProblemType.TooLarge,
-        $"A preview takes a file of {MaxFileBytes >> 20} MiB, a mapping of {MaxMappingBytes >> 10} KiB and {MaxParts:N0} parts at most. "
-        + $"An answer has up to {MaxAnswerBytes >> 10} KiB, and an option of a reconciliation {MaxChoiceBytes >> 10} KiB. "
-        + "`synod import` takes a file of any length.");
+        $"A preview accepts at most a file of {MaxFileBytes >> 20} MiB, a mapping of {MaxMappingBytes >> 10} KiB and {MaxParts:N0} parts. "
+        + $"An answer can have up to {MaxAnswerBytes >> 10} KiB, and a reconciliation option {MaxChoiceBytes >> 10} KiB. For larger files, "
+        + "use `synod import`.");
 
     /// <summary>The form for the OpenAPI document.</summary>
     public static OpenApiRequestBody Describe(IReadOnlyList<AnswerOption> own)
@@ -41,7 +41,7 @@ internal sealed record PreviewForm(Stream File, string? Mapping, SuggestAnswers 
         var parts = own.UnionBy(AnswerOption.All, option => option.Name).ToDictionary(option => option.Name, IOpenApiSchema (option) =>
             option.Repeats ? new OpenApiSchema { Type = JsonSchemaType.Array, Items = Value(option) } : Value(option));
         parts[FilePart] = Text("The bank's file.", "binary");
-        parts[MappingPart] = Text("The mapping; without it one is found.");
+        parts[MappingPart] = Text("The mapping. If it is omitted, one is inferred from the file.");
         var form = new OpenApiSchema { Type = JsonSchemaType.Object, Properties = parts, Required = new HashSet<string> { FilePart } };
         var content = new Dictionary<string, OpenApiMediaType> { [MediaType] = new() { Schema = form } };
         return new OpenApiRequestBody { Required = true, Content = content };
@@ -59,7 +59,7 @@ internal sealed record PreviewForm(Stream File, string? Mapping, SuggestAnswers 
         {
             throw new ProblemException(new Problem(
                 ProblemType.UnsupportedMediaType,
-                $"The body is {MediaType}, not compressed, with the bank's file in the part '{FilePart}'."));
+                $"Send an uncompressed {MediaType} body, with the bank's file in the part '{FilePart}'."));
         }
 
         if (request.ContentLength > MaxFileBytes + (2 * MaxMappingBytes))
@@ -96,12 +96,12 @@ internal sealed record PreviewForm(Stream File, string? Mapping, SuggestAnswers 
             {
                 throw Malformed(
                     name,
-                    $"Unknown part. There are {FilePart}, {MappingPart}, {string.Join(", ", options.Select(o => o.Name).Distinct())}.");
+                    $"Unknown part. The parts are {FilePart}, {MappingPart}, {string.Join(", ", options.Select(o => o.Name).Distinct())}.");
             }
 
             if (names.Count == MaxParts || (names.Contains(name) && option?.Repeats != true))
             {
-                throw names.Count == MaxParts ? new ProblemException(TooLarge) : Malformed(name, "This part stands twice.");
+                throw names.Count == MaxParts ? new ProblemException(TooLarge) : Malformed(name, "This part is given twice.");
             }
 
             names.Add(name);
@@ -125,7 +125,7 @@ internal sealed record PreviewForm(Stream File, string? Mapping, SuggestAnswers 
         var answers = given.FindAll(part => !own.Contains(part.Option));
         return file is null ? throw Malformed(FilePart, "The bank's file is missing.")
             : mapping is not null && answers.Select(a => a.Option.Name).Except(own.Select(o => o.Name)).FirstOrDefault() is { } idle
-                ? throw Malformed(idle, "Beside a mapping there is no question to answer.")
+                ? throw Malformed(idle, "This part is used only to infer a mapping. Omit either it or the mapping.")
             : new PreviewForm(file, mapping, new SuggestAnswers(answers), new Choices(given));
     }
 

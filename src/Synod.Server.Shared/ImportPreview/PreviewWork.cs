@@ -23,8 +23,10 @@ internal sealed class PreviewWork(
     private const int MaxUnpackedBytes = 64 << 20;
     private const int MaxReconciled = 100_000;
 
-    private static readonly AnswerOption Compare = new("compare", "true|false", "true: compare the lines with the ledger's");
-    private static readonly AnswerOption AllowSimilar = new("allow-similar", "true|false", "With compare, true: let similar lines in");
+    private static readonly AnswerOption Compare = new("compare", "true|false",
+        "If true, compare the lines with the ledger's transactions");
+    private static readonly AnswerOption AllowSimilar = new("allow-similar", "true|false",
+        "With compare: if true, accept lines that resemble existing transactions");
     private static readonly AnswerOption Effective = new("effective", "DAY", "The day for lines that fall into a closed period");
 
     private readonly LedgerLines _source = new(client, ledger.Name, cancel);
@@ -44,7 +46,8 @@ internal sealed class PreviewWork(
         if (file.Kind.UnpackedBytes > MaxUnpackedBytes)
         {
             throw TooLarge(
-                $"The file unpacks to {file.Kind.UnpackedBytes / (1 << 20):N0} MiB: a preview reads {MaxUnpackedBytes >> 20} MiB.");
+                $"The file unpacks to {file.Kind.UnpackedBytes / (1 << 20):N0} MiB, "
+                + $"but a preview reads at most {MaxUnpackedBytes >> 20} MiB.");
         }
 
         var part = PreviewForm.MappingPart;

@@ -32,8 +32,8 @@ public sealed record ProviderOptions(string Issuer, string Audience, string Clai
     public static ProviderOptions? Read(string? issuer, string? audience, string? claim, string? consoleClientId, string? consoleScope) =>
         (Read(issuer, audience, claim), consoleClientId) switch
         {
-            (_, null) when consoleScope is not null => throw new FormatException("--console-scope is for a --console-client-id."),
-            (null, not null) => throw new FormatException("--console-client-id is the console's name at an --issuer; there is none."),
+            (_, null) when consoleScope is not null => throw new FormatException("--console-scope needs --console-client-id."),
+            (null, not null) => throw new FormatException("--console-client-id needs --issuer."),
             (null, null) => null,
             ({ } provider, _) => provider with { ConsoleClientId = consoleClientId, ConsoleScope = consoleScope ?? provider.ConsoleScope },
         };
@@ -45,18 +45,18 @@ public sealed record ProviderOptions(string Issuer, string Audience, string Clai
         if (issuer is null)
         {
             return audience is null && claim is null ? null : throw new FormatException(
-                "--audience and --permissions-claim are about the tokens of an --issuer; there is none.");
+                "--audience and --permissions-claim need --issuer.");
         }
 
         // The list of the keys that sign tokens must come from the provider itself, so it is read over HTTPS only.
         if (!Uri.TryCreate(issuer, UriKind.Absolute, out var address)
             || (address.Scheme != Uri.UriSchemeHttps && !(address.Scheme == Uri.UriSchemeHttp && address.IsLoopback)))
         {
-            throw new FormatException($"--issuer is an https address, which '{issuer}' is not.");
+            throw new FormatException($"--issuer must be an HTTPS URL, not '{issuer}'.");
         }
 
         return new ProviderOptions(issuer, audience ?? throw new FormatException(
-            "--issuer needs --audience, which the tokens for this service name: those for others would count here too."),
+            "--issuer needs --audience. Without it, tokens that were issued for other services would be accepted here."),
             claim ?? DefaultClaim);
     }
 }

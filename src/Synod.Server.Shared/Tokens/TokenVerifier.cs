@@ -67,7 +67,8 @@ internal sealed class TokenVerifier : BackgroundService, ITokenVerifier
         if (!_isKnown)
         {
             return (null, new Problem(
-                ProblemType.Starting, $"Tokens cannot be verified until their provider '{_options.Issuer}' answers; keys are accepted."));
+                ProblemType.Starting,
+                    $"Tokens cannot be verified until their provider '{_options.Issuer}' responds. API keys still work."));
         }
 
         var result = await _handler.ValidateTokenAsync(token, _parameters);
@@ -88,9 +89,10 @@ internal sealed class TokenVerifier : BackgroundService, ITokenVerifier
             }
             catch (InvalidOperationException e)
             {
-                _trouble = $"No token is accepted, since the provider '{_options.Issuer}' does not answer: {e.GetBaseException().Message}";
+                _trouble =
+                    $"No token is accepted, because the provider '{_options.Issuer}' does not answer: {e.GetBaseException().Message}";
                 _log.LogWarning(
-                    "Only keys count, since the provider '{Issuer}' does not say how its tokens are signed: {Reason}",
+                    "Only API keys are accepted, because the signing keys of the provider '{Issuer}' cannot be loaded: {Reason}",
                     _options.Issuer, e.GetBaseException().Message);
             }
 
@@ -104,14 +106,14 @@ internal sealed class TokenVerifier : BackgroundService, ITokenVerifier
 
     private static string Describe(TokenValidationResult result) => result.Exception switch
     {
-        SecurityTokenExpiredException expired => $"The token has expired, at {Timestamp.From(expired.Expires)}.",
+        SecurityTokenExpiredException expired => $"The token has expired at {Timestamp.From(expired.Expires)}. Get a new one.",
         SecurityTokenNotYetValidException early => $"The token is not valid before {Timestamp.From(early.NotBefore)}.",
-        SecurityTokenInvalidIssuerException other => $"The token is of another issuer, '{other.InvalidIssuer}'.",
+        SecurityTokenInvalidIssuerException other => $"The token is from another issuer, '{other.InvalidIssuer}'.",
         SecurityTokenInvalidAudienceException =>
             $"The token is for another audience, '{string.Join("', '", ((JsonWebToken)result.TokenOnFailedValidation).Audiences)}'.",
         SecurityTokenInvalidSignatureException => "The token is not signed by its issuer.",
-        SecurityTokenNoExpirationException => "The token does not say when it expires.",
-        _ => "The credential is neither a key nor a readable token.",
+        SecurityTokenNoExpirationException => "The token has no expiry time.",
+        _ => "The credential is neither an API key nor a well-formed token.",
     };
 
     private (Caller? Caller, Problem? Problem) CallerOf(JsonWebToken token)
@@ -136,7 +138,7 @@ internal sealed class TokenVerifier : BackgroundService, ITokenVerifier
         return may.Count > 0
             ? (new Caller(subject, new ValueList<Permission>(may), hasToken: true), null)
             : (null, new Problem(
-                ProblemType.Forbidden, $"The token of '{subject}' has no permission of this service in its claim '{_options.Claim}'."));
+                ProblemType.Forbidden, $"The token of '{subject}' has no permission for this service in its claim '{_options.Claim}'."));
     }
 
     private static string? TextOf(JsonWebToken token, string claim) =>

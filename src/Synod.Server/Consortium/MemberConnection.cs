@@ -113,7 +113,7 @@ internal sealed class MemberConnection : IAsyncDisposable
             || sender >= member.List.Members.Count
             || !member.List.Members[sender].HasSigned(TextOf(member, "dials", receiver, isOwn: false), hello.AsSpan(^Member.SignatureSize)))
         {
-            throw new AuthenticationException("The caller is no member.");
+            throw new AuthenticationException("The caller is not a member.");
         }
 
         await _tls.WriteAsync(await SignAsync(member, "answers", sender), _alive.Token);
@@ -155,12 +155,13 @@ internal sealed class MemberConnection : IAsyncDisposable
         var signature = new byte[Member.SignatureSize];
         if (await _tls.ReadAtLeastAsync(signature, signature.Length, throwOnEndOfStream: false, _alive.Token) < signature.Length)
         {
-            throw new AuthenticationException("The server there has not joined, or it has another member list, or it is another member.");
+            throw new AuthenticationException(
+                "The server at that address has not joined, has a different member list, or is a different member.");
         }
 
         if (!member.List.Members[other].HasSigned(TextOf(member, "answers", member.Self, isOwn: false), signature))
         {
-            throw new AuthenticationException("The server there does not have that member's key.");
+            throw new AuthenticationException("The server at that address does not have that member's key.");
         }
     }
 

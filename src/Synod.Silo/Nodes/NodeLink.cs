@@ -127,13 +127,13 @@ internal sealed class NodeLink(string address, PeerCertificates certificates, Ti
             cancellationToken.ThrowIfCancellationRequested();
             throw new StoreException(
                 e.InnerException is AuthenticationException
-                    ? $"The machine {address} does not have this machine's signing key. Copy the same file to all."
-                    : $"The machine {address} does not answer: {e.GetBaseException().Message.TrimEnd('.')}.",
+                    ? $"The node {address} has a different signing key from this node. Copy the same key file to all nodes."
+                    : $"The node {address} does not answer: {e.GetBaseException().Message.TrimEnd('.')}.",
                 e);
         }
         catch (Exception e) when (e is FormatException or JsonException)
         {
-            throw new StoreException($"The answer of the machine {address} cannot be read: {e.Message}", e);
+            throw new StoreException($"The response of the node {address} cannot be read: {e.Message}", e);
         }
         finally
         {
@@ -144,7 +144,7 @@ internal sealed class NodeLink(string address, PeerCertificates certificates, Ti
     /// <summary>The exception for a status of an error, and its sentence.</summary>
     public StoreException Failure(HttpStatusCode status, string sentence)
     {
-        var words = $"The machine {address}: {(sentence.Length > 0 ? sentence : $"{status}.")}";
+        var words = $"The node {address}: {(sentence.Length > 0 ? sentence : $"{status}.")}";
         return status == NodeWire.Damaged ? new CorruptRecordException(words) : new StoreException(words);
     }
 

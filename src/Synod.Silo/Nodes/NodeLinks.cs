@@ -20,7 +20,7 @@ internal sealed class NodeLinks(PemCheckpointSigner signer, TimeSpan? longestSil
     {
         try
         {
-            return NodeList.Parse(typed).Addresses is [var only] ? only : throw new FormatException("Each machine has its own --at.");
+            return NodeList.Parse(typed).Addresses is [var only] ? only : throw new FormatException("Give each node a different --at.");
         }
         catch (FormatException e)
         {

@@ -26,8 +26,8 @@ public sealed class NodeList
         ArgumentNullException.ThrowIfNull(text);
         var list = new NodeList([.. text.Split(',', StringSplitOptions.TrimEntries).Select(ParseOne)]);
         return list._machines.Length is var count && !StoreOptions.IsSetSize(count)
-            ? throw new FormatException($"A store has 1, 3, 5 or 7 machines, not {count}: a majority of them must survive.")
-            : list.Addresses.Distinct().Count() < count ? throw new FormatException("The list names a machine twice.")
+            ? throw new FormatException($"A cluster needs 1, 3, 5 or 7 nodes, not {count}.")
+            : list.Addresses.Distinct().Count() < count ? throw new FormatException("The list names a node twice.")
             : list;
     }
 
@@ -39,14 +39,14 @@ public sealed class NodeList
     {
         port ??= _machines.Select(machine => machine.Port).Distinct().ToArray() is [var same]
             ? same
-            : throw new MachineRefusedException("The machines have different ports. Say with --machine-port which one is this machine's.");
+            : throw new MachineRefusedException("The nodes have different ports. Give this node's port with --machine-port.");
 
         // A node's own name may stand for a loopback address, as on Debian.
         address ??= _machines.SelectMany(Resolve).Select(SourceFor).OfType<IPAddress>().OrderBy(IPAddress.IsLoopback).FirstOrDefault()
             ?? (NamedLikeThisHost(port.Value) is null ? null : OnlyAddressOfThisHost())
             ?? throw new MachineRefusedException(
-                $"None of {string.Join(", ", Addresses)} has an address that this machine has a route to. Check names and network. "
-                + "With --advertise it waits for the names.");
+                $"This node has no route to any of {string.Join(", ", Addresses)}. "
+                + "Check the host names and the network, or set --advertise to wait until the names resolve.");
         return new IPEndPoint(address, port.Value);
     }
 
@@ -80,7 +80,7 @@ public sealed class NodeList
         address.AsSpan().IndexOfAny("/?#@\\") < 0 && Uri.TryCreate("votes://" + address, UriKind.Absolute, out var uri)
         && uri is { Port: not 0, HostNameType: UriHostNameType.Dns or UriHostNameType.IPv4 or UriHostNameType.IPv6 }
             ? new UriBuilder(uri) { Port = uri.Port < 0 ? DefaultPort : uri.Port }.Uri
-            : throw new FormatException($"A machine is HOST or HOST:PORT, which '{address}' is not.");
+            : throw new FormatException($"'{address}' is not a node's address. Use HOST or HOST:PORT.");
 
     private static IEnumerable<IPAddress> Resolve(Uri machine)
     {

@@ -41,7 +41,7 @@ internal static class NodePort
         }
         catch (Exception e) when (e is IOException or SocketException)
         {
-            throw new MachineRefusedException($"The port for votes, {own}, cannot be listened on: {e.Message}", e);
+            throw new MachineRefusedException($"Cannot listen for votes on {own}: {e.Message}", e);
         }
     }
 

@@ -42,7 +42,7 @@ public sealed class NodeReader : IAsyncDisposable
     public static NodeReader? Open(string path, Func<Uri, RemoteSigning>? connect) => NodeDirectory.Describe(path) switch
     {
         null => null,
-        { Store: null } => throw new StoreDirectoryException($"'{path}' has no store yet: its first start waits for all machines."),
+        { Store: null } => throw new StoreDirectoryException($"'{path}' has no store yet: the first start waits for all nodes."),
         var description => new NodeReader(path, description, SigningKeyFile.Open(description.Key, storeIsNew: false, connect)),
     };
 

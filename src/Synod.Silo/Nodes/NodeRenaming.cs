@@ -18,7 +18,7 @@ internal sealed class NodeRenaming(string store, NodeAcceptors acceptors, NodeLi
             var machine = await links[place.At].DescribeAsync(cancellationToken);
             await acceptors.LearnAsync(machine.Store == store && machine.Place == place.Number
                 ? machine.Acceptors
-                : throw new AcceptorChangeException($"The machine {place.At} does not have acceptor {place.Number} of this store."));
+                : throw new AcceptorChangeException($"The node {place.At} does not have acceptor {place.Number} of this store."));
         }
 
         var expected = acceptors.Plan.Rename(renamed);

@@ -154,7 +154,7 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
             });
         _format = raised.Count >= Quorum.Majority(Acceptors.Plan.Newest.Count)
             ? Math.Max(_format, format)
-            : throw new StoreException($"No majority of the machines has format {format}. {string.Join(' ', failures)}");
+            : throw new StoreException($"No majority of the nodes has format {format}. {string.Join(' ', failures)}");
     }
 
     /// <inheritdoc/>
@@ -165,12 +165,12 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
             using var limit = LimitOfOneCall(cancellationToken);
             return await link.DescribeAsync(limit.Token) is var machine && machine.Store == Id
                 ? machine.Format
-                : throw new StoreException("A machine has another store, or none yet.");
+                : throw new StoreException("A node has a different store, or none yet.");
         });
         cancellationToken.ThrowIfCancellationRequested();
         return formats.Count >= Quorum.Majority(Acceptors.Plan.Newest.Count)
             ? Math.Max(formats.Max(), Description.Format)
-            : throw new StoreException($"No majority of the machines tells its format. {string.Join(' ', failures)}");
+            : throw new StoreException($"No majority of the nodes reports its store format. {string.Join(' ', failures)}");
     }
 
     /// <inheritdoc/>
@@ -257,8 +257,8 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
     private static PemCheckpointSigner OpenKey(NodeLocation location, bool isNew) =>
         isNew && !Path.Exists(location.Key) && !location.Machines.IsFirst(location.Own)
             ? throw new KeyFileException(
-                $"The signing key '{location.Key}' is missing. Start the first machine of the list, {location.Machines.Addresses[0]}, "
-                + "which makes it, and copy it from there. Or make it beforehand with 'synod signing-key create'.")
+                $"The signing key '{location.Key}' is missing. Start the first node of the list, {location.Machines.Addresses[0]}, "
+                + "which creates the key, and copy it from there. Or create it beforehand with 'synod signing-key create'.")
             : SigningKeyFile.Open(location.Key, isNew, location.Connect);
 
     // If this node was a single server, its callers' keys become version 1 of the replicated value, before any caller is answered.

@@ -78,11 +78,16 @@ public sealed class TablesStore : Store
         ArgumentNullException.ThrowIfNull(indexOf);
         ArgumentNullException.ThrowIfNull(settings);
         var inBlobs = settings.Blobs is null ? null : new BlobIndexOpening(settings.Blobs, settings.CacheMib);
-        PemCheckpointSigner? signer = null;
+        var (signer, isCreated) = (default(PemCheckpointSigner), false);
         try
         {
             var tables = await AzureTablesStore.OpenOrCreateAsync(
-                connections, acceptors, origin, serviceId, isNew => signer = SigningKeyFile.Open(key, isNew, KeyVaultKeys.Connect),
+                connections, acceptors, origin, serviceId,
+                isNew =>
+                {
+                    isCreated = isNew;
+                    return signer = SigningKeyFile.Open(key, isNew, KeyVaultKeys.Connect);
+                },
                 TimeProvider.System, cancellationToken);
             var path = indexOf(tables.StoreId);
             string?[] dangers =
@@ -92,6 +97,7 @@ public sealed class TablesStore : Store
                 : await inBlobs.OpenAsync(tables, path, cancellationToken);
             return new TablesStore(tables, signer!, index, Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)), dangers)
             {
+                IsNew = isCreated,
                 LocalLimitMib = inBlobs is null ? settings.CacheMib : null,
             };
         }

@@ -10,8 +10,12 @@ public static class DirectoryStore
 
     /// <summary>Opens it for a server or an embedded ledger.</summary>
     /// <exception cref="StoreDirectoryException">The directory cannot be used.</exception>
-    public static Store Open(string? path, int? acceptors, string? origin, string? key = null) =>
-        new Opened(SqliteStoreDirectory.OpenOrCreate(path ?? DefaultPath, acceptors, origin, TimeProvider.System, key));
+    public static Store Open(string? path, int? acceptors, string? origin, string? key = null)
+    {
+        var isNew = !File.Exists(Path.Combine(path ?? DefaultPath, StoreFiles.ManifestName));
+        var directory = SqliteStoreDirectory.OpenOrCreate(path ?? DefaultPath, acceptors, origin, TimeProvider.System, key);
+        return new Opened(directory) { IsNew = isNew };
+    }
 
     /// <summary>Opens it for one of this machine's silos, which serve it together, each with an index of its own.</summary>
     /// <exception cref="StoreDirectoryException">The directory cannot be used.</exception>

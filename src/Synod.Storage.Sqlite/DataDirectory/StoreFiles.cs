@@ -7,9 +7,11 @@ namespace Synod.Storage.Sqlite;
 /// <param name="Root">The directory's full path.</param>
 internal sealed record StoreFiles(string Root)
 {
+    public const string ManifestName = "synod.json";
+
     private const string UnfinishedSuffix = ".new";
 
-    public string Manifest => Path.Combine(Root, "synod.json");
+    public string Manifest => Path.Combine(Root, ManifestName);
 
     public string Lock => Path.Combine(Root, "synod.lock");
 

@@ -130,7 +130,7 @@ public sealed class RetiredAcceptorTests : IDisposable
 
         var added = await ChangeAsync($"add --at {_scratch["disk2"]} --at {_scratch["disk3"]}");
 
-        Assert.Contains("waits until it is promoted", added.Error, StringComparison.Ordinal);
+        Assert.Contains("starts after you run 'synod promote'", added.Error, StringComparison.Ordinal);
     }
 
     private string[] FilesWith(string text) => [.. Directory.EnumerateFiles(_scratch.Root, "acceptor-*", SearchOption.AllDirectories)

@@ -42,9 +42,9 @@ public sealed class TablesAuditTests(TablesBank bank) : IClassFixture<TablesBank
     [InlineData(ExitCode.Usage, "has no ledger 'nowhere'", "--store", "*", "--ledger", "nowhere")]
     [InlineData(ExitCode.Usage, "There are 2 connections", "--store", "*", "--store", "*")]
     [InlineData(ExitCode.Usage, "name=value", "--store", "nonsense")]
-    [InlineData(ExitCode.Usage, "Give either a TARGET or --store", "--store", "*", "data")]
-    [InlineData(ExitCode.Usage, "Give either a TARGET or --store")]
-    [InlineData(ExitCode.Usage, "--service-id is for --store", "data", "--service-id", "books")]
+    [InlineData(ExitCode.Usage, "Give either a TARGET", "--store", "*", "data")]
+    [InlineData(ExitCode.Usage, "Give either a TARGET")]
+    [InlineData(ExitCode.Usage, "--service-id needs --store", "data", "--service-id", "books")]
     [InlineData(ExitCode.Unavailable, "cannot be reached", "--store", "CLOSED")]
     public async Task What_cannot_be_audited_is_said_in_words(ExitCode expected, string words, params string[] options)
     {

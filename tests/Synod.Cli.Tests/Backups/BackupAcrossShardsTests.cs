@@ -43,7 +43,7 @@ public sealed class BackupAcrossShardsTests : IDisposable
     {
         for (var again = 0; again < 2; again++)
         {
-            Assert.Equal(["bank: blocks are missing that others name."], (await RunAsync(_votes)).Faults);
+            Assert.Equal(["bank: some shards refer to blocks that are missing."], (await RunAsync(_votes)).Faults);
             var restored = await CliRun.Of(["restore", _directory["backup"], "--data", _directory["new"]]);
             Assert.Equal(ExitCode.VerificationFailed, restored.Code);
             Assert.False(Directory.Exists(_directory["new"]));

@@ -174,7 +174,7 @@ public sealed class BackupOfSurvivorsTests : IDisposable
         var restored = await CliRun.Of(["restore", Folder, "--data", copy, "--cut"]);
 
         Assert.Equal(ExitCode.VerificationFailed, refused.Code);
-        Assert.Contains("bank: blocks are missing that others name. --cut", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("bank: other shards refer to blocks that are missing. Add --cut", refused.Error, StringComparison.Ordinal);
         Assert.True(restored.Code == ExitCode.Ok, restored.Error);
         await using var again = await RunningServer.StartCopyAsync(copy);
         Assert.Equal(ExitCode.Ok, (await again.RunAsync("transaction show whole")).Code);

@@ -63,7 +63,7 @@ public sealed class BackupTests : IDisposable
     {
         await using var server = await RunningServer.StartAsync(Data);
         await server.OpenBankAsync();
-        Assert.Contains("backup   none is noted\n", (await server.RunAsync("status")).Out, StringComparison.Ordinal);
+        Assert.Contains("backup   none recorded\n", (await server.RunAsync("status")).Out, StringComparison.Ordinal);
         await BackUpAsync(copied: null, "--data", Data);
         var noted = await LastBackupAsync(server);
         Assert.Contains($"backup   {noted}\n", (await server.RunAsync("status")).Out, StringComparison.Ordinal);
@@ -254,7 +254,7 @@ public sealed class BackupTests : IDisposable
         var blocks = await File.ReadAllBytesAsync(bank);
 
         await File.WriteAllBytesAsync(bank, blocks[..^5]);
-        await RequireRefusalAsync("was cut off: it has 3 blocks, and had 4");
+        await RequireRefusalAsync("is truncated: it has 3 blocks instead of 4");
         File.Delete(bank);
         await RequireRefusalAsync("bank-0.blocks' is missing");
 
@@ -282,13 +282,13 @@ public sealed class BackupTests : IDisposable
     }
 
     [Theory]
-    [InlineData("Give a directory", "backup", "-o", "folder")]
-    [InlineData("Give a directory", "backup", "-o", "folder", "--data", "a", "--store", "b")]
+    [InlineData("Give the store to back up", "backup", "-o", "folder")]
+    [InlineData("Give the store to back up", "backup", "-o", "folder", "--data", "a", "--store", "b")]
     [InlineData("no synod.json", "backup", "-o", "folder", "--data", "nowhere")]
-    [InlineData("is for --replace", "restore", "folder", "--data", "new", "--key", "key")]
+    [InlineData("used only with --replace", "restore", "folder", "--data", "new", "--key", "key")]
     [InlineData("needs the original's signing key", "restore", "folder", "--data", "new", "--replace")]
     [InlineData("--store needs --key", "restore", "folder", "--store", "UseDevelopmentStorage=true")]
-    [InlineData("for --with-key", "backup", "-o", "folder", "--data", "a", "--key", "key")]
+    [InlineData("--key needs --with-key", "backup", "-o", "folder", "--data", "a", "--key", "key")]
     [InlineData("has no backup", "restore", "nowhere", "--data", "new", "--key", "key", "--replace")]
     public async Task What_cannot_be_done_is_said_in_words(string words, params string[] args)
     {

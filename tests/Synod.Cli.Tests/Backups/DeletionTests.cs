@@ -188,7 +188,7 @@ public sealed class DeletionTests : BackedUpBank
         }
 
         var promote = $"promote --data {Copy} --lost --after-loss";
-        Assert.Matches("still serves.*deleted ledgers: bank", Expect(await CliRun.Of(promote), ExitCode.Refused).Error);
+        Assert.Matches("still serving.*deleted ledgers: bank", Expect(await CliRun.Of(promote), ExitCode.Refused).Error);
         Assert.True(HasBank(Copy));
         Expect(await CliRun.Of(promote + " --force"));
         Assert.False(HasBank(Copy));

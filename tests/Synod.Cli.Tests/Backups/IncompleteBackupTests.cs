@@ -110,7 +110,7 @@ public sealed class IncompleteBackupTests : BackedUpBank
         var code = await SynodCli.RunAsync(CliRun.Split(BackUp + " --with-access --every 1h"), host, stop.Token);
 
         Assert.True(code == (int)ExitCode.Interrupted, messages.ToString());
-        Assert.Contains("is repeated", messages.ToString(), StringComparison.Ordinal);
+        Assert.Contains("will be retried", messages.ToString(), StringComparison.Ordinal);
         Assert.Equal(complete.Trim(), (await Note.ReadAsync(default)).ToString());
         Assert.Contains("not the current API keys", await Note.ReadWarningAsync(default), StringComparison.Ordinal);
         await DoAsync(Verify, ExitCode.VerificationFailed, "later runs could not save them");
@@ -127,7 +127,7 @@ public sealed class IncompleteBackupTests : BackedUpBank
         await DoAsync(BackUp + " --with-access");
         File.Copy(Files["older"], Path.Combine(Data, "access.json"), overwrite: true);
 
-        await DoAsync(BackUp, ExitCode.Unavailable, "or their revocations");
+        await DoAsync(BackUp, ExitCode.Unavailable, "or revocations that the store lacks");
     }
 
     /// <summary>Ends each pause of an hour at once, after the next of some actions.</summary>

@@ -97,7 +97,7 @@ public sealed class ObjectStoreTests : IDisposable
                 await run.KillAsync();
             }
 
-            await Eventually.TrueAsync(() => rival.Output.Split(["blocks copied", "is repeated"], StringSplitOptions.None).Length > 2);
+            await Eventually.TrueAsync(() => rival.Output.Split(["blocks copied", "will be retried"], StringSplitOptions.None).Length > 2);
             await rival.KillAsync();
         }
 

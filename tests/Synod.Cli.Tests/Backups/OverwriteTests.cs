@@ -31,7 +31,7 @@ public sealed class OverwriteTests : BackedUpBank
         Expect(await CliRun.Of($"restore {Folder} --data {restored} --replace --nothing-lost --key {Path.Combine(Data, "signing.key")}"));
         var secret = await CreateAsync("admin", restored);
 
-        Expect(await CliRun.Of($"backup --data {restored} -o {Folder}"), ExitCode.Unavailable, "lacks keys of the backup");
+        Expect(await CliRun.Of($"backup --data {restored} -o {Folder}"), ExitCode.Unavailable, "that the store lacks");
 
         await using var server = await RunningServer.StartCopyAsync(restored);
         await Following.RunAsync(server.Url, $"key import {Folder} --accept-revocations-lost", secret);

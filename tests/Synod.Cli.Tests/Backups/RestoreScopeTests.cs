@@ -27,7 +27,7 @@ public sealed class RestoreScopeTests : BackedUpBank
         await DoAsync("erase account a0");
         await DoAsync("ledger create later");
         await DoAsync(BackUp);
-        await DoAsync($"{Restore} --until {Now}", ExitCode.Refused, "reaches only to");
+        await DoAsync($"{Restore} --until {Now}", ExitCode.Refused, "The backup ends at");
         await DoAsync($"{Restore} --until 2020-06-01T12:00:00Z", ExitCode.Refused, "The ledgers begin at");
 
         var run = await DoAsync($"{(replaces ? Replace + " --after-loss" : Restore)} --until {time} --json");
@@ -46,7 +46,7 @@ public sealed class RestoreScopeTests : BackedUpBank
         var time = folder.Shards.SelectMany(folder.Read).SelectMany(one => BlockCodec.Decode(one.Bytes).Entries).OfType<BooksClosed>()
             .Min(step => step.Timestamp);
 
-        var run = await DoAsync($"{Restore} --until {time}", words: "half done");
+        var run = await DoAsync($"{Restore} --until {time}", words: "closed on only some shards");
 
         await using var copy = await RunningServer.StartCopyAsync(Copy);
         Expect(await copy.RunAsync(run.Error.Split("with: synod ")[1].Split('\n')[0]));
@@ -225,7 +225,7 @@ public sealed class RestoreScopeTests : BackedUpBank
         var first = await File.ReadAllTextAsync(key);
         await DoAsync(Restore);
 
-        await DoAsync($"backup --data {Copy} -o {Folder}{withKey}", words: "keeps the signing key");
+        await DoAsync($"backup --data {Copy} -o {Folder}{withKey}", words: "in the backup was not replaced");
 
         Assert.Equal(first, await File.ReadAllTextAsync(key));
     }
@@ -237,8 +237,8 @@ public sealed class RestoreScopeTests : BackedUpBank
         await DoAsync(BackUp + " --segments", ExitCode.Usage, "Use a new folder");
         await DoAsync(BackUp + " --every 9s", ExitCode.Usage, "from 10s");
         await DoAsync(BackUp + " --blobs x", ExitCode.Usage, "azure://");
-        await DoAsync($"backup --data {Data}", ExitCode.Usage, "'-o' is required");
-        await DoAsync(Restore + " --until 2026-03-01T10:42:00", ExitCode.Usage, "A time is like");
+        await DoAsync($"backup --data {Data}", ExitCode.Usage, "Missing -o PLACE");
+        await DoAsync(Restore + " --until 2026-03-01T10:42:00", ExitCode.Usage, "Use a time with an offset");
         await DoAsync($"{Replace} --until {Now}", ExitCode.Usage, "needs --after-loss");
         await DoAsync(Replace + " --ledger bank", ExitCode.Usage, "makes a copy");
         await using var held = FolderObjectStore.TryLock(Folder);

@@ -34,10 +34,10 @@ public sealed class S3ServerTests : BackedUpBank
         (S3Habit, string)[] refused =
         [
             (S3Habit.NoConditions, "has no conditional writes"),
-            (S3Habit.NoTagMatches, "rejects conditional writes whose condition holds"),
+            (S3Habit.NoTagMatches, "rejects valid conditional writes"),
             (S3Habit.BareTagsAlwaysMatch, "ignores conditional writes"),
             (S3Habit.EmptyLists, "does not list its objects"),
-            (S3Habit.ListsWithoutMarker, "cuts its list of objects short"),
+            (S3Habit.ListsWithoutMarker, "truncates its list of objects"),
             (S3Habit.HostOnly, "add --s3-addressing host"),
         ];
         foreach (var (habit, words) in refused)
@@ -79,7 +79,7 @@ public sealed class S3ServerTests : BackedUpBank
         var verify = "backup verify s3://books --s3-endpoint http://127.0.0.1:1 --s3-addressing";
         Expect(await MockS3.RunAsync($"{verify} host"), ExitCode.Usage, "not an IP address");
         Expect(await MockS3.RunAsync($"{verify} virtual"), ExitCode.Usage, "path or host");
-        Expect(await MockS3.RunAsync($"backup verify {Data} --s3-addressing path"), ExitCode.Usage, "for a backup at s3://");
+        Expect(await MockS3.RunAsync($"backup verify {Data} --s3-addressing path"), ExitCode.Usage, "needs a backup at s3://");
 
         // Signing an address sends nothing.
         static async Task<string> UrlOfAsync(S3Addressing? addressing)

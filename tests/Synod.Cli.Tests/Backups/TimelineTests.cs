@@ -45,7 +45,7 @@ public sealed class TimelineTests : IDisposable
             server = await ServeAsync(data);
 
             Assert.Contains(
-                "before its store was set back", (await mirror).Error, StringComparison.Ordinal);
+                "before a recovery with data loss", (await mirror).Error, StringComparison.Ordinal);
             await PayAndReceiveAsync("new-" + round, 24);
             var timeline = (await JsonAsync(Bank)).GetProperty("timelines").EnumerateArray().Last().GetProperty("id").GetString()!;
             var after = (await JsonAsync($"{Bank}/events?after={cursor}", HttpStatusCode.Gone)).GetProperty("after");
@@ -105,7 +105,7 @@ public sealed class TimelineTests : IDisposable
         }));
         await server.DisposeAsync();
 
-        Assert.Contains("before its store was set back", run.Error, StringComparison.Ordinal);
+        Assert.Contains("before a recovery with data loss", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -182,11 +182,11 @@ public sealed class TimelineTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", null, false, "Warning: Say either --after-loss or --nothing-lost.")]
+    [InlineData("", null, false, "Warning: Give either --after-loss or --nothing-lost.")]
     [InlineData("", "\n", true, "signing-key history")]
     [InlineData("", " No \n", false, "[Y/n]")]
     [InlineData(" --nothing-lost", "y\n", false, "")]
-    [InlineData(" --after-loss", null, true, "a drill restores without --replace")]
+    [InlineData(" --after-loss", null, true, "omit --replace for a restore drill")]
     public async Task A_person_is_asked_and_a_script_is_warned(string option, string? typed, bool beginsTimeline, string said)
     {
         await (await ServeAsync("data")).DisposeAsync();
@@ -213,10 +213,10 @@ public sealed class TimelineTests : IDisposable
             await AssertRefusedAsync(promote + " --after-loss", "Stop it first.");
         }
 
-        await AssertRefusedAsync(promote, "Say either");
-        await AssertRefusedAsync(promote + " --after-loss --nothing-lost", "Say either");
-        await AssertRefusedAsync(promote + " --after-loss --lost", "keeps its key");
-        await AssertRefusedAsync($"restore {_scratch["backup"]} --data {_scratch["copy"]} --after-loss", "--after-loss is for --replace");
+        await AssertRefusedAsync(promote, "Give either");
+        await AssertRefusedAsync(promote + " --after-loss --nothing-lost", "Give either");
+        await AssertRefusedAsync(promote + " --after-loss --lost", "keeps its signing key");
+        await AssertRefusedAsync($"restore {_scratch["backup"]} --data {_scratch["copy"]} --after-loss", "--after-loss needs --replace");
         await RunAsync("", promote + " --after-loss");
         string origin;
         await using (await ServeAsync("data"))

@@ -68,7 +68,7 @@ public sealed partial class BookkeepingTests(Bookkeeper books) : IClassFixture<B
         await books.RunAsync("import", "bank", file, 0);
         await books.SuggestAsync("bank", file, "--positive in " + answers);
 
-        await books.RunAsync("import", "bank", file, 5, "0 new", "by another mapping");
+        await books.RunAsync("import", "bank", file, 5, "0 new", "with another mapping");
         await books.RunAsync("import undo", "bank", file, 0, "2 undone");
         await books.RunAsync("import", "bank", file, 0, "2 new");
         Assert.Equal(110, await books.BalanceAsync("income"));

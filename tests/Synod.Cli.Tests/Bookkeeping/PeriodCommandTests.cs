@@ -77,7 +77,7 @@ public sealed partial class PeriodCommandTests : IAsyncLifetime, IDisposable
                 "liabilities|customers:|5.00", "earlier results|10.00", "result|7.00", "total liabilities and equity|22.00",
             ],
             Rows(report));
-        Assert.Equal("The prefix 'loans:' names no account.\n", report.Error);
+        Assert.Equal("No account matches the prefix 'loans:'.\n", report.Error);
     }
 
     [Fact]
@@ -123,12 +123,12 @@ public sealed partial class PeriodCommandTests : IAsyncLifetime, IDisposable
     {
         (string Line, string Reason)[] wrong =
         [
-            ("journal --period 2025-Q5", "A period is written like"),
+            ("journal --period 2025-Q5", "Use a period such as"),
             ("journal --period 1970", "begin in 1970 or later"),
-            ("journal --period 2025 --effective-from 2025-02", "not both"),
-            ("journal --csv --json", "two formats"),
-            ("statement show bank", "is of a period"),
-            ("balances --period 2025 --at 2025-02", "not both"),
+            ("journal --period 2025 --effective-from 2025-02", "--period cannot be combined"),
+            ("journal --csv --json", "either --csv or --json"),
+            ("statement show bank", "needs a period"),
+            ("balances --period 2025 --at 2025-02", "--at cannot be combined"),
             ("report --income sales: --assets sales:", "given twice"),
             ("report --income sales:*", "not the beginning of an account id"),
         ];

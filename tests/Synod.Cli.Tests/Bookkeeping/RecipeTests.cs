@@ -78,21 +78,21 @@ public sealed partial class RecipeTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData(Transfer + "--amount 1 --bound a=5", "", ExitCode.Usage, "A bound is written")]
+    [InlineData(Transfer + "--amount 1 --bound a=5", "", ExitCode.Usage, "Use a bound such as")]
     [InlineData(Transfer + "--amount 1 --bound c=1..", "", ExitCode.Usage, "an account of the transaction")]
     [InlineData(Transfer + "--share 1 --debit-first c", "", ExitCode.Usage, "needs --amount")]
     [InlineData(Transfer + "--amount 1 --pending 5 --post-at 2099", "", ExitCode.Usage, "not both")]
     [InlineData(Transfer + "--amount 1 --preview", "", ExitCode.Refused, "account-not-found")]
-    [InlineData("transaction post t --total 1 --amounts 1", "", ExitCode.Usage, "only one of")]
-    [InlineData("receipt balance a --month 2026", "", ExitCode.Usage, "A month is written")]
+    [InlineData("transaction post t --total 1 --amounts 1", "", ExitCode.Usage, "not both")]
+    [InlineData("receipt balance a --month 2026", "", ExitCode.Usage, "Use a month such as")]
     [InlineData("chart set a.json", """{"rules": [{"accounts": "a", "width": ["b"]}]}""", ExitCode.Usage, "width")]
     [InlineData("chart set a.json", """{"rules": [null]}""", ExitCode.Refused, "$.rules[0]")]
     [InlineData("chart set a.json", """{"complete": true, "rules": [{"asset": "EUR"}]}""", ExitCode.Usage, "accounts:\n  $.rules[0]")]
     [InlineData("chart set a.json", """{"rules": [{"accounts": "a", "asset": "EUR"}]}""", ExitCode.Usage, "/2")]
     [InlineData("chart set a.json", """{"rules": [], "complete": 1}""", ExitCode.Usage, "$.complete: Leave this field out.")]
     [InlineData("chart set a.json", "{", ExitCode.Usage, "Invalid JSON at line 1")]
-    [InlineData("batch a.json", "[]", ExitCode.Usage, "no batch")]
-    [InlineData("batch a.json", """{"items": "\ud800"}""", ExitCode.Usage, "no batch")]
+    [InlineData("batch a.json", "[]", ExitCode.Usage, "not a valid batch")]
+    [InlineData("batch a.json", """{"items": "\ud800"}""", ExitCode.Usage, "not a valid batch")]
     [InlineData("batch a.json --atomic", """{"items": [{"void": {"transaction": "t"}}]}""", ExitCode.Refused, "Item 0: ")]
     public async Task A_mistake_is_named(string line, string file, ExitCode code, string message)
     {

@@ -67,7 +67,7 @@ public sealed class TogetherTests : IDisposable
         var run = await CliRun.Of(["ledger", "create", "bank", "--together", value]);
 
         Assert.Equal(ExitCode.Usage, run.Code);
-        Assert.Contains("--together is 1, the only value.", run.Error, StringComparison.Ordinal);
+        Assert.Contains("The only supported value is 1.", run.Error, StringComparison.Ordinal);
     }
 
     private static int FormatOf(string store) =>

@@ -198,7 +198,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
         var other = await _server.RunAsync("transfer --debit cash --credit customers:42 --amount 2501 --id t-1");
 
         Assert.Equal(ExitCode.Ok, again.Code);
-        Assert.Contains("it was there already", again.Out, StringComparison.Ordinal);
+        Assert.Contains("(already exists)", again.Out, StringComparison.Ordinal);
         Assert.Equal(ExitCode.Refused, other.Code);
         Assert.Contains("transaction-conflict", other.Error, StringComparison.Ordinal);
         Assert.Equal("2500", await BalanceAsync("customers:42"));
@@ -217,7 +217,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
 
         Assert.Equal(ExitCode.Refused, refused.Code);
         Assert.True(refunded.Code == ExitCode.Ok, refunded.Error);
-        Assert.Contains("overdrafts   not asked\n", refunded.Out, StringComparison.Ordinal);
+        Assert.Contains("overdrafts   limits ignored\n", refunded.Out, StringComparison.Ordinal);
         Assert.Contains("refunded by  r-1\n", original.Out, StringComparison.Ordinal);
         Assert.Equal("-400", await BalanceAsync("customers:42"));
     }
@@ -324,9 +324,9 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData("12.345", "has 3 decimals, and USD/2 has 2")]
-    [InlineData("12 EUR", "is not of the account's asset, which is USD/2")]
-    [InlineData("12.00 12.00", "takes 1 amount")]
+    [InlineData("12.345", "has 3 decimal places, but USD/2 allows only 2")]
+    [InlineData("12 EUR", "another currency than the account, which holds USD/2")]
+    [InlineData("12.00 12.00", "takes only 1 amount")]
     public async Task An_amount_that_the_account_does_not_count_is_refused(string amount, string says)
     {
         var run = await _server.RunAsync($"transfer --debit cash --credit customers:42 --amount {amount} --id t-2");
@@ -344,7 +344,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
         var run = await _server.RunAsync("transaction post p-1 --amounts 1.00 2.00");
 
         Assert.Equal(ExitCode.Usage, run.Code);
-        Assert.Contains("has 1 transfer, and --amounts has 2", run.Error, StringComparison.Ordinal);
+        Assert.Contains("has 1 transfer, but --amounts has 2", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -384,7 +384,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
 
     [Theory]
     [InlineData("--effective 2200-01-01", ExitCode.Refused, "effective-in-future")]
-    [InlineData("--effective yesterday", ExitCode.Usage, "A date is written like")]
+    [InlineData("--effective yesterday", ExitCode.Usage, "Use a date such as")]
     [InlineData("--effective 1969-12-31", ExitCode.Usage, "from 1970 on")]
     [InlineData("--effective 2025-12-31 --pending 60", ExitCode.Usage, "A reservation has no date")]
     public async Task A_date_that_cannot_be_is_refused(string options, ExitCode code, string says)

@@ -29,14 +29,14 @@ public sealed class SealedLedgerTests : BackedUpBank
         await DoAsync(Purge, ExitCode.Refused, "have changed since the export");
 
         await DoAsync(Export + " --ledger synod");
-        await DoAsync(Purge, ExitCode.Refused, "is no export of");
+        await DoAsync(Purge, ExitCode.Refused, "is not an export of");
         await using (var other = await RunningServer.StartAsync(Files["other"]))
         {
             Expect(await other.RunAsync("ledger create bank --shards 4"));
             Expect(await other.RunAsync(Export));
         }
 
-        await DoAsync(Purge, ExitCode.Refused, "is no export of");
+        await DoAsync(Purge, ExitCode.Refused, "is not an export of");
         await DoAsync(Export);
         File.WriteAllBytes(Files["export"], File.ReadAllBytes(Files["export"])[..^10]);
         await DoAsync(Purge, ExitCode.VerificationFailed, "Nothing was purged");
@@ -58,7 +58,8 @@ public sealed class SealedLedgerTests : BackedUpBank
         await DoAsync("ledger show", words: warning);
         await DoAsync(Export);
         await DoAsync(Purge, ExitCode.Refused, "would lack it");
-        Assert.DoesNotContain("since the seal", (await DoAsync("ledger purge bank --yes", words: warning)).Error, StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "since the ledger was sealed", (await DoAsync("ledger purge bank --yes", words: warning)).Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -74,7 +75,7 @@ public sealed class SealedLedgerTests : BackedUpBank
         await Eventually.TrueAsync(async () => !await IsPendingAsync());
 
         await DoAsync(Purge, ExitCode.Refused, "have changed since the export");
-        await DoAsync("ledger purge bank --yes", words: "have changed since the seal");
+        await DoAsync("ledger purge bank --yes", words: "have changed since the ledger was sealed");
 
         async Task<bool> ExportsAsPendingAsync()
         {

@@ -7,22 +7,27 @@ internal sealed class CommandTables
 {
     private readonly RootCommand _root;
     private readonly Option[] _common;
+    private readonly Option[] _storage;
 
     public CommandTables()
     {
         var options = new CommonOptions(new CliHost { Out = TextWriter.Null, Error = TextWriter.Null, Environment = _ => null });
         _root = SynodCli.BuildRoot(options);
         _common = [options.Server, options.OptionalLedger, options.Ledger, options.ApiKey, options.Timeout, options.Json];
+        var (tables, buckets) = (new TablesOption(), new ObjectStoreOptions());
+        _storage = [tables.Stores, tables.ServiceId, buckets.S3Endpoint, buckets.Addressing, buckets.Blobs];
     }
 
     public IEnumerable<string> Names => _root.Subcommands.Where(command => !command.Hidden).Select(command => command.Name);
 
     public string Common() => Table(_common.DistinctBy(option => option.Name).Select(Row));
 
+    public string Storage() => Table(_storage.Select(Row));
+
     /// <summary>These commands and their subcommands. A shared argument or option is described once.</summary>
     public string Commands(IEnumerable<string> names)
     {
-        var described = new Dictionary<string, string[]>();
+        var described = _storage.ToDictionary(option => option.Name, Row);
         return string.Join('\n', names.SelectMany(name => Sections(_root.Subcommands.Single(command => command.Name == name), "synod")));
 
         IEnumerable<string> Sections(Command command, string parent)

@@ -61,6 +61,7 @@ public sealed partial class ReferenceTests
         ["common-errors"] => ApiTables.Common(),
         ["commands", .. var names] => _cli.Commands(names),
         ["common-options"] => _cli.Common(),
+        ["storage-options"] => _cli.Storage(),
         _ => throw new FormatException($"Unknown marker: {part.Groups["marker"]}"),
     };
 

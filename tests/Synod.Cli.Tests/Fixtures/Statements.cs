@@ -29,7 +29,7 @@ internal sealed record Statements(byte[] Content, string Answers, string Balance
             "", "bank:EUR -3140 EUR/2, bank:JPY -7000 JPY/0, bank:USD 8000 USD/2", 3),
         ["lines of a currency that nobody asked for"] = Of(
             Header + "2026-02-03,A1,Debit,31.40,EUR,A,a\n2026-02-03,A2,Debit,7000,JPY,B,b\n",
-            "--asset EUR/2", "bank -3140 EUR/2", 1, "'JPY' is none of the mapping's assets"),
+            "--asset EUR/2", "bank -3140 EUR/2", 1, "'JPY' is not among the mapping's assets"),
         ["a point between thousands, in whole numbers"] = Of(
             "Tanggal;Ref;Jumlah;Uraian\n03/02/2026;A1;-25.000;Makan\n04/02/2026;A2;-1.750.000;Sewa\n",
             "--asset IDR/2 --dates dmy", "bank -177500000 IDR/2", 2),

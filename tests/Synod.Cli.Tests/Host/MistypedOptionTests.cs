@@ -15,7 +15,7 @@ public class MistypedOptionTests
     [Fact]
     public void Every_command_refuses_it_as_an_argument_and_after_each_option()
     {
-        const string Message = "There is no option --jsonn. The nearest is --json.";
+        const string Message = "Unknown option --jsonn. Did you mean --json?";
         var commands = Below(_root, []).Where(found => found.Command.Action is not null).ToArray();
         Assert.True(commands.Length > 50);
         foreach (var (path, command) in commands)
@@ -33,11 +33,14 @@ public class MistypedOptionTests
     }
 
     [Theory]
-    [InlineData(Pay + " --metadata memo=x --pendng=3600", "There is no option --pendng. The nearest is --pending.")]
-    [InlineData("account show --ledger bank --effective-befor", "There is no option --effective-befor. The nearest is --effective-before.")]
-    [InlineData("transaction mark t --ledger bank --remove --revision 7", "--revision stands in the wrong place")]
-    [InlineData("serve --URL=http://secret", "There is no option --URL. The nearest is --urls.\nTry: synod serve --help")]
-    [InlineData("trasnfer --debit a", "'trasnfer'")]
+    [InlineData(Pay + " --metadata memo=x --pendng=3600", "Unknown option --pendng. Did you mean --pending?")]
+    [InlineData("account show --ledger bank --effective-befor", "Unknown option --effective-befor. Did you mean --effective-before?")]
+    [InlineData("transaction mark t --ledger bank --remove --revision 7", "--remove needs a value before --revision.")]
+    [InlineData("serve --URL=http://secret", "Unknown option --URL. Did you mean --urls?\nTry: synod serve --help")]
+    [InlineData("trasnfer --debit a", "Unknown command 'synod trasnfer'. Did you mean 'synod transfer'?")]
+    [InlineData("transfer --from a --to b", "Unknown option --from. Did you mean --debit?\nUnknown option --to. Did you mean --credit?")]
+    [InlineData("ledger list --verbose", "Unknown option --verbose.\nTry")]
+    [InlineData("--server http://127.0.0.1:1 ledger list", "Put --server after the command's name.")]
     public async Task It_is_exit_code_2_and_nothing_is_sent(string line, string message)
     {
         var run = await CliRun.Of(line.Split(' '), CliRun.NoNetwork);
@@ -68,7 +71,7 @@ public class MistypedOptionTests
         var message = Mistyped([.. Pay.Split(' '), "@" + file]);
         File.Delete(file);
 
-        Assert.Equal("There is no option --pendng. The nearest is --pending.", message);
+        Assert.Equal("Unknown option --pendng. Did you mean --pending?", message);
     }
 
     private static IEnumerable<(string[] Path, Command Command)> Below(Command command, string[] path) =>

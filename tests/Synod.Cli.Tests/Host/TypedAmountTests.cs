@@ -19,30 +19,30 @@ public class TypedAmountTests
         Assert.Equal(new Amount((UInt128)minor), TypedAmount.Parse(text).Of(Asset.Parse(asset)));
 
     [Theory]
-    [InlineData("", "written 2500")]
-    [InlineData("-25", "no sign")]
-    [InlineData("+25.00", "no sign")]
-    [InlineData("1,000", "marks between thousands")]
-    [InlineData("1.000.000", "marks between thousands")]
-    [InlineData("1'000.00", "marks between thousands")]
-    [InlineData("1 000 USD", "marks between thousands")]
-    [InlineData("25,00", "follow a point")]
-    [InlineData("25.", "written 2500")]
-    [InlineData(".25", "written 2500")]
-    [InlineData("USD 25", "written 2500")]
-    [InlineData("٢٥", "written 2500")]
-    [InlineData("25 usd", "'usd' is no currency")]
-    [InlineData("25 USD/2", "is no currency")]
+    [InlineData("", "2500 for minor units")]
+    [InlineData("-25", "cannot have a sign")]
+    [InlineData("+25.00", "cannot have a sign")]
+    [InlineData("1,000", "no thousands separators")]
+    [InlineData("1.000.000", "no thousands separators")]
+    [InlineData("1'000.00", "no thousands separators")]
+    [InlineData("1 000 USD", "no thousands separators")]
+    [InlineData("25,00", "Use a decimal point")]
+    [InlineData("25.", "2500 for minor units")]
+    [InlineData(".25", "2500 for minor units")]
+    [InlineData("USD 25", "2500 for minor units")]
+    [InlineData("٢٥", "2500 for minor units")]
+    [InlineData("25 usd", "'usd' is not a currency code")]
+    [InlineData("25 USD/2", "is not a currency code")]
     [InlineData("007", "whole number of minor units")]
     [InlineData("340282366920938463463374607431768211456", "2^128 - 1")]
     public void What_is_no_amount_is_refused_with_the_reason(string text, string says) =>
         Assert.Contains(says, Assert.Throws<FormatException>(() => TypedAmount.Parse(text)).Message, StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("25.00", "JPY/0", "has 2 decimals, and JPY/0 has 0")]
-    [InlineData("25 EUR", "USD/2", "not of the account's asset, which is USD/2")]
-    [InlineData("25 US", "USD/2", "not of the account's asset")]
-    [InlineData("3402823669209384634633746074317682115 USD", "USD/2", "over 2^128 - 1")]
+    [InlineData("25.00", "JPY/0", "has 2 decimal places, but JPY/0 allows only 0")]
+    [InlineData("25 EUR", "USD/2", "than the account, which holds USD/2")]
+    [InlineData("25 US", "USD/2", "in another currency")]
+    [InlineData("3402823669209384634633746074317682115 USD", "USD/2", "maximum is 2^128 - 1")]
     public void What_an_asset_cannot_say_is_refused_with_the_reason(string text, string asset, string says)
     {
         var refusal = Assert.Throws<CliException>(() => TypedAmount.Parse(text).Of(Asset.Parse(asset)));

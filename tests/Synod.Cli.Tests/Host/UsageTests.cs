@@ -57,6 +57,46 @@ public class UsageTests
     }
 
     [Theory]
+    [InlineData("", "Commands:")]
+    [InlineData("ledger", "undelete")]
+    [InlineData("help nonsense", "Unknown command 'synod nonsense'. 'synod --help' lists the commands.")]
+    [InlineData("accounts list", "Did you mean 'synod account'?")]
+    [InlineData("account get x", "Did you mean 'synod account show'?")]
+    [InlineData("void t", "Did you mean 'synod transaction void'?")]
+    [InlineData("refnud t", "Did you mean 'synod refund'?")]
+    [InlineData("transaction create", "Did you mean 'synod transfer'?")]
+    [InlineData("account delete x", "Did you mean 'synod account change --status closed'?")]
+    [InlineData("ledger show --ledger bank", "Unknown option --ledger. Give NAME directly after 'show'.")]
+    [InlineData("ledger list -l 5", "Unknown option -l. Did you mean --limit?")]
+    [InlineData("chart draw", "Unknown command 'synod chart draw'. Use set or show.")]
+    [InlineData("refund --ledger bank --id r", "Missing REVERSED: The id of the posted transaction")]
+    [InlineData("refund t --ledger bank", "Missing --id ID: The id of the new")]
+    [InlineData("ledger create bank --shards", "--shards needs a value: The number of shards.")]
+    [InlineData("ledger create bank --shards x", "--shards 'x': Use a whole number from 1 to 256.")]
+    [InlineData("ledger create my bank", "Unexpected argument 'bank'.")]
+    [InlineData("account open x --ledger bank --asset jpy", "--asset 'jpy' has no number of decimal places. Did you mean JPY/0?")]
+    [InlineData("serve --acceptors some", "--acceptors must be a whole number, not 'some'.")]
+    public async Task The_message_names_the_mistake_and_the_way_out(string line, string message)
+    {
+        var run = await CliRun.Of(line.Split(' ', StringSplitOptions.RemoveEmptyEntries), CliRun.NoNetwork);
+
+        Assert.Equal((ExitCode.Usage, ""), (run.Code, run.Out));
+        Assert.Contains(message, run.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("help", "--help")]
+    [InlineData("help transfer", "transfer --help")]
+    [InlineData("ledger help create", "ledger create --help")]
+    [InlineData("help refund", "transaction reverse --help")]
+    public async Task Help_is_a_command_too(string line, string same)
+    {
+        var run = await CliRun.Of(line);
+
+        Assert.Equal((ExitCode.Ok, (await CliRun.Of(same)).Out), (run.Code, run.Out));
+    }
+
+    [Theory]
     [InlineData("import", "", "--map", "map.json", "--dry-run")]
     [InlineData("import", "rows.csv", "--map", "", "--dry-run")]
     [InlineData("import", "rows.csv", "--map", "map.json", "--dry-run", "--report", "")]
@@ -68,7 +108,7 @@ public class UsageTests
         var run = await CliRun.Of(line, CliRun.NoNetwork);
 
         Assert.Equal(ExitCode.Usage, run.Code);
-        Assert.Contains("A file has a name.", run.Error, StringComparison.Ordinal);
+        Assert.Contains("The file name is empty.", run.Error, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -160,7 +160,7 @@ public class AmountTests
         var suggestion = await Downloads.SuggestAsync(Encoding.UTF8.GetBytes(Card), Euro);
 
         Assert.Equal(
-            "Is an amount above zero in 'Amount' money that came in, or money that left? "
+            "Is a positive amount in 'Amount' incoming or outgoing money? "
             + "With --positive in, line 2 brings 70.00 EUR into bank; with --positive out, line 2 takes 70.00 EUR out of bank.",
             Assert.Single(suggestion.Questions).Text);
     }

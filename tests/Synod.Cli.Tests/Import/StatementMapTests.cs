@@ -60,7 +60,7 @@ public class StatementMapTests
     [InlineData("31/2/2026,Tea,-9.00,,", "Day: '31/2/2026' is not a date written as d/M/yyyy")]
     [InlineData("31/12/1969,Tea,-9.00,,", "Day: 1969-12-31 is before 1970")]
     [InlineData("1/2/2026,Tea,nine,,", "Amount: 'nine' is not a number such as 1,234.05")]
-    [InlineData("1/2/2026,Tea,\"9,00\",,", "Amount: '9,00' has the decimal mark ',', and the mapping '.'")]
+    [InlineData("1/2/2026,Tea,\"9,00\",,", "Amount: '9,00' has the decimal mark ',', but the mapping has '.'")]
     [InlineData("1/2/2026,Tea", "2 columns")]
     [InlineData("1/2/2026,Tea,-9.00,,,,x", "7 columns")]
     public async Task A_refused_line_says_which_value_and_what_was_expected(string line, string reason) =>
@@ -100,7 +100,7 @@ public class StatementMapTests
     [InlineData("\"same\": [\"Day\", \"Text\"],", "", "'same'")]
     [InlineData("{#}", "{Text}", "'same'")]
     [InlineData("\"decimal\": \".\"", "\"decimal\": \"'\"", "'decimal'")]
-    [InlineData("\"column\": \"Amount\",", "\"column\": \"Amount\", \"in\": \"a\", \"out\": \"b\",", "an amount has")]
+    [InlineData("\"column\": \"Amount\",", "\"column\": \"Amount\", \"in\": \"a\", \"out\": \"b\",", "an amount needs")]
     [InlineData("\"column\": \"Amount\",", "\"column\": \"Amount\", \"positive\": \"up\",", "'positive'")]
     [InlineData("\"zero\"", "\"pending\"", "'ignore'")]
     [InlineData("\"contains\"", "\"like\"", "'Text'")]

@@ -39,7 +39,7 @@ public sealed class ImportFileTests : IDisposable
         Assert.Equal((2, 0), (run.Json.GetProperty("new").GetInt32(), run.Json.GetProperty("alreadyThere").GetInt32()));
         var refused = run.Json.GetProperty("refusedLines").EnumerateArray().ToArray();
         Assert.Equal([3, 4], refused.Select(l => l.GetProperty("line").GetInt32()));
-        Assert.All(refused, l => Assert.Contains("id of line 2", l.GetProperty("detail").GetString(), StringComparison.Ordinal));
+        Assert.All(refused, l => Assert.Contains("same id as line 2", l.GetProperty("detail").GetString(), StringComparison.Ordinal));
     }
 
     [Fact]
@@ -71,7 +71,7 @@ public sealed class ImportFileTests : IDisposable
         var run = await DryRunWithAsync(pipe.Name, pipe.Name);
 
         Assert.Equal(ExitCode.Usage, run.Code);
-        Assert.Contains("only once", run.Error, StringComparison.Ordinal);
+        Assert.Contains("is a pipe", run.Error, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -149,7 +149,7 @@ public sealed class ImportFileTests : IDisposable
         var run = await DryRunAsync(rows, "--report", _directory[report]);
 
         Assert.Equal(ExitCode.Usage, run.Code);
-        Assert.Contains("would replace a file that this command reads", run.Error, StringComparison.Ordinal);
+        Assert.Contains("which this command reads", run.Error, StringComparison.Ordinal);
         Assert.Equal((Rows, Maps.Small), (await File.ReadAllTextAsync(rows), await File.ReadAllTextAsync(map)));
     }
 }

@@ -109,7 +109,8 @@ public sealed class OverlapTests : IAsyncLifetime, IDisposable
         await ImportAsync(Header + Rent + Tea);
 
         Assert.StartsWith(
-            "1 undone, 0 undone before, 0 never imported, 0 refused, 1 of other files stay", await UndoAsync(), StringComparison.Ordinal);
+            "1 undone, 0 undone before, 0 never imported, 0 refused, 1 kept because other files", await UndoAsync(),
+            StringComparison.Ordinal);
         Assert.Equal(-50000, await BalanceAsync());
     }
 

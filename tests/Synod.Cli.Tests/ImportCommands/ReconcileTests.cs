@@ -166,10 +166,11 @@ public sealed class ReconcileTests : IAsyncLifetime, IDisposable
     {
         (string Options, string Reason)[] faults =
         [
-            ("--accept fee", "differ by -2.00"), ("--accept all", "none of equal"), ("--accept 5", "no proposal"),
+            ("--accept fee", "differ by -2.00"), ("--accept all", "The rules are equal"), ("--accept 5", "no proposal"),
             ("--book 2", "matched with a"), ("--match 5", "4,6="), ("--match 5=nothing", "no posting 'nothing'"), ("--days 31", "0 to 30"),
-            ("--match 2=a --clear a", "matched already"), ("--closing-balance 1,5", "written like"), ("--since 3.11.", "written like"),
-            ("--account cash", "the file has bank"), ("--book 9", "no line 9"),
+            ("--match 2=a --clear a", "matched already"), ("--closing-balance 1,5", "as a number such as"),
+            ("--since 3.11.", "Use a day such as"),
+            ("--account cash", "The file has bank"), ("--book 9", "no line 9"),
         ];
         foreach (var (options, reason) in faults)
         {
@@ -177,7 +178,7 @@ public sealed class ReconcileTests : IAsyncLifetime, IDisposable
         }
 
         _map = Map.Replace("EUR", "USD", StringComparison.Ordinal);
-        await ExpectAsync("reconcile", 2, "counts EUR/2");
+        await ExpectAsync("reconcile", 2, "holds EUR/2");
         _file = Header;
         await ExpectAsync("reconcile", 2, "no line");
         Assert.DoesNotContain("reconciled", await RunAsync("transaction list --json"), StringComparison.Ordinal);

@@ -54,7 +54,7 @@ public sealed class KeyLogTests : IDisposable
         File.Delete(Text);
         await RunAsync(Backup, ExitCode.Unavailable);
         _secret = await CreateAsync($"admin {Data}");
-        Assert.Contains("lacks keys of the backup", (await RunAsync(Backup, ExitCode.Unavailable)).Error, StringComparison.Ordinal);
+        Assert.Contains("that the store lacks", (await RunAsync(Backup, ExitCode.Unavailable)).Error, StringComparison.Ordinal);
         await using var server = await ServeAsync();
         Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(shop));
 

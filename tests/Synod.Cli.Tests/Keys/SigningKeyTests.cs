@@ -103,14 +103,14 @@ public sealed class SigningKeyTests : IDisposable
     }
 
     [Theory]
-    [InlineData("Give a directory", "change")]
-    [InlineData("Give a directory", "list", "--data", "a", "--key", "b")]
+    [InlineData("Give either --data", "change")]
+    [InlineData("Give either --data", "list", "--data", "a", "--key", "b")]
     [InlineData("cannot be read", "list", "--key", "nowhere")]
-    [InlineData("--store is for --lost", "change", "--key", "nowhere", "--store", "UseDevelopmentStorage=true")]
+    [InlineData("--store is used only with --lost", "change", "--key", "nowhere", "--store", "UseDevelopmentStorage=true")]
     [InlineData("no synod.json", "change", "--lost", "--data", "nowhere")]
-    [InlineData("--vault is for servers", "add", "--data", "nowhere", "--vault", "https://vault.example/keys/a")]
+    [InlineData("--vault works only for servers", "add", "--data", "nowhere", "--vault", "https://vault.example/keys/a")]
     [InlineData("not the address of a Key Vault key", "add", "--key", "nowhere", "--vault", "https://vault.example/")]
-    [InlineData("With --lost", "change", "--lost", "--key", "nowhere")]
+    [InlineData("--lost needs either", "change", "--lost", "--key", "nowhere")]
     public async Task What_cannot_be_done_is_said_in_words(string words, params string[] args)
     {
         var run = await CliRun.Of(["signing-key", .. args]);

@@ -91,8 +91,8 @@ public sealed class MirrorTests : IDisposable
 
     [Theory]
     [InlineData("postgres://localhost/books", ExitCode.Usage, "Host=localhost")]
-    [InlineData("Hots=localhost", ExitCode.Usage, "not a connection string")]
-    [InlineData("Database=books", ExitCode.Usage, "not a connection string")]
+    [InlineData("Hots=localhost", ExitCode.Usage, "not a valid PostgreSQL connection string")]
+    [InlineData("Database=books", ExitCode.Usage, "not a valid PostgreSQL connection string")]
     [InlineData("no/such/folder/bank.db", ExitCode.Usage, "no/such/folder/bank.db: ")]
     [InlineData("Host=/no/such/folder;Username=me;Password=secret", ExitCode.Unavailable, "/no/such/folder")]
     public async Task A_database_that_cannot_be_used_is_named(string to, ExitCode code, string words)

@@ -30,7 +30,7 @@ public sealed class CheckpointCommandTests : IDisposable
         await using (var server = await RunningServer.StartAsync(data))
         {
             await PayAsync(server, "true", 3);
-            Assert.Contains("continues that of", (await FollowAsync(server)).Out, StringComparison.Ordinal);
+            Assert.Contains("extends that of", (await FollowAsync(server)).Out, StringComparison.Ordinal);
             Assert.Equal(ExitCode.Ok, (await FollowAsync(server)).Code);
         }
 

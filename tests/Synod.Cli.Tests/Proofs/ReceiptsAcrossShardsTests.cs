@@ -113,7 +113,7 @@ public sealed class ReceiptsAcrossShardsTests : IDisposable
         }
 
         var text = (await OfflineAsync(_directory["rest"], _directory["served.vkey"])).Out;
-        Assert.Contains("the rest of the reservation rest was voided; its captures stay posted", text, StringComparison.Ordinal);
+        Assert.Contains("the rest of the pending transaction rest was voided; its captures stay posted", text, StringComparison.Ordinal);
     }
 
     private Task<CliRun> VerifyAsync(string[] parts, params string[] more) => VerifyTextAsync(TextOf(parts), more);

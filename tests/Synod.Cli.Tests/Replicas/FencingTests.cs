@@ -34,7 +34,7 @@ public sealed class FencingTests : IDisposable
             await CaughtUpAsync(_follower, _service);
         }
 
-        await AssertRefusedAsync(Restore + " --after-loss", $"The follower {_follower} has block 4 of bank/0", ExitCode.Refused);
+        await AssertRefusedAsync(Restore + " --after-loss", $"The read replica {_follower} has block 4 of bank/0", ExitCode.Refused);
 
         Assert.False(Directory.Exists(_scratch["again"]));
     }
@@ -115,7 +115,7 @@ public sealed class FencingTests : IDisposable
         await (await BeginAsync()).DisposeAsync();
         await using var old = await ServeAsync(_scratch.Data);
         var promote = $"promote --data {Copy} --after-loss --key {_scratch["safe.key"]}";
-        await AssertRefusedAsync(promote, $"The source {_service} still serves", ExitCode.Refused);
+        await AssertRefusedAsync(promote, $"The source {_service} is still serving", ExitCode.Refused);
 
         await RunAsync("", promote + " --force");
         await using var promoted = await RunningServer.StartAsync(new ServerOptions(Copy, _follower));

@@ -38,8 +38,8 @@ public sealed class FollowerTests : IDisposable
         Assert.Equal(65, (await RunAsync(follower.Url, "ledger heads --json")).Json.GetProperty("heads").GetArrayLength());
         Assert.DoesNotMatch("bank", (await RunAsync(source.Url, "ledger heads --since 2200-01-01T00:00:00Z")).Out);
         await AssertRefusedAsync("ledger heads --since yesterday", "Use a time such as");
-        await AssertRefusedAsync($"serve --data {_scratch["other"]} --max-readers 0", "--max-readers is 1 or more.");
-        await AssertRefusedAsync($"serve --data {_scratch["other"]} --transaction-rate 0", "--transaction-rate is 1 or more.");
+        await AssertRefusedAsync($"serve --data {_scratch["other"]} --max-readers 0", "--max-readers must be at least 1.");
+        await AssertRefusedAsync($"serve --data {_scratch["other"]} --transaction-rate 0", "--transaction-rate must be at least 1.");
     }
 
     [Fact]
@@ -232,7 +232,7 @@ public sealed class FollowerTests : IDisposable
         var erasure = await RunAsync(source.Url, "erase account a3");
         await CaughtUpAsync(follower.Url, source.Url);
 
-        Assert.Contains($"the follower {follower.Url}", erasure.Out, StringComparison.Ordinal);
+        Assert.Contains($"the read replica {follower.Url}", erasure.Out, StringComparison.Ordinal);
         Assert.Equal((false, true), (CopyHas("Lovelace-3"), CopyHas("Lovelace-4")));
         Assert.DoesNotContain("Lovelace", (await RunAsync(follower.Url, "account show a3")).Out, StringComparison.Ordinal);
 
@@ -421,13 +421,13 @@ public sealed class FollowerTests : IDisposable
     [InlineData("serve --follow ledger.example.com --trust TRUST", "--follow takes a URL")]
     [InlineData("serve --follow SOURCE", "--follow needs --trust FILE")]
     [InlineData("serve --follow SOURCE --trust TRUST", "cannot be used as a file of trusted keys")]
-    [InlineData("serve --follow SOURCE --trust TRUST --acceptors 3", "--acceptors does not go with --follow")]
-    [InlineData("serve --trust TRUST", "--trust is for --follow")]
-    [InlineData("serve --follow SOURCE --trust TRUST --sleep-after 1m", "--sleep-after does not go with --follow")]
-    [InlineData("serve --member-port 7447 --sleep-after 1m", "--sleep-after does not go with --member-port")]
+    [InlineData("serve --follow SOURCE --trust TRUST --acceptors 3", "--acceptors cannot be combined with --follow")]
+    [InlineData("serve --trust TRUST", "--trust needs --follow")]
+    [InlineData("serve --follow SOURCE --trust TRUST --sleep-after 1m", "--sleep-after cannot be combined with --follow")]
+    [InlineData("serve --member-port 7447 --sleep-after 1m", "--sleep-after cannot be combined with --member-port")]
     [InlineData("serve --sleep-after 0s", "--sleep-after")]
-    [InlineData("promote", "Give the original's signing key")]
-    [InlineData("promote --lost", "is no follower's directory")]
+    [InlineData("promote", "Give either --key")]
+    [InlineData("promote --lost", "is not the data directory of a read replica")]
     public async Task A_command_line_that_cannot_be_meant_is_refused(string line, string message)
     {
         using var source = new ClosedPort();

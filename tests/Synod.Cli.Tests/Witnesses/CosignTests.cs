@@ -71,9 +71,9 @@ public sealed class CosignTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--cosign audit.example", "--cosign is for --follow")]
+    [InlineData("--cosign audit.example", "--cosign needs --follow")]
     [InlineData("--follow URL --cosign a+b", "--cosign takes a name")]
-    [InlineData("--follow URL --witnesses POLICY", "--witnesses does not go with --follow")]
+    [InlineData("--follow URL --witnesses POLICY", "--witnesses cannot be combined with --follow")]
     [InlineData("--witnesses POLICY.missing", "cannot be used as a policy of witnesses")]
     public async Task A_wrong_option_is_refused_before_a_store_is_made(string options, string message)
     {

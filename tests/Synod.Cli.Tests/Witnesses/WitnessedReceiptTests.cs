@@ -72,11 +72,11 @@ public sealed class WitnessedReceiptTests : IAsyncLifetime, IDisposable
     {
         var get = $"receipt get t-1 --ledger bank --server {_server.Url} ";
         await RunAsync(_server.Url, get + Trust);
-        await AssertRefusedAsync($"{get}--witnesses {Policy}", "needs --key too");
+        await AssertRefusedAsync($"{get}--witnesses {Policy}", "also needs --key");
         await AssertRefusedAsync($"{get}{Trust} -o {Policy}", Policy);
 
         await File.WriteAllTextAsync(Policy, _logs);
-        await AssertRefusedAsync(get + Trust, "is no policy of witnesses: The policy has no quorum line.");
+        await AssertRefusedAsync(get + Trust, "is not a valid witness policy: The policy has no quorum line.");
         TestWitness.WriteEmptyPolicy(Policy);
         await AssertRefusedAsync($"{get}{Trust} -o {Proof}", "no log line", ExitCode.VerificationFailed);
         Assert.False(File.Exists(Proof));

@@ -94,7 +94,7 @@ public sealed class ReplicaTests
         Assert.StartsWith("--exclusive-index needs --data", await RefusalOfAsync(options), StringComparison.Ordinal);
 
         options = options with { Stores = [], Machines = Synod.Silo.NodeList.Parse(new Uri(closed.Url).Authority) };
-        Assert.StartsWith("--exclusive-index does not go with --machines", await RefusalOfAsync(options), StringComparison.Ordinal);
+        Assert.StartsWith("--exclusive-index cannot be combined with --machines", await RefusalOfAsync(options), StringComparison.Ordinal);
 
         static async Task<string> RefusalOfAsync(SiloOptions options) =>
             (await Assert.ThrowsAsync<SiloStartException>(() => SynodSilo.StartAsync(options, TextWriter.Null, default))).Message;
@@ -103,8 +103,8 @@ public sealed class ReplicaTests
     [Theory]
     [InlineData("0", ExitCode.Unavailable, "does not answer")]
     [InlineData("1", ExitCode.Unavailable, "does not answer")]
-    [InlineData("1.5", ExitCode.Usage, "--wait is a number of seconds")]
-    [InlineData("604801", ExitCode.Usage, "--wait is a number of seconds")]
+    [InlineData("1.5", ExitCode.Usage, "Use 0 to 604800 seconds")]
+    [InlineData("604801", ExitCode.Usage, "Use 0 to 604800 seconds")]
     [Trait("Tier", "Thorough")]
     public async Task A_wait_for_health_has_a_limit(string seconds, ExitCode code, string message)
     {

@@ -79,7 +79,7 @@ public sealed class LockedClusterTests : IAsyncLifetime, IDisposable
         await using var first = await SiloProcess.StartAsync(_azurite.ConnectionString, _scratch["signing.key"], "--silo-tls");
         var refused = await Assert.ThrowsAsync<InvalidOperationException>(
             () => SiloProcess.StartAsync(_azurite.ConnectionString, _scratch["signing.key"]));
-        Assert.Contains("the other has --silo-tls, and this one has not", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("the other has --silo-tls, and this one does not", refused.Message, StringComparison.Ordinal);
     }
 
     [FactIf(Has.Azurite)]
@@ -87,7 +87,7 @@ public sealed class LockedClusterTests : IAsyncLifetime, IDisposable
     {
         var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => SiloProcess.StartAsync(
             _azurite.ConnectionString, _scratch["signing.key"], "--alone", "--gateway-tls"));
-        Assert.Contains("--gateway-tls needs a --certificate", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("--gateway-tls needs --certificate", refused.Message, StringComparison.Ordinal);
         Assert.False(File.Exists(_scratch["signing.key"]));
     }
 

@@ -120,14 +120,14 @@ public sealed class NodeProcessTests
 
     [Theory]
     [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3", "--machines needs --key")]
-    [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2 --key k", "3, 5 or 7 machines")]
+    [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2 --key k", "3, 5 or 7 nodes")]
     [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --key k", "--machine-port")]
-    [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --key k --acceptors 3", "--acceptors does not go with --machines")]
-    [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --key k --failover-after 0,5", "from 0.1 to 5 seconds, written like")]
+    [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --key k --acceptors 3", "--acceptors cannot be combined")]
+    [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --key k --failover-after 0,5", "from 0.1 to 5 seconds, such as")]
     [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --key k --failover-after 500", "from 0.1 to 5 seconds")]
-    [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --key k --sleep-after 1m", "--sleep-after does not go with")]
-    [InlineData("serve --failover-after 1", "--failover-after is for --machines")]
-    [InlineData("serve --silo-port 1", "--silo-port is for --machines")]
+    [InlineData("serve --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --key k --sleep-after 1m", "--sleep-after cannot be combined")]
+    [InlineData("serve --failover-after 1", "--failover-after needs --machines")]
+    [InlineData("serve --silo-port 1", "--silo-port needs --machines")]
     [InlineData("restore folder --machines 127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 --data d --key k", "--machines needs --replace")]
     public async Task Options_that_cannot_be_meant_are_refused(string line, string why)
     {

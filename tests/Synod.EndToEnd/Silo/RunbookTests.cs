@@ -143,7 +143,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
             await LoseAsync(accounts[0]);
 
             await using var second = Open(Home, accounts: accounts);
-            Assert.Contains("is the store's home now", await second.TypeAsync(), StringComparison.Ordinal);
+            Assert.Contains("is now the store's home", await second.TypeAsync(), StringComparison.Ordinal);
             var key = second.Environment["SYNOD_API_KEY"] = SecretIn(await second.TypeAsync());
             var server = await second.ServeAsync("--urls", "http://127.0.0.1:0", "--data", _scratch["index"]);
             await second.EndAsync($"{Survives}: 3 of 3");

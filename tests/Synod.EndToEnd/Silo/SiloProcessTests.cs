@@ -123,7 +123,7 @@ public sealed class SiloProcessTests : IAsyncLifetime
 
         var refused = await Assert.ThrowsAsync<InvalidOperationException>(first.StartAgainAsync);
 
-        Assert.Contains("cannot be listened on, perhaps since another silo runs here", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("perhaps because another silo uses it", refused.Message, StringComparison.Ordinal);
         await CliRun.AssertAuditAsync(first.Url);
     }
 

@@ -43,12 +43,12 @@ public class ServiceArgumentsTests
     [InlineData("--deletion-grace", "3651d")]
     [InlineData("--warn-backup-age", "999999999d")]
     public void An_invalid_threshold_is_named(string name, string value) =>
-        Assert.Matches($"^{name} is .*, not '{value}'", Assert.Single(Parse($"{name} {value}", null).Parsed.Errors).Message);
+        Assert.Matches($"^{name} must be .*, not '{value}'", Assert.Single(Parse($"{name} {value}", null).Parsed.Errors).Message);
 
     [Theory]
-    [InlineData("SYNOD_WARN_DISK_FREE", "-1", "SYNOD_WARN_DISK_FREE is a percentage from 0 to 100, not '-1'.")]
-    [InlineData("SYNOD_RATE_LIMIT", "many", "SYNOD_RATE_LIMIT is a number, not 'many'.")]
-    [InlineData("SYNOD_LOG", "xml", "SYNOD_LOG is text or json, not 'xml'.")]
+    [InlineData("SYNOD_WARN_DISK_FREE", "-1", "SYNOD_WARN_DISK_FREE must be a percentage from 0 to 100, not '-1'.")]
+    [InlineData("SYNOD_RATE_LIMIT", "many", "SYNOD_RATE_LIMIT must be a whole number, not 'many'.")]
+    [InlineData("SYNOD_LOG", "xml", "SYNOD_LOG must be text or json, not 'xml'.")]
     public void A_variable_that_cannot_be_meant_is_named(string name, string value, string error) =>
         Assert.Equal(error, Assert.Single(Parse("", new() { [name] = value }).Parsed.Errors).Message);
 

@@ -76,7 +76,7 @@ public sealed class AccessTests : IAsyncLifetime
     {
         var options = new ServerOptions(Path.Combine(_root, "new"), "http://127.0.0.1:0") { RateLimit = rate };
         var refused = await Assert.ThrowsAsync<ServerStartException>(() => SynodServer.StartAsync(options, TextWriter.Null, default));
-        Assert.Equal("--rate-limit is 1 or more.", refused.Message);
+        Assert.Equal("--rate-limit must be at least 1.", refused.Message);
         Assert.False(Directory.Exists(options.Data));
     }
 
@@ -301,8 +301,8 @@ public sealed class AccessTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("console", null, "--console-client-id is the console's name at an --issuer; there is none.")]
-    [InlineData(null, "openid", "--console-scope is for a --console-client-id.")]
+    [InlineData("console", null, "--console-client-id needs --issuer.")]
+    [InlineData(null, "openid", "--console-scope needs --console-client-id.")]
     public async Task Options_of_the_console_without_their_provider_are_refused_in_words(string? id, string? scope, string why)
     {
         var options = new ServerOptions(Path.Combine(_root, "new"), "http://127.0.0.1:0") { ConsoleClientId = id, ConsoleScope = scope };

@@ -66,7 +66,7 @@ public sealed class ProviderTests : IAsyncLifetime
         using var alice = ClientOf(server, _provider.Token("alice", "read"));
         var waiting = await alice.GetAsync("/v1/ledgers");
         Assert.Equal(HttpStatusCode.ServiceUnavailable, waiting.StatusCode);
-        Assert.Contains($"their provider '{closed.Url}' answers", await waiting.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Contains($"their provider '{closed.Url}' responds", await waiting.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         using var nobody = ClientOf(server, null);
         Assert.Equal(HttpStatusCode.Unauthorized, (await nobody.GetAsync("/v1/ledgers")).StatusCode);
         await server.StopAsync();

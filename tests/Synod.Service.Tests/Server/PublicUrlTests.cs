@@ -63,7 +63,7 @@ public sealed class PublicUrlTests : IDisposable
         var refused = await Assert.ThrowsAsync<ServerStartException>(
             () => SynodServer.StartAsync(Options with { PublicUrl = url }, TextWriter.Null, default));
 
-        Assert.StartsWith("--public-url is an address without a path", refused.Message, StringComparison.Ordinal);
+        Assert.StartsWith("--public-url must be a URL without a path", refused.Message, StringComparison.Ordinal);
     }
 
     public void Dispose() => _directory.Dispose();

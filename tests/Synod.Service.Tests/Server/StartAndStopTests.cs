@@ -27,17 +27,21 @@ public sealed class StartAndStopTests : IDisposable
         }
 
         var said = _output.ToString();
-        Assert.Contains("3 acceptor(s), origin test.example", said, StringComparison.Ordinal);
+        Assert.Contains("3 acceptors, origin test.example", said, StringComparison.Ordinal);
+        Assert.Contains("Created a new store", said, StringComparison.Ordinal);
+        Assert.DoesNotContain("Recovered", said, StringComparison.Ordinal);
         Assert.Contains("Listening on http://127.0.0.1:", said, StringComparison.Ordinal);
+        Assert.Contains("web console", said, StringComparison.Ordinal);
         Assert.EndsWith("Draining" + Environment.NewLine + "Stopped" + Environment.NewLine, said, StringComparison.Ordinal);
 
         // The directory remembers the options it was created with.
         _output.GetStringBuilder().Clear();
         await using var second = await StartAsync(Options);
         said = _output.ToString();
-        Assert.Contains("3 acceptor(s), origin test.example", said, StringComparison.Ordinal);
-        Assert.Contains("Recovered bank/1: block 1 (snapshot at 1), 1 entries, 0 accounts", said, StringComparison.Ordinal);
-        Assert.Contains("Recovered 3 shard(s) in ", said, StringComparison.Ordinal);
+        Assert.Contains("3 acceptors, origin test.example", said, StringComparison.Ordinal);
+        Assert.Contains("Recovered bank/1: block 1 (snapshot at 1), 1 entry, 0 accounts", said, StringComparison.Ordinal);
+        Assert.DoesNotContain("Created", said, StringComparison.Ordinal);
+        Assert.Contains("Recovered 3 shards in ", said, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -42,7 +42,7 @@ public sealed class ServerTests : IAsyncLifetime, IDisposable
         await AskAsync(2, $"receipt get acme:2 --ledger trade -o {_scratch["receipt"]}");
         Assert.Contains("acme, bolt, cargo (3 of 4)", await RunAsync($"receipt verify {_scratch["receipt"]} --key {key}"));
         await Eventually.TrueAsync(
-            async () => (await AskAsync(0, "consortium status trade", isChecked: false)).Contains("one more member away"));
+            async () => (await AskAsync(0, "consortium status trade", isChecked: false)).Contains("if one more member fails"));
 
         await Task.WhenAll(_servers.Select(server => server!.KillAsync()));
         File.Move(_scratch["delta/delta.key"], _scratch["delta.key"]);
@@ -88,8 +88,8 @@ public sealed class ServerTests : IAsyncLifetime, IDisposable
         }
 
         Assert.Contains("no members", (await CliRun.Of($"consortium status synod --server {server.Url}")).Error);
-        Assert.Contains("Give the FILE", (await CliRun.Of($"consortium change --cancel --server {server.Url}")).Error);
-        Assert.Contains("--member-port is a port", (await ServerProcess.RunToEndAsync(_scratch["other"], "--member-port", "here")).Output);
+        Assert.Contains("Give either the FILE", (await CliRun.Of($"consortium change --cancel --server {server.Url}")).Error);
+        Assert.Contains("must be a port", (await ServerProcess.RunToEndAsync(_scratch["other"], "--member-port", "here")).Output);
     }
 
     [Fact]

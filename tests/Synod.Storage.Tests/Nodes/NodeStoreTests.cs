@@ -127,9 +127,9 @@ public sealed class NodeStoreTests
         await using var trio = new Trio();
         var missing = await Assert.ThrowsAsync<KeyFileException>(
             () => trio.OpenAsync(trio.LocationOf(2) with { Key = trio.PathOf("made.key") }, default));
-        Assert.Contains("Start the first machine", missing.Message, StringComparison.Ordinal);
+        Assert.Contains("Start the first node", missing.Message, StringComparison.Ordinal);
 
-        var second = trio.WaitingAsync(trio.LocationOf(2), "does not have this machine's signing key");
+        var second = trio.WaitingAsync(trio.LocationOf(2), "has a different signing key");
         using var stop = new CancellationTokenSource();
         var first = NodeStore.OpenAsync(trio.LocationOf(1) with { Key = trio.PathOf("made.key") }, _ => { }, stop.Token);
         await second;

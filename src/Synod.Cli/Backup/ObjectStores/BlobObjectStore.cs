@@ -100,7 +100,8 @@ internal sealed class BlobObjectStore(BucketAddress address, string connection, 
         }
         catch (AuthenticationFailedException e)
         {
-            throw new CliException(ExitCode.Unavailable, $"Microsoft Entra ID gives no token for '{address}': check the identity.", e);
+            throw new CliException(ExitCode.Unavailable,
+                $"Cannot get a Microsoft Entra ID token for '{address}'. Check this process's Azure identity.", e);
         }
         catch (Exception e) when (e is AggregateException or IOException or OperationCanceledException)
         {

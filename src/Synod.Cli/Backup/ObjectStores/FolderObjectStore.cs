@@ -104,7 +104,7 @@ internal sealed class FolderObjectStore(string root, CancellationToken cancellat
             cancellationToken.ThrowIfCancellationRequested();
         }
 
-        throw new IOException("Another backup keeps it locked.");
+        throw new IOException("Another backup has locked it.");
     }
 
     private T Guard<T>(Func<T> operation)

@@ -12,7 +12,7 @@ internal sealed class ObjectStoreOptions
 
     public Option<S3Addressing?> Addressing { get; } = Parsed.OneOf<S3Addressing?>(
         "--s3-addressing", "For s3://: where requests name the bucket. Default: path with --s3-endpoint, otherwise host.",
-        "The addressing", [("path", S3Addressing.Path), ("host", S3Addressing.Host)]);
+        [("path", S3Addressing.Path), ("host", S3Addressing.Host)]);
 
     public Option<string> Blobs { get; } = Parsed.Option(
         "--blobs", "CONNECTION", "For azure://: a connection string, or the https address of the blob service. Default: SYNOD_BLOBS.",
@@ -27,12 +27,12 @@ internal sealed class ObjectStoreOptions
         var address = IsAddress(text) ? BucketAddress.Parse(text) : null;
         if ((session.Has(S3Endpoint) && address?.Scheme != "s3") || (session.Has(Blobs) && address?.Scheme != "azure"))
         {
-            throw CliException.Usage("--s3-endpoint is for a backup at s3://, and --blobs for one at azure://.");
+            throw CliException.Usage("--s3-endpoint needs a backup at s3://, and --blobs needs one at azure://.");
         }
 
         if (session.Has(Addressing) && address?.Scheme != "s3")
         {
-            throw CliException.Usage("--s3-addressing is for a backup at s3://.");
+            throw CliException.Usage("--s3-addressing needs a backup at s3://.");
         }
 
         return address is null ? new FolderObjectStore(text, session.Cancel)
@@ -44,7 +44,7 @@ internal sealed class ObjectStoreOptions
 
     private static Uri? EndpointOf(string? text) => text is null ? null
         : Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", UserInfo: "", Query: "" } ? url
-        : throw CliException.Usage("--s3-endpoint is an http or https address without credentials.");
+        : throw CliException.Usage("--s3-endpoint must be an HTTP or HTTPS URL without credentials.");
 
     private S3Connection ConnectionOf(CommandSession session)
     {

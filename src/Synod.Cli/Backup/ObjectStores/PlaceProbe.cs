@@ -16,7 +16,7 @@ internal static class PlaceProbe
         // Tried twice, since a concurrent run's probe can make one attempt fail.
         if (isNew && RejectsOwnTag(place, name, bytes) && RejectsOwnTag(place, name, bytes))
         {
-            throw Refusal(place, "rejects conditional writes whose condition holds (If-Match), so no backup could be committed there");
+            throw Refusal(place, "rejects valid conditional writes (If-Match), so a backup cannot be committed there");
         }
 
         if ((place.Write(name, bytes, null) ?? place.Write(name, bytes, WrongTag)) is not null)

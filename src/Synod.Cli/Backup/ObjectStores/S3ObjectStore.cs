@@ -147,7 +147,7 @@ internal sealed class S3ObjectStore(BucketAddress address, S3Connection connecti
     }
 
     private string RequireMarker(string? marker) => marker is { Length: > 0 } ? marker : throw new CliException(
-        ExitCode.Refused, $"'{address}' cuts its list of objects short, and does not say where it continues: use another server.");
+        ExitCode.Refused, $"'{address}' truncates its list of objects without a continuation token. Use another server.");
 
     private CliException Refusal(string fault, AmazonServiceException e) =>
         new(ExitCode.Refused, $"'{address}' {fault} ({$"{(int)e.StatusCode} {e.ErrorCode}".TrimEnd()}).");

@@ -71,17 +71,17 @@ public sealed class TokenVerifierTests : IAsyncLifetime
         var good = _provider.Token("alice", "read").Split('.');
         (string Token, string Why)[] refused =
         [
-            (_provider.Token(claims => claims["exp"] = TokenProvider.Seconds(hours: -1)), "has expired, at 2"),
+            (_provider.Token(claims => claims["exp"] = TokenProvider.Seconds(hours: -1)), "has expired at 2"),
             (_provider.Token(claims => claims["nbf"] = TokenProvider.Seconds(hours: 1)), "is not valid before 2"),
             (_provider.Token(claims => claims["aud"] = "shop"), "is for another audience, 'shop'"),
-            (_provider.Token(claims => claims.Remove("exp")), "does not say when it expires"),
+            (_provider.Token(claims => claims.Remove("exp")), "has no expiry time"),
             (_provider.Token(claims => claims.Remove("sub")), "has no subject"),
-            (stranger.Token("alice", "administer"), $"is of another issuer, '{stranger.Issuer}'"),
+            (stranger.Token("alice", "administer"), $"is from another issuer, '{stranger.Issuer}'"),
             (stranger.Token(claims => claims["iss"] = _provider.Issuer), "is not signed by its issuer"),
             ($"{good[0]}.{_provider.Token("alice", "administer").Split('.')[1]}.{good[2]}", "is not signed by its issuer"),
             ($"eyJhbGciOiJub25lIn0.{good[1]}.", "is not signed by its issuer"),
-            ("a.b.c", "nor a readable token"),
-            ("one.", "nor a readable token"),
+            ("a.b.c", "nor a well-formed token"),
+            ("one.", "nor a well-formed token"),
         ];
         foreach (var (token, why) in refused)
         {
@@ -93,7 +93,7 @@ public sealed class TokenVerifierTests : IAsyncLifetime
 
         var (_, forbidden) = await verifier.VerifyAsync(_provider.Token("alice", "openid", "rule"), default);
         Assert.Equal(ProblemType.Forbidden, forbidden!.Type);
-        Assert.Equal("The token of 'alice' has no permission of this service in its claim 'scope'.", forbidden.Detail);
+        Assert.Equal("The token of 'alice' has no permission for this service in its claim 'scope'.", forbidden.Detail);
     }
 
     [Fact]
@@ -130,11 +130,11 @@ public sealed class TokenVerifierTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(null, "ledger", null, "there is none")]
-    [InlineData(null, null, "roles", "there is none")]
+    [InlineData(null, "ledger", null, "need --issuer")]
+    [InlineData(null, null, "roles", "need --issuer")]
     [InlineData("https://id.example.com", null, null, "--issuer needs --audience")]
-    [InlineData("http://id.example.com", "ledger", null, "is an https address")]
-    [InlineData("id.example.com", "ledger", null, "is an https address")]
+    [InlineData("http://id.example.com", "ledger", null, "must be an HTTPS URL")]
+    [InlineData("id.example.com", "ledger", null, "must be an HTTPS URL")]
     public void Options_that_contradict_each_other_are_refused_in_words(string? issuer, string? audience, string? claim, string why) =>
         Assert.Contains(
             why, Assert.Throws<FormatException>(() => ProviderOptions.Read(issuer, audience, claim)).Message, StringComparison.Ordinal);

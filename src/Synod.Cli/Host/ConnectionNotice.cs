@@ -1,0 +1,39 @@
+namespace Synod.Cli;
+
+/// <summary>Says at once that the service cannot be reached. The client keeps retrying, since a server may be starting.</summary>
+internal sealed class ConnectionNotice(IReadOnlyList<Uri> addresses, CommandOutput output) : DelegatingHandler
+{
+    private readonly HashSet<string> _untried = [.. addresses.Select(address => address.Authority)];
+    private readonly Lock _lock = new();
+    private volatile bool _hasConnected;
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var response = await base.SendAsync(request, cancellationToken);
+            _hasConnected = true;
+            return response;
+        }
+        catch (HttpRequestException exception) when (!_hasConnected && AdviceOn(exception.HttpRequestError) is { } advice)
+        {
+            lock (_lock)
+            {
+                if (_untried.Remove(request.RequestUri!.Authority) && _untried.Count == 0)
+                {
+                    output.Note($"Cannot connect to {string.Join(", ", addresses)}. {advice} Retrying; press Ctrl+C to stop.");
+                }
+            }
+
+            throw;
+        }
+    }
+
+    private static string? AdviceOn(HttpRequestError error) => error switch
+    {
+        HttpRequestError.ConnectionError => $"Start a server with 'synod serve', or check --server and {CommonOptions.ServerVariable}.",
+        HttpRequestError.NameResolutionError => $"The host name is unknown: check --server and {CommonOptions.ServerVariable}.",
+        HttpRequestError.SecureConnectionError => "TLS failed: check that the server uses HTTPS, and that its certificate is trusted.",
+        _ => null,
+    };
+}
