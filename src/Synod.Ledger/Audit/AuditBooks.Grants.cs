@@ -34,8 +34,8 @@ internal sealed partial class AuditBooks
             ResolutionEntry end => Spend(end.Id, (end as PendingPosted)?.Transfers, stated, end.EffectiveAt),
             TransactionPosted { IsLapse: true } lapse => Lapse(lapse, stated[0]),
             TransactionEntry { Original: null } made => FaultOfDue(made.Transfers, made.Timestamp) ?? Pay(made, stated),
-            TransactionEntry refund => FaultOfDue(refund.Transfers, refund.Timestamp) ?? Undo(refund, refund.Transfers, stated),
-            TransactionPrepared leg => FaultOfDue(leg.Transfers, leg.Timestamp) ?? Undo(leg, leg.Transfers, stated),
+            TransactionEntry refund => FaultOfDue(refund.Transfers, refund.Timestamp) ?? Undo(refund, stated),
+            TransactionPrepared leg => FaultOfDue(leg.Transfers, leg.Timestamp) ?? TakeForLeg(leg),
             AccountChanged { Status: AccountStatus.Closed, Id: var id } when _grants.ContainsKey(id) || _given.GetValueOrDefault(id) > 0 =>
                 $"It closes the account '{id}', which has grants or gave some.",
             _ => null,
@@ -95,8 +95,20 @@ internal sealed partial class AuditBooks
         return expected.DistinctBy(change => change.Kind).Count() > 1 ? "It gives a grant, and also draws." : Differ(expected, stated);
     }
 
-    private string? Undo(Entry entry, TransferList transfers, ValueList<GrantChange> stated)
+    // A leg that is posted as a whole may spend its own credits, although they are in no balance yet.
+    private string? TakeForLeg(TransactionPrepared leg)
     {
+        var credits = leg.Transfers.Where(_ => !leg.IsPending).ToLookup(transfer => transfer.Credit);
+        var debits = leg.Transfers.GroupBy(transfer => transfer.Debit);
+        _takenFrom.UnionWith(debits.Where(ofOne => SumOf(ofOne) > SumOf(credits[ofOne.Key])).Select(ofOne => ofOne.Key));
+        return null;
+
+        static BigInteger SumOf(IEnumerable<Transfer> some) => some.Aggregate(BigInteger.Zero, (sum, one) => sum + one.Amount.Value);
+    }
+
+    private string? Undo(TransactionEntry entry, ValueList<GrantChange> stated)
+    {
+        var transfers = entry.Transfers;
         var reversed = stated.Where(change => change.Kind == GrantChangeKind.Drawn).Select(change => change.Transfer).ToHashSet();
         _takenFrom.UnionWith(transfers.Where((transfer, i) => !transfer.Amount.IsZero && !reversed.Contains(i)).Select(t => t.Debit));
         foreach (var change in stated)

@@ -47,6 +47,16 @@ public sealed class GrantShardTests : IDisposable
     }
 
     [Fact]
+    public void A_leg_that_pays_off_a_debt_may_pass_on_the_rest_and_the_audit_agrees()
+    {
+        _ledger[0].Have(Make.Post("debt", Make.Move(A, World, 45)) with { PastOverdraft = true }, Give("B", 7, 100, to: A, from: World));
+
+        Assert.Equal(RefusalCode.InsufficientFunds, _ledger[0].Refusal(Leg(Make.Post("t", Make.Move(B, A, 20), Make.Move(A, B, 16)), 0)));
+        _ledger.Prepare(Make.Post("t", Make.Move(B, A, 20), Make.Move(A, B, 15)), 0);
+        Assert.Equal("B 7/0, = 2", _ledger[0].Wallet(A));
+    }
+
+    [Fact]
     public void Both_accounts_of_a_grant_are_on_the_home()
     {
         var away = Give("away", 5, until: 100, to: B, from: World);
