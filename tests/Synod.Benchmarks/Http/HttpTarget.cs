@@ -12,6 +12,8 @@ namespace Synod.Benchmarks;
 internal sealed class HttpTarget : ISumsTarget
 {
     private const int AccountsInARead = 100;
+    private const string Giver = "promotions";
+    private const ulong Grant = 1_000_000_000_000;
     private readonly TransferMix _mix;
     private readonly BodyKind _kind;
     private readonly BenchDirectory? _directory;
@@ -97,13 +99,22 @@ internal sealed class HttpTarget : ISumsTarget
         {
             using var created = await _http.PutAsJsonAsync(At("", ledger), new { shards = _mix.Accounts.Shards }, cancellationToken);
             await ThrowUnlessAsync(created, created.IsSuccessStatusCode, cancellationToken);
-            foreach (var names in _mix.Accounts.Names.Chunk(LoadPlan.MaxBatch))
+            var names = _mix.Accounts.Names.Select(name => name.Value);
+            await CreateAsync(At("/accounts", ledger), names.Select(AccountOf), cancellationToken);
+            if (_mix.HasGrants)
             {
-                var accounts = names.Select(name => new { id = name.Value, asset = BenchAccount.Asset, overdraft = "unlimited" });
-                using var opened = await _http.PostAsJsonAsync(At("/accounts", ledger), accounts, cancellationToken);
-                await ThrowUnlessAsync(opened, opened.StatusCode == HttpStatusCode.Created, cancellationToken);
+                await CreateAsync(At("/accounts", ledger), [AccountOf(Giver)], cancellationToken);
+                await CreateAsync(At("/transactions", ledger), names.Select(GrantOf), cancellationToken);
             }
         }
+
+        static object AccountOf(string id) => new { id, asset = BenchAccount.Asset, overdraft = "unlimited" };
+
+        static object GrantOf(string credit) => new
+        {
+            id = "grant:" + credit,
+            transfers = new[] { new { debit = Giver, credit, amount = $"{Grant}", expiresAt = "2200-01-01" } },
+        };
     }
 
     public ILoadConnection Connect() => new Connection(this, _ledgers[_connections++ % _ledgers.Length]);
@@ -126,8 +137,14 @@ internal sealed class HttpTarget : ISumsTarget
             var read = await _http.GetFromJsonAsync<JsonElement>(At("/accounts?" + query, ledger), cancellationToken);
             foreach (var account in read.GetProperty("accounts").EnumerateArray())
             {
-                debits += UInt128.Parse(account.GetProperty("debitsPosted").GetString()!, provider: null);
-                credits += UInt128.Parse(account.GetProperty("creditsPosted").GetString()!, provider: null);
+                var paid = AmountOf(account, "debitsPosted");
+                if (_mix.HasGrants && AmountOf(account.GetProperty("grants")[0], "left") != Grant - paid)
+                {
+                    throw new BenchmarkException($"Not all payments have drawn from the grant of this account: {account}");
+                }
+
+                debits += paid;
+                credits += AmountOf(account, "creditsPosted") - (_mix.HasGrants ? Grant : 0);
             }
         }
 
@@ -200,6 +217,18 @@ internal sealed class HttpTarget : ISumsTarget
         {
             var body = await answer.Content.ReadAsStringAsync(cancellationToken);
             throw new BenchmarkException($"{answer.RequestMessage!.RequestUri}: {(int)answer.StatusCode} {body}");
+        }
+    }
+
+    private static UInt128 AmountOf(JsonElement owner, string field) =>
+        UInt128.Parse(owner.GetProperty(field).GetString()!, provider: null);
+
+    private async Task CreateAsync(Uri address, IEnumerable<object> items, CancellationToken cancellationToken)
+    {
+        foreach (var batch in items.Chunk(LoadPlan.MaxBatch))
+        {
+            using var created = await _http.PostAsJsonAsync(address, batch, cancellationToken);
+            await ThrowUnlessAsync(created, created.StatusCode == HttpStatusCode.Created, cancellationToken);
         }
     }
 

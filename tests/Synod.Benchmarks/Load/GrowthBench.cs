@@ -67,9 +67,7 @@ internal sealed class GrowthBench(int from, int to)
         while (!load.IsCompleted);
 
         await load;
-        return new PaymentWaits(
-            Stopwatch.GetElapsedTime(started).TotalSeconds, waits.At(0.5).TotalMilliseconds, waits.At(0.999).TotalMilliseconds,
-            waits.Max.TotalMilliseconds);
+        return PaymentWaits.Of(Stopwatch.GetElapsedTime(started), waits);
     }
 }
 
@@ -80,6 +78,9 @@ internal sealed class GrowthBench(int from, int to)
 /// <param name="LongestMs">The longest wait.</param>
 internal sealed record PaymentWaits(double Seconds, double MedianMs, double P999Ms, double LongestMs)
 {
+    public static PaymentWaits Of(TimeSpan phase, LatencyHistogram waits) =>
+        new(phase.TotalSeconds, waits.At(0.5).TotalMilliseconds, waits.At(0.999).TotalMilliseconds, waits.Max.TotalMilliseconds);
+
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture, $"{Seconds:0.0} s; waits: median {MedianMs:0.0} ms, p99.9 {P999Ms:0} ms, longest {LongestMs:0} ms");
 }

@@ -55,6 +55,9 @@ internal sealed record LoadPlan
     /// <inheritdoc cref="TransferMix.IsReal"/>
     public bool IsReal { get; init; }
 
+    /// <inheritdoc cref="TransferMix.HasGrants"/>
+    public bool HasGrants { get; init; }
+
     /// <summary>The number of ledgers. Each has all the accounts, and the connections are dealt to them in turn.</summary>
     public int Ledgers { get; init; } = 1;
 
@@ -107,6 +110,10 @@ internal sealed record LoadPlan
     }
 
     /// <summary>The load's transfers.</summary>
-    public TransferMix Mix() =>
-        new(new AccountSet(Accounts, Shards), Distribution, Exponent, CrossShardPercent, Seed) { IsReal = IsReal, Ledgers = Ledgers };
+    public TransferMix Mix() => new(new AccountSet(Accounts, Shards), Distribution, Exponent, CrossShardPercent, Seed)
+    {
+        IsReal = IsReal,
+        HasGrants = HasGrants,
+        Ledgers = Ledgers,
+    };
 }

@@ -63,6 +63,13 @@ internal sealed class ProcessTarget : ISumsTarget
         }
     }
 
+    /// <summary>Submits commands that are no part of the load.</summary>
+    public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
+        _ledgers.SubmitAsync(Ledger, commands, cancellationToken);
+
+    public async Task<Totals> ReadTotalsAsync(AccountId id, CancellationToken cancellationToken) =>
+        (await _ledgers.AskAsync(Ledger, new ReadAccounts([id]), cancellationToken))[0]!.Account.Totals;
+
     public ILoadConnection Connect() => new Connection(this);
 
     public ResourceUsage? Usage() => Benchmarks.Usage.Own();

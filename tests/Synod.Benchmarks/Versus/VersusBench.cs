@@ -28,6 +28,12 @@ internal sealed class VersusBench : IAsyncDisposable
                 builds.Add(await bench.StartSiloAsync(program, plan, BlobIndexOptions.DefaultCacheMib, cancellationToken));
             }
 
+            if (plan.HasGrants)
+            {
+                var server = await bench.StartServerAsync(program, plan, cancellationToken);
+                builds.Add(server with { Name = program + ", with grants", HasGrants = true });
+            }
+
             if (plan.HasFollowers)
             {
                 builds.Add(await bench.StartFollowedAsync(program, plan, cancellationToken));
@@ -120,15 +126,16 @@ internal sealed class VersusBench : IAsyncDisposable
 
     private async Task<LoadSession> ConnectAsync(VersusLoad load, Build build, string ledger, CancellationToken cancellationToken)
     {
-        await using (var first = HttpTarget.At(load.Plan.Mix(), load.Body, build.Address, ledger))
+        var plan = load.Plan with { HasGrants = build.HasGrants };
+        await using (var first = HttpTarget.At(plan.Mix(), load.Body, build.Address, ledger))
         {
             await first.PrepareAsync(cancellationToken);
         }
 
         var leader = build.Machines?[BenchMachines.LeaderOf(ledger, build.Machines)].Address ?? build.Address;
-        var target = HttpTarget.At(load.Plan.Mix(), load.Body, leader, ledger, build.Usage);
+        var target = HttpTarget.At(plan.Mix(), load.Body, leader, ledger, build.Usage);
         _cleanUp.Push(target.DisposeAsync);
-        return Keep(new LoadSession(target, load.Plan));
+        return Keep(new LoadSession(target, plan));
     }
 
     private T Keep<T>(T thing)
@@ -144,5 +151,5 @@ internal sealed class VersusBench : IAsyncDisposable
 
     private sealed record Build(
         string Name, ServerAddress Address, Func<ResourceUsage> Usage, BenchFollower? Follower = null,
-        IReadOnlyList<ChildProgram>? Machines = null);
+        IReadOnlyList<ChildProgram>? Machines = null, bool HasGrants = false);
 }

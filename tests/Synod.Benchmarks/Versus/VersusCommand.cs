@@ -22,13 +22,14 @@ internal static class VersusCommand
         var tracing = LoadOptions.Of("--tracing", "Traces are sent to a collector in this process, which drops them.", false);
         var follower = LoadOptions.Of("--follower", "Each server is measured twice: alone, and with a follower.", false);
         var blobs = LoadOptions.Of("--index-blobs", "Each silo is measured twice: with a local index, and with one in blobs.", false);
+        var grants = LoadOptions.Of("--grants", "Each server is measured twice: without grants, and with every payment drawing.", false);
         var copies = LoadOptions.Of<string?>(
             "--follower-directory", "Where followers keep their copies: another disk, or memory, to spare the server's disk.", null);
         var directory = LoadOptions.Of<string?>("--directory", "Where stores are made, on a disk. They are deleted afterwards.", null);
         var json = LoadOptions.Of<string?>("--json", "A file for the result.", null);
         var command = new Command("versus", "Loads on several builds, which stay up and get short rounds in turn.")
         {
-            programs, only, rounds, seconds, warmUp, real, machines, keys, tracing, follower, blobs, copies, directory, json,
+            programs, only, rounds, seconds, warmUp, real, machines, keys, tracing, follower, blobs, grants, copies, directory, json,
         };
         command.SetAction(async (parsed, stop) =>
         {
@@ -43,6 +44,7 @@ internal static class VersusCommand
                 IsOnMachines = parsed.GetValue(machines),
                 HasFollowers = parsed.GetValue(follower),
                 HasIndexBlobs = parsed.GetValue(blobs),
+                HasGrants = parsed.GetValue(grants),
                 FollowerDirectory = parsed.GetValue(copies),
             };
             if (plan.Problem() is { } problem)

@@ -21,6 +21,9 @@ internal sealed record VersusPlan(
     /// <summary>True if each silo is measured twice: with a local index, and with one in blobs.</summary>
     public bool HasIndexBlobs { get; init; }
 
+    /// <summary>True if each server is measured twice: without grants, and with one on every account.</summary>
+    public bool HasGrants { get; init; }
+
     /// <summary>True if each build runs as three machines.</summary>
     public bool IsOnMachines { get; init; }
 
@@ -40,6 +43,8 @@ internal sealed record VersusPlan(
         : HasFollowers && (HasKeys || Programs.Any(IsSilo)) ? "--follower is for servers without --keys."
         : HasFollowers && Programs.Any(IsCli) ? "--follower is for Synod.Server.dll."
         : HasIndexBlobs && !Programs.All(IsSilo) ? "--index-blobs is for Synod.Silo.dll."
+        : HasGrants && (IsOnMachines || Programs.Any(IsSilo)) ? "--grants is for single servers."
+        : HasGrants && Loads.Any(load => load.Plan.Shards > 1) ? "--grants is for loads on one shard. Choose them with --loads."
         : IsOnMachines && (HasKeys || !Programs.All(IsCli)) ? "--machines is for synod.dll without --keys."
         : null;
 }
