@@ -26,6 +26,7 @@ public static class BugCatalog
         .. SumBugs.All,
         .. BookkeepingBugs.All,
         .. RuleBugs.All,
+        .. GrantBugs.All,
         .. CopyBugs.All,
         .. SetbackBugs.All,
         .. DeletionBugs.All,

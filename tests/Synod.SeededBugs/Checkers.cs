@@ -50,6 +50,12 @@ public static class Checkers
     /// <summary>Atomic batches, previews, totals, bounds and the chart do what they promise, and a mark needs no newer format.</summary>
     public const string RulesHold = "rules hold";
 
+    /// <summary>Each entry changes grants as the rules say, and reads show the grants that result.</summary>
+    public const string GrantsAddUp = "grants add up";
+
+    /// <summary>Every due grant lapses, and undoing all payments leaves only the top-ups and the grants that have not expired.</summary>
+    public const string CreditExpires = "credit expires";
+
     /// <summary>Reservations last as long as they should, whatever the clock shows.</summary>
     public const string HoldsEndInTime = "holds end in time";
 
@@ -126,6 +132,6 @@ public static class Checkers
         IndexFollowsTheChain, ChainAudits, ListsEnd, OneChangeAList, ChangesKeepBlocks, BallotsAgree, KeysHold, DeletionIsFinal,
         BooksBalance, AcknowledgedOnce, ReceiptsVerify, Linearizable, PastAddsUp, RulesHold, HoldsEndInTime, MemoryEqualsDisk,
         Progress, FailsOver, DoesNotFlap, DemotesFew, OneHistory, CosignedIsStored, Fences, NoCrash, Deterministic,
-        NamedPiecesExist, ErasedIsGone, SealsHold, AlarmsCover, SleepersWake, IdleIsFree,
+        NamedPiecesExist, ErasedIsGone, SealsHold, AlarmsCover, SleepersWake, IdleIsFree, GrantsAddUp, CreditExpires,
     ];
 }

@@ -16,4 +16,5 @@ public enum SimulationKind
     Failover,
     Blobs,
     Sleep,
+    Grants,
 }

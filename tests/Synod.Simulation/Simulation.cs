@@ -6,7 +6,7 @@ namespace Synod.Simulation;
 /// <summary>
 /// One run: a deployment and its clients under faults (safety), then without faults (liveness), then at rest.
 /// </summary>
-public sealed class Simulation : IDisposable
+public sealed partial class Simulation : IDisposable
 {
     /// <summary>The most clients that a seed draws.</summary>
     public const int MostClients = 4;
@@ -75,7 +75,8 @@ public sealed class Simulation : IDisposable
         using var simulation = new Simulation(options);
         try
         {
-            simulation.RunPhases();
+            Action run = options.Kind == SimulationKind.Grants ? simulation.RunGrantPhases : simulation.RunPhases;
+            run();
         }
         catch (SimulationFailedException failure)
         {
@@ -408,7 +409,7 @@ public sealed class Simulation : IDisposable
 
     private RunResult Result() => new(
         _options, _topology, _faults, _world.Steps, _world.Now, _deployment.Chains.Sum(c => c.Blocks.Count),
-        _calls.Count(c => c.Answer is not null), _world.Transcript, _world.Failure)
+        _calls.Count(c => c.Answer is not null) + _grantClients.Sum(c => c.Answers), _world.Transcript, _world.Failure)
     {
         Verdicts = _verdicts,
     };

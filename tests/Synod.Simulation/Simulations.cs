@@ -13,6 +13,9 @@ public static class Simulations
             SimulationKind.Sets, "--sets", Simulation.RunLedger,
             "A ledger whose acceptors change."),
         new(
+            SimulationKind.Grants, "--grants", Simulation.RunLedger,
+            "A ledger whose clients give, spend and refund credits that expire."),
+        new(
             SimulationKind.Machines, "--machines", NodeSimulation.Run,
             "Three machines without a ledger: first starts, texts, lost disks."),
         new(

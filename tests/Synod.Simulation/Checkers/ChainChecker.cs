@@ -15,8 +15,9 @@ public sealed class ChainChecker(ShardKey shard, VerifierKey key)
     // The latest as-of time of any answered read.
     private Timestamp _answered;
 
-    // The totals of the accounts after each block.
+    // The totals of the accounts, and the open grants, after each block.
     private readonly List<Dictionary<AccountId, Totals>> _totals = [];
+    private readonly List<ILookup<AccountId, Grant>> _grants = [];
 
     /// <summary>Which shard.</summary>
     public ShardKey Shard => shard;
@@ -26,6 +27,9 @@ public sealed class ChainChecker(ShardKey shard, VerifierKey key)
 
     /// <summary>Its accounts by the chosen entries.</summary>
     public PlainBooks Books { get; } = new(shard);
+
+    /// <summary>Its grants by the chosen entries.</summary>
+    public PlainGrants Grants => field ??= new PlainGrants(Books);
 
     /// <summary>The audit of it so far.</summary>
     public ChainAuditor Auditor => _auditor;
@@ -46,6 +50,7 @@ public sealed class ChainChecker(ShardKey shard, VerifierKey key)
         {
             _entries.Add(entry);
             Books.Apply(entry, (ulong)_entries.Count - 1);
+            Grants.Apply(entry);
         }
 
         Books.Check();
@@ -56,6 +61,7 @@ public sealed class ChainChecker(ShardKey shard, VerifierKey key)
 
         Audit(value);
         _totals.Add(Books.Accounts.ToDictionary(a => a.Key, a => a.Value.ToTotals()));
+        _grants.Add(Grants.Open.ToLookup(grant => grant.Holder, grant => grant.ToGrant()));
         RequireAfter(_answered, block.Header);
     }
 
@@ -96,6 +102,18 @@ public sealed class ChainChecker(ShardKey shard, VerifierKey key)
         {
             throw new SimulationFailedException(
                 Checkers.ChosenPrefix, $"{shard}: account {view.Account.Id} was not {view.Account.Totals} after block {view.Seen.Height}.");
+        }
+    }
+
+    /// <summary>Checks the grants that a read of the present returned against those after its block.</summary>
+    public void SawGrants(AccountView view)
+    {
+        Saw(view);
+        var shown = view.Grants.Select(grant => new Grant(grant.Transaction, grant.ExpiresAt, grant.Giver, grant.Left, grant.Reserved));
+        if (!shown.SequenceEqual(_grants[(int)view.Seen.Height - 1][view.Account.Id]))
+        {
+            throw new SimulationFailedException(
+                Checkers.GrantsAddUp, $"{shard}: {view.Account.Id} had not [{string.Join(", ", shown)}] after block {view.Seen.Height}.");
         }
     }
 

@@ -25,6 +25,9 @@ public sealed class PlainBooks(ShardKey shard)
     // The accounts for which an entry of the newest block skipped the overdraft check.
     private readonly HashSet<AccountId> _pastOverdraft = [];
 
+    // The amounts that lapsed in the newest block. A lapse may uncover a debt, whatever the overdraft and the status.
+    private readonly Dictionary<AccountId, BigInteger> _lapsed = [];
+
     /// <summary>All accounts.</summary>
     public IReadOnlyDictionary<AccountId, PlainAccount> Accounts => _accounts;
 
@@ -59,6 +62,11 @@ public sealed class PlainBooks(ShardKey shard)
         if (entry.Additions?.IsPastOverdraft == true)
         {
             _pastOverdraft.UnionWith(TransfersOf(entry).SelectMany(transfer => new[] { transfer.Debit, transfer.Credit }));
+        }
+
+        if (entry is TransactionPosted { IsLapse: true, Transfers: [var lapsed, ..] })
+        {
+            _lapsed[lapsed.Debit] = _lapsed.GetValueOrDefault(lapsed.Debit) + lapsed.Amount.Value;
         }
 
         var date = entry.Additions?.EffectiveAt ?? entry.Timestamp;
@@ -155,10 +163,7 @@ public sealed class PlainBooks(ShardKey shard)
         foreach (var (id, account) in _accounts)
         {
             Require(account.DebitsPending >= 0 && account.CreditsPending >= 0, $"Account {id} reserves less than nothing.");
-            var credit = account.Opened.NormalSide == NormalSide.Credit;
-            var against = (credit ? account.Debits + account.DebitsPending : account.Credits + account.CreditsPending)
-                + _held.Values.Aggregate(BigInteger.Zero, (sum, held) => sum + TakenBy(held, id, credit));
-            var owed = against - (credit ? account.Credits : account.Debits);
+            var owed = OwedBy(id) - _lapsed.GetValueOrDefault(id);
 
             // An account may be past an overdraft that was lowered, but then its debt must not grow.
             Require(
@@ -167,10 +172,21 @@ public sealed class PlainBooks(ShardKey shard)
             Require(
                 account.Status == AccountStatus.Open || owed <= account.Owed || account.Status != account.StatusBefore,
                 $"Account {id} is {account.Status}, and owes {owed} instead of {account.Owed}.");
-            (account.Owed, account.StatusBefore) = (owed, account.Status);
+            (account.Owed, account.StatusBefore) = (OwedBy(id), account.Status);
         }
 
         _pastOverdraft.Clear();
+        _lapsed.Clear();
+    }
+
+    /// <summary>What an account owes, with all that is reserved and held; less than 0 if it has money.</summary>
+    public BigInteger OwedBy(AccountId id)
+    {
+        var account = _accounts[id];
+        var credit = account.Opened.NormalSide == NormalSide.Credit;
+        var against = (credit ? account.Debits + account.DebitsPending : account.Credits + account.CreditsPending)
+            + _held.Values.Aggregate(BigInteger.Zero, (sum, held) => sum + TakenBy(held, id, credit));
+        return against - (credit ? account.Credits : account.Debits);
     }
 
     // A hold that is posted whole takes its net amount from the account. A reservation may be posted in part, so it takes the gross amount.

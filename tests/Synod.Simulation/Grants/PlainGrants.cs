@@ -1,0 +1,275 @@
+using System.Numerics;
+using Synod.Ledger;
+
+namespace Synod.Simulation;
+
+/// <summary>
+/// A second, deliberately simple book of a shard's grants. It derives each entry's grant changes from the rules, with one list and no
+/// index, and compares them with the recorded ones.
+/// </summary>
+/// <param name="books">The shard's accounts, which take in each entry first.</param>
+public sealed class PlainGrants(PlainBooks books)
+{
+    // Also the empty ones, since a refund can fill them again.
+    private readonly List<PlainGrant> _grants = [];
+
+    // The draws that each pending transaction still holds, and the postings that have changed grants.
+    private readonly Dictionary<TransactionId, List<Change>> _held = [];
+    private readonly Dictionary<TransactionId, Posting> _postings = [];
+
+    // Each account's permanent money after the previous entry.
+    private readonly Dictionary<AccountId, BigInteger> _permanent = [];
+
+    /// <summary>The grants that are not empty, in the order of drawing.</summary>
+    public IEnumerable<PlainGrant> Open => _grants.Where(grant => grant.Left + grant.Reserved > 0).OrderBy(grant => grant.Expiry)
+        .ThenBy(grant => grant.Transaction.Value, StringComparer.Ordinal).ThenBy(grant => grant.Giver.Value, StringComparer.Ordinal);
+
+    /// <summary>Takes in the next entry of the chain.</summary>
+    public void Apply(Entry entry)
+    {
+        IReadOnlyList<GrantChange> recorded = [.. entry.Additions?.GrantChanges ?? Enumerable.Empty<GrantChange>()];
+        if (_grants.Count == 0 && recorded.Count == 0)
+        {
+            return;
+        }
+
+        var changes = entry switch
+        {
+            TransactionPosted { IsLapse: true } lapse => [Lapse(lapse, recorded[0])],
+            TransactionPosted { Additions.Capture: { } part } capture => UseHeld(part.Reservation, capture.Transfers),
+            TransactionEntry { Original: { } original } refund => Refund(refund, original),
+            TransactionEntry payment => Pay(payment, recorded),
+            ResolutionEntry end => End(end),
+            _ => [],
+        };
+        GrantChange[] expected = [.. changes.Select(change => change.ToRecord())];
+        Require(
+            recorded.SequenceEqual(expected),
+            () => $"{entry} records [{string.Join(", ", recorded)}], not [{string.Join(", ", expected)}].");
+        Remember(entry, changes);
+        foreach (var (id, account) in books.Accounts)
+        {
+            CheckAccount(entry, id, account);
+        }
+    }
+
+    // Formatting an entry for every check would take most of a run's time.
+    private static void Require(bool condition, Func<string> otherwise)
+    {
+        if (!condition)
+        {
+            throw new SimulationFailedException(Checkers.GrantsAddUp, otherwise());
+        }
+    }
+
+    private static BigInteger Sum(IEnumerable<BigInteger> amounts) => amounts.Aggregate(BigInteger.Zero, BigInteger.Add);
+
+    private static Change Draw(TransactionEntry entry, int transfer, PlainGrant grant, BigInteger amount)
+    {
+        Require(entry.Timestamp < grant.Expiry, () => $"{entry.Id} debits {grant.Holder} at {entry.Timestamp}, although {grant} is due.");
+        Require(amount <= grant.Left, () => $"{entry.Id} takes {amount} of {grant}.");
+        grant.Left -= amount;
+        grant.Reserved += entry is TransactionReserved ? amount : 0;
+        return new Change(transfer, GrantChangeKind.Drawn, grant, amount);
+    }
+
+    private static Change Return(Entry entry, int transfer, PlainGrant grant, BigInteger amount)
+    {
+        (grant.Left, grant.ReturnedAt) = (grant.Left + amount, new[] { grant.ReturnedAt, entry.EffectiveAt }.Max());
+        return new Change(transfer, GrantChangeKind.Returned, grant, amount);
+    }
+
+    // Only the request knows which transfers give, so these records are trusted here. The balances at the end of a run confirm them.
+    private List<Change> Pay(TransactionEntry payment, IReadOnlyList<GrantChange> recorded)
+    {
+        var changes = new List<Change>();
+        foreach (var (i, transfer) in payment.Transfers.Index())
+        {
+            BigInteger rest = transfer.Amount.Value;
+            foreach (var grant in Open.Where(grant => grant.Holder == transfer.Debit && grant.Left > 0).TakeWhile(_ => rest > 0))
+            {
+                changes.Add(Draw(payment, i, grant, BigInteger.Min(rest, grant.Left)));
+                rest -= changes[^1].Amount;
+            }
+
+            changes.AddRange(recorded.Where(one => one.Transfer == i && one.Kind == GrantChangeKind.Given).Take(1)
+                .Select(given => Give(payment, i, given.ExpiresAt)));
+        }
+
+        Require(changes.DistinctBy(change => change.Kind).Count() < 2, () => $"{payment.Id} gives a grant and also draws.");
+        return changes;
+    }
+
+    private Change Give(TransactionEntry payment, int transfer, Timestamp expiry)
+    {
+        var (giver, holder, amount) = payment.Transfers[transfer];
+        Require(payment is TransactionPosted && payment.Timestamp < expiry, () => $"{payment.Id} gives a pending or an expired grant.");
+        Require(books.IsHere(giver) && books.IsHere(holder), () => $"{payment.Id} gives a grant across shards.");
+        if (Find(holder, expiry, payment.Id, giver) is not { } grant)
+        {
+            _grants.Add(grant = new PlainGrant(holder, expiry, payment.Id, giver));
+        }
+
+        grant.Left += amount.Value;
+        return new Change(transfer, GrantChangeKind.Given, grant, amount.Value);
+    }
+
+    private Change Lapse(TransactionPosted lapse, GrantChange recorded)
+    {
+        var grant = Find(lapse.Transfers[0].Debit, recorded.ExpiresAt, recorded.Transaction, recorded.Giver);
+        Require(grant is not null && grant.Left > 0 && grant.Expiry <= lapse.Timestamp, () => $"{lapse.Id} ends no due grant.");
+        var (left, date) = (grant!.Left, new[] { grant.Expiry, grant.ReturnedAt, books.ClosedBefore }.Max());
+        Require(
+            lapse.Transfers.SequenceEqual([new Transfer(grant.Holder, grant.Giver, new Amount((UInt128)left))]),
+            () => $"{lapse.Id} moves {lapse.Transfers[0]}, which is not the rest of {grant}.");
+        Require(lapse.EffectiveAt == date, () => $"The lapse of {grant} is dated {lapse.EffectiveAt}, not {date}.");
+        Require(
+            lapse.Reference.Value == $"lapse of {grant.Transaction}", () => $"The lapse of {grant} has the reference '{lapse.Reference}'.");
+        (grant.Left, grant.ReturnedAt) = (0, default);
+        return new Change(0, GrantChangeKind.Lapsed, grant, left);
+    }
+
+    private List<Change> UseHeld(TransactionId pending, TransferList posted)
+    {
+        var (held, changes) = (_held.GetValueOrDefault(pending, []), new List<Change>());
+        for (var i = 0; i < held.Count; i++)
+        {
+            var draw = held[i];
+            var usedBefore = Sum(changes.Where(change => change.Transfer == draw.Transfer).Select(change => change.Amount));
+            var used = BigInteger.Min(draw.Amount, posted[draw.Transfer].Amount.Value - usedBefore);
+            held[i] = draw with { Amount = draw.Amount - used };
+            draw.Grant.Reserved -= used;
+            changes.Add(draw with { Amount = used });
+        }
+
+        return changes.FindAll(change => change.Amount > 0);
+    }
+
+    private List<Change> End(ResolutionEntry end)
+    {
+        var changes = end is PendingPosted posted ? UseHeld(end.Id, posted.Transfers) : [];
+        foreach (var (transfer, _, grant, amount) in _held.GetValueOrDefault(end.Id, []).Where(draw => draw.Amount > 0))
+        {
+            grant.Reserved -= amount;
+            Return(end, transfer, grant, amount);
+        }
+
+        _held.Remove(end.Id);
+        return changes;
+    }
+
+    private List<Change> Refund(TransactionEntry refund, TransactionId of)
+    {
+        if (!_postings.TryGetValue(of, out var original))
+        {
+            return [];
+        }
+
+        // A refund has no transfer for an amount of 0.
+        var (changes, next) = (new List<Change>(), 0);
+        for (var i = 0; i < original.Kept.Length; i++)
+        {
+            if ((refund.Additions?.Refund?.Now[i].Value ?? original.Kept[i]) is { IsZero: false } amount)
+            {
+                changes.AddRange(Undo(refund, next++, original, i, amount));
+            }
+        }
+
+        return changes;
+    }
+
+    // A transfer's amount is its draws in order and then permanent money. A refund cuts from the end of that.
+    private static List<Change> Undo(TransactionEntry refund, int transfer, Posting original, int undone, BigInteger amount)
+    {
+        var (changes, from, to) = (new List<Change>(), original.Kept[undone] - amount, original.Kept[undone]);
+        var start = BigInteger.Zero;
+        foreach (var (_, kind, grant, size) in original.Changes.Where(change => change.Transfer == undone))
+        {
+            Require(refund is TransactionPosted && !original.IsFinal, () => $"{refund.Id} is pending, or reverses a refund or a lapse.");
+            var part = BigInteger.Min(to, start + size) - BigInteger.Max(from, start);
+            if (part > 0)
+            {
+                changes.Add(kind == GrantChangeKind.Given ? Draw(refund, transfer, grant, part) : Return(refund, transfer, grant, part));
+            }
+
+            start += size;
+        }
+
+        original.Kept[undone] = from;
+        return changes;
+    }
+
+    private void Remember(Entry entry, List<Change> changes)
+    {
+        switch (entry)
+        {
+            case var _ when changes.Count == 0:
+                break;
+            case TransactionReserved pending:
+                _held[pending.Id] = changes;
+                break;
+            case TransactionPosted posted:
+                _postings[posted.Id] = new Posting(posted.Transfers, changes, IsFinal: posted.Reverses is not null || posted.IsLapse);
+                break;
+            case PendingPosted posted:
+                _postings[posted.Id] = new Posting(posted.Transfers, changes, IsFinal: false);
+                break;
+        }
+    }
+
+    private void CheckAccount(Entry entry, AccountId id, PlainAccount account)
+    {
+        var (held, given) = (_grants.FindAll(grant => grant.Holder == id), _grants.FindAll(grant => grant.Giver == id));
+        var (left, mayReturn) = (Sum(held.Select(grant => grant.Left)), Sum(given.Select(grant => grant.Left + grant.Reserved)));
+        var permanent = -books.OwedBy(id) - left;
+        Require(
+            account.Overdraft.Limit is not { } limit || -permanent <= limit.Value
+                || permanent >= _permanent.GetValueOrDefault(id, permanent) || entry.Additions?.IsPastOverdraft == true,
+            () => $"{entry} takes the permanent money of {id} to {permanent}, which is past its overdraft.");
+        _permanent[id] = permanent;
+        Require(
+            account.Debits + account.DebitsPending + left <= UInt128.MaxValue
+                && account.Credits + account.CreditsPending + mayReturn <= UInt128.MaxValue,
+            () => $"After {entry}, a lapse could overflow a total of {id}.");
+        Require(
+            account.Status != AccountStatus.Closed || left + mayReturn == 0,
+            () => $"{id} is closed, and holds or has given an open grant.");
+    }
+
+    private PlainGrant? Find(AccountId holder, Timestamp expiry, TransactionId transaction, AccountId giver) =>
+        _grants.Find(grant => (grant.Holder, grant.Expiry, grant.Transaction, grant.Giver) == (holder, expiry, transaction, giver));
+
+    private sealed record Change(int Transfer, GrantChangeKind Kind, PlainGrant Grant, BigInteger Amount)
+    {
+        public GrantChange ToRecord() => new(Transfer, Kind, Grant.Transaction, Grant.Expiry, Grant.Giver, new Amount((UInt128)Amount));
+    }
+
+    /// <param name="Transfers">The posted transfers.</param>
+    /// <param name="Changes">Their grant changes.</param>
+    /// <param name="IsFinal">True for a refund or a lapse, whose grant changes cannot be reversed.</param>
+    private sealed record Posting(TransferList Transfers, List<Change> Changes, bool IsFinal)
+    {
+        /// <summary>For each transfer, the amount that is not refunded.</summary>
+        public BigInteger[] Kept { get; } = [.. Transfers.Select(transfer => (BigInteger)transfer.Amount.Value)];
+    }
+}
+
+/// <summary>A grant by the chosen entries.</summary>
+/// <param name="Holder">The account that has it.</param>
+/// <param name="Expiry">From when nothing is drawn.</param>
+/// <param name="Transaction">The transaction that gave it.</param>
+/// <param name="Giver">The account that a lapse credits.</param>
+public sealed record PlainGrant(AccountId Holder, Timestamp Expiry, TransactionId Transaction, AccountId Giver)
+{
+    /// <summary>The amount that can be drawn.</summary>
+    public BigInteger Left { get; set; }
+
+    /// <summary>The amount that pending transactions hold.</summary>
+    public BigInteger Reserved { get; set; }
+
+    /// <summary>The latest date of a release or a refund to it since its last lapse.</summary>
+    public Timestamp ReturnedAt { get; set; }
+
+    /// <summary>The grant as a read shows it.</summary>
+    public Grant ToGrant() => new(Transaction, Expiry, Giver, new Amount((UInt128)Left), new Amount((UInt128)Reserved));
+}
