@@ -5,7 +5,7 @@ import { currentAddress, currentPath, replaceAddress, root } from './address.js'
 import { ask, hasKey, isRelayed, path, Problem, server, shareKey, signOut, withQuery } from './api.js';
 import { useCaller } from './deed.js';
 import { resume } from './dialog.js';
-import { failure, h, isAbort, put } from './dom.js';
+import { failure, h, isAbort, put, toggle } from './dom.js';
 import { useZone } from './format.js';
 import { findLedger, isDeleted, readLedgers } from './listing.js';
 import { door } from './pages/door.js';
@@ -139,7 +139,7 @@ async function route(caller, all, signal, handed) {
   current = { ledger, rights, seesService, id: parts[1] ?? '', query, signal, open, ...handed };
   return draw(header(caller, all, current), [
     ledger.state && sealed(caller, current),
-    page === undefined ? [h('h1', 'No such page'), h('p', 'The search finds accounts and transactions.')]
+    page === undefined ? [h('h1', 'No such page'), h('p', 'Use the search to find an account or a transaction.')]
     : page.needs && !rights[page.needs] ? ledger.state && rights.readsAll ? h('h1', 'Not available') : forbidden(page.needs, name)
     : content?.(current),
   ]);
@@ -151,7 +151,7 @@ async function route(caller, all, signal, handed) {
  */
 const forbidden = (needs, ledger) => [h('h1', 'Permission required'), h('p',
   'This page needs the permission ', h('code', ledger && `${ledger}/`, PERMISSIONS[needs]),
-  needs !== 'readsAll' ? '.' : ': transactions, receipts and statements name the other side of a payment.')];
+  needs !== 'readsAll' ? '.' : ', because it shows both sides of each payment.')];
 
 const partsOfAddress = () => currentPath().replace(/\/$/, '').split('/').map(decodeURIComponent);
 
@@ -188,17 +188,18 @@ function header(caller, all, page) {
   };
   const tabs = page && Object.entries(PAGES).map(([name, { title, needs }]) => title && (!needs || page.rights[needs])
     && tab(path(page.ledger.name, ...name ? [name] : []), title, name === (currentPath().split('/')[3] ?? '')));
+  const menu = caller && h('nav.bar', { 'aria-label': 'Pages' },
+    tabs ?? tab('/ledgers', 'Ledgers', !['/status', '/keys'].includes(currentPath())),
+    rightsOf(caller).administers && tab('/keys', 'Keys', currentPath() === '/keys'),
+    rightsOf(caller).readsAll && tab('/status', 'Service', currentPath() === '/status'));
   return h('header', h('div.bar',
     h('div.where', h('a.brand', { href: all.length === 1 ? '/ledgers' : '/' }, 'Synod'),
       page && [h('span.quiet', { 'aria-hidden': 'true' }, '/'), h('a', { href: path(page.ledger.name) }, page.ledger.name)],
       isRelayed && h('span.quiet.small', server)),
     page && search(page),
-    hasKey() && h('div.who', h('span.quiet', caller?.name), h('button.small', { type: 'button', onclick: forgetKey },
-      caller?.kind === 'token' ? 'Sign out' : 'Forget the key'))),
-  caller && h('nav.bar', { 'aria-label': 'Pages' },
-    tabs ?? tab('/ledgers', 'Ledgers', !['/status', '/keys'].includes(currentPath())),
-    rightsOf(caller).administers && tab('/keys', 'Keys', currentPath() === '/keys'),
-    rightsOf(caller).readsAll && tab('/status', 'Service', currentPath() === '/status')));
+    hasKey() && h('div.who', h('span.quiet', caller?.name), h('button.small', { type: 'button', onclick: forgetKey }, 'Sign out')),
+    menu && toggle('Menu', menu)),
+  menu);
 }
 
 document.addEventListener('click', event => {

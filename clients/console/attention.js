@@ -34,7 +34,7 @@ export function attention({ ledger: { name: ledger }, rights, seesService, signa
     findings.replaceChildren(...lines.flat());
   })).then(() => findings.ariaBusy = null);
   return [findings, h('p.quiet.if-empty',
-    `Nothing found in ${new Intl.ListFormat('en', { type: 'disjunction' }).format(checks.map(([name]) => name))}.`)];
+    `No problems found in ${new Intl.ListFormat('en', { type: 'disjunction' }).format(checks.map(([name]) => name))}.`)];
 }
 
 /** @type {(ledger: string, list: Api.TransactionList) => Child[]} */
@@ -54,7 +54,7 @@ function ofPending(ledger, { transactions, next }) {
 function ofClosing({ name, closedBefore }) {
   const month = closedBefore && monthAfter(dayOf(closedBefore), 0);
   return [month && today() >= monthAfter(month)
-    && [h('a', { href: withQuery(path(name, 'report'), { period: month }) }, period(month)), ' is over, and not closed.']];
+    && [h('a', { href: withQuery(path(name, 'report'), { period: month }) }, period(month)), ' has ended, but is not closed.']];
 }
 
 /** @type {(ledger: string, all: Api.Webhook[]) => Child[]} */
@@ -70,6 +70,6 @@ function ofService(ledger, status) {
   return [
     down > 0 && ['Not ready: ', h('a', { href: '/status' }, counted(down, 'shard')), ' of this ledger.'],
     ...troublesOf({ ...status, shards }).map(one => one.text),
-    !status.lastBackup && ['No backup is recorded. ', h('code', 'synod backup'), ' makes one.'],
+    !status.lastBackup && ['No backup has been recorded. Run ', h('code', 'synod backup'), '.'],
   ];
 }

@@ -12,8 +12,8 @@ const MOST_BYTES = 16 << 20;
 /** @typedef {Pick<Api.ImportPreview, 'mapping' | 'questions'>} Reading */
 
 /** @param {(file: File) => unknown} take */
-export const bankFileZone = take => dropZone(`Drop a bank’s file here: CSV, Excel, camt, MT940 or OFX. ${isRelayed
-  ? 'It is read on this machine' : 'The service reads it'}, and nothing is written until you say so.`, take);
+export const bankFileZone = take => dropZone(`Drop a bank file here: CSV, Excel, camt, MT940 or OFX. ${isRelayed
+  ? 'This machine' : 'The service'} reads it. Nothing is saved until you confirm.`, take);
 
 /** @param {string | null | undefined} text */
 export const warning = text => text && h('div.note.warning', h('strong', 'Warning'), h('p', text));
@@ -51,7 +51,7 @@ export function questions(plan, answers, retry) {
       const { option, value } = readings[typed >= 0 ? typed : Number(values.get(`${i}`))] ?? {};
       const given = value ?? values.get(`${i}.${typed}`);
       if (given === null || (typed < 0 && !values.has(`${i}`))) {
-        throw new Error(`This has no answer yet: ${withoutOptions(plan.questions[i].text)}`);
+        throw new Error(`Answer this question: ${withoutOptions(plan.questions[i].text)}`);
       }
 
       if (!all.has(option, given)) {
@@ -61,7 +61,7 @@ export function questions(plan, answers, retry) {
     retry(all);
   };
   return form('form.stack', answer,
-    h('p', 'The file leaves this open:'),
+    h('p', 'The file is ambiguous. Answer these questions to continue.'),
     plan.questions.map(({ text, readings }, i) => h('fieldset', h('legend', withoutOptions(text)),
       readings.map(({ option, value, outcome }, j) => value === null || value === undefined
         ? field(option === 'asset' ? 'Currency, such as EUR or BTC/8' : option, { name: `${i}.${j}` })
@@ -91,10 +91,10 @@ export function settings(ledger, plan, answers, retry) {
     ...values.getAll('row').map(row => ['category', `${values.get(`text${row}`) ?? ''}=${values.get(`to${row}`) ?? ''}`])]));
   return h('details.settings', { open: plan === null }, h('summary', 'Account, categories and mapping'),
     form('form.stack', readAgain,
-      accountField(ledger, 'The account whose statement this is', { name: 'account', value: answers.get('account') ?? 'bank' }),
+      accountField(ledger, 'Ledger account of this bank file', { name: 'account', value: answers.get('account') ?? 'bank' }),
       rows('category', answers.getAll('category').map(one => one.split(/=(?=[^=]*$)/)), (row, [text, account]) => [
-        field('Lines that contain', { name: `text${row}`, value: text, required: true, placeholder: 'like rent' }),
-        accountField(ledger, 'Go to the account', { name: `to${row}`, value: account, placeholder: 'like costs:rent' }),
+        field('Lines that contain', { name: `text${row}`, value: text, required: true, placeholder: 'e.g. rent' }),
+        accountField(ledger, 'Post to account', { name: `to${row}`, value: account, placeholder: 'e.g. costs:rent' }),
       ]),
       h('button', 'Read again')),
     form('form.stack', retry,

@@ -57,7 +57,7 @@ export function bars(days, asset, choose) {
   const { y, grid, scale } = axisOf(days.map(day => day.value ?? 0n), asset);
   const [width, caption] = [WIDTH / days.length, h('figcaption')];
   const texts = days.map(({ name, value }) => `${period(name)}: ${value === undefined ? 'not added up' : moneyText(value, asset)}`);
-  const title = days.some(day => day.value === undefined) ? 'Shaded days are missing' : 'All transfers';
+  const title = days.some(day => day.value === undefined) ? 'Shaded days are not added up yet' : 'All transfers';
   const rest = () => put(caption, [period(days[0].name), title, period(days[days.length - 1].name)].map(text => h('span', text)));
   rest();
   return h('figure.chart', { onpointerleave: rest }, scale,

@@ -34,9 +34,11 @@ export async function compareTransaction(id, shown, versions, latest, assets) {
   const hasMetadata = shown.metadata === null || await provesMetadata(versions[versions.length - 1], shown.metadata, shown.metadataSalt);
   return differences([
     ['Id', id, entry.id],
-    ['Id of its last entry', id, endsIt && latest.origin === origin && (endsByPart ? end.capture?.reservation : end.id)],
+    ['Id in the latest entry', id, endsIt && latest.origin === origin && (endsByPart ? end.capture?.reservation : end.id)],
     ...transfersOf('Transfer', shown.transfers, entry.transfers, shown.assets, assets),
     ...transfersOf('Posted transfer', shown.resolution?.transfers, posted, shown.assets, assets),
+    ['Grant changes', changesOf(shown.grantChanges), changesOf(entry.grantChanges)],
+    ['Posted grant changes', changesOf(shown.resolution?.grantChanges), isEnded && !endsByPart && changesOf(end.grantChanges)],
     ['Status', shown.status, STATUS[end.kind]],
     ['Reference', shown.reference, entry.reference],
     ['Recorded', shown.timestamp, timeOf(entry.timestamp)],
@@ -45,12 +47,12 @@ export async function compareTransaction(id, shown, versions, latest, assets) {
     ['Posts at', shown.postAt, entry.postAt && timeOf(entry.postAt)],
     ['Total', shown.total, entry.total?.toString()],
     ['Bounds', boundsOf(shown.bounds), boundsOf(entry.bounds)],
-    ['Ended', shown.resolution?.timestamp, isEnded && timeOf(end.timestamp)],
-    ['Reverses', shown.reverses, entry.reverses],
-    ['Part of', shown.partOf, entry.capture?.reservation],
-    ['Past the overdraft', shown.pastOverdraft, entry.isPastOverdraft],
-    ['Changes of metadata', String(shown.revision), String(versions.length - 1)],
-    ['Metadata', 'as shown', hasMetadata ? 'as shown' : 'other pairs'],
+    ['Captured or released', shown.resolution?.timestamp, isEnded && timeOf(end.timestamp)],
+    ['Refund of', shown.reverses, entry.reverses],
+    ['Capture of', shown.partOf, entry.capture?.reservation],
+    ['Overdraft check skipped', shown.pastOverdraft, entry.isPastOverdraft],
+    ['Metadata updates', String(shown.revision), String(versions.length - 1)],
+    ['Metadata', 'as shown', hasMetadata ? 'as shown' : 'different'],
   ]);
 }
 
@@ -64,9 +66,12 @@ export function compareRequest({ moves, isVoided, day, reference, metadata = {},
     return differences([['Status', 'voided', signed.status]]);
   }
 
+  /** @param {number} transfer */
+  const expiryOf = transfer =>
+    signed.grantChanges?.filter(one => one.transfer === transfer && one.kind === 'given').map(one => dayOf(one.expiresAt)).join();
   /** @type {Pair[]} */
   const optional = [
-    ['Reference', reference, signed.reference], ['Reverses', reverses, signed.reverses], ['Part of', partOf, signed.partOf],
+    ['Reference', reference, signed.reference], ['Refund of', reverses, signed.reverses], ['Capture of', partOf, signed.partOf],
     ['Date', day === null ? dayOf((signed.resolution ?? signed).timestamp) : day, signed.effectiveAt && dayOf(signed.effectiveAt)],
 
     // A later mark may have changed any pair.
@@ -75,6 +80,7 @@ export function compareRequest({ moves, isVoided, day, reference, metadata = {},
   return differences([
     ['Status', 'posted', signed.status],
     ...transfersOf('Transfer', moves, movesOf(signed), moves.map(one => one.asset), signed.assets ?? []),
+    ...moves.map((one, i) => /** @type {Pair} */ ([`Expiry of transfer ${i + 1}`, one.expiresAt, expiryOf(i)])),
     ...optional.filter(([, confirmed]) => confirmed !== undefined),
   ]);
 }
@@ -114,6 +120,11 @@ export const balanceOf = ({ debits = 0n, credits = 0n, normalSide }) => normalSi
 
 /** @param {Api.Transaction['bounds'] | Entry['bounds']} bounds */
 const boundsOf = bounds => bounds?.map(({ account, atLeast, atMost }) => `${account} ${atLeast ?? ''}..${atMost ?? ''}`).join(', ');
+
+/** @param {Api.Transaction['grantChanges'] | Entry['grantChanges']} changes */
+const changesOf = changes => changes?.map(({ transfer, kind, amount, transaction, expiresAt }) =>
+  `transfer ${transfer + 1}: ${kind} ${amount} of ${transaction} until ${typeof expiresAt === 'bigint' ? timeOf(expiresAt) : expiresAt}`)
+  .join(', ');
 
 /** @typedef {[what: string, said: unknown, signed: unknown]} Pair */
 

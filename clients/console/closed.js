@@ -30,17 +30,17 @@ export const closingProof = ({ ledger: { name: ledger }, rights }, id, month) =>
   const address = proofPath(ledger, ['accounts', id, 'proof', month]);
   const file = await askText(address).catch(error => !(error instanceof Problem && error.is('not-found')) ? Promise.reject(error)
     : rights.writes ? putText(address)
-    : Promise.reject(new Error('This balance is not signed yet. A key that may write has to ask for it first.')));
+    : Promise.reject(new Error('This balance is not signed yet. A user with write permission must request the proof first.')));
   const { proven: { subject: { entry } }, keys } = await prove(ledger, file, verifyReceipt, one => [one.subject]);
   const { kind, before = 1n, asset } = entry;
   const endsMonth = dayOf(timeOf(before - 1n)).startsWith(month) && !dayOf(timeOf(before)).startsWith(month);
   if (kind !== Kind.closedBalanceStated || entry.id !== id || !endsMonth) {
-    throw new Alarm('The service has sent another proof', 'It is signed, but it is of another account or time.');
+    throw new Alarm('The service sent the wrong proof', 'The proof is signed, but it is for another account or date.');
   }
 
   return [
     verified('Closing balance verified in this browser',
-      'The ledger has signed ', h('b', amount(balanceOf(entry), asset)), ` for ${id} at the end of ${period(month)}. `,
+      'The ledger signed a balance of ', h('b', amount(balanceOf(entry), asset)), ` for ${id} at the end of ${period(month)}. `,
       provenance(ledger, keys)),
     h('p.actions', saving('Download the proof', `${id}.${month}.tlog-proof`, file)),
   ];

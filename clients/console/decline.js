@@ -28,10 +28,11 @@ export function decline({ ledger, id, signal }, now) {
     const then = await ask(withQuery(path(ledger.name, 'accounts', id), { at }), signal);
     const lacking = overdraft === 'unlimited' ? 0n : wanted - BigInt(then.available) - BigInt(overdraft);
     put(result, h('div.note',
-      h('strong', lacking > 0n ? ['With today’s overdraft, it was short by ', amount(lacking, asset)] : 'The money was sufficient'),
-      h('p', lacking > 0n && lacking <= reservedOf(then) && 'Without the pending transactions it would have been sufficient. ',
-        status !== 'open' ? `The account is ${status} today. If it was then, it could pay nothing.`
-        : lacking <= 0n && 'The cause may be an earlier status or overdraft, a bound of the payment, or its other account.'),
+      h('strong', lacking > 0n ? ['With today’s overdraft, the account was short by ', amount(lacking, asset)]
+        : 'The account had enough money'),
+      h('p', lacking > 0n && lacking <= reservedOf(then) && 'Pending transactions had reserved the missing money. ',
+        status !== 'open' ? `The account is ${status} today. A ${status} account cannot pay.`
+        : lacking <= 0n && 'Other possible causes: a freeze, a lower overdraft, a balance bound, or the other account.'),
       h('dl.facts', fact('Time', at ? time(at) : 'now'), fact('Balance then', amount(then.balance, asset)),
         fact('Reserved then', amount(reservedOf(then), asset)), fact('Available then', amount(then.available, asset)),
         fact('Status today', status), fact('Overdraft today', overdraftOf(now)))));
@@ -40,6 +41,6 @@ export function decline({ ledger, id, signal }, now) {
   return h('details', h('summary', 'Explain a decline'),
     h('p.quiet', 'The ledger does not record refused payments. This shows how much the account could pay at that time.'),
     form('form.filter', explain, field('Declined amount', { name: 'amount', inputmode: 'decimal', required: true, size: 12 }),
-      field(`Time in ${ledger.timeZone}, if not now`, { name: 'time', type: 'datetime-local', step: 1 }), h('button', 'Explain')),
+      field(`Time in ${ledger.timeZone} (default: now)`, { name: 'time', type: 'datetime-local', step: 1 }), h('button', 'Explain')),
     result);
 }

@@ -25,7 +25,7 @@ export function keep(deed) {
     sessionStorage.setItem(progressKey, JSON.stringify({ sent: 0, refusals: [] }));
     sessionStorage.setItem(deedKey, JSON.stringify(deed));
   } catch (cause) {
-    throw new Error('These changes are more than the browser can store, so none was sent. Make them with the CLI.', { cause });
+    throw new Error('These changes are too large for the browser’s storage, so none was sent. Use the CLI.', { cause });
   }
 }
 

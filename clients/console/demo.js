@@ -27,6 +27,7 @@ export async function fillDemo() {
   await send('POST', path(DEMO, 'transactions'), invented);
   const order = invented.findLast(one => one.id.startsWith('order-'))?.id ?? '';
   await send('POST', path(DEMO, 'transactions', order, 'reverse'), { id: 'refund-1', metadata: { reason: 'Returned unopened' } });
+  await shipInParts(CUSTOMERS[1]);
   const postAt = `${monthAfter(now)}-05`;
   await send('POST', path(DEMO, 'transactions'), [
     { id: 'top-up-today', transfers: [move('bank', CUSTOMERS[0], 150_00n)], reference: 'Card payment' },
@@ -35,6 +36,23 @@ export async function fillDemo() {
     { id: 'next-bill', transfers: [move('expenses:hosting', 'bank', 49_00n)], pending: { postAt }, reference: 'Servers' },
     { id: 'order-today', transfers: sale(CUSTOMERS[0], 'sellers:flowers', 42_50n), reference: 'ORD-TODAY', metadata: { item: 'Tulips' } },
   ]);
+}
+
+/**
+ * An order whose timeline has a reservation, two captures and a refund.
+ * @param {string} customer
+ */
+async function shipInParts(customer) {
+  await send('POST', path(DEMO, 'transactions'), [
+    { id: 'top-up-library', transfers: [move('bank', customer, 100_00n)], reference: 'Card payment' },
+    { id: 'order-library', transfers: [move(customer, 'sellers:books', 96_00n)], pending: {}, reference: 'ORD-LIBRARY' },
+  ]);
+  for (const [id, amount] of [['parcel-1', '6000'], ['parcel-2', '3600']]) {
+    await send('POST', path(DEMO, 'transactions', 'order-library', 'post'), { id, amounts: [amount] });
+  }
+
+  await send('POST', path(DEMO, 'transactions', 'parcel-1', 'reverse'),
+    { id: 'refund-2', amounts: ['1200'], metadata: { reason: 'Damaged in transit' } });
 }
 
 /** @param {string} now */

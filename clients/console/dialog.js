@@ -124,14 +124,14 @@ async function run(deed, open, isRepeat, edit) {
     const creation = writes[writes.length - 1];
     const anew = [{ method: 'DELETE', address: creation.address, doneIf: 404 }, creation];
     await open(to);
-    step(title, failure(new Error('It exists, but only the lost response had its secret.'), 'The secret is lost'),
+    step(title, failure(new Error('It was created, but the response with its secret did not arrive.'), 'The secret is lost'),
       confirming({ ...deed, label: 'Delete and recreate', writes: anew }, open));
   } else if (refusals.length > 0) {
     // The page behind the dialog is out of date if another user's change caused the refusal.
     await open(currentAddress());
     const isStale = refusals[0].status === 409;
-    const said = sent > 1 ? deed.inPart ?? 'It was done only in part.'
-      : isRepeat && isStale ? 'Another change came before or after yours. The page shows the present state.' : 'Nothing was changed.';
+    const said = sent > 1 ? deed.inPart ?? 'Only some of the changes were made.'
+      : isRepeat && isStale ? 'Someone else also changed this. The page shows the current state.' : 'Nothing was changed.';
     step(title, h('p', said), refused(refusals), buttons(edit && !isStale && button('Back', edit), cancel('Close')));
   } else if (secret) {
     // The secret comes first: loading the page may fail.
@@ -151,7 +151,7 @@ function offerRepeat(deed, open, why) {
   step(deed.title,
     h('div.note.warning', { role: 'alert' }, h('strong', 'The outcome is not known'),
       h('p', 'You confirmed ', h('b', deed.label), '. ', why?.message)),
-    h('p', 'Checking retries the same request. It takes effect now, unless it already has. It never takes effect twice.'),
+    h('p', '‘Check again’ retries the same request. This is safe: the request takes effect at most once.'),
     buttons(button('Check again', () => run(deed, open, true), 'button.primary')));
 }
 
@@ -162,8 +162,8 @@ function offerRepeat(deed, open, why) {
 function showSecret(title, secret) {
   /** @type {HTMLElement} */
   const copy = button('Copy', () => navigator.clipboard.writeText(secret)
-    .then(() => put(copy, 'Copied'), () => put(copy, 'Copy it by hand')), 'button.primary');
-  step(title, h('p', 'Done. Keep this secret now: it is shown only once.'), h('pre.secret', h('code', secret)),
+    .then(() => put(copy, 'Copied'), () => put(copy, 'Copy failed: select the text')), 'button.primary');
+  step(title, h('p', 'Done. Save this secret now. It is shown only once.'), h('pre.secret', h('code', secret)),
     buttons(isSecureContext && copy, cancel('Close')));
 }
 

@@ -45,7 +45,7 @@ export function later(promise, waiting = 'Loading …', failed = failure) {
  * An error, in the words of the service where it has some.
  * @param {Error & {title?: string}} error
  */
-export const failure = (error, title = error.title ?? 'This did not work') =>
+export const failure = (error, title = error.title ?? 'Something went wrong') =>
   h('div.note.warning', { role: 'alert' }, h('strong', title), h('p', error.message));
 
 /** @param {unknown} error */
@@ -71,6 +71,30 @@ export const titled = (title, ...buttons) => h('div.titled', h('h1', title), h('
  * @param {() => unknown} onclick
  */
 export const button = (label, onclick, name = 'button') => h(name, { type: 'button', onclick }, label);
+
+/**
+ * A button that shows and hides an element on a narrow screen. A wide screen has the element and no button.
+ * @param {Child} label
+ * @param {HTMLElement} element
+ */
+export function toggle(label, element) {
+  element.classList.add('folded');
+  /** @type {HTMLElement} */
+  const control = h('button.toggle', {
+    type: 'button', 'aria-expanded': 'false', onclick: () => control.ariaExpanded = String(!element.classList.toggle('folded')),
+  }, label);
+  return control;
+}
+
+/**
+ * A form of filters behind a button on a narrow screen. The button counts the filters in use, since these are hidden then.
+ * @param {HTMLElement} filters
+ * @param {unknown[]} used
+ */
+export function folded(filters, ...used) {
+  const { length } = used.filter(Boolean);
+  return [toggle(length > 0 ? `Filters (${length})` : 'Filters', filters), filters];
+}
 
 /**
  * A labelled input.

@@ -7,7 +7,7 @@ import { today } from './format.js';
 
 let lists = 0;
 
-export const dateField = (label = 'Date, if not now') => field(label, { name: 'date', type: 'date', max: today() });
+export const dateField = (label = 'Date (default: now)') => field(label, { name: 'date', type: 'date', max: today() });
 
 /**
  * @param {Child} label

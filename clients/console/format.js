@@ -88,7 +88,7 @@ export function parseMoney(text, asset) {
 export function readMoney(text, asset) {
   const minor = parseMoney(text, asset);
   if (minor === null) {
-    throw new Error(`‘${text}’ is no amount of ${asset}. Write it like ${money(123456n, asset)}.`);
+    throw new Error(`‘${text}’ is not a valid ${unit(asset)} amount. Enter a number such as ${money(123456n, asset)}.`);
   }
 
   return minor;

@@ -4,6 +4,7 @@
 import { path, withQuery } from './api.js';
 import { h } from './dom.js';
 import { dateAndTime } from './format.js';
+import { isGrant, isLapse } from './payment.js';
 
 /**
  * @param {string} ledger
@@ -18,14 +19,22 @@ export const toAccount = (ledger, id, dates = {}) => h('a', { href: withQuery(pa
  */
 export const toTransaction = (ledger, id) => h('a', { href: path(ledger, 'transactions', id) }, id);
 
-/** @param {{id: string, reverses?: string | null}} transaction Corrections and undone imports give their reversals these endings. */
-export const refundTag = ({ id, reverses }) => reverses && h('span.tag.refund', /\/(reversal|undo)$/.test(id) ? 'reversal' : 'refund');
+/** @param {string} reversal Its id. Corrections and undone imports give their reversals these endings, and are no refunds. */
+export const isRefund = reversal => !/\/(reversal|undo)$/.test(reversal);
+
+/** @param {{id: string, reverses?: string | null} & import('./payment.js').Changing} transaction The tag of one that is no payment. */
+export const kindTag = transaction => transaction.reverses ? h('span.tag.refund', isRefund(transaction.id) ? 'refund' : 'reversal')
+  : isLapse(transaction) ? h('span.tag.doubt', 'expired credit') : isGrant(transaction) && h('span.tag', 'grant');
+
+/** @param {Api.Transaction} transaction The API calls a refunded payment posted. */
+export const statusOf = ({ status, reverses, reversals, reversedBy }) => reversals.length === 0 ? status
+  : `${reverses ? 'undone' : reversals.every(isRefund) ? 'refunded' : 'reversed'}${reversedBy ? '' : ' in part'}`;
 
 /** @param {Api.Transaction} transaction The tags of one that is not simply a posted payment. */
-export const tagsOf = ({ id, status, reverses, reversals, reversedBy }) => [
-  refundTag({ id, reverses }), status !== 'posted' && h('span.tag', status),
-  reversals.length > 0 && h('span.tag', reversedBy ? 'reversed' : 'refunded in part'),
-];
+export const tagsOf = transaction => [kindTag(transaction), statusOf(transaction) !== 'posted' && h('span.tag', statusOf(transaction))];
+
+/** @param {{id: string}} reversal The words before the id of its original. */
+export const reversalOf = ({ id }) => isRefund(id) ? 'Refund of' : 'Reversal of';
 
 /** @param {Api.Transaction} transaction When a pending one ends by itself. */
 export const endOf = ({ status, postAt, expiresAt }) =>

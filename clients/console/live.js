@@ -4,7 +4,7 @@
 import { ask, path, pause, withQuery } from './api.js';
 import { failure, h, isAbort, put } from './dom.js';
 import { amount, recent } from './format.js';
-import { refundTag, toAccount, toTransaction } from './links.js';
+import { kindTag, toAccount, toTransaction } from './links.js';
 import { totals } from './payment.js';
 
 const LINES = 10;
@@ -12,7 +12,7 @@ const PAGE = 100;
 
 /** @type {Record<string, string>} */
 const WORDS = {
-  'synod.reserved': 'reserved', 'synod.pending-posted': 'pending transaction posted', 'synod.pending-voided': 'voided',
+  'synod.reserved': 'reserved', 'synod.pending-posted': 'captured', 'synod.pending-voided': 'voided',
   'synod.pending-expired': 'expired', 'synod.account-opened': 'account opened', pending: 'reserved', voided: 'voided', expired: 'expired',
 };
 
@@ -41,7 +41,7 @@ export function live(page, prefix) {
   }
 
   start();
-  return h('section', h('div.heading', h('h2', 'Happening now'), toggle), problem, lines,
+  return h('section', h('div.heading', h('h2', 'Live activity'), toggle), problem, lines,
     h('p.quiet.if-empty', 'Payments appear here as they happen.'));
 }
 
@@ -111,14 +111,14 @@ function lineOf(ledger, { type, time, subject, data: { transaction } }) {
  * @param {string} time
  * @param {Child} name
  * @param {string | undefined} word
- * @param {Pick<Api.MovedTransaction, 'transfers' | 'assets' | 'sides'> & {reverses?: string | null}} moved
+ * @param {Pick<Api.MovedTransaction, 'transfers' | 'assets' | 'sides' | 'grantChanges'> & {reverses?: string | null}} moved
  */
-function line(id, time, name, word, { transfers, assets, sides, reverses }) {
+function line(id, time, name, word, { transfers, assets, sides, reverses, grantChanges }) {
   const whole = transfers.map((one, i) => ({ ...one, asset: assets?.[i] ?? 'minor units', text: `${one.debit} → ${one.credit}` }));
   const moves = sides?.map(one => ({ ...one, text: `${one.side} ${one.account}` })) ?? whole;
   const [first] = moves;
   const about = [word, first?.text, moves.length > 1 && `and ${moves.length - 1} more`].filter(Boolean).join(' · ');
-  return h('li', { 'data-id': id }, h('span.name', name, refundTag({ id, reverses })),
+  return h('li', { 'data-id': id }, h('span.name', name, kindTag({ id, reverses, grantChanges })),
     h('span.number', sides && first ? amount(first.amount, first.asset ?? undefined) : totals(whole)),
     h('span.quiet.small.name', about), h('span.quiet.small.number', recent(time)));
 }

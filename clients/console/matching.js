@@ -17,15 +17,15 @@ import { list, slices } from './table.js';
 /** @type {Record<string, string>} */
 const RULES = {
   reference: 'Reference and amount', batch: 'One line for several postings', parts: 'Several lines for one posting',
-  equal: 'Reference, but another item has this amount', late: 'Reference, but days apart', fee: 'Reference, with a fee',
-  amount: 'Only the amount', day: 'The sum of a day', hand: 'By hand', booked: 'Booked from the line', cleared: 'Needs no line',
+  equal: 'Reference, but the amount is ambiguous', late: 'Reference, but days apart', fee: 'Reference, with a fee',
+  amount: 'Amount only', day: 'Daily total', hand: 'Manual', booked: 'Booked from the bank line', cleared: 'Needs no bank line',
   marked: 'Saved', imported: 'Imported', transfer: 'Transfer from another statement',
 };
 
 const HINTS = {
-  Proposed: 'Tick the proposals that are right. None is saved unless you accept it.',
-  Open: 'Tick lines and postings to match them, lines to book them, or postings that need no line.',
-  Matched: 'Tick a match to undo it.',
+  Proposed: 'Select the correct proposals. Only those that you accept are saved.',
+  Open: 'Select bank lines and postings to match them, only lines to book them, or only postings to clear them.',
+  Matched: 'Select a match to undo it.',
 };
 
 /**
@@ -47,7 +47,7 @@ export function matching({ ledger: { name: ledger }, signal }, { tab, groups, as
   /** @type {Set<Group>} */
   const ticked = new Set();
   const [sums, buttons] = [h('div', { role: 'status' }), h('div.inline')];
-  const fee = accountField(ledger, 'Book differences to', { name: 'fee', value: feeAccount, placeholder: 'like costs:fees' });
+  const fee = accountField(ledger, 'Book differences to', { name: 'fee', value: feeAccount, placeholder: 'e.g. costs:fees' });
   /** @type {Choice[]} */
   let pressed = [];
 
@@ -77,22 +77,22 @@ export function matching({ ledger: { name: ledger }, signal }, { tab, groups, as
 
   /** @type {import('./table.js').Column<Group>[]} */
   const [box, bank, books, rule] = [
-    ['Tick', 'tick', group => h('input', {
+    ['Select', 'tick', group => h('input', {
       type: 'checkbox', checked: ticked.has(group), onchange: ({ target }) => tick([group], target.checked),
       'aria-label': [...group.lines.map(one => `Line ${one.line}: ${one.text}`), ...group.postings.map(one => one.id)].join(', '),
     })],
     ['At the bank', 'bank', group => group.lines.map(line => item(line, asset, h('bdi', line.text), `line ${line.line}`))],
     ['In the books', 'books', group =>
       group.postings.map(one => posting(one, asset, isPlanned(group, one) ? 'New:' : toTransaction(ledger, one.id)))],
-    ['Why', 'rule quiet', group => [RULES[group.rule ?? ''], group.state === 'new' && [' ', h('span.tag', 'not saved')],
+    ['Matched by', 'rule quiet', group => [RULES[group.rule ?? ''], group.state === 'new' && [' ', h('span.tag', 'not saved')],
       group.state === 'proposed' && differenceOf(group) !== 0n && h('div', amount(differenceOf(group), asset))]],
   ];
   const tables = tab === 'Open'
     ? h('div.columns.halves', { onclick: tickRow },
-      list('table.ticks', [box, bank], slices(groups.filter(one => one.lines.length > 0)), { signal, empty: 'No line is open.' }),
-      list('table.ticks', [box, books], slices(groups.filter(one => one.lines.length === 0)), { signal, empty: 'No posting is open.' }))
+      list('table.ticks', [box, bank], slices(groups.filter(one => one.lines.length > 0)), { signal, empty: 'No open bank lines.' }),
+      list('table.ticks', [box, books], slices(groups.filter(one => one.lines.length === 0)), { signal, empty: 'No open postings.' }))
     : h('div', { onclick: tickRow },
-      groups.length > 1 && h('label.option', h('input', { type: 'checkbox', onchange: tickAll }), 'Tick all'),
+      groups.length > 1 && h('label.option', h('input', { type: 'checkbox', onchange: tickAll }), 'Select all'),
       list('table.ticks.pairs', [box, bank, books, rule], slices(groups), { signal, empty: `Nothing is ${tab.toLowerCase()}.` }));
   update();
   return form('form', values => ticked.size > 0 && choose(pressed, values.get('fee') ?? feeAccount),
@@ -139,4 +139,4 @@ const isPlanned = ({ state, lines }, { id }) => state === 'new' && lines.some(li
 /** @type {(one: Posting, asset: string, name: Child) => Child} */
 const posting = (one, asset, name) => item(one, asset,
   [name, ' ', h('bdi', [one.reference, one.text].filter(Boolean).join(' · '))],
-  [one.otherSide.join(', '), one.bookedTwiceWith && h('div.bad', `Perhaps booked twice: line ${one.bookedTwiceWith} was imported.`)]);
+  [one.otherSide.join(', '), one.bookedTwiceWith && h('div.bad', `Possible duplicate: line ${one.bookedTwiceWith} was imported.`)]);

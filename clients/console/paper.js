@@ -39,16 +39,16 @@ export function paper({ begin, postings, end }, file, timeZone) {
       ['Date', 'date', ({ entry }) => date(timeOf(dateOf(entry)))],
       ['Transaction', 'name', ({ entry }) => entry.id],
       ['Reference', '', ({ entry }) => entry.reference],
-      ['Other side', '', ({ entry }) => otherSide(entry)],
+      ['Counterparty', '', ({ entry }) => otherSide(entry)],
       [`Debit, ${unit(asset)}`, 'number', line => side(line.debits)],
       [`Credit, ${unit(asset)}`, 'number', line => side(line.credits)],
       [`Balance, ${unit(asset)}`, 'number', line => figure(line.balance, asset)],
     ], lines),
     h('footer.quiet.small',
       h('p', begin
-        ? 'The postings are in the order of their dates. None is left out: the ledger has signed the sums of all debits and credits.'
-        : 'This file proves the balance alone, and says nothing of the postings that led to it.', ` Days are those of ${timeZone}.`),
+        ? 'Postings are sorted by date. None is missing, because they add up to the signed totals of debits and credits.'
+        : 'This file proves only the balance, not the postings behind it.', ` Dates are in ${timeZone}.`),
       h('p', `Entry ${count(end.index)} of `, h('code', end.origin), end.height > 0n && `, block ${count(end.height)}`,
         ', key ', h('code', keyName(end.keyId)), ', root ', h('code', hex(end.root)),
-        '. The file of this statement verifies without the service.')));
+        '. You can verify the downloaded file offline.')));
 }

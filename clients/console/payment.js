@@ -15,6 +15,14 @@ export const sum = amounts => amounts.map(BigInt).reduce((total, one) => total +
 export const movesOf = ({ transfers, resolution, assets }) =>
   (resolution?.transfers.length ? resolution.transfers : transfers).map((one, i) => ({ ...one, asset: assets?.[i] ?? 'minor units' }));
 
+/** @typedef {Pick<Api.Transaction, 'grantChanges'>} Changing */
+
+/** @param {Changing} transaction */
+export const isGrant = ({ grantChanges }) => grantChanges?.some(one => one.kind === 'given') ?? false;
+
+/** @param {Changing} transaction Its id does not tell, since a caller may choose any id. */
+export const isLapse = ({ grantChanges }) => grantChanges?.some(one => one.kind === 'lapsed') ?? false;
+
 /** @param {Move[]} moves */
 export const reversed = moves => moves.filter(one => one.amount !== '0').map(one => ({ ...one, debit: one.credit, credit: one.debit }));
 

@@ -4,7 +4,7 @@
 import { ask, path, withQuery } from './api.js';
 import { fact, h } from './dom.js';
 import { amount, count } from './format.js';
-import { endOf, refundTag, toTransaction } from './links.js';
+import { endOf, kindTag, toTransaction } from './links.js';
 import { existingAccounts } from './lookup.js';
 import { sum, textOf, total } from './payment.js';
 import { table } from './table.js';
@@ -38,9 +38,9 @@ export async function pending({ ledger }, { transactions, next }) {
         (next !== null || debited.length > MOST_READ) && atLeast(), amount(sum(all.map(one => one.debitsPending)), asset))),
       fact('Transactions', next !== null && atLeast(), count(transactions.length))),
     table('table.payments', [
-      ['Transaction', 'name', one => [toTransaction(ledger.name, one.id), refundTag(one)]],
-      ['Text', 'text', textOf],
-      ['Ends', 'date', one => endOf(one) || 'No expiry'],
+      ['Transaction', 'name', one => [toTransaction(ledger.name, one.id), kindTag(one)]],
+      ['Description', 'text', textOf],
+      ['Deadline', 'date', one => endOf(one) || 'No expiry'],
       ['Original amount', 'number', total],
     ], transactions.slice(0, MOST_SHOWN)),
   ];

@@ -21,7 +21,7 @@ export async function readReports(page, dates, chart) {
   const under = KINDS.flatMap(kind => chart.getAll(kind));
   const twice = under.find((prefix, i) => under.indexOf(prefix) < i);
   if (twice !== undefined) {
-    throw new Error(`The prefix ‘${twice}’ is named twice: an account has one place in a report.`);
+    throw new Error(`The prefix ‘${twice}’ appears twice. Assign it to one section.`);
   }
 
   // A year-end entry that is posted between the two lists may or may not be in the sums.

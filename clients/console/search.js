@@ -22,7 +22,7 @@ const ID = /^[\w:./-]{1,128}$/;
  * @param {Page} page
  */
 export function search(page) {
-  const [options, status] = [h('div', { role: 'listbox', id: 'found', 'aria-label': 'Found' }), h('p.quiet', { role: 'status' })];
+  const [options, status] = [h('div', { role: 'listbox', id: 'found', 'aria-label': 'Results' }), h('p.quiet', { role: 'status' })];
   const popup = h('div.found', { hidden: true, onmousedown: (/** @type {Event} */ event) => event.preventDefault() }, options, status);
   const input = /** @type {HTMLInputElement} */ (h('input', {
     type: 'search', role: 'combobox', autocomplete: 'off', spellcheck: 'false', maxlength: 256, 'aria-label': 'Search',
@@ -96,7 +96,7 @@ function find(page, text, signal, show) {
   const update = () => {
     const found = [...new Map(answers.flat().map(one => [one.href, one])).values()];
     if (!signal.aborted) {
-      show(found, problem || (found.length === 0 ? 'Nothing fits.' : ''), open > 0);
+      show(found, problem || (found.length === 0 ? 'No results.' : ''), open > 0);
     }
   };
   update();

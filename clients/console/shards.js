@@ -75,11 +75,12 @@ export function shardTable({ shards, processes, lastBackup }, ledgers) {
     ['State', '', one => state(one.status)],
     ['Leader', '', one => one.leader ?? 'none'],
     ['Acceptors', 'number', one => acceptors(processes.find(process => process.name === one.leader))],
-    ['Lag', 'number', ({ followers }) => followers.length > 0 ? counted(Math.max(...followers.map(one => one.behind)), 'block') : '—'],
+    ['Standby lag', 'number', ({ followers }) =>
+      followers.length > 0 ? counted(Math.max(...followers.map(one => one.behind)), 'block') : '—'],
     ['Block', 'number', one => count(one.height)],
     ['Block time', 'number', ({ timestamp }) => timestamp ? time(timestamp) : '—'],
-    ['Waiting', 'number', one => count(one.waiting)],
-    ['Clock', 'number', ({ secondsAhead }) => secondsAhead === 0 ? '—' : `${secondsAhead > 0 ? '+' : ''}${count(secondsAhead)} s`],
+    ['Queued', 'number', one => count(one.waiting)],
+    ['Clock offset', 'number', ({ secondsAhead }) => secondsAhead === 0 ? '—' : `${secondsAhead > 0 ? '+' : ''}${count(secondsAhead)} s`],
     ['Last backup', 'number', one => backup(one.ledger)],
   ], listed), counts];
 }

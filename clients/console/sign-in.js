@@ -39,11 +39,11 @@ export async function comeBack() {
   replaceAddress(begun?.to ?? '/');
   const code = sent.get('code');
   if (begun === null || sent.get('state') !== begun.state) {
-    throw new Error('This tab did not begin that sign-in.');
+    throw new Error('This sign-in was not started in this tab. Sign in again.');
   }
 
   if (code === null) {
-    throw new Error(sent.get('error_description') ?? sent.get('error') ?? 'The provider sent no code.');
+    throw new Error(sent.get('error_description') ?? sent.get('error') ?? 'The identity provider sent no authorization code.');
   }
 
   const body = new URLSearchParams({
@@ -58,7 +58,7 @@ export async function comeBack() {
  */
 async function read(address, options) {
   const answer = await fetch(address, options).catch(() => {
-    throw new Error(`${address} does not respond to this page. It must be on the issuer’s host, and allow the origin ${location.origin}.`);
+    throw new Error(`${address} cannot be reached. It must be on the issuer’s host, and allow CORS requests from ${location.origin}.`);
   });
   const body = await answer.json().catch(() => ({}));
   if (!answer.ok) {

@@ -45,9 +45,9 @@ export const trial = ({ ledger: { name: ledger }, signal }, { balances, query: {
 
     /** @type {import('./table.js').Column<Api.Balance>[]} */
     const columns = [
-      ['Accounts', 'name', ({ group }) => grouping === 'account' ? toAccount(ledger, group, dates)
+      [grouping === 'account' ? 'Account' : 'Account group', 'name', ({ group }) => grouping === 'account' ? toAccount(ledger, group, dates)
         : toAccounts(ledger, group, group || 'All', dates)],
-      isPeriod ? ['Opening', 'number', one => sided(one.opening, asset)] : ['Number', 'number quiet wide', one => count(one.accounts)],
+      isPeriod ? ['Opening', 'number', one => sided(one.opening, asset)] : ['Accounts', 'number quiet wide', one => count(one.accounts)],
       [debit, 'number', one => side(-1n, one) > 0n && figure(side(-1n, one), asset)],
       [credit, 'number', one => side(1n, one) > 0n && figure(side(1n, one), asset)],
       ['Closing', 'number', one => sided(one.closing, asset)],

@@ -66,7 +66,7 @@ export async function keysOf(ledger) {
     const text = [known.text, ...changes].join('\n');
     return (await readKeys([text])).length > (await readKeys([known.text])).length ? remember(ledger, { ...known, text }) : known;
   } catch (error) {
-    throw error instanceof ProofError ? new Alarm('The service shows a forged change of its key', sentence(error), ledger) : error;
+    throw error instanceof ProofError ? new Alarm('The service shows a forged key rotation', sentence(error), ledger) : error;
   }
 }
 
@@ -96,7 +96,7 @@ export async function requirePolicy(ledger, text) {
     throw new Error(sentence(error));
   });
   if (![...origins].some(origin => origin.split('/').at(-2) === ledger)) {
-    throw new Error(`This policy has no log line of the ledger '${ledger}'.`);
+    throw new Error(`This policy has no ‘log’ line for the ledger ‘${ledger}’.`);
   }
 
   localStorage.setItem(POLICIES + ledger, text);
@@ -165,7 +165,7 @@ export async function prove(ledger, file, verify, treesOf) {
 
     // If the ledger has another key altogether, this says so.
     await follow(ledger, 0, keys);
-    throw new Alarm('The service has sent a proof that does not hold', sentence(error));
+    throw new Alarm('The service sent an invalid proof', sentence(error));
   });
   for (const [origin, trees] of Map.groupBy(treesOf(proven), tree => tree.origin)) {
     const shard = Number(origin.split('/').at(-1));
@@ -196,14 +196,14 @@ async function checkContinuation(ledger, shard, head, before) {
     count(BigInt(before.height))}.`;
   if (head.treeSize < treeSize) {
     throw new Alarm('The service has lost entries',
-      `${saw} It now has only ${count(head.treeSize)}: it was restored from an older backup, or its chain was cut.`, ledger);
+      `${saw} The shard now has only ${count(head.treeSize)}. It was restored from an older backup, or truncated.`, ledger);
   }
 
   const root = Uint8Array.from(before.root.match(/../g) ?? [], digits => Number.parseInt(digits, 16));
   if (!await continues(head, { treeSize, root })) {
     throw new Alarm('The service has rewritten its chain',
-      `${saw} The chain that it signs now does not continue that one: entries were changed, or it was restored from an older backup and `
-      + 'has gone on from there.', ledger);
+      `${saw} The current chain does not contain all of them. Entries were changed, or the service was restored from an older backup `
+      + 'and then took new transactions.', ledger);
   }
 }
 
@@ -220,7 +220,7 @@ async function checkPrefix(ledger, shard, keys, tree, head) {
     : { oldSize: tree.treeSize, path: [] };
   if (!await continues({ ...proof, treeSize: head.treeSize, root: head.root }, tree)) {
     throw new Alarm('The service keeps two histories',
-      `This proof is signed, but its entry is not in the chain of shard ${shard} that this browser follows.`);
+      `This proof is signed, but its entry is not in the chain that this browser has saved for shard ${shard}.`);
   }
 }
 
@@ -233,14 +233,14 @@ async function checkPrefix(ledger, shard, keys, tree, head) {
 async function checkpointOf(ledger, shard, keys, query) {
   const file = await askText(withQuery(path(ledger, 'shards', shard, 'checkpoint'), query));
   const checkpoint = await verifyCheckpoint(file, [keys.text]).catch(error => {
-    const known = `${keys.isPasted ? 'was pasted' : 'this browser saw first,'} on ${moment(keys.since)}`;
+    const known = `${keys.isPasted ? 'you pasted' : 'this browser saved'} on ${moment(keys.since)}`;
     throw error instanceof ProofError
-      ? new Alarm('The service does not sign with the known key',
+      ? new Alarm('The service signs with an unknown key',
         `Its checkpoint does not verify with the key that ${known}. ${sentence(error)}`, ledger)
       : error;
   });
   if (!checkpoint.origin.endsWith(`/${ledger}/${shard}`)) {
-    throw new Alarm('The service shows another chain', `For shard ${shard} it has sent a checkpoint of ${checkpoint.origin}.`);
+    throw new Alarm('The service sent the wrong chain', `For shard ${shard}, it sent a checkpoint of ${checkpoint.origin}.`);
   }
 
   return checkpoint;
@@ -252,10 +252,10 @@ async function checkpointOf(ledger, shard, keys, query) {
  */
 async function checkKeys(ledger, text) {
   const keys = await readKeys([text]).catch(error => {
-    throw new Error(`These are no verifier keys: ${error.message}`);
+    throw new Error(`These are not valid verifier keys: ${error.message}`);
   });
   if (keys.length === 0 || keys.some(key => key.name.split('/').at(-2) !== ledger)) {
-    throw new Error(`These are not the keys of the ledger '${ledger}'.`);
+    throw new Error(`These are not the keys of the ledger ‘${ledger}’.`);
   }
 }
 

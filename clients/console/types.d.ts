@@ -10,6 +10,7 @@ declare namespace Api {
   type Caller = Schemas['Caller'];
   type Chart = Schemas['Chart'];
   type Events = Schemas['Events'];
+  type Grant = NonNullable<Account['grants']>[number];
   type History = Schemas['History'];
   type ImportPreview = Schemas['ImportPreview'];
   type Key = Schemas['Key'];
@@ -35,8 +36,8 @@ type Child = Node | string | number | false | null | undefined | Child[];
 /** The parameters of an address. */
 type Query = Record<string, string | string[] | number | bigint | null | undefined>;
 
-/** A transfer with its asset. */
-type Move = Api.Transfer & { asset: string };
+/** A transfer with its asset. That of a new grant has the day of its expiry. */
+type Move = Api.Transfer & { asset: string; expiresAt?: string };
 
 /** The caller's permissions in a ledger. */
 interface Rights {

@@ -14,7 +14,7 @@ import { Alarm, canVerify, follow, forget, keysOf } from './trust.js';
 export const verifying = verify => h('div.verdict', { 'aria-live': 'polite' }, canVerify
   ? later(verify(), 'Verifying in this browser …', error => error instanceof Alarm ? alarm(error) : failure(error, 'Not verified'))
   : h('div.note.warning', h('strong', 'Not verified'), h('p',
-    'Browsers verify only over HTTPS and on localhost. To verify this service, run ', h('code', `synod console --server ${server}`),
+    'Verification needs HTTPS or localhost. To verify this service, run ', h('code', `synod console --server ${server}`),
     ' on your machine.')));
 
 /**
@@ -37,7 +37,7 @@ export const alarm = ({ title, message, ledger }, details) => h('div.note.alarm'
  * @param {import('./claims.js').Difference[]} differences
  */
 export const contradiction = (thing, differences) => alarm(
-  new Alarm('The service contradicts its own proof', `It shows this ${thing} differently from what it has signed.`),
+  new Alarm('The service contradicts its own proof', `This ${thing} differs from the signed entry.`),
   besideSigned('The service says', differences));
 
 /**
@@ -45,12 +45,12 @@ export const contradiction = (thing, differences) => alarm(
  * @param {import('./claims.js').Difference[]} differences
  */
 export const deviation = differences => alarm(
-  new Alarm('The service has done something else', 'It has signed another transaction than you confirmed.'),
+  new Alarm('The service did not follow your request', 'The signed transaction differs from the one that you confirmed.'),
   besideSigned('You confirmed', differences));
 
 /** @type {(title: string, differences: import('./claims.js').Difference[]) => Child} */
 const besideSigned = (title, differences) => table('table.stacked', [
-  ['Field', 'name', one => one.what], [title, '', one => one.said], ['It has signed', '', one => one.signed],
+  ['Field', 'name', one => one.what], [title, '', one => one.said], ['It signed', '', one => one.signed],
 ], differences);
 
 /**
@@ -59,8 +59,8 @@ const besideSigned = (title, differences) => table('table.stacked', [
  * @param {import('./trust.js').Keys} keys
  */
 export const provenance = (ledger, { since, isPasted }) => [
-  h('a', { href: path(ledger, 'verify') }, 'The key'), isPasted ? ' was pasted on ' : ' is the one that this browser saw first, on ',
-  date(since), '.', !isPasted && Date.parse(since) > performance.timeOrigin && ' A first visit proves nothing about it.'];
+  isPasted ? 'You pasted the ' : 'This browser saved the ', h('a', { href: path(ledger, 'verify') }, 'signing key'), ' on ', date(since),
+  '.', !isPasted && Date.parse(since) > performance.timeOrigin && ' On a first visit, it takes the key on trust.'];
 
 /** @param {import('../verify/types.js').Cosignature[]} witnesses */
 export const witnessedBy = witnesses => witnesses.length > 0
@@ -85,17 +85,16 @@ export const chain = ({ ledger, signal }) => verifying(async () => {
   const earlier = shards.flatMap(one => one.before ?? []);
   if (earlier.length < shards.length) {
     return h('div.note', h('strong', 'First visit'), h('p',
-      'This browser now remembers the ledger’s key and ', shards.length > 1 ? 'the newest blocks' : `block ${count(head.height)}`,
-      ', and will notice if the past changes. ', keys.isPasted ? provenance(ledger.name, keys) : [
-        'A first visit proves nothing about the key: if you have it from elsewhere, ',
+      'This browser has saved the ledger’s signing key and ', shards.length > 1 ? 'the newest blocks' : `block ${count(head.height)}`,
+      '. It will warn you if the history changes. ', keys.isPasted ? provenance(ledger.name, keys) : [
+        'It takes the key on trust. If you have the key from another source, ',
         h('a', { href: path(ledger.name, 'verify') }, 'paste it'), '.']));
   }
 
   const [{ seen, height }] = earlier;
-  return verified('Chain verified in this browser', shards.length > 1
-    ? [`The chains of all ${shards.length} shards continue those that this browser saw on `, time(seen), '. ']
-    : ['It continues the one that this browser saw on ', time(seen), `, at block ${count(BigInt(height))}. `],
-  provenance(ledger.name, keys));
+  return verified('Chain verified in this browser', 'No entry was changed or removed since your visit on ', time(seen),
+    shards.length > 1 ? `, in any of the ${shards.length} shards. ` : `, at block ${count(BigInt(height))}. `,
+    provenance(ledger.name, keys));
 });
 
 /** @param {string} ledger */
@@ -105,6 +104,6 @@ function beginAnew(ledger) {
     location.reload();
   };
   return h('details', h('summary', 'I deleted or restored this data myself'),
-    h('p', `This browser can forget the key and the checkpoints of ‘${ledger}’. It then trusts whatever the service shows next.`),
+    h('p', `This browser can forget the key and the checkpoints of ‘${ledger}’. Your next visit then counts as the first.`),
     h('button', { type: 'button', onclick }, 'Forget and start over'));
 }

@@ -53,7 +53,7 @@ export async function volume(page, { heads }) {
 
   /** @returns {Child} */
   const offer = () => form('form.offer', complete, h('button', `Add up ${counted(unknown().length, 'day')}`),
-    h('span.quiet.small', 'This ledger is busy. Each missing day reads all its accounts, which can take a while.'));
+    h('span.quiet.small', 'Adding up a day reads every account, which can take a while in this ledger.'));
   chooser.addEventListener('change', draw);
   draw();
   if (heads.length === 1 && heads[0].accounts <= MOST_ACCOUNTS) {

@@ -27,7 +27,7 @@ export function way({ steps, index, treeSize, root }) {
       node(level === 0 ? 'leaf' : 'own', MIDDLE, y(level), hash),
     ];
   });
-  const says = `${counted(steps.length, 'step')} of hashing lead from entry ${count(index)} to the signed root.`;
+  const says = `Merkle path: ${counted(steps.length, 'hash', 'hashes')} from entry ${count(index)} to the signed root.`;
   return h('figure.way',
     s('svg', { viewBox: `0 0 ${WIDTH} ${height}`, role: 'img', 'aria-label': says },
       levels, node('root', MIDDLE, y(steps.length), root),

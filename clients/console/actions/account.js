@@ -35,7 +35,7 @@ export function toggleFrozen(ledger, { id, status: before, revision }) {
     review: () => ({
       label, writes: [{ method: 'PATCH', address: path(ledger, 'accounts', id), body: { status, revision } }],
       shown: [
-        h('p', 'A frozen account pays nothing. Money can still come in, and pending transactions can be captured or voided.'),
+        h('p', 'A frozen account cannot pay. It can still receive money, and you can capture or void its pending transactions.'),
         beforeAndAfter([['Status', before, status]]),
       ],
     }),
@@ -50,7 +50,8 @@ export async function newAccount(ledger) {
   const [chart, assets] = await Promise.all([ask(path(ledger, 'chart')), assetsOf(ledger)]);
   const own = [
     field('Currency and decimals, such as EUR/2', { name: 'asset', value: assets[0], required: true, pattern: '.+/\\d{1,2}' }),
-    choice('Normal side', 'normalSide', SIDES, null), field('Overdraft: an amount, or ‘unlimited’', { name: 'overdraft', value: '0' }),
+    choice('Normal side', 'normalSide', SIDES, null),
+    field('Overdraft (an amount, or ‘unlimited’)', { name: 'overdraft', value: '0' }),
   ];
   const terms = h('div.stack', own);
   /** @param {string} id */
@@ -61,7 +62,7 @@ export async function newAccount(ledger) {
   /** @param {{target: HTMLInputElement}} event */
   const oninput = ({ target }) => {
     const given = fromChart(target.value.trim());
-    put(terms, given ? [h('p.quiet', 'The chart of accounts gives it these terms.'), h('dl.facts', factsOf(given))] : own);
+    put(terms, given ? [h('p.quiet', 'The chart of accounts sets these values.'), h('dl.facts', factsOf(given))] : own);
   };
   return {
     title: 'New account',
@@ -72,7 +73,7 @@ export async function newAccount(ledger) {
     async review(values) {
       const { id, name, asset, normalSide, overdraft = '0' } = Object.fromEntries(values);
       if ((await accountsOf(ledger, [id])).has(id)) {
-        throw new Error(`There is an account ‘${id}’ already.`);
+        throw new Error(`Account ‘${id}’ already exists. Choose another id.`);
       }
 
       const given = fromChart(id)
@@ -82,7 +83,7 @@ export async function newAccount(ledger) {
       return {
         label: `Open ${id}`, writes: [write], to: path(ledger, 'accounts', id),
         shown: [
-          h('p', 'Its id, currency and normal side are permanent.'),
+          h('p', 'You cannot change the id, currency or normal side later.'),
           h('dl.facts', fact('Id', id), name && fact('Name', name), factsOf(given)),
         ],
       };

@@ -4,7 +4,7 @@
 import { ask, path } from '../api.js';
 import { field, h } from '../dom.js';
 import { accountField, dateField, rows } from '../fields.js';
-import { date, readMoney, typed } from '../format.js';
+import { date, dayAfter, readMoney, today, typed } from '../format.js';
 import { accountsOf } from '../lookup.js';
 import { movesOf, ownPairs, reversed, sidesOf, totalText } from '../payment.js';
 import { ruleOf } from './account.js';
@@ -19,7 +19,10 @@ import { balances, batch, preview, reviewOf, summary, unlessApart } from './prev
 export const newTransaction = (ledger, account, id) => ({
   title: 'New transaction',
   fields: [
-    transferFields(ledger, [[account]]), field('Reference: stored permanently, so no personal data', { name: 'reference' }),
+    transferFields(ledger, [[account]],
+      row => field('Expires (optional)', { name: `expires${row}`, type: 'date', min: dayAfter(today(), 1) })),
+    h('p.quiet.small', 'With an expiry, the unspent part of the credit returns to the debited account when that day begins.'),
+    field('Reference (permanent, so no personal data)', { name: 'reference' }),
     field('Memo', { name: 'memo' }), dateField(),
   ],
   async review(values) {
@@ -39,7 +42,7 @@ export const correct = (ledger, original, id) => ({
   title: `Correct ${original.id}`,
   fields: [
     h('p', 'The original of ', date(original.effectiveAt ?? original.timestamp),
-      ' stays in the books. It is reversed, and these transfers are posted in its place, both on the date below.'),
+      ' stays in the books. On the date below, the ledger reverses it and posts these transfers instead.'),
     transferFields(ledger, movesOf(original).filter(one => one.amount !== '0')
       .map(one => [one.debit, one.credit, typed(one.amount, one.asset)])),
     dateField(),
@@ -61,9 +64,9 @@ export const correct = (ledger, original, id) => ({
     return {
       label: `Correct to ${totalText(moves)}`, to: path(ledger, 'transactions', id), expected: [made, undone],
       writes: atomic ? [batch(ledger, items)] : items.map(item => batch(ledger, [item])),
-      inPart: `${original.id} is reversed, but its replacement was refused and still has to be posted.`,
+      inPart: `${original.id} was reversed, but its replacement was refused. Go back, and post the replacement again.`,
       shown: [
-        h('p', `The original of ${totalText(old)} is reversed, and this is posted`,
+        h('p', `The ledger reverses the original of ${totalText(old)}, and posts this replacement`,
           atomic ? ' in the same step.' : ' in a second step, since the accounts are on several shards.'),
         summary(made), await balances(ledger, toMove, results),
       ],
@@ -78,11 +81,13 @@ const submission = ({ id, moves, day, reference, metadata }) =>
 /**
  * @param {string} ledger
  * @param {string[][]} transfers
+ * @param {(row: number) => Child} [more] Further fields of each transfer.
  */
-const transferFields = (ledger, transfers) => rows('transfer', transfers, (row, [debit, credit, amount]) => [
+const transferFields = (ledger, transfers, more) => rows('transfer', transfers, (row, [debit, credit, amount]) => [
   accountField(ledger, 'Debit', { name: `debit${row}`, value: debit }),
   accountField(ledger, 'Credit', { name: `credit${row}`, value: credit }),
   field('Amount', { name: `amount${row}`, value: amount, autofocus: Boolean(amount), inputmode: 'decimal', required: true }),
+  more?.(row),
 ]);
 
 /**
@@ -91,10 +96,10 @@ const transferFields = (ledger, transfers) => rows('transfer', transfers, (row, 
  * @returns {Promise<Move[]>}
  */
 async function typedMoves(ledger, values) {
-  const transfers = values.getAll('row').map(row => ['debit', 'credit', 'amount'].map(name => values.get(name + row) ?? ''))
-    .map(([debit, credit, amount]) => ({ debit, credit, amount }));
+  const transfers = values.getAll('row').map(row => ['debit', 'credit', 'amount', 'expires'].map(name => values.get(name + row) ?? ''))
+    .map(([debit, credit, amount, expiresAt]) => ({ debit, credit, amount, ...expiresAt && { expiresAt } }));
   if (transfers.length === 0 || sidesOf(transfers).includes('')) {
-    throw new Error('A transaction needs a transfer, and each transfer two accounts.');
+    throw new Error('Enter at least one transfer, each with a debit and a credit account.');
   }
 
   const accounts = await accountsOf(ledger, sidesOf(transfers));

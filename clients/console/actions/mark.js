@@ -27,12 +27,12 @@ export function mark(ledger, { id, metadata, revision }) {
         .filter(pair => pair.some(Boolean));
       const [before, after] = [new Map(pairs), new Map(edited.map(([key, value]) => [key, value]))];
       if (after.size < edited.length || after.has('')) {
-        throw new Error('Each value needs a key of its own.');
+        throw new Error('Give each value a unique key.');
       }
 
       const keys = [...new Set([...before.keys(), ...after.keys()])].filter(key => before.get(key) !== after.get(key));
       if (keys.length === 0) {
-        throw new Error('Nothing is changed yet.');
+        throw new Error('You have not changed anything.');
       }
 
       const body = { metadata: Object.fromEntries(keys.map(key => [key, after.get(key) ?? null])), revision };

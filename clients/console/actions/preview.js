@@ -55,7 +55,9 @@ export async function reviewOf(ledger, label, item, expected) {
 
 /** @param {Move[]} moves */
 export const transfers = (moves, title = 'Amount') => table('table', [
-  ['Debit', 'name', one => one.debit], ['Credit', '', one => one.credit], [title, 'number', one => amount(one.amount, one.asset)],
+  ['Debit', 'name', one => one.debit],
+  ['Credit', '', one => [one.credit, one.expiresAt && h('span.tag.doubt', `expires ${period(one.expiresAt)}`)]],
+  [title, 'number', one => amount(one.amount, one.asset)],
 ], moves);
 
 /** @param {Expected} expected */

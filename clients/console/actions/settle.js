@@ -27,7 +27,7 @@ export async function refund(ledger, original, id) {
       const reverse = { transaction: original.id, id, amounts: parts.map(one => one.amount), metadata, effectiveAt: day };
       const moves = reversed(parts);
       const returned = payersOf(paid).map(payer => ({ ...payer, net: paidBy([payer], parts) }));
-      const label = returned.some(one => one.net > 0n) ? `Refund ${refundedText(paid, moves)}` : `Reverse ${totalText(moves)}`;
+      const label = returned.some(one => one.net > 0n) ? `Refund ${refundedText(paid, moves)}` : `Refund ${totalText(moves)}`;
       const review = await reviewOf(ledger, label, { reverse }, { id, moves, day, metadata, reverses: original.id });
       const gets = returned.map(({ account, net, asset }) => h('p.lead', account, ' gets ', h('strong', moneyText(net, asset)), ' back.'));
       return { ...review, shown: [gets, review.shown] };

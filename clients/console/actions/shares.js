@@ -30,7 +30,7 @@ export function shares(original, left, title, describe) {
   };
   return {
     fields: shown.length < 2 || most <= 0n ? shown
-      : [whole.label, h('fieldset.shares', { oninput }, h('legend', 'Shares: in proportion, unless you change them'), shown)],
+      : [whole.label, h('fieldset.shares', { oninput }, h('legend', 'Split by transfer (proportional unless you edit it)'), shown)],
 
     /** @param {URLSearchParams} values */
     read(values) {

@@ -27,8 +27,8 @@ export async function undoImport(ledger, shown) {
   const left = all.filter(one => one.reversedBy === null);
   if (all.length > MOST || left.length === 0) {
     throw new Error(all.length > MOST
-      ? `The console undoes up to ${count(MOST)} transactions. ‘synod import undo’ takes any number.`
-      : 'All transactions of this file are reversed already.');
+      ? `The console undoes up to ${count(MOST)} transactions. Use ‘synod import undo’ for more.`
+      : 'All transactions of this file are already reversed.');
   }
 
   /** @type {Api.LedgerWithHeads} */
@@ -36,7 +36,7 @@ export async function undoImport(ledger, shown) {
   const isClosed = (/** @type {Api.Transaction} */ one) => (one.effectiveAt ?? '') < (closedBefore ?? '');
   return {
     title: 'Undo this import',
-    fields: left.some(isClosed) ? dateField('Date for the transactions of closed months, if not now') : undefined,
+    fields: left.some(isClosed) ? dateField('Date for transactions in closed months (default: now)') : undefined,
     async review(values) {
       const undos = await Promise.all(left.map(async one => ({
         id: await undoOf(one.id), reverses: one.id, moves: reversed(await unrefunded(ledger, one)),
@@ -50,9 +50,9 @@ export async function undoImport(ledger, shown) {
       const own = undos.find(one => one.reverses === shown.id) ?? undos[0];
       return {
         label: `Reverse ${counted(left.length, 'transaction')}`, isGrave: true, to: path(ledger, 'transactions', own.id), expected: [own],
-        writes: [...opening, ...writes], goesOn: true, inPart: 'These were refused. Any others are reversed.',
+        writes: [...opening, ...writes], goesOn: true, inPart: 'The ledger refused these reversals. All others succeeded.',
         shown: [
-          h('p', 'Each transaction of the file is reversed, in open months on its own date. The file can then be imported again.'),
+          h('p', 'This reverses each transaction of the file, on its own date if that month is open. You can then import again.'),
           refused(results.flatMap(one => one.problem ?? [])),
           await balances(ledger, undos.flatMap((one, i) => results[i]?.problem ? [] : one.moves), writes.length === 1 ? results : []),
         ],
@@ -69,7 +69,7 @@ async function undoOf(id) {
   }
 
   if (!isSecureContext) {
-    throw new Error('Ids of this length need a digest, which browsers compute only over HTTPS. Use ‘synod import undo’.');
+    throw new Error('The console needs HTTPS to undo transactions with such long ids. Use ‘synod import undo’.');
   }
 
   const digest = hex(new Uint8Array(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(whole))));

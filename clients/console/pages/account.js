@@ -11,11 +11,13 @@ import { closingProof, isClosed, monthOf } from '../closed.js';
 import { downloading } from '../csv.js';
 import { decline, overdraftOf, reservedOf } from '../decline.js';
 import { action } from '../dialog.js';
-import { button, fact, field, form, h, later, put, saving } from '../dom.js';
+import { button, fact, folded, form, h, later, put, saving } from '../dom.js';
 import { amount, count, dateAndTime, figure, time, timeOf, unit } from '../format.js';
-import { datesOf, named, refundTag, toAccount, toAccounts, toTransaction } from '../links.js';
+import { grants } from '../grants.js';
+import { datesOf, datesText, kindTag, named, toAccount, toAccounts, toTransaction } from '../links.js';
 import { namesOf, transactionsOf } from '../lookup.js';
 import { textOf } from '../payment.js';
+import { periodPicker, pickedPeriod } from '../periods.js';
 import { list } from '../table.js';
 import { proofPath, prove } from '../trust.js';
 import { contradiction, provenance, verified, verifying } from '../verdict.js';
@@ -36,12 +38,12 @@ export function account(page) {
   });
   return [heading, later(read.then(shown => [
     head(page, shown),
+    grants(page, shown),
     decline(page, shown),
-    later(history(here, dates, signal), 'Drawing the balance …'),
-    h('div.heading', h('h2', 'Postings', dates.period && ` of ${dates.period}`), h('div.actions',
-      form('form.inline', values => open(withQuery(here, Object.fromEntries(values))),
-        field('From', { name: 'effectiveFrom', type: 'date', value: dates.effectiveFrom }),
-        field('Before', { name: 'effectiveBefore', type: 'date', value: dates.effectiveBefore }), h('button', 'Show')),
+    later(history(here, dates, signal), 'Loading the chart …'),
+    h('div.heading', h('h2', 'Postings', datesText(dates) && `, ${datesText(dates)}`), h('div.actions',
+      folded(form('form.inline', values => open(withQuery(here, pickedPeriod(values))), periodPicker(dates), h('button', 'Show')),
+        datesText(dates)),
       downloading(`${id}-postings`, `${here}/entries`, { ...dates, order: 'effective', limit: 1000 }))),
     month && rights.readsAll && later(ask(path(ledger.name), signal).then(books => isClosed(books, month) && closed(page, month)), ''),
     postings(page, shown, dates),
@@ -64,12 +66,13 @@ function head(page, shown) {
       reserved > 0n && fact('Reserved', h(rights.readsAll ? 'a' : 'span', { href: rights.readsAll && pending }, amount(reserved, asset))),
       fact('Normal side', normalSide), fact('Overdraft', overdraftOf(shown)), fact('Opened', time(shown.openedAt)),
       metadata === null ? fact('Metadata', 'erased') : Object.entries(metadata).map(([key, value]) => key !== 'name' && fact(key, value))),
-    h('p.actions', h('button.primary', { type: 'button', onclick }, 'Prove the balance'),
-      rights.readsAll && h('a.button', { href: path(ledger, 'accounts', id, 'statement') }, 'Balance proof with history'),
+    h('p.actions',
       rights.writes && status !== 'closed' && [
-        action(page, 'New transaction', made => newTransaction(ledger, id, made)),
+        action(page, 'New transaction', made => newTransaction(ledger, id, made), 'button.primary'),
         action(page, status === 'frozen' ? 'Unfreeze' : 'Freeze', () => toggleFrozen(ledger, shown)),
-      ]),
+      ],
+      button('Prove the balance', onclick),
+      rights.readsAll && h('a.button', { href: path(ledger, 'accounts', id, 'statement') }, 'Balance proof with history')),
     result,
   ];
 }
@@ -94,9 +97,9 @@ async function proveBalance({ ledger: { name: ledger }, id, signal }, shown) {
   const balance = balanceOf(end.entry);
   return differences.length > 0 ? contradiction('account', differences) : [
     verified('Balance verified in this browser',
-      'The ledger has signed ', h('b', amount(balance, end.entry.asset)), ' as of ', time(timeOf(end.entry.timestamp)),
+      'The ledger signed a balance of ', h('b', amount(balance, end.entry.asset)), ' as of ', time(timeOf(end.entry.timestamp)),
       `, in entry ${count(end.index)}. `,
-      balance !== BigInt(shown.balance) && 'The balance has changed since this page was loaded: the figure above is not verified. ',
+      balance !== BigInt(shown.balance) && 'The balance changed after this page loaded, so the figure above is not verified. ',
       provenance(ledger, keys)),
     h('p.actions', saving('Download the proof', `${id}.balance.tlog-proof`, file)),
   ];
@@ -135,7 +138,7 @@ function postings(page, { asset }, dates) {
     const [made, nameOf] = await Promise.all(
       [transactionsOf(ledger, readable.map(line => line.transaction)), namesOf(page.ledger, readable.flatMap(line => line.otherSide))]);
     const items = entries.map(line => ({
-      ...line, text: textOf(made.get(line.transaction) ?? line), tag: refundTag(made.get(line.transaction) ?? { id: line.transaction }),
+      ...line, text: textOf(made.get(line.transaction) ?? line), tag: kindTag(made.get(line.transaction) ?? { id: line.transaction }),
       others: line.otherSide.map((other, i) => [i > 0 && ', ', named(toAccount(ledger, other), nameOf(other))]),
     }));
     return { items, next };
@@ -146,12 +149,12 @@ function postings(page, { asset }, dates) {
   const columns = [
     ['Date', 'date', line => dateAndTime(line.effectiveAt ?? line.timestamp)],
     ['Transaction', 'name', line => rights.readsAll ? [toTransaction(ledger, line.transaction), line.tag] : line.transaction],
-    ['Text', 'text', line => line.text || null],
-    ['Other side', '', line => line.others],
+    ['Description', 'text', line => line.text || null],
+    ['Counterparty', '', line => line.others],
     [`Debit, ${unit(asset)}`, 'number', line => side(line.debitPosted)],
     [`Credit, ${unit(asset)}`, 'number', line => side(line.creditPosted)],
     [`Balance, ${unit(asset)}`, 'number', line => figure(line.balance, asset)],
   ];
-  const visible = columns.filter(([title]) => rights.readsAll || title !== 'Other side');
-  return [totals, list('table.postings', visible, read, { signal, empty: 'Nothing was posted in this time.' })];
+  const visible = columns.filter(([title]) => rights.readsAll || title !== 'Counterparty');
+  return [totals, list('table.postings', visible, read, { signal, empty: 'No postings in this period.' })];
 }

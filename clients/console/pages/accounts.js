@@ -5,7 +5,7 @@ import { newAccount } from '../actions/account.js';
 import { ask, path, withQuery } from '../api.js';
 import { downloading } from '../csv.js';
 import { action } from '../dialog.js';
-import { fact, field, form, h, later, titled } from '../dom.js';
+import { fact, field, folded, form, h, later, titled } from '../dom.js';
 import { amount, counted, figure } from '../format.js';
 import { datesOf, datesText, named, toAccount, toAccounts } from '../links.js';
 import { live } from '../live.js';
@@ -27,7 +27,7 @@ export function accounts(page) {
   const own = [...rights.prefixes.map(one => toAccounts(ledger, one, `${one}*`)), ...rights.accounts.map(id => toAccount(ledger, id))];
   return [
     h('h1', 'Accounts'),
-    h('p', 'This key reads ', own.map((link, i) => [i > 0 && ', ', link]), '.'),
+    h('p', 'You can read ', own.map((link, i) => [i > 0 && ', ', link]), '.'),
     chain(page),
     prefix !== undefined && h('div.columns', h('section', listed(page, prefix)), live(page, prefix)),
   ];
@@ -40,8 +40,9 @@ export function accounts(page) {
 function listed(page, prefix) {
   const { ledger: { name: ledger }, rights, query, signal, open } = page;
   const [here, text, dates] = [path(ledger, 'accounts'), query.get('text') ?? query.get('search'), datesOf(query)];
-  const filter = form('form.filter', values => open(withQuery(here, { ...Object.fromEntries(values), ...dates })),
-    field('Begins with', { name: 'prefix', value: prefix }), field('Contains', { name: 'text', value: text }), h('button', 'Show'));
+  const filter = folded(form('form.filter', values => open(withQuery(here, { ...Object.fromEntries(values), ...dates })),
+    field('Id begins with', { name: 'prefix', value: prefix }), field('Id or name contains', { name: 'text', value: text }),
+    h('button', 'Show')), prefix, text);
   if (datesText(dates) !== '' && text === null) {
     return [
       filter, h('div.heading', h('h2', `Trial balance, ${datesText(dates)}`), toAccounts(ledger, prefix, 'Today’s balances')),
@@ -57,7 +58,7 @@ function listed(page, prefix) {
     return { items: answer.accounts.map(one => ({ ...one, name: nameOf(one.id) })), next: answer.next };
   };
   const empty = prefix !== '' || text !== null ? 'No account matches.'
-    : ['There are no accounts yet. ', rights.writes && h('a', { href: path(ledger, 'import') }, 'An import opens them.')];
+    : ['There are no accounts yet. ', rights.writes && h('a', { href: path(ledger, 'import') }, 'Import a bank file to open some.')];
   return [
     h('div.tools', filter, downloading(`${ledger}-accounts`, here, { prefix, text, limit: 1000 })),
     prefix !== '' && text === null && later(ask(withQuery(path(ledger, 'balances'), { prefix }), signal).then(sums), 'Adding up …'),

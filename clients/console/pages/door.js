@@ -15,7 +15,7 @@ export function door(why, retry) {
   const paste = values => {
     const key = values.get('key') ?? '';
     if (!/^[!-~]+$/.test(key)) {
-      throw new Error('A key has only printable ASCII characters, and no spaces.');
+      throw new Error('Check the key: it can have only ASCII characters, and no spaces.');
     }
 
     useKey(key);
@@ -23,11 +23,11 @@ export function door(why, retry) {
   };
   return h('div.door',
     h('h1', 'Sign in'),
-    why instanceof Problem ? hasKey() && failure(why, 'The service does not accept this') : failure(why, 'You are not signed in'),
+    why instanceof Problem ? hasKey() && failure(why, 'The service refused this key or token') : failure(why, 'You are not signed in'),
     later(askProvider().then(provider => provider?.console_client_id && (canVerify
       ? form('form', () => signIn(provider), h('button.primary', `Sign in at ${new URL(provider.authorization_servers[0]).host}`))
       : h('p', 'Signing in at the provider needs HTTPS, or ', h('code', `synod console --server ${server}`), '.'))), ''),
     form('form', paste, field('Key or token', { name: 'key', type: 'password', required: true }), h('button', 'Continue')),
-    h('p.quiet', `It is kept until you close the console’s last tab, and sent only to ${server}. `,
-      h('code', 'synod key create'), ' makes one.'));
+    h('p.quiet', `The key is kept until you close the console’s last tab, and is sent only to ${server}. To get a key, run `,
+      h('code', 'synod key create'), '.'));
 }

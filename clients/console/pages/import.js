@@ -56,12 +56,12 @@ function obstacles({ refusedLines, proposed, warning: text }, reconcile, allow) 
     // The note below replaces the warning that names the terminal's command.
     warning(text?.split('\n').filter(line => !(proposed && line.includes('synod reconcile'))).join('\n')),
     doubtful > 0 && h('div.note', h('strong', `${counted(doubtful, 'line')} may be in the books already`),
-      h('p', 'Reconciling pairs the file’s lines with the postings, and books only those that you choose.'),
+      h('p', 'Reconcile the file to match its lines with existing postings. Only the lines that you choose are booked.'),
       h('p.actions', button('Reconcile this file', reconcile, 'button.primary'),
-        similar > 0 && button('They are other payments', () => allow('allow-similar', 'true')))),
-    closed > 0 && h('div.note', h('strong', `Closed months have ${counted(closed, 'line')}`),
+        similar > 0 && button('They are not duplicates', () => allow('allow-similar', 'true')))),
+    closed > 0 && h('div.note', h('strong', `${counted(closed, 'line')} in closed months`),
       form('form.filter', values => allow('effective', values.get('date') ?? today()),
-        dateField('Date for these, if not today'), h('button', 'Use this date'))),
+        dateField('Date for these lines (default: today)'), h('button', 'Use this date'))),
   ];
 }
 
@@ -85,17 +85,17 @@ function planned(page, plan) {
     progress,
     Object.values(plan.remarks).map(remark => h('p.quiet.small', remark)),
     plan.refused > 0 && [h('h2', 'Refused lines'), refusals(plan.refusedLines, signal)],
-    h('h2', 'Balances of the new lines alone'),
+    h('h2', 'Balance changes'),
     list('table', [['Account', 'name', one => one.account], ['Balance', 'number', one => amount(one.balance, one.asset)]],
       slices(plan.balances), { signal, empty: 'No money moves.' }),
     h('details', { open: plan.new <= 100 }, h('summary', counted(plan.new, 'transaction')), list('table', [
       ['Line', 'name', one => count(one.line)],
       ['Date', 'date', one => one.effectiveAt && date(one.effectiveAt)],
-      ['Text', '', textOf],
+      ['Description', '', textOf],
       ['Debit', 'wide', one => each(one.transfers, transfer => transfer.debit)],
       ['Credit', 'wide', one => each(one.transfers, transfer => transfer.credit)],
       ['Amount', 'number', one => each(one.transfers, transfer => amount(transfer.amount, one.asset))],
-    ], slices(plan.transactions), { signal, empty: 'The file has none.' })),
+    ], slices(plan.transactions), { signal, empty: 'No new transactions.' })),
   ];
 }
 
@@ -131,8 +131,8 @@ async function write({ ledger: { name: ledger }, signal }, { accounts, transacti
     const there = await ask(path(ledger, 'accounts', id), signal);
     if (there.asset !== asset || there.normalSide !== normalSide) {
       put(progress);
-      throw new Error(`The account ‘${id}’ is a ${there.normalSide} account of ${there.asset}, and the file needs a ${normalSide} account `
-        + `of ${asset}. No transaction was sent: name another account under ‘Account, categories and mapping’.`);
+      throw new Error(`The account ‘${id}’ is ${there.normalSide}-normal in ${there.asset}, but the file needs a ${normalSide}-normal `
+        + `account in ${asset}. No transaction was sent. Choose another account under ‘Account, categories and mapping’.`);
     }
   }
 

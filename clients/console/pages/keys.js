@@ -16,7 +16,7 @@ const COLUMNS = /** @type {const} */ (['name', 'may', 'createdAt', 'author', 'cr
  */
 export function keys(caller, page) {
   if (caller.kind === 'anyone') {
-    return [h('h1', 'Keys'), h('p', 'This service has no keys, so every caller may do everything. Create the first key on its node:'),
+    return [h('h1', 'Keys'), h('p', 'This service has no keys, so anyone can do anything. Create the first key on its node:'),
       h('pre', h('code', 'synod key create ops --may administer --data ./data'))];
   }
 
@@ -28,7 +28,7 @@ export function keys(caller, page) {
       form('form.filter', values => page.open(withQuery('/keys', Object.fromEntries(values))),
         field('Name contains', { name: 'search', value: search }), field('Ledger', { name: 'ledger', value: ledger }), h('button', 'Show')),
       form('form.inline', async () => saveItems('keys', COLUMNS, (await read({ search, ledger })).items), h('button', 'Download CSV'))),
-    ledger && h('p.quiet', 'Keys for all ledgers have access too, and are not listed here.'),
+    ledger && h('p.quiet', 'This list omits keys that have access to all ledgers.'),
     list('table.stacked', [
       ['Name', 'name', key => [key.name, isOwn(key) && h('span.tag', 'yours')]],
       ['Permissions', '', key => key.may.join(', ')],
@@ -77,15 +77,15 @@ const newKey = () => ({
     field('Permissions, separated by spaces', { name: 'may', value: 'read', required: true, autocapitalize: 'none' }),
     h('p.quiet', h('code', 'read'), ', ', h('code', 'write'), ' or ', h('code', 'administer'), ' for all ledgers; ',
       h('code', 'shop/write'), ' for one; ', h('code', 'shop/read:sellers:*'), ' for some accounts.'),
-    field('Transactions a second, if not the default', { name: 'rate', inputmode: 'numeric', pattern: '[1-9][0-9]{0,8}' }),
-    field('Expires, if ever', { name: 'expires', type: 'datetime-local' }),
+    field('Transactions a second (optional)', { name: 'rate', inputmode: 'numeric', pattern: '[1-9][0-9]{0,8}' }),
+    field('Expires (optional)', { name: 'expires', type: 'datetime-local' }),
   ],
   async review(values) {
     const [name, may] = [values.get('name') ?? '', values.get('may')?.match(/[^\s,]+/g) ?? []];
     const rate = values.has('rate') ? Number(values.get('rate')) : undefined;
     const expiresAt = values.has('expires') ? momentAt(values.get('expires') ?? '') : undefined;
     if ((await read({ search: name })).items.some(key => key.name === name)) {
-      throw new Error(`There is a key ‘${name}’ already.`);
+      throw new Error(`Key ‘${name}’ already exists. Choose another name.`);
     }
 
     return {

@@ -40,16 +40,16 @@ export async function ledgers(caller, all, asked, page) {
   return [
     h('h1', isFirst ? 'Welcome to Synod' : 'Ledgers'),
     unlisted.map(name => found.get(name) ? gone(name, page.open) : alarm(new Alarm(
-      'The service has lost a ledger', `This browser has seen the ledger ‘${name}’ here, and the service no longer lists it.`, name))),
+      'The service has lost a ledger', `This browser has seen the ledger ‘${name}’, but the service no longer lists it.`, name))),
     asked !== undefined && h('p',
       isDeleted(found.get(asked)) ? `The ledger ‘${asked}’ was deleted.` : `There is no ledger ‘${asked}’ that you may read.`),
-    isFirst && h('p.lead', 'This service has no ledger yet. Every payment in one gets a receipt, which this browser verifies by itself.'),
-    all.length === 0 && !mayCreate && h('p', 'There is no ledger that this key may read.'),
+    isFirst && h('p.lead', 'This service has no ledger yet. Create one, and this browser will verify the receipt of each payment.'),
+    all.length === 0 && !mayCreate && h('p', 'You do not have permission to read any ledger.'),
     hasAny && listed(page),
     mayCreate && h('div.columns.even', !found.get(DEMO) && demo(page.open), h('section',
-      h('h2', isFirst ? 'Or make your own' : 'Make another ledger'),
+      h('h2', isFirst ? 'Or create your own' : 'Create another ledger'),
       h('pre', h('code', 'synod ledger create shop')),
-      h('p.quiet', 'Then drop a bank’s file on its pages, or send it transactions.'))),
+      h('p.quiet', 'Then import a bank file, or submit transactions.'))),
   ];
 }
 
@@ -62,11 +62,11 @@ export const sealed = (caller, { ledger: { name, state }, signal }) => h('div.no
   h('strong', state === 'sealed' ? 'This ledger is sealed for deletion' : 'This ledger is being deleted'),
   h('p', 'It accepts no new transactions.'),
   state === 'sealed' && rightsOf(caller).administers && later(ask(path(name, 'deletion'), signal).then(({ purgeAfter }) => purgeAfter
-    && h('p', 'It can be purged after ', time(purgeAfter), '. ', h('code', `synod ledger undelete ${name}`), ' opens it again.')), ''));
+    && h('p', 'It can be purged after ', time(purgeAfter), '. ', h('code', `synod ledger undelete ${name}`), ' restores it.')), ''));
 
 /** @type {(name: string, open: Page['open']) => Child} A service could call a lost ledger deleted, so only the user dismisses this. */
 const gone = (name, open) => h('div.note.warning', h('strong', `The service says that ‘${name}’ was deleted`),
-  h('p', 'This browser has seen that ledger, and has not verified its deletion.'),
+  h('p', 'This browser has seen that ledger, and cannot verify its deletion.'),
   h('p', button(`Forget ${name}`, () => {
     forget(name);
     open('/ledgers');
@@ -86,7 +86,7 @@ function listed({ open, signal }) {
     list('table', [
       ['Ledger', 'name', one =>
         [state === 'deleted' ? one.name : h('a', { href: path(one.name) }, one.name), one.state && h('span.tag', one.state)]],
-      ['Since', 'date', one => date(one.createdAt)],
+      ['Created', 'date', one => date(one.createdAt)],
       ['Time zone', '', one => one.timeZone],
       ['Shards', 'number', one => count(one.shards)],
     ], cursor => readLedgers({ ...query, cursor, limit: 100 }, signal), { signal, empty: 'No ledger matches.' }),
@@ -99,6 +99,6 @@ function demo(open) {
     await fillDemo();
     await open(path(DEMO));
   };
-  return h('section', h('h2', 'See it in a minute'), form('form', fill, h('button.primary', 'Fill a demo ledger')),
+  return h('section', h('h2', 'Try the demo'), form('form', fill, h('button.primary', 'Create a demo ledger')),
     h('p.quiet', 'Three months of an invented marketplace, in a ledger named ', h('code', DEMO), '.'));
 }

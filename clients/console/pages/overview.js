@@ -3,10 +3,12 @@
 
 import { ask, path, withQuery } from '../api.js';
 import { attention } from '../attention.js';
-import { fact, field, form, h, later } from '../dom.js';
+import { fact, form, h, later } from '../dom.js';
 import { count, date, time } from '../format.js';
+import { datesOf } from '../links.js';
 import { live } from '../live.js';
 import { pending, readPending, toPending } from '../pending.js';
+import { periodPicker, pickedPeriod } from '../periods.js';
 import { sumsOf, trialWithDownload } from '../trial.js';
 import { chain } from '../verdict.js';
 import { volume } from '../volume.js';
@@ -27,10 +29,9 @@ export function overview(page) {
           h('div.heading', h('h2', 'Pending transactions'), toPending(ledger.name, 'Show all')),
           later(reserved.then(list => pending(page, list)))),
         h('section',
-          h('div.heading', h('h2', 'Trial balance'), form('form.inline', values => open(withQuery(here, Object.fromEntries(values))),
-            field('Period', { name: 'period', value: query.get('period'), placeholder: 'all, or like 2026-Q4', size: 17 }),
-            h('button', 'Show'))),
-          later(sumsOf(page, { period: query.get('period') }, [1])
+          h('div.heading', h('h2', 'Trial balance'), form('form.inline', values => open(withQuery(here, pickedPeriod(values))),
+            periodPicker(datesOf(query)), h('button', 'Show'))),
+          later(sumsOf(page, datesOf(query), [1])
             .then(sums => sums.balances.length > 0 ? trialWithDownload(page, sums) : noAccounts(page)), 'Adding up the accounts …'))),
       live(page, '')),
     later(books.then(facts, () => null), ''),
@@ -48,5 +49,5 @@ function facts({ heads, closedBefore, timeZone, timelines }) {
 
 /** @param {Page} page */
 const noAccounts = ({ ledger, rights }) => h('p', 'There are no accounts yet. ', rights.writes && [
-  h('a', { href: path(ledger.name, 'import') }, 'Import a bank’s file'), ', or ',
+  h('a', { href: path(ledger.name, 'import') }, 'Import a bank file'), ', or ',
   h('a', { href: path(ledger.name, 'accounts') }, 'open an account'), '.']);

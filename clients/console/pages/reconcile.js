@@ -150,7 +150,7 @@ function bridge({ account, asset, date, books, notAtBank, notInBooks, unexplaine
 function outcome(result, { unexplained, causes, asset }) {
   const { lines, postings } = unmatched(result);
   return h(unexplained === '0' ? 'div.note' : 'div.note.warning',
-    h('strong', !unexplained ? 'Enter the bank’s closing balance: the file has none'
+    h('strong', !unexplained ? 'The file has no closing balance. Enter it below.'
       : unexplained !== '0' ? [amount(unexplained, asset), ' is unexplained']
       : lines.length > 0 ? 'Open items explain the difference' : 'Every line is in the books'),
     causes.map(cause => h('p', cause)),
@@ -194,10 +194,10 @@ function optionsOf({ options }, { asset, bank, since }, change) {
     form('form.filter', apply,
       input('Closing balance', 'closing-balance', { value: options['closing-balance'] && bank && typed(bank, asset), size: 12 }),
       input('Closing date', 'closing-date', { type: 'date' }), input('Open postings since', 'since', { type: 'date' }),
-      input('Days apart', 'days', { inputmode: 'numeric', placeholder: 5, size: 5 }),
+      input('Max. days apart', 'days', { inputmode: 'numeric', placeholder: 5, size: 5 }),
       input('Date for closed months', 'effective', { type: 'date' }), input('Account for fees', 'fee-account', { size: 12 }),
       h('button', 'Apply')),
-    h('p.quiet', `Empty fields follow the file. Open postings now count from ${period(since)}.`));
+    h('p.quiet', `Empty fields use the values from the file. Open postings are listed from ${period(since)}.`));
 }
 
 /** @param {Api.Reconciliation} result The statement counts proposals as open. */
@@ -211,7 +211,7 @@ const openItems = result => Object.entries(unmatched(result)).map(([kind, items]
   h('h2', `Open ${kind}`),
   table('table', [
     ['Date', 'date', one => period(one.date)], ['Item', 'name', one => 'line' in one ? `Line ${one.line}` : `${one.id} ${one.reference}`],
-    ['Text', '', one => one.text], ['Amount', 'number', one => figure(one.amount, result.statement?.asset ?? '')],
+    ['Description', '', one => one.text], ['Amount', 'number', one => figure(one.amount, result.statement?.asset ?? '')],
   ], [...items].sort((a, b) => a.date.localeCompare(b.date))),
 ]);
 
@@ -224,7 +224,7 @@ function saving(ledger, result) {
   const statement = /** @type {Statement} */ (result.statement);
   const writes = result.writes.map(one => ({ method: one.method, address: one.path.slice('/v1'.length), body: Object(one.body) }));
   if (writes.some(({ address }) => !new URL(address, location.origin).pathname.startsWith(`${path(ledger)}/`))) {
-    throw new Error('The service asks for a change outside this ledger.');
+    throw new Error('The service proposed a change outside this ledger. Nothing was saved.');
   }
 
   const [opened, booked, reversed] = ['/accounts', '/transactions', '/reverse']
@@ -246,7 +246,7 @@ function saving(ledger, result) {
       }
 
       return {
-        label: `Save ${counted(writes.length, 'change')}`, writes, inPart: 'A part is saved. Saving again completes it.',
+        label: `Save ${counted(writes.length, 'change')}`, writes, inPart: 'Only some changes were saved. Save again to finish.',
         shown: [
           bridge(statement),
           h('dl.facts.large', Object.entries(counts).map(([name, { length }]) => length > 0 && fact(name, count(length)))),

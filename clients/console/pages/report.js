@@ -6,11 +6,12 @@ import { ask, path, server, withQuery } from '../api.js';
 import { closingProof, isClosed, monthOf } from '../closed.js';
 import { downloading } from '../csv.js';
 import { action, beforeAndAfter } from '../dialog.js';
-import { button, field, form, h, later, put, titled } from '../dom.js';
+import { button, field, folded, form, h, later, put, titled } from '../dom.js';
 import { accountField } from '../fields.js';
 import { count, date, figure, monthAfter, period, today, unit } from '../format.js';
 import { KINDS, usualKinds } from '../kinds.js';
 import { datesOf, datesText, toAccounts, toTransaction } from '../links.js';
+import { periodPicker, pickedPeriod } from '../periods.js';
 import { readReports, totalOf } from '../result.js';
 import { sumsOf, trial } from '../trial.js';
 
@@ -55,19 +56,20 @@ async function figures(page, query) {
 
   /** @param {URLSearchParams} values Unchanged usual names are not kept, so that later accounts are recognized too. */
   const show = values => {
-    const isOwn = !isUsual || !values.has('period') || KINDS.some(kind => (values.get(kind) ?? '') !== chart.getAll(kind).join(' '));
+    const picked = pickedPeriod(values);
+    const isOwn = !isUsual || !datesText(picked) || KINDS.some(kind => (values.get(kind) ?? '') !== chart.getAll(kind).join(' '));
     const own = isOwn ? Object.fromEntries(KINDS.map(kind => [kind, values.get(kind)?.match(/[^\s,]+/g)])) : {};
     localStorage.setItem(memoryOf(ledger), JSON.stringify(own));
-    return page.open(withQuery(path(ledger, 'report'), { ...!values.has('period') && dates, period: values.get('period'), ...own }));
+    return page.open(withQuery(path(ledger, 'report'), { ...picked, ...own }));
   };
   return [
-    form('form.filter.full', show, field('Period', { name: 'period', value: dates.period, placeholder: 'like 2026-Q4', size: 10 }),
+    folded(form('form.filter.full', show, periodPicker(dates),
       KINDS.map((kind, i) => field(kind[0].toUpperCase() + kind.slice(1),
-        { name: kind, value: chart.getAll(kind).join(' '), placeholder: `like ${EXAMPLES[i]}`, size: 13, autocapitalize: 'none' })),
-      h('button', 'Show')),
-    isUsual && chart.size > 0 && h('p.quiet', 'Accounts are assigned by their usual names. This browser remembers your changes.'),
+        { name: kind, value: chart.getAll(kind).join(' '), placeholder: `e.g. ${EXAMPLES[i]}`, size: 13, autocapitalize: 'none' })),
+      h('button', 'Show'))),
+    isUsual && chart.size > 0 && h('p.quiet', 'Accounts are classified by common names, such as sales. This browser saves your changes.'),
     later(readReports(page, dates, chart).then(({ unused, reports }) => [
-      !isUsual && unused.map(prefix => h('p.bad', `The prefix ‘${prefix}’ names no account.`)),
+      !isUsual && unused.map(prefix => h('p.bad', `No account id begins with ‘${prefix}’.`)),
       reports.map(one => [one.unassigned.length > 0 && incomplete(one), sheets(ledger, dates, one)]),
     ]), 'Adding up the accounts …'),
   ];
@@ -77,7 +79,7 @@ async function figures(page, query) {
 const incomplete = ({ asset, unassigned }) => h('div.note.warning', h('strong', `The report in ${unit(asset)} is incomplete`), h('p',
   'Unassigned accounts may have income or expenses: ', unassigned.slice(0, MOST_NAMED).join(', ') || 'all others',
   unassigned.length > MOST_NAMED && ` and ${count(unassigned.length - MOST_NAMED)} more`,
-  '. Enter the beginnings of their ids above, separated by spaces.'));
+  '. Add their id prefixes to the filters above, separated by spaces.'));
 
 /**
  * @param {string} ledger
@@ -105,7 +107,8 @@ function sheets(ledger, dates, report) {
         lines('Liabilities', liabilities), lines('Equity', equity), row('Earlier results', earlier, 'tr'), row('Result', result, 'tr'),
         lines('Unassigned', unnamedCredits),
         row('Total liabilities and equity', totalOf([...liabilities, ...equity, ...unnamedCredits]) + earlier + result))),
-    yearEnd.length > 0 && h('p.quiet', 'Before the year-end entries ', yearEnd.map((id, i) => [i > 0 && ', ', toTransaction(ledger, id)])),
+    yearEnd.length > 0 && h('p.quiet', 'These figures exclude the year-end entries ',
+      yearEnd.map((id, i) => [i > 0 && ', ', toTransaction(ledger, id)])),
   ];
 }
 
@@ -118,14 +121,14 @@ function closing(page, books, month) {
   if (!isClosed(books, month)) {
     const isOver = today() >= monthAfter(month);
     return h('section.card', h('h2', `${period(month)} is open`),
-      h('p', 'Postings can still be dated in it, so these figures may change.', !isOver && ' It can be closed when it is over.'),
+      h('p', 'This month still accepts postings, so these figures may change.', !isOver && ' You can close it after it ends.'),
       isOver && page.rights.administers
         && h('p.actions', action(page, 'Close the month', () => closeMonth(page, books, month), 'button.primary')));
   }
 
   const proof = h('div');
   return h('section.card', h('h2', `${period(month)} is closed`),
-    h('p', 'Its figures are final. The ledger signs the closing balance of any account, as a file for your auditor.'),
+    h('p', 'These figures are final. You can download any account’s signed closing balance for your auditor.'),
     form('form.filter', values => put(proof, closingProof(page, values.get('account') ?? '', month)),
       accountField(books.name, 'Account', { name: 'account' }), h('button', 'Prove the closing balance')),
     proof);
@@ -141,11 +144,11 @@ const closeMonth = async (page, { name, closedBefore }, month) => ({
   title: `Close ${period(month)}`,
   fields: [
     trial(page, await sumsOf(page, { period: month }, [1])),
-    field(`Closed books never open again. Type ${month} to continue`, { name: 'month', required: true }),
+    field(`You cannot reopen a closed month. Type ${month} to continue`, { name: 'month', required: true }),
   ],
   review(values) {
     if (values.get('month') !== month) {
-      throw new Error(`That is not ${month}.`);
+      throw new Error(`Type ${month} exactly to confirm.`);
     }
 
     const before = `${monthAfter(month)}-01`;
@@ -153,7 +156,7 @@ const closeMonth = async (page, { name, closedBefore }, month) => ({
       label: `Close ${period(month)} permanently`, isGrave: true,
       writes: [{ method: 'PUT', address: path(name, 'closed'), body: { before } }],
       shown: [
-        h('p', 'No posting can then be dated in this month, or in any before it.'),
+        h('p', 'The ledger will refuse postings dated in this month or earlier.'),
         beforeAndAfter([['Closed before', closedBefore && date(closedBefore), period(before)]]),
       ],
     };

@@ -17,7 +17,7 @@ export function statement({ ledger: { name: ledger, timeZone }, id, query, signa
   /** @param {Api.StatedBalances} stated */
   const beginnings = ({ balances, asset }) => balances.length > 0 && form('form.filter',
     values => open(withQuery(here, Object.fromEntries(values))),
-    choice('Begin with', 'from', [
+    choice('Start from', 'from', [
       ['', 'the opening of the account'],
       ...balances.map(one => [String(one.index), `${moment(one.timestamp)}: ${money(one.balance, asset)} ${unit(asset)}`]),
     ], from),
@@ -28,19 +28,19 @@ export function statement({ ledger: { name: ledger, timeZone }, id, query, signa
     const { proven, keys } = await prove(ledger, file, verifyStatement, ({ begin, end }) => [begin ?? end, end]);
     const first = proven.begin ?? proven.end;
     if (proven.end.entry.id !== id || (Number(from) > 0 ? String(first.index) !== from : first.entry.kind !== Kind.accountOpened)) {
-      throw new Alarm('The service has sent another statement', 'It is signed, but it is of another account, or begins elsewhere.');
+      throw new Alarm('The service sent the wrong proof', 'The proof is signed, but it is for another account or starting point.');
     }
 
     return [
-      verified('Statement verified in this browser',
-        `The ledger has signed the balance and ${counted(proven.postings.length, 'posting')}, and none is missing. `,
+      verified('Balance and history verified in this browser',
+        `The ledger signed the balance and ${counted(proven.postings.length, 'posting')}. No posting is missing. `,
         provenance(ledger, keys)),
       paper(proven, file, timeZone),
     ];
   }
 
   return [
-    h('h1', 'Statement of ', toAccount(ledger, id)),
+    h('h1', 'Balance proof of ', toAccount(ledger, id)),
     later(ask(path(ledger, 'accounts', id, 'stated-balances'), signal).then(beginnings, () => null), ''),
     verifying(verify),
   ];

@@ -57,7 +57,7 @@ export function status(listed, signal) {
  */
 const report = (service, ledgers) => [
   h('dl.facts.large', fact('State', state(service.status)),
-    fact('Last backup', service.lastBackup ? time(service.lastBackup) : ['none: ', h('code', 'synod backup'), ' makes one'])),
+    fact('Last backup', service.lastBackup ? time(service.lastBackup) : ['none: run ', h('code', 'synod backup')])),
   service.copies ? h('p', service.copies.verdict) : [],
   (service.mending ?? []).map(line => h('p', `Repair: ${line}`)),
   troublesOf(service).map(({ kind, text }) => h('div.note.warning', h('strong', kind), h('p', text))),
@@ -67,8 +67,8 @@ const report = (service, ledgers) => [
     ['State', '', one => state(one.status)],
     ['Version', '', one => one.version?.replace(/(\+.{7}).*/, '$1') ?? '—'],
     ['Disk', '', one => one.disk?.path ?? '—'],
-    ['Free', 'number', ({ disk }) => disk ? size(disk.freeBytes) : '—'],
-    ['Leads', 'number', one => count(service.shards.filter(shard => shard.leader === one.name).length)],
+    ['Free space', 'number', ({ disk }) => disk ? size(disk.freeBytes) : '—'],
+    ['Shards led', 'number', one => count(service.shards.filter(shard => shard.leader === one.name).length)],
     ['Acceptors', 'number', acceptors],
   ], service.processes),
 ];

@@ -12,10 +12,12 @@ import { compareRequest, compareTransaction } from '../claims.js';
 import { action } from '../dialog.js';
 import { fact, h, later, put, saving } from '../dom.js';
 import { amount, count, counted, dateAndTime, keyName, time } from '../format.js';
-import { named, tagsOf, toAccount, toTransaction } from '../links.js';
-import { allTransactions, namesOf, transactionsOf } from '../lookup.js';
-import { movesOf, refundedText, sidesOf, total, totalText } from '../payment.js';
+import { grantChanges } from '../grants.js';
+import { kindTag, named, reversalOf, statusOf, toAccount, toTransaction } from '../links.js';
+import { namesOf } from '../lookup.js';
+import { isGrant, isLapse, movesOf, sidesOf, total } from '../payment.js';
 import { table } from '../table.js';
+import { timeline } from '../timeline.js';
 import { Alarm, proofPath, prove } from '../trust.js';
 import { contradiction, deviation, provenance, verified, verifying, witnessedBy } from '../verdict.js';
 import { way } from '../way.js';
@@ -27,13 +29,21 @@ const MOST_READS = 3;
 /** @param {Page} page */
 export function transaction(page) {
   const { ledger: { name: ledger }, id, done } = page;
-  const [said, proof] = [h('div'), h('div')];
+  const [head, said] = [h('div'), h('div')];
+
+  /** @param {Api.Transaction} shown */
+  async function show(shown) {
+    put(head,
+      h('div.titled', h('p.big', total(shown), kindTag(shown), h('span.tag', statusOf(shown))), page.rights.writes && actions(page, shown)),
+      later(timeline(page, shown)));
+    put(said, await details(page, shown));
+  }
 
   /** @param {Api.Transaction} first */
   async function verify(first) {
     const own = await compared(page, first);
     if (own.shown !== first) {
-      put(said, await details(page, own.shown));
+      await show(own.shown);
     }
 
     // A correction has made two transactions.
@@ -42,18 +52,19 @@ export function transaction(page) {
     const lie = [own, ...made].find(one => one.differences.length > 0);
     const unasked = made.flatMap(one => compareRequest(one.expected, one.shown));
     if (lie || unasked.length > 0) {
-      said.classList.add('disputed');
+      [head, said].forEach(one => one.classList.add('disputed'));
       return lie ? contradiction('transaction', lie.differences) : deviation(unasked);
     }
 
-    put(proof, receipt(ledger, own.shown, own.latest, own.file));
-    return verified('Verified in this browser', 'The ledger has signed this transaction as it stands below',
-      made.length > 0 && ', and as you confirmed it', '. ', provenance(ledger, own.keys));
+    const verdict = verified('Verified in this browser', 'The ledger signed the details below',
+      made.length > 0 && ', exactly as you confirmed them', '. ', provenance(ledger, own.keys));
+    verdict.append(h('details', h('summary', 'Show the proof'), receipt(ledger, own.shown, own.latest, own.file)));
+    return verdict;
   }
 
   return [h('h1', id), later(readTransaction(page).then(async shown => {
-    put(said, await details(page, shown));
-    return [verifying(() => verify(shown)), said, proof];
+    await show(shown);
+    return h('div.payment', head, verifying(() => verify(shown)), said);
   }))];
 }
 
@@ -80,7 +91,7 @@ async function compared(page, first) {
     shown = again;
   }
 
-  throw new Error('The transaction changes faster than it can be verified.');
+  throw new Error('The transaction changed during each attempt to verify it. Reload the page.');
 }
 
 /**
@@ -95,7 +106,7 @@ async function receiptsOf({ ledger: { name: ledger }, id, signal }) {
   };
   const [{ proven: { versions } }, { proven: latest, file, keys }] = await Promise.all([read('metadata'), read('latest')]);
   if (versions.length === 0) {
-    throw new Alarm('The service has sent another receipt', 'It is signed, but its entry makes no transaction.');
+    throw new Alarm('The service sent the wrong receipt', 'The receipt is signed, but its entry does not create a transaction.');
   }
 
   return { versions, latest, file, keys };
@@ -143,21 +154,21 @@ async function details(page, shown) {
     ['Posted', 'number', i => amount(posted[i].amount, assets?.[i])],
   ];
   return [
-    h('div.titled', h('p.big', total(shown), tagsOf(shown)), page.rights.writes && actions(page, shown)),
     table('table.transfers', columns.slice(0, posted.length === transfers.length ? 4 : 3), [...transfers.keys()]),
     h('dl.facts',
-      fact('Status', shown.status, shown.pastOverdraft && ', past the overdraft'),
       shown.effectiveAt && fact('Effective', dateAndTime(shown.effectiveAt)),
       fact('Recorded', time(shown.timestamp)),
-      resolution ? fact('Ended', time(resolution.timestamp)) : shown.expiresAt && fact('Expires', time(shown.expiresAt)),
+      resolution ? fact(shown.status === 'posted' ? 'Captured' : 'Released', time(resolution.timestamp))
+        : shown.expiresAt && fact('Expires', time(shown.expiresAt)),
       terms(shown, shown.postAt, assets),
+      shown.pastOverdraft && fact('Overdraft check', 'skipped'),
       shown.reference && fact('Reference', shown.reference),
-      shown.partOf && fact('Part of', to(shown.partOf)),
-      shown.reverses && fact('Reverses', to(shown.reverses)),
+      shown.partOf && fact('Capture of', to(shown.partOf)),
+      shown.reverses && fact(reversalOf(shown), to(shown.reverses)),
       author),
+    grantChanges(ledger, shown),
     metadata === null ? h('p.quiet', 'Its metadata was erased.') : Object.keys(metadata).length > 0
       && [h('h2', 'Metadata'), h('dl.facts', Object.entries(metadata).map(([key, value]) => fact(key, value)))],
-    shown.reversals.length > 0 && later(refunds(ledger, shown)),
   ];
 }
 
@@ -167,34 +178,18 @@ async function details(page, shown) {
  */
 function actions(page, shown) {
   const { name: ledger } = page.ledger;
-  const isReversible = shown.status === 'posted' && shown.reversedBy === null && movesOf(shown).some(one => one.amount !== '0');
+  const isReversible = shown.status === 'posted' && shown.reversedBy === null && movesOf(shown).some(one => one.amount !== '0')
+    && !isLapse(shown);
+
+  // A correction would replace a grant with money that never expires.
+  const isCorrectable = isReversible && shown.reversals.length === 0 && !isGrant(shown);
   return h('div.actions',
     shown.status === 'pending'
       && [action(page, 'Capture', id => capture(ledger, shown, id)), action(page, 'Void', () => release(ledger, shown))],
     isReversible && action(page, 'Refund', id => refund(ledger, shown, id)),
-    isReversible && shown.reversals.length === 0 && action(page, 'Correct', id => correct(ledger, shown, id)),
+    isCorrectable && action(page, 'Correct', id => correct(ledger, shown, id)),
     action(page, 'Update metadata', () => mark(ledger, shown)),
     isReversible && shown.metadata?.import && action(page, 'Undo this import', () => undoImport(ledger, shown)));
-}
-
-/**
- * @param {string} ledger
- * @param {Api.Transaction} shown
- */
-async function refunds(ledger, shown) {
-  const [found, [correction]] = await Promise.all(
-    [transactionsOf(ledger, shown.reversals), shown.reversedBy ? allTransactions(ledger, { 'metadata.corrects': shown.id }) : []]);
-  const all = shown.reversals.flatMap(id => found.get(id) ?? []);
-  return [
-    h('h2', correction ? ['Corrected by ', toTransaction(ledger, correction.id)]
-      : `Refunded ${refundedText(movesOf(shown), all.flatMap(movesOf))} of ${totalText(movesOf(shown))}`),
-    table('table.payments', [
-      ['Date', 'date', one => dateAndTime(one.effectiveAt ?? one.timestamp)],
-      ['Transaction', 'name', one => [toTransaction(ledger, one.id), tagsOf(one)]],
-      ['Reason', 'text', one => one.metadata?.reason],
-      ['Back to the payer', 'number', one => refundedText(movesOf(shown), movesOf(one))],
-    ], all),
-  ];
 }
 
 /**
@@ -207,23 +202,22 @@ function receipt(ledger, shown, { subject, legs }, file) {
   const unsigned = [
     shown.status === 'pending' && 'that the transaction is still pending',
     shown.metadata === null && 'the erasure of the metadata',
-    'the accounts’ names', 'who submitted it', 'later reversals or metadata updates',
+    'account names', 'who submitted the transaction', 'the timeline', 'later metadata updates',
   ].filter(one => one !== false);
   return h('div.columns',
     h('section',
-      h('h2', 'Receipt'),
       h('ul.checks',
-        h('li', 'It has the accounts, amounts, dates, reference and status above.'),
-        h('li', 'The currency is the one that the accounts were opened with.'),
-        Object.keys(shown.metadata ?? {}).length > 0 && h('li', 'The metadata matches the hash that was signed.'),
-        legs.length > 0 && h('li', `The accounts on ${counted(legs.length, 'other shard')} have agreed to it.`),
-        h('li', `It is entry ${count(subject.index)} of a tree of ${count(subject.treeSize)}, whose root the ledger’s key has signed.`),
-        h('li', 'That tree is part of the chain that this browser follows.')),
+        h('li', 'The receipt has the same accounts, amounts, dates, reference and status as this page.'),
+        h('li', 'The currency matches that of the accounts.'),
+        Object.keys(shown.metadata ?? {}).length > 0 && h('li', 'The metadata matches the signed hash.'),
+        legs.length > 0 && h('li', `The receipt includes the agreement of ${counted(legs.length, 'other shard')}.`),
+        h('li', `It is entry ${count(subject.index)} in a Merkle tree of ${count(subject.treeSize)} entries. The ledger signed the root.`),
+        h('li', 'The tree is consistent with the checkpoints that this browser has saved.')),
       captures(subject.entry),
-      h('p.quiet', `It does not prove ${new Intl.ListFormat('en', { type: 'disjunction' }).format(unsigned)}.`),
+      h('p.quiet', `The receipt does not prove ${new Intl.ListFormat('en', { type: 'disjunction' }).format(unsigned)}.`),
       signature(subject),
       h('p.actions', saving('Download the receipt', `${shown.id}.tlog-proof`, file)),
-      h('p.quiet', 'The file verifies without this service: on ', h('a', { href: path(ledger, 'verify') }, 'Verify a file'), ', or by ',
+      h('p.quiet', 'Check the file later under ', h('a', { href: path(ledger, 'verify') }, 'Verify a file'), ', or offline with ',
         h('code', 'synod receipt verify'), '.')),
     way(subject));
 }
@@ -233,7 +227,7 @@ function receipt(ledger, shown, { subject, legs }, file) {
  * @param {Entry} entry
  */
 export const captures = ({ id, capture: link }) => link && h('p', link.reservation === id
-  ? 'This entry ends only the rest of the pending transaction. Earlier captures stay posted, with their own receipts.'
+  ? 'This entry covers only the amount that was still reserved. Earlier captures stay posted, with their own receipts.'
   : `${id} is ${link.isLast ? 'the last' : 'a'} capture of the pending transaction ${link.reservation}.`);
 
 /**
@@ -248,13 +242,13 @@ export const terms = ({ transfers = [], total: given, bounds }, postAt, assets) 
   (bounds ?? []).flatMap(({ account, atLeast = null, atMost = null }) => {
     const asset = assets?.[transfers.findIndex(({ debit, credit }) => [debit, credit].includes(account))];
     return [
-      atLeast !== null && fact('At least', amount(atLeast, asset), ` on ${account}`),
-      atMost !== null && fact('At most', amount(atMost, asset), ` on ${account}`),
+      atLeast !== null && fact('Minimum available', amount(atLeast, asset), ` on ${account}`),
+      atMost !== null && fact('Maximum balance', amount(atMost, asset), ` on ${account}`),
     ];
   }),
 ];
 
 /** @param {Part} part */
 export const signature = ({ origin, height, keyId, root, witnesses }) => h('dl.facts',
-  fact('Chain', h('code', origin)), height > 0n && fact('Block', count(height)), fact('Key', h('code', keyName(keyId))),
+  fact('Chain', h('code', origin)), height > 0n && fact('Block', count(height)), fact('Signing key', h('code', keyName(keyId))),
   fact('Signed root', h('code', hex(root))), witnessedBy(witnesses));

@@ -4,9 +4,9 @@
 import { ask, path, withQuery } from '../api.js';
 import { assetsOf } from '../assets.js';
 import { downloading } from '../csv.js';
-import { choice, field, form, h, put, titled } from '../dom.js';
+import { choice, field, folded, form, h, put, titled } from '../dom.js';
 import { dateAndTime, money, readMoney } from '../format.js';
-import { endOf, named, tagsOf, toAccount, toTransaction } from '../links.js';
+import { endOf, named, reversalOf, tagsOf, toAccount, toTransaction } from '../links.js';
 import { namesOf } from '../lookup.js';
 import { sidesOf, textOf, total } from '../payment.js';
 import { list } from '../table.js';
@@ -36,7 +36,7 @@ export function transactions(page) {
     list('table.payments', [
       ['Date', 'date', one => dateAndTime(one.effectiveAt ?? one.timestamp)],
       ['Transaction', 'name', one => [toTransaction(ledger, one.id), tagsOf(one)]],
-      ['Text', 'text', one => [textOf(one), [one.reverses && ['Reverses ', toTransaction(ledger, one.reverses)], endOf(one)]
+      ['Description', 'text', one => [textOf(one), [one.reverses && [reversalOf(one), ' ', toTransaction(ledger, one.reverses)], endOf(one)]
         .map(remark => remark && h('div.quiet.small', remark))]],
       ['Debit', 'debit', one => one.debits],
       ['Credit', 'credit', ({ credits, transfers: { length } }) =>
@@ -67,13 +67,14 @@ function filter({ ledger: { name: ledger }, query, open }) {
   /** @type {(label: string, name: string, more?: object) => Child} */
   const input = (label, name, more) => field(label, { name, value: query.get(name), size: 13, ...more });
   return [
-    form('form.filter.full', show,
-      input('Any text', 'search'), input('Account', 'account'), input('Reference', 'reference'),
+    folded(form('form.filter.full', show,
+      input('Contains', 'search'), input('Account', 'account'), input('Reference', 'reference'),
       input('Total', 'sum', { value: asset && /^\d+$/.test(sum) && money(sum, asset), inputmode: 'decimal' }),
       input('Transfer amount', 'amount', { value: isExact ? money(least, asset) : null, inputmode: 'decimal' }), assets,
       input('From', 'effectiveFrom', { type: 'date' }), input('Before', 'effectiveBefore', { type: 'date' }),
       choice('Status', 'status', STATES, query.get('status')), h('button', 'Show')),
-    others.length > 0 && h('p.quiet', 'The address also has ', h('code', others.map(pair => pair.join('=')).join(', ')), '.'),
+    ...[...query.keys()].map(name => name !== 'maxAmount' || !isExact)),
+    others.length > 0 && h('p.quiet', 'More filters from the URL: ', h('code', others.map(pair => pair.join('=')).join(', '))),
   ];
 }
 
@@ -85,7 +86,7 @@ function filter({ ledger: { name: ledger }, query, open }) {
  */
 function exactly(transfer, sum, assets) {
   if (assets.length !== 1) {
-    throw new Error('Choose the asset of the amount.');
+    throw new Error('Select an asset to filter by amount.');
   }
 
   const minor = transfer && readMoney(transfer, assets[0]);

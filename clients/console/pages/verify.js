@@ -35,7 +35,7 @@ export function verify({ ledger, file }) {
   /** @type {() => void} */
   const showKeys = () => put(keys, h('h2', 'Keys that this browser trusts'), later(trusted(ledger.name)),
     form('form.stack', values => trustKeys(ledger.name, values.get('keys') ?? '').then(() => put(result)).then(showKeys),
-      h('label', 'Keys from elsewhere, such as the operator’s file of them', h('textarea', { name: 'keys', rows: 3, required: true })),
+      h('label', 'Keys from another source, such as ‘synod signing-key history’', h('textarea', { name: 'keys', rows: 3, required: true })),
       h('button', 'Trust these instead')));
   if (!canVerify) {
     return [h('h1', 'Verify a file'), verifying(async () => null)];
@@ -48,7 +48,7 @@ export function verify({ ledger, file }) {
 
   return [
     h('h1', 'Verify a file'),
-    dropZone('Drop a receipt or a statement here. It is verified in this browser, and is not sent.', take),
+    dropZone('Drop a receipt or a balance proof here. This browser verifies it, and does not upload it.', take),
     result,
     keys,
     witnesses(ledger.name, () => put(result)),
@@ -71,10 +71,10 @@ function witnesses(ledger, onChange) {
     const policy = policyOf(ledger);
     put(section, h('h2', 'Witnesses that this browser requires'), policy
       ? form('form.stack', change,
-        h('label', 'Every receipt and statement of this ledger has to satisfy this policy',
+        h('label', 'Every proof of this ledger must satisfy this policy',
           h('textarea', { name: 'remove', rows: 7, readonly: true }, policy)),
         h('button', 'Remove the policy'))
-      : [h('p', 'None. With the key alone, the service could show other books to other people.'),
+      : [h('p', 'None. Without witnesses, the service could show different histories to different people.'),
         form('form.stack', change,
           h('label', 'Witness policy', h('textarea', { name: 'policy', rows: 3, required: true })),
           h('button', 'Require these witnesses'))]);
@@ -88,7 +88,7 @@ function witnesses(ledger, onChange) {
 async function trusted(ledger) {
   const keys = await keysOf(ledger);
   return [
-    h('p', provenance(ledger, keys), ' Another one counts only if this one has signed the change.'),
+    h('p', provenance(ledger, keys), ' It accepts a new key only if the old key signed the rotation.'),
     table('table', [
       ['Chain', 'name', key => h('code', key.name)],
       ['Key', '', key => [h('code', keyName(key.id)), key.last !== undefined && h('span.tag', 'replaced')]],
@@ -104,7 +104,7 @@ async function check({ name: ledger, timeZone }, file) {
   const keys = await keysOf(ledger);
   try {
     if (file.size > MOST_BYTES) {
-      throw new ProofError('it is larger than any receipt or statement, which has at most 16 MiB.');
+      throw new ProofError('the file is too large. A proof has at most 16 MiB.');
     }
 
     // An editor or a mail program may have added a byte order mark, or carriage returns.
@@ -115,13 +115,13 @@ async function check({ name: ledger, timeZone }, file) {
     const content = isStatement
       ? paper(await verifyStatement(text, [keys.text], options), text, timeZone)
       : receipt(await verifyReceipt(text, [keys.text], options));
-    return [verified('Genuine', 'The ledger has signed what ', h('bdi', file.name), ' says. ', provenance(ledger, keys)), content];
+    return [verified('Genuine', 'The ledger signed the contents of ', h('bdi', file.name), '. ', provenance(ledger, keys)), content];
   } catch (error) {
     if (!(error instanceof ProofError)) {
       throw error;
     }
 
-    return h('div.note.alarm', { role: 'alert' }, h('strong', 'This file proves nothing'), h('p', sentence(error)));
+    return h('div.note.alarm', { role: 'alert' }, h('strong', 'This file is not a valid proof'), h('p', sentence(error)));
   }
 }
 
@@ -134,7 +134,7 @@ function receipt({ subject, decision, versions }) {
   return h('div.columns',
     h('section',
       h('h2', kind in EVENTS ? `The transaction ${id} ${EVENTS[kind]}`
-        : isBalance ? `The balance of ${id} in closed books`
+        : isBalance ? `The closing balance of ${id}`
           : chart ? 'The chart of accounts was set' : `An entry of kind ${kind}, which moves no money`),
       chart && h('pre', chart),
       captures(subject.entry),

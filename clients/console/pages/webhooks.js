@@ -16,7 +16,7 @@ const KINDS = ['posted', 'reserved', 'pending-posted', 'pending-voided', 'pendin
 export const webhooks = page => [
   titled('Webhooks', action(page, 'New webhook', () => newWebhook(page.ledger.name), 'button.primary')),
   later(read(page.ledger.name).then(all => all.length === 0
-    ? h('p.quiet', 'There are no webhooks. A webhook posts the ledger’s events to an address of yours.')
+    ? h('p.quiet', 'There are no webhooks. A webhook posts the ledger’s events to your URL.')
     : [all.map(one => webhook(page, one)), downloadingItems('webhooks', ['id', 'url', 'prefix', 'kinds', 'status', 'problem'], all)])),
 ];
 
@@ -35,7 +35,7 @@ function webhook(page, shown) {
       status !== 'active' && action(page, 'Resume', () => request(`Resume ${id}`,
         { method: 'POST', address: `${address}/replay`, body: {} }, 'Delivery resumes where it stopped.', status, 'active')),
       action(page, 'Delete', () => request(`Delete ${id}`, { method: 'DELETE', address, doneIf: 404 },
-        'It receives no more events, including queued ones.', status, 'deleted')))),
+        'The webhook receives no more events, not even queued ones.', status, 'deleted')))),
     h('dl.facts', fact('Status', h(status === 'active' ? 'span.good' : 'span.bad', status)), settings(shown),
       failingSince && fact('Failing since', time(failingSince)), problem && fact('Reason', problem)),
     failed > 0 && later(ask(`${address}/failed`, page.signal).then(answer => failures(page, `${address}/failed`, answer.events))));
@@ -43,7 +43,7 @@ function webhook(page, shown) {
 
 /** @param {Pick<Api.Webhook, 'url' | 'prefix' | 'receipts' | 'balances'> & {kinds: string[]}} webhook */
 const settings = ({ url, prefix, kinds, receipts, balances }) => [
-  fact('Address', url), fact('Accounts', prefix ? `${prefix}*` : 'all'),
+  fact('URL', url), fact('Accounts', prefix ? `${prefix}*` : 'all'),
   fact('Events', kinds.join(', ') || 'all but metadata updates', receipts && ', with receipts', balances && ', with balances'),
 ];
 
@@ -56,7 +56,7 @@ function failures(page, address, events) {
   // An event that was delivered is no longer on the list.
   /** @type {(label: string, what: string, of: string) => Child} */
   const resend = (label, what, of) => action(page, label, () => request(`Resend ${what}`,
-    { method: 'POST', address: `${of}/retry`, doneIf: 404 }, 'The ledger tries at once, and for three more days.', 'failed', 'being sent'),
+    { method: 'POST', address: `${of}/retry`, doneIf: 404 }, 'The ledger retries now, and for three more days.', 'failed', 'being sent'),
   'button.small');
   return [
     h('div.heading', h('h3', counted(events.length, 'failed event')), resend('Resend all', counted(events.length, 'event'), address)),
@@ -64,7 +64,7 @@ function failures(page, address, events) {
       ['Event', 'name', one => [(one.type === 'synod.account-opened' ? toAccount : toTransaction)(page.ledger.name, one.subject),
         h('span.tag', one.type.replace('synod.', ''))]],
       ['Status', '', one => one.status],
-      ['Since', '', one => time(one.failingSince)],
+      ['Failing since', '', one => time(one.failingSince)],
       ['Reason', '', one => one.problem],
       ['Action', 'number controls', one => resend('Resend', `the event of ${one.subject}`, `${address}/${encodeURIComponent(one.id)}`)],
     ], events),
@@ -83,8 +83,8 @@ const request = (label, write, effect, before, after) => ({
 const newWebhook = ledger => ({
   title: 'New webhook',
   fields: [
-    field('Name: lowercase letters, digits and hyphens', { name: 'id', required: true, pattern: '[a-z0-9\\-]+', autocapitalize: 'none' }),
-    field('Address: stored permanently, so no password or token', { name: 'url', type: 'url', required: true, placeholder: 'https://' }),
+    field('Name (lowercase letters, digits and hyphens)', { name: 'id', required: true, pattern: '[a-z0-9\\-]+', autocapitalize: 'none' }),
+    field('URL (permanent, so no password or token)', { name: 'url', type: 'url', required: true, placeholder: 'https://' }),
     field('Only accounts that begin with', { name: 'prefix', autocapitalize: 'none' }),
     h('fieldset.options', h('legend', 'Only these events'), KINDS.map(kind => checkbox(kind, 'kinds', kind))),
     h('fieldset.options', h('legend', 'Include in events'), ['receipts', 'balances'].map(name => checkbox(name, name))),
@@ -92,7 +92,7 @@ const newWebhook = ledger => ({
   async review(values) {
     const { id, url, prefix = '' } = Object.fromEntries(values);
     if ((await read(ledger)).some(one => one.id === id)) {
-      throw new Error(`There is a webhook ‘${id}’ already.`);
+      throw new Error(`Webhook ‘${id}’ already exists. Choose another name.`);
     }
 
     const body = { url, prefix, kinds: values.getAll('kinds'), receipts: values.has('receipts'), balances: values.has('balances') };

@@ -12,7 +12,7 @@ promise('a key is asked for, is shared by the open tabs, and is in no address', 
   has(await read(page, '/ledgers/demo/transactions/order-today'), 'Sign in');
   await page.getByLabel('Key or token').fill('synod_wrong');
   await page.keyboard.press('Enter');
-  await page.getByText('The service does not accept this').waitFor();
+  await page.getByText('The service refused this key').waitFor();
   await page.getByLabel('Key or token').fill(` ${keys.reader} `);
   await page.keyboard.press('Enter');
   await page.getByText('Submitted by').waitFor();
@@ -21,7 +21,7 @@ promise('a key is asked for, is shared by the open tabs, and is in no address', 
 
   const other = await page.context().newPage();
   await other.goto('/');
-  await other.getByRole('button', { name: 'Forget the key' }).click();
+  await other.getByRole('button', { name: 'Sign out' }).click();
   for (const tab of [page, other]) {
     await tab.getByRole('heading', { name: 'Sign in' }).waitFor();
     assert.equal(await tab.evaluate(() => sessionStorage.length), 0);
@@ -35,7 +35,7 @@ promise('a reader is offered no action, and a writer of one ledger no administra
   assert.doesNotMatch(await settled(writer), /Could not check|backup/);
   assert.equal(await writer.getByRole('alert').count(), 0);
   has(await read(reader, '/ledgers/demo/import'), 'needs the permission demo/write');
-  assert.doesNotMatch(await read(reader, '/ledgers'), /Make another/);
+  assert.doesNotMatch(await read(reader, '/ledgers'), /Create another/);
   has(await read(writer, '/ledgers/demo/webhooks'), 'needs the permission demo/administer');
   has(await read(writer, '/keys'), 'needs the permission administer');
   for (const [address, offered] of Object.entries({
@@ -64,7 +64,7 @@ promise('a key for some accounts starts there, proves their balances, and learns
   await page.getByRole('button', { name: 'Prove the balance' }).click();
   has(await settled(page), 'Balance verified in this browser');
   assert.doesNotMatch(await settled(page), /bank|customers:|Balance proof with history/);
-  has(await read(page, '/ledgers/demo/accounts/sellers:books/statement'), 'name the other side');
+  has(await read(page, '/ledgers/demo/accounts/sellers:books/statement'), 'shows both sides');
   assert.deepEqual(refused, []);
   assert.equal((await visit(locked, { key: keys.bank })).url(), `${locked.url}/ledgers/demo/accounts/bank`);
 });
@@ -84,6 +84,6 @@ promise('people sign in at the provider, and the code leaves the address first',
   assert.deepEqual(new Set(await page.evaluate(() => window.addresses)), new Set([`${locked.url}/ledgers/demo/accounts?prefix=income`]));
 
   const stranger = await visit(locked);
-  has(await read(stranger, '/?code=secret-code-0&state=guessed'), 'This tab did not begin that sign-in');
+  has(await read(stranger, '/?code=secret-code-0&state=guessed'), 'was not started in this tab');
   assert.equal(stranger.url(), `${locked.url}/`);
 });

@@ -6,7 +6,7 @@ import { alarms, has, promise } from './harness.js';
 import { failingWebhook, move, newShop, NOVEMBER } from './shop.js';
 import { scratch, synod } from './synod.js';
 import { byKeyboard, plain, unlucky } from './users.js';
-import { keys, locked, open, read } from './world.js';
+import { keys, locked, open, read, readProof } from './world.js';
 
 for (const [name, userOf, shards] of [['keyboard', byKeyboard, 1], ['unlucky', unlucky, 3]]) {
   promise(`accounts, reservations and marks change once: ${name}`, async ({ visit, frontOf }) => {
@@ -24,7 +24,7 @@ for (const [name, userOf, shards] of [['keyboard', byKeyboard, 1], ['unlucky', u
     await user.fill('Credit', 'sales:books');
     await user.fill('Amount', '4,50');
     await user.press('Review');
-    has(await user.confirm('Post 4.50 EUR'), 'as you confirmed it');
+    has(await user.confirm('Post 4.50 EUR'), 'as you confirmed them');
     await user.press('Update metadata');
     await user.fill('Key', 'ticket');
     await user.fill('Value', '77');
@@ -44,10 +44,10 @@ for (const [name, userOf, shards] of [['keyboard', byKeyboard, 1], ['unlucky', u
     await user.fill('up to 60.00 EUR', '25');
     await user.tick('Keep the rest pending');
     await user.press('Review');
-    has(await user.confirm('Capture 25.00 EUR'), 'as you confirmed it');
+    has(await user.confirm('Capture 25.00 EUR'), 'as you confirmed them');
     await user.follow('preorder');
     await user.press('Void');
-    has(await user.confirm('Release 35.00 EUR'), 'as you confirmed it');
+    has(await user.confirm('Release 35.00 EUR'), 'as you confirmed them');
     assert.equal((await shop.send('GET', '/accounts/customers:17')).available, '5981');
   });
 
@@ -61,7 +61,7 @@ for (const [name, userOf, shards] of [['keyboard', byKeyboard, 1], ['unlucky', u
     await user.unfold('categories');
     await user.press('Add a category');
     await user.fill('Lines that contain', 'rent');
-    await user.fill('Go to the account', 'costs:rent');
+    await user.fill('Post to account', 'costs:rent');
     has(await user.press('Read again'), 'costs:rent 890.00 EUR');
     await user.press('Import 6 transactions');
 
@@ -71,7 +71,7 @@ for (const [name, userOf, shards] of [['keyboard', byKeyboard, 1], ['unlucky', u
     await user.follow('costs:rent');
     await user.follow(/^bank:/);
     await user.press('Undo this import');
-    has(await user.confirm('Reverse 7 transactions'), 'as you confirmed it', 'Effective 6 Nov 2025');
+    has(await user.confirm('Reverse 7 transactions'), 'as you confirmed them', 'Effective 6 Nov 2025');
     await writeFile(scratch('november.csv'), NOVEMBER);
     await user.follow('Import');
     has(await user.choose('november.csv', NOVEMBER), 'Import 6 transactions');
@@ -95,7 +95,7 @@ for (const [name, userOf, shards] of [['keyboard', byKeyboard, 1], ['unlucky', u
     await read(page, `${shop.at}/webhooks`);
     await user.press('New webhook');
     await user.fill('Name', 'orders');
-    await user.fill('Address', `${front.url}/events`);
+    await user.fill('URL', `${front.url}/events`);
     front.lie = failingWebhook;
     assert.match(await create('Create the webhook orders'), /^whsec_/);
     for (const [label, address] of [['Resume', 'replay'], ['Resend', 'failed/0.12/retry'], ['Resend all', 'failed/retry']]) {
@@ -124,7 +124,7 @@ promise('bad input and refusals stay in the dialog, and a stale page changes not
   await read(page, `${shop.at}/transactions/top-up`);
   await user.press('Refund');
   await user.fill('Reason', 'Leaves');
-  for (const [typed, said] of [['-1', 'is no amount'], ['0', 'above zero'], ['101', 'Only 100.00 EUR'], ['100', 'overdraft']]) {
+  for (const [typed, said] of [['-1', 'not a valid'], ['0', 'above zero'], ['101', 'Only 100.00 EUR'], ['100', 'needs 100.00 EUR']]) {
     await user.fill('up to', typed);
     has(await user.press('Review'), said);
   }
@@ -167,13 +167,13 @@ promise('a correction across shards whose second step is refused says so, and ca
   await user.fill('Debit', 'costs:fees');
   await user.press('Review');
   await shop.send('PATCH', '/accounts/costs:fees', { status: 'closed' });
-  has(await user.confirm('Correct to 980.00 EUR'), 'rent is reversed, but its replacement was refused');
+  has(await user.confirm('Correct to 980.00 EUR'), 'rent was reversed, but its replacement was refused');
   await shop.send('PATCH', '/accounts/costs:fees', { status: 'open' });
   await user.press('Back');
   await user.press('Review');
-  has(await user.confirm('Correct to 980.00 EUR'), 'as you confirmed it');
+  has(await user.confirm('Correct to 980.00 EUR'), 'as you confirmed them');
   assert.deepEqual(await Promise.all(['costs:rent', 'costs:fees'].map(shop.balance)), ['0', '98000']);
-  has(await read(page, `${shop.at}/transactions/rent`), 'Corrected by console:');
+  has(await read(page, `${shop.at}/transactions/rent`), '980.00 EURreversed', 'Reversed 980.00 EUR', 'Corrected 980.00 EUR');
 });
 
 promise('a refund offers what is left of equal transfers, and is found by the payment’s reference', async ({ visit }) => {
@@ -198,12 +198,13 @@ promise('a reservation that ends after a capture is verified, and its receipt sp
   const [shop, page] = [await newShop('parts'), await visit(open)];
   const user = plain(page);
   await shop.send('POST', '/transactions/preorder/post', { id: 'first', amounts: ['5000'] });
-  has(await read(page, `${shop.at}/transactions/first`), 'first is a capture of the pending transaction preorder');
+  has(await readProof(page, `${shop.at}/transactions/first`), 'first is a capture of the pending transaction preorder');
   await read(page, `${shop.at}/transactions/preorder`);
   await user.press('Void');
   await page.route('**/batches', route => route.fulfill({ status: 503, json: { type: 'about:blank' } }), { times: 1 });
   has(await user.press('Release 10.00 EUR'), 'The outcome is not known');
-  has(await user.confirm('Check again'), 'as you confirmed it', 'Earlier captures stay posted');
+  has(await user.confirm('Check again'), 'as you confirmed them');
+  has(await readProof(page, `${shop.at}/transactions/preorder`), 'Earlier captures stay posted');
 });
 
 promise('a service that signs another amount than was confirmed is named', async ({ visit }) => {
@@ -214,7 +215,7 @@ promise('a service that signs another amount than was confirmed is named', async
   await user.press('Review');
   await page.route('**/batches', route => route.continue({ postData: route.request().postData().replace('6000', '5000') }));
   assert.doesNotMatch(await user.confirm('Capture 60.00 EUR'), /Done/);
-  await alarms(page, 'another transaction than you confirmed', '60.00 EUR from customers:17 to sales:books 50.00 EUR');
+  await alarms(page, 'differs from the one that you confirmed', '60.00 EUR from customers:17 to sales:books 50.00 EUR');
 });
 
 promise('a decline is explained at a time of the ledger’s zone', async ({ visit, frontOf }) => {
@@ -240,7 +241,7 @@ promise('below a proxy’s path the console loads, links and acts', async ({ vis
   await user.follow('preorder');
   await page.reload();
   await user.press('Void');
-  has(await user.confirm('Release 60.00 EUR'), 'as you confirmed it');
+  has(await user.confirm('Release 60.00 EUR'), 'as you confirmed them');
   assert.equal(page.url(), `${front.url}/a/ledger${shop.at}/transactions/preorder`);
   assert.deepEqual(front.asked.filter(one => !one.includes(' /a/ledger/')), []);
 });

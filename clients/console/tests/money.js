@@ -33,7 +33,7 @@ promise('a partial refund returns the fee in proportion, and counts what the cus
   await read(page, '/ledgers/fees/transactions/order');
   await user.press('Refund');
   await user.fill('Reason', 'Goodwill');
-  for (const [typed, said] of [['much', 'is no amount'], ['43', 'Only 42.50 EUR'], ['', 'above zero'], ['1', 'fee seller 0.04 EUR']]) {
+  for (const [typed, said] of [['much', 'not a valid'], ['43', 'Only 42.50 EUR'], ['', 'above zero'], ['1', 'fee seller 0.04 EUR']]) {
     await user.fill('Refund to buyer', typed);
     has(await user.press('Review'), said);
   }
@@ -60,7 +60,7 @@ promise('lists mark refunds, and show the time of day and when a pending transac
   const user = plain(page);
   for (const [show, ...parts] of [
     [() => read(page, '/ledgers/lists'), 'Posts 1 Jan 2099 09:30'],
-    [() => user.follow('Transactions'), 'Posts 1 Jan 2099 09:30', '10 Jan 2025 14:05 timed', '11 Jan 2025 back', 'Reverses timed'],
+    [() => user.follow('Transactions'), 'Posts 1 Jan 2099 09:30', '10 Jan 2025 14:05 timed', '11 Jan 2025 back', 'Refund of timed'],
     [() => user.follow('ada'), '10 Jan 2025 14:05 timed'],
   ]) {
     has(await show(), ...parts);
@@ -75,7 +75,7 @@ promise('the search reads currencies, shows date and customer, and holds a long 
     assert.match(await search(page, typed), /order-today 42\.50 EUR \d+ \w+ \d{4}[ \d:]* · Mira Novak → sellers:flowers/);
   }
 
-  assert.equal(await search(page, '$42.50'), 'Nothing fits.');
+  assert.equal(await search(page, '$42.50'), 'No results.');
   await page.route('**/transactions?*', route => route.fulfill({ status: 400, json: { detail: 'x'.repeat(3_000) } }));
   has(await search(page, 'long'), 'xxx');
   assert.ok(await page.locator('.found').evaluate(one =>
@@ -97,7 +97,7 @@ promise('the overview keeps assets apart, counts what captures have left, and na
     : path === '/v1/status' ? 'cut off' : body;
   const page = await visit(front);
   has(await read(page, '/ledgers/glance'), 'Last 7 days 25.00 EUR Last 30 days 32.00 EUR', 'Still reserved 35.01 EUR Transactions 2',
-    'Expiring within a day: held', 'with no expiry: forgotten', 'Feb 2025 is over, and not closed', 'The webhook orders is dead',
+    'Expiring within a day: held', 'with no expiry: forgotten', 'Feb 2025 has ended, but is not closed', 'The webhook orders is dead',
     'Could not check the service');
   await page.getByLabel('Asset').selectOption('JPY/0');
   has(await plain(page).sees(), 'Last 30 days 5,000 JPY');

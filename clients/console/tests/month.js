@@ -21,7 +21,7 @@ for (const [how, userOf, shards] of WAYS) {
     await user.fill('Amount', '890');
     await user.fill('Date', '2025-11-11');
     has(await user.press('Review'), shards > 1 ? 'in a second step' : 'in the same step', 'costs:rent 980.00 890.00 EUR');
-    has(await user.confirm('Correct to 890.00 EUR'), 'as you confirmed it', 'Reference RENT-2511', 'corrects rent');
+    has(await user.confirm('Correct to 890.00 EUR'), 'as you confirmed them', 'Reference RENT-2511', 'corrects rent');
     await reconcile(user);
     await close(user, page);
     assert.deepEqual(await Promise.all(['bank', 'customers:17', 'costs:rent', 'costs:fees'].map(shop.balance)),
@@ -37,7 +37,7 @@ async function helpCustomer(user, page) {
   has(await user.sees(), '84.81 EUR', 'Available 24.81 EUR Reserved 60.00 EUR', 'ORD-4711 · Two novels');
   await user.unfold('Explain a decline');
   await user.fill('Declined amount', '30');
-  has(await user.press('Explain'), 'does not record refused payments', 'short by 5.19 EUR', 'Without the pending transactions');
+  has(await user.press('Explain'), 'does not record refused payments', 'short by 5.19 EUR', 'had reserved the missing money');
   has(await user.follow('60.00 EUR'), 'preorder');
   await user.follow('customers:17');
   await user.follow('order');
@@ -47,14 +47,14 @@ async function helpCustomer(user, page) {
   await user.fill('Reason', 'Torn cover');
   await user.fill('Date', '2025-11-11');
   has(await user.press('Review'), 'customers:17 Ada Lovelace 84.81 86.81 EUR');
-  has(await user.confirm('Refund 2.00 EUR'), 'Verified in this browser', 'as you confirmed it');
+  has(await user.confirm('Refund 2.00 EUR'), 'Verified in this browser', 'as you confirmed them');
   has(await user.follow('order'), 'Refunded 2.00 EUR of 15.19 EUR', 'Torn cover');
 }
 
 async function reconcile(user) {
   await user.follow('Reconcile');
-  has(await user.choose('november.csv', NOVEMBER), 'Reference, with a fee', 'Only the amount');
-  await user.tick('Tick all');
+  has(await user.choose('november.csv', NOVEMBER), 'Reference, with a fee', 'Amount only');
+  await user.tick('Select all');
   await user.fill('Book differences to', 'costs:fees');
   await user.press('Accept');
   await user.press(/^Open/);
@@ -75,19 +75,20 @@ async function reconcile(user) {
 
 async function close(user, page) {
   await user.follow('Report');
-  await user.fill('Period', '2025-11');
+  await user.pick('Period', 'November');
+  await user.fill('Year', '2025');
   await user.fill('Income', 'sales:');
   await user.fill('Expenses', 'costs: expenses');
   has(await user.press('Show'), 'Total income 602.19', 'Result −302.61');
   has(await user.press('Close the month'), 'bank 5,000.00 Dr', 'Debits equal credits');
   await user.fill('Type 2025-11', '2025-12');
-  has(await user.press('Review'), 'That is not 2025-11');
+  has(await user.press('Review'), 'Type 2025-11 exactly');
   await user.fill('Type 2025-11', '2025-11');
   await user.press('Review');
   has(await user.confirm('Close Nov 2025 permanently'), 'Done', 'Nov 2025 is closed');
   assert.match(await user.download('Download the journal'), /^2025-11-11,console:\w+,customers:17,0.00,2.00,EUR,,reason=Torn cover/m);
   await user.fill('Account', 'bank');
-  has(await user.press('Prove the closing balance'), 'has signed 4,784.20 EUR for bank at the end of Nov 2025');
+  has(await user.press('Prove the closing balance'), 'signed a balance of 4,784.20 EUR for bank at the end of Nov 2025');
   has(await drop(page, 'kept', await user.download('Download the proof')), 'Genuine', 'Balance 4,784.20 EUR');
 }
 
@@ -101,7 +102,7 @@ promise('an import leads to reconciling, where choices are refused, kept, saved 
   has(await user.press('Continue'), 'may be in the books already');
   await user.press(/^Import \d/);
   assert.equal(await shop.balance('bank'), '470900');
-  has(await user.press('Reconcile this file'), 'Enter the bank’s closing balance');
+  has(await user.press('Reconcile this file'), 'The file has no closing balance');
   await user.fill('Closing balance', '4,584.00');
   has(await user.press('Apply'), '−0.20 EUR is unexplained');
   await user.press(/^Open/);
@@ -117,7 +118,7 @@ promise('an import leads to reconciling, where choices are refused, kept, saved 
 
   await user.follow('till-b');
   await user.follow('Reconcile');
-  has(await user.press(/^Matched/), 'Needs no line', 'Booked from the line');
+  has(await user.press(/^Matched/), 'Needs no bank line', 'Booked from the bank line');
   await user.tick('Account charge');
   await user.press('Unmatch');
   await user.press(/^Open/);
@@ -126,13 +127,13 @@ promise('an import leads to reconciling, where choices are refused, kept, saved 
   await user.unfold('categories');
   await user.press('Add a category');
   await user.fill('Lines that contain', 'charge');
-  await user.fill('Go to the account', 'costs:fees');
+  await user.fill('Post to account', 'costs:fees');
   await user.press('Read again');
   await user.press('Save');
   await user.confirm('Save 3 changes');
   assert.deepEqual([await marks('cheque'), await shop.balance('costs:fees')], [['memo', 'reconciled:bank'], '990']);
   await user.press(/^Matched/);
-  await user.tick('Tick all');
+  await user.tick('Select all');
   await user.press('Unmatch');
   await user.press('Save');
   await user.confirm(/^Save \d/);
@@ -150,7 +151,7 @@ promise('the report has the terminal’s figures, and links keep its period', as
     const options = [...new URLSearchParams(chart)].flatMap(([kind, prefix]) => [`--${kind}`, prefix]);
     const [report] = await synod('report', '--server', open.url, '--ledger', 'report', '--period', '2025-11', ...options);
     const lines = (...kinds) => kinds.flatMap(kind => report[kind].lines.map(line => line.amount));
-    has(await read(page, `${shop.at}/report?period=2025-11&${chart}`), 'Before the year-end entries year');
+    has(await read(page, `${shop.at}/report?period=2025-11&${chart}`), 'exclude the year-end entries year');
     const figures = await page.locator('td.number').allInnerTexts();
     assert.deepEqual(figures.map(text => BigInt(text.replace('−', '-').replaceAll(/[.,]/g, ''))), [
       ...lines('income'), report.income.total, ...lines('expenses'), report.expenses.total, report.result,
@@ -162,7 +163,7 @@ promise('the report has the terminal’s figures, and links keep its period', as
   has(await plain(page).follow('sales:'), 'sales:books 7.77 Cr 500.00 601.29 109.06 Cr');
   has(await plain(page).follow('sales:books'), 'Opening 7.77 EUR');
   assert.match(await plain(page).follow('Balance proof with history'), /earlier bank 7.77 7.77 .* order .* 12.29 20.06/);
-  has(await read(page, `${shop.at}/report?income=a&assets=a`), 'is given twice');
+  has(await read(page, `${shop.at}/report?income=a&assets=a`), 'appears twice');
 });
 
 promise('a download has all pages under one header, also through synod console', async ({ visit }) => {

@@ -2,9 +2,9 @@
 
 import { readFileSync } from 'node:fs';
 import { startFront } from './doubles.js';
-import { CHART, failingWebhook, newShop, NOVEMBER } from './shop.js';
+import { CHART, failingWebhook, move, newShop, NOVEMBER } from './shop.js';
 import { plain } from './users.js';
-import { drop, keys, locked, newPage, open, read, search, settled } from './world.js';
+import { drop, keys, locked, newPage, open, read, readProof, search, settled } from './world.js';
 
 const AXE = readFileSync(new URL(import.meta.resolve('axe-core/axe.min.js')), 'utf8');
 const DEMO = '/ledgers/demo';
@@ -34,12 +34,12 @@ export async function* screens(options) {
     yield ['sign-in', pages[1]];
     await pages[1].getByLabel('Key or token').fill(keys.sellers);
     await pages[1].keyboard.press('Enter');
-    await pages[1].getByText('This key reads').waitFor();
+    await pages[1].getByText('You can read').waitFor();
     await settled(pages[1]);
     yield ['some-accounts', pages[1]];
     pages.push(await newPage(office.url, { ...options, key: keys.admin }));
     const { at } = await newShop(`shop-${++shops}`, {}, locked);
-    for (const part of [support, finance, administration]) {
+    for (const part of [support, finance, administration, credits]) {
       for await (const name of part(pages[2], plain(pages[2]), at, office)) {
         yield [name, pages[2]];
       }
@@ -72,7 +72,9 @@ async function* withoutKeys(page, front) {
   yield await at('first-visit', '/');
   front.lie = (_, body) => body;
   yield await at('ledgers', '/ledgers');
-  yield await at('transaction', `${DEMO}/transactions/order-today`);
+  yield await at('transaction', `${DEMO}/transactions/order-library`);
+  await readProof(page, `${DEMO}/transactions/order-today`);
+  yield ['proof', page];
   yield await at('overview', DEMO);
   await search(page, 'bo');
   yield ['search', page];
@@ -83,6 +85,12 @@ async function* withoutKeys(page, front) {
   yield ['account', page];
   yield await at('statement', `${DEMO}/accounts/customers:1001/statement`);
   yield await at('transactions', `${DEMO}/transactions?account=customers:1001`);
+  if (await page.getByRole('button', { name: 'Menu' }).isVisible()) {
+    await plain(page).press('Menu');
+    await plain(page).press('Filters (1)');
+    yield ['unfolded', page];
+  }
+
   yield await at('report-incomplete', `${DEMO}/report?income=income&assets=bank`);
   yield await at('service', '/status');
   await read(page, `${DEMO}/verify`);
@@ -158,10 +166,10 @@ async function* finance(page, user, at) {
 }
 
 async function* administration(page, user, at, front) {
-  await user.follow('Webhooks');
+  await read(page, `${at}/webhooks`);
   await user.press('New webhook');
   await user.fill('Name', 'orders');
-  await user.fill('Address', `${front.url}/events`);
+  await user.fill('URL', `${front.url}/events`);
   yield 'new-webhook';
   await user.press('Review');
   await user.confirm('Create the webhook orders');
@@ -169,6 +177,20 @@ async function* administration(page, user, at, front) {
   front.lie = failingWebhook;
   await read(page, `${at}/webhooks`);
   yield 'webhooks';
-  await user.follow('Keys');
+  await read(page, '/keys');
   yield 'keys';
+}
+
+async function* credits(page, user, at) {
+  const grant = (id, amount, expiresAt) => ({ id, transfers: [{ ...move('costs:fees', 'customers:17', amount), expiresAt }] });
+  await locked.send('POST', `${at}/transactions`, [
+    grant('welcome', 10_00, new Date(Date.now() + 5 * 86_400_000).toISOString().slice(0, 10)), grant('loyalty', 25_00, '2099'),
+    { id: 'atlas', transfers: [move('customers:17', 'sales:books', 4_00)] },
+  ], keys.admin);
+  await read(page, `${at}/transactions/atlas`);
+  yield 'draw';
+  await user.follow('customers:17');
+  yield 'grants';
+  await user.press('New transaction');
+  yield 'new-transaction';
 }

@@ -79,7 +79,7 @@ promise('a sealed ledger offers no action, and a deleted one is not called lost'
     // The purge goes on after its answer.
   }
 
-  has(await read(page, '/ledgers/acme/accounts'), 'The ledger ‘acme’ was deleted', 'has not verified its deletion');
+  has(await read(page, '/ledgers/acme/accounts'), 'The ledger ‘acme’ was deleted', 'cannot verify its deletion');
   assert.equal(await page.locator('.alarm').count(), 0);
   assert.doesNotMatch(await user.press('Forget acme'), /acme/);
   assert.match(await read(page, '/ledgers?only=deleted'), /acme(deleted|purged)/);

@@ -9,6 +9,7 @@ const MOST_TABS = 80;
 /** Each step waits for the page, and returns the text of the dialog, or else that of the page. */
 export function plain(page, hands = {}) {
   const { activate = one => one.click(), write = (one, text) => one.fill(text), check = one => one.check() } = hands;
+  const { select = (one, label) => one.selectOption({ label }) } = hands;
   const top = page.locator('dialog[open], body:not(:has(dialog[open]))');
   const button = name => top.getByRole('button', { name, exact: true });
   const sees = () => textWhen(page, 'body:has(main):not(:has([aria-busy]))', 'body, dialog[open]');
@@ -20,6 +21,7 @@ export function plain(page, hands = {}) {
     follow: name => activate(top.getByRole('link', { name, exact: true }).first()).then(sees),
     unfold: name => activate(top.locator('summary', { hasText: name })),
     fill: (label, text) => write(top.getByLabel(label).last(), text),
+    pick: (label, text) => select(top.getByRole('combobox', { name: label }), text),
     tick: name => check(top.getByRole('checkbox', { name })),
     async download(name) {
       const [file] = await Promise.all([page.waitForEvent('download'), user.press(name)]);
@@ -53,6 +55,7 @@ export function byKeyboard(page) {
   return plain(page, {
     activate: one => press(one, 'Enter'),
     check: one => press(one, 'Space'),
+    select: (one, text) => press(one, 'Home').then(() => page.keyboard.type(text)),
 
     // The order of day and month follows the machine's language, so tests type only dates in which they are equal.
     write: (one, text) => press(one, 'ControlOrMeta+a').then(() => page.keyboard.type(text.replace(/^(\d{4})-(\d\d)-\2$/, '$2$2$1'))),

@@ -15,7 +15,7 @@ promise('the keyboard alone finds a payment by its amount', async ({ visit }) =>
   await page.keyboard.type('/1,234.5');
   await page.getByRole('option', { name: 'first' }).waitFor();
   await page.keyboard.press('Escape');
-  assert.equal(await page.getByRole('option').count(), 0);
+  assert.equal(await page.locator('[role=option]').count(), 0);
 
   await search(page, '1.234,50');
   assert.deepEqual(await page.locator('[role=option] > :first-child').allInnerTexts(), ['second', 'first']);
@@ -37,7 +37,7 @@ promise('the search finds by parts of ids and texts, and no request fails for a 
   }
 
   await page.getByRole('combobox').fill('no such thing?');
-  await page.getByText('Nothing fits.').waitFor();
+  await page.getByText('No results.').waitFor();
   assert.deepEqual(failed, []);
 });
 
@@ -62,7 +62,7 @@ promise('filters and periods are in the address', async ({ visit }) => {
   await read(page, '/ledgers/dated/transactions');
   await page.getByLabel('Amount').fill('7.005');
   await page.keyboard.press('Enter');
-  await page.getByText('‘7.005’ is no amount of EUR/2').waitFor();
+  await page.getByText('‘7.005’ is not a valid EUR amount').waitFor();
   await page.getByLabel('Amount').fill('7');
   await page.keyboard.press('Enter');
   await page.waitForURL('**/transactions?asset=EUR%2F2&minAmount=700&maxAmount=700');
@@ -107,7 +107,7 @@ promise('the page works while sums are on their way, and an error stands in thei
   await page.getByText('First visit', { exact: true }).waitFor();
   await page.getByText('Adding up the accounts').waitFor();
   await page.getByRole('link', { name: 'order-today' }).click();
-  await page.getByText('The ledger has signed this transaction').waitFor();
+  await page.getByText('The ledger signed the details').waitFor();
 
   front.lie = (_, body) => body;
   has(await read(page, '/ledgers/demo?period=soon'), 'A period must be a day, month, quarter or year', 'Chain verified', 'order-today');
@@ -136,11 +136,11 @@ promise('payments appear as they happen, and a hidden tab stops listening', asyn
 promise('a bank’s file is previewed, writes nothing until then, and twice is once', async ({ visit }) => {
   await open.send('PUT', '/ledgers/home');
   const page = await visit(open);
-  has(await read(page, '/ledgers/home'), 'There are no accounts yet', 'Import a bank’s file');
+  has(await read(page, '/ledgers/home'), 'There are no accounts yet', 'Import a bank file');
   const file = `${BANK_FILE.replace('Groceries', '<b>=1+1')}07/04/2025,Broken,much\n`;
   has(await drop(page, 'april.csv', file), 'Which currency are the amounts in?');
   await page.getByRole('button', { name: 'Continue' }).click();
-  await page.getByText('This has no answer yet').waitFor();
+  await page.getByText('Answer this question').waitFor();
   await answerQuestions(page);
   has(await settled(page), 'Transactions 3 Refused lines 1', 'bank 1,387.60 EUR', '5 Apr 2025', '<b>=1+1');
   assert.deepEqual((await open.send('GET', '/ledgers/home/accounts?prefix=')).accounts, []);

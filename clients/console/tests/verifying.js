@@ -5,9 +5,10 @@ import { readFile } from 'node:fs/promises';
 import { fill, startWitness } from '../../conformance/witnesses.js';
 import { alarms, has, promise } from './harness.js';
 import { relay, scratch, serve, synod } from './synod.js';
-import { drop, locked, keys, newLedger, open, read, settled } from './world.js';
+import { drop, locked, keys, newLedger, open, read, readProof, settled } from './world.js';
 
 const ORDER = '/ledgers/demo/transactions/order-today';
+const GIVEN = { transfer: 0, kind: 'given', transaction: 'a', expiresAt: '2099-01-01T00:00:00.000000Z', amount: '7' };
 
 const press = async (page, name) => {
   await page.getByRole('button', { name }).click();
@@ -27,13 +28,13 @@ promise('every kind of transaction verifies, on one shard and across shards', as
     await open.send('POST', `${at}/parted/post`, { id: 'last-part' });
     await open.send('DELETE', `${at}/erased/metadata`);
     await pay('capped', '1', { pending: { postAt: '2099-01-01' }, bounds: [{ account: 'ada', atLeast: '0', atMost: '9000' }] });
-    has(await read(page, `${at}/capped`), 'Verified in this browser', 'Posts at', 'At most 90.00 EUR on ada');
+    has(await read(page, `${at}/capped`), 'Verified in this browser', 'Posts at', 'Maximum balance 90.00 EUR on ada');
     for (const id of ['a%2Fb', 'refund', 'voided', 'less', 'parted', 'last-part', 'erased']) {
       has(await read(page, `${at}/${id}`), 'Verified in this browser');
     }
 
-    assert.equal((await settled(page)).includes('1 other shard'), shards > 1);
-    has(await read(page, `/ledgers/${name}/accounts/ada/statement`), 'Statement verified in this browser', 'Balance 38.00 EUR');
+    assert.equal((await readProof(page, `${at}/erased`)).includes('1 other shard'), shards > 1);
+    has(await read(page, `/ledgers/${name}/accounts/ada/statement`), 'Balance and history verified in this browser', 'Balance 38.00 EUR');
   }
 });
 
@@ -43,15 +44,15 @@ promise('the receipt of a closed balance is read', async ({ visit }) => {
   await open.send('PUT', '/ledgers/closed/closed', { before: '2020-02' });
   await read(page, '/ledgers/closed/verify');
   await drop(page, 'ada.receipt', await open.send('PUT', '/ledgers/closed/accounts/ada/proof/2020-01'));
-  has(await settled(page), 'Genuine', 'The balance of ada in closed books', 'Balance 12.34 EUR');
+  has(await settled(page), 'Genuine', 'The closing balance of ada', 'Balance 12.34 EUR');
 });
 
 promise('a first visit is not called verified, and a later one continues it', async ({ visit }) => {
   const [pay, page] = [await newLedger('growing', { shards: 2 }), await visit(open)];
-  has(await read(page, '/ledgers/growing'), 'First visit', 'proves nothing about the key');
+  has(await read(page, '/ledgers/growing'), 'First visit', 'takes the key on trust');
   assert.equal(await page.locator('.proved').count(), 0);
   await pay('later', '1');
-  has(await read(page, '/ledgers/growing'), 'Chain verified in this browser', 'all 2 shards continue');
+  has(await read(page, '/ledgers/growing'), 'Chain verified in this browser', 'in any of the 2 shards');
 });
 
 promise('a service that lies about a transaction is named', async ({ visit, frontOf }) => {
@@ -67,6 +68,7 @@ promise('a service that lies about a transaction is named', async ({ visit, fron
     ['"status"', '"total":"7","status"', 'Total 7'],
     ['"status"', '"bounds":[{"account":"bank","atMost":"7"}],"status"', 'Bounds bank ..7'],
     ['"status"', '"postAt":"2099-01-01T00:00:00.000000Z","status"', 'Posts at 2099'],
+    ['"status"', `"grantChanges":[${JSON.stringify(GIVEN)}],"status"`, 'Grant changes transfer 1: given 7'],
     [/"effectiveAt":"\d{4}/, '"effectiveAt":"1999', 'Effective 1999'],
   ];
   for (const [truth, lie, named] of lies) {
@@ -90,10 +92,10 @@ promise('a change between the answer and its proof is no lie', async ({ visit, f
     return body;
   };
   const page = await visit(front);
-  has(await read(page, '/ledgers/busy/transactions/held'), 'Verified in this browser', 'Status posted');
+  has(await read(page, '/ledgers/busy/transactions/held'), 'Verified in this browser', '7.00 EURposted');
   await read(page, '/ledgers/busy/accounts/ada');
   await pay('meanwhile', '5');
-  has(await press(page, 'Prove the balance'), 'has signed 7.05 EUR', 'the figure above is not verified');
+  has(await press(page, 'Prove the balance'), 'signed a balance of 7.05 EUR', 'the figure above is not verified');
 });
 
 promise('a service that lies about a balance, or leaves a posting out, is named', async ({ visit, frontOf }) => {
@@ -108,7 +110,7 @@ promise('a service that lies about a balance, or leaves a posting out, is named'
     await alarms(page, 'The service contradicts its own proof', lie === 'EUR/0' ? 'Asset EUR/0 EUR/2' : '7.55 EUR');
   }
 
-  for (const [omitted, named] of [[1, 'are missing'], [3, 'another statement']]) {
+  for (const [omitted, named] of [[1, 'are missing'], [3, 'the wrong proof']]) {
     front.lie = (path, body) => path.endsWith('/statement') ? body.split(/^(?=c2sp)/m).toSpliced(omitted % 3, omitted).join('') : body;
     await read(page, '/ledgers/books/accounts/ada/statement');
     await alarms(page, named);
@@ -157,7 +159,7 @@ promise('each of two setbacks is an alarm, and stays among the facts of the ledg
   const [pay, front] = [await newLedger('set-back'), await frontOf(open)];
   const page = await visit(front);
   let [name, server] = ['open', open];
-  const setbacks = [['once', /has lost entries|has rewritten its chain/], ['twice', /does not sign with the known key/]];
+  const setbacks = [['once', /has lost entries|has rewritten its chain/], ['twice', /signs with an unknown key/]];
   for (const [i, [next, alarm]] of setbacks.entries()) {
     await synod('backup', '--data', scratch(name), '-o', scratch(`before-${next}`));
     await pay(`lost-${next}`, '2', {}, server);
@@ -188,15 +190,15 @@ promise('another key counts only by a signed change, or if it is pasted', async 
   front.target = () => locked.url;
   front.lie = (path, body) => path.endsWith('/key/changes') ? other : body;
   await read(page, ORDER);
-  await alarms(page, 'The service does not sign with the known key');
+  await alarms(page, 'The service signs with an unknown key');
 
   await read(page, '/ledgers/demo/verify');
-  await page.getByLabel('Keys from elsewhere').fill('not a key');
+  await page.getByLabel('Keys from another source').fill('not a key');
   await page.getByRole('button', { name: 'Trust these instead' }).click();
-  await page.getByText('These are no verifier keys').waitFor();
-  await page.getByLabel('Keys from elsewhere').fill(other);
+  await page.getByText('These are not valid verifier keys').waitFor();
+  await page.getByLabel('Keys from another source').fill(other);
   await page.getByRole('button', { name: 'Trust these instead' }).click();
-  await page.getByText('was pasted on').waitFor();
+  await page.getByText('You pasted the').waitFor();
   has(await drop(page, 'r', await locked.send('GET', `${ORDER}/receipt`, undefined, keys.admin)), 'Genuine');
 });
 
@@ -208,9 +210,9 @@ promise('with a pasted policy, a file counts only with its witnesses', async ({ 
     return press(page, button);
   };
   await read(page, '/ledgers/bank/verify');
-  await paste('Keys from elsewhere', '{keys}', 'Trust these instead');
+  await paste('Keys from another source', '{keys}', 'Trust these instead');
   has(await paste('Witness policy', '{list}quorum <b>', 'Require'), 'line 5: \'<b>\' is not defined');
-  has(await paste('Witness policy', 'quorum none', 'Require'), 'no log line of the ledger');
+  has(await paste('Witness policy', 'quorum none', 'Require'), 'no ‘log’ line for the ledger');
   await paste('Witness policy', '{twoOfThree}', 'Require');
   await read(page, '/ledgers/bank/verify');
   has(await drop(page, 'r', fill('{signed}{by1}{by3}')), 'Genuine', 'Witnessed by w1.example on 1 Jan 2026', 'w3.example on');
@@ -234,7 +236,7 @@ promise('with a pasted policy, the proofs of the service need their witnesses to
   await read(page, `${at}/verify`);
   await page.getByLabel('Witness policy').fill(policy);
   await press(page, 'Require');
-  has(await read(page, `${at}/transactions/t`), 'Verified in this browser', 'Witnessed by w.example');
+  has(await readProof(page, `${at}/transactions/t`), 'Verified in this browser', 'Witnessed by w.example');
   has(await read(page, `${at}/accounts/ada/statement`), 'Witnessed by w.example');
 
   front.lie = (path, body) => path.includes('/t/receipt') ? body.replace(/— w\.example .*\n/, '') : body;
@@ -248,9 +250,9 @@ promise('a new user verifies a payment in two clicks, and a change of the signin
   const front = await frontOf(server);
   const page = await visit(front);
   has(await read(page, '/'), 'This service has no ledger yet', 'synod ledger create');
-  await page.getByRole('button', { name: 'Fill a demo ledger' }).click();
+  await page.getByRole('button', { name: 'Create a demo ledger' }).click();
   await page.getByRole('link', { name: 'order-today' }).click();
-  await page.getByText('The ledger has signed this transaction').waitFor();
+  await page.getByText('The ledger signed the details').waitFor();
 
   await page.goto('/console/icon.svg');
   await server.stop();
@@ -270,7 +272,7 @@ promise('a new user verifies a payment in two clicks, and a change of the signin
 promise('a file is verified without being sent, and a changed one is refused', async ({ visit, frontOf }) => {
   const front = await frontOf(open);
   const page = await visit(front);
-  await read(page, ORDER);
+  await readProof(page, ORDER);
   const [saved] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Download the receipt' }).click()]);
   const receipt = await readFile(await saved.path(), 'utf8');
   front.asked.length = 0;
@@ -279,9 +281,9 @@ promise('a file is verified without being sent, and a changed one is refused', a
   const entry = Buffer.from(/^extra (.*)$/m.exec(receipt)[1], 'base64');
   entry[entry.indexOf(Buffer.from([0x10, 0x9a]))]++;
   await drop(page, 'changed.txt', receipt.replace(/^extra .*$/m, `extra ${entry.toString('base64')}`));
-  await alarms(page, 'This file proves nothing', 'do not lead to the root that was signed');
+  await alarms(page, 'This file is not a valid proof', 'do not lead to the root that was signed');
   await drop(page, 'letter.txt', 'Dear Ada');
-  await alarms(page, 'This file proves nothing');
+  await alarms(page, 'This file is not a valid proof');
   assert.deepEqual(new Set(front.asked.filter(one => one.includes('/v1/') && !one.startsWith('GET /v1/ledgers?'))),
     new Set(['GET /v1/caller', 'GET /v1/ledgers/demo/key/changes']));
 });

@@ -56,7 +56,7 @@ export async function newPage(baseURL, { key, ...options } = {}) {
     await read(page, '/');
     await page.getByLabel('Key or token').fill(key);
     await page.keyboard.press('Enter');
-    await page.getByRole('navigation').waitFor();
+    await page.locator('nav').waitFor({ state: 'attached' });
   }
 
   return page;
@@ -88,6 +88,13 @@ export async function read(page, address) {
   return settled(page);
 }
 
+/** Loads a transaction's page, and returns its text with the proof unfolded. */
+export async function readProof(page, address) {
+  await read(page, address);
+  await page.getByText('Show the proof').click();
+  return settled(page);
+}
+
 /** Drops a file on the page, as from a file manager. */
 export async function drop(page, name, text) {
   const dataTransfer = await page.evaluateHandle(file => {
@@ -112,7 +119,7 @@ export async function newLedger(name, options = {}, asset = 'EUR/2') {
 await Promise.all([open, locked].map(async server => {
   const page = await newPage(server.url, { key: server === locked ? keys.admin : undefined });
   await read(page, '/');
-  await page.getByRole('button', { name: 'Fill a demo ledger' }).click();
+  await page.getByRole('button', { name: 'Create a demo ledger' }).click();
   await page.getByRole('heading', { name: 'Trial balance' }).waitFor();
   await page.context().close();
 }));

@@ -1,0 +1,111 @@
+// A payment's page, and the controls of a phone and of a period.
+
+import assert from 'node:assert/strict';
+import { has, promise } from './harness.js';
+import { move } from './shop.js';
+import { plain } from './users.js';
+import { newLedger, open, read } from './world.js';
+
+const PHONE = { viewport: { width: 390, height: 844 } };
+
+/** Each step of the timeline as its title, its amount and what follows its date. */
+const stepsOf = page => page.locator('.timeline li').evaluateAll(all =>
+  all.map(({ children: [title, amount, , about] }) => [title, amount, about].map(one => one.textContent).join(' ').trim()));
+
+promise('every transaction of a payment shows its reservation, captures and refunds, in one word each', async ({ visit }) => {
+  const page = await visit(open);
+  for (const [name, shards, reference] of [['steps', 1, ''], ['steps-across', 7, 'ORD-1']]) {
+    const [pay, at] = [await newLedger(name, { shards }), `/ledgers/${name}/transactions`];
+    const send = (address, body) => open.send('POST', `${at}/${address}`, body);
+    await pay('order', '9000', { pending: {}, reference });
+    await pay('other', '100', { pending: {}, reference });
+    await send('other/post', { id: 'foreign' });
+    await send('order/post', { id: 'one', amounts: ['5000'] });
+    await send('one/reverse', { id: 'back', amounts: ['700'], metadata: { reason: 'Torn' } });
+    await read(page, `${at}/order`);
+    assert.deepEqual(await stepsOf(page),
+      ['Reserved 90.00 EUR', 'Captured 50.00 EUR one', 'Refunded 7.00 EUR back Torn', 'Still reserved 40.00 EUR']);
+
+    await send('order/post', { amounts: ['1000'] });
+    has(await read(page, `${at}/back`), 'Refunded 7.00 EUR of 60.00 EUR', 'Refund of one');
+    assert.deepEqual(await stepsOf(page),
+      ['Reserved 90.00 EUR order', 'Captured 50.00 EUR one', 'Refunded 7.00 EUR  Torn', 'Captured 10.00 EUR', 'Released 30.00 EUR']);
+    has(await page.locator('[aria-current=step]').innerText(), 'Refunded');
+
+    await send('one/reverse', { id: 'rest' });
+    const refunded = await read(page, `${at}/one`);
+    has(refunded, '50.00 EURrefunded');
+    assert.doesNotMatch(refunded, /revers|posted/i);
+    await send('rest/reverse', { id: 'bounced' });
+    assert.doesNotMatch(await read(page, `${at}/order`), /Refunded [\d.]+ EUR of/);
+    assert.equal((await stepsOf(page)).at(-1), 'Refund undone 43.00 EUR bounced');
+  }
+});
+
+promise('a timeline that cannot find all captures says so, and computes no rest', async ({ visit }) => {
+  const [pay, page] = [await newLedger('buried'), await visit(open)];
+  await pay('order', '900', { pending: {} });
+  await open.send('POST', '/ledgers/buried/transactions/order/post', { id: 'part', amounts: ['100'] });
+  await open.send('POST', '/ledgers/buried/transactions',
+    Array.from({ length: 2_100 }, (_, i) => ({ id: `t${i}`, transfers: [move('cash', 'ada', 1)] })));
+  has(await read(page, '/ledgers/buried/transactions/order'), 'Captures may be missing');
+  assert.deepEqual(await stepsOf(page), ['Reserved 9.00 EUR', 'Still reserved']);
+});
+
+promise('the timeline comes first, the proof is folded under the green line, and an alarm is above both', async ({ visit, frontOf }) => {
+  const front = await frontOf(open);
+  const page = await visit(front);
+  const top = async selector => (await page.locator(selector).boundingBox()).y;
+  assert.doesNotMatch(await read(page, '/ledgers/demo/transactions/order-library'), /Merkle|Signed root/);
+  assert.ok(await top('.timeline') < await top('.proved') && await top('.proved') < await top('.transfers'));
+  await plain(page).unfold('Show the proof');
+  has(await page.locator('.proved').innerText(), 'Merkle path', 'Signed root', 'Download the receipt');
+
+  front.lie = (path, body) => path.endsWith('/order-library') ? body.replace('"9600"', '"9700"') : body;
+  await read(page, '/ledgers/demo/transactions/order-library');
+  assert.ok(await top('.alarm') < await top('.big'));
+});
+
+promise('a phone has a menu and folded filters, and a desktop neither', async ({ visit }) => {
+  const [phone, desktop] = [await visit(open, PHONE), await visit(open)];
+  const user = plain(phone);
+  const controls = page => page.locator('nav a, main input').filter({ visible: true }).count();
+  await read(phone, '/ledgers/demo');
+  await user.press('Menu');
+  assert.equal(await user.button('Menu').getAttribute('aria-expanded'), 'true');
+  await user.follow('Transactions');
+  assert.equal(await controls(phone), 0);
+  assert.ok((await phone.locator('tbody tr').first().boundingBox()).y < 844 / 3);
+  await user.press('Filters');
+  await user.fill('Reference', 'ORD-TODAY');
+  has(await user.press('Show'), 'Filters (1)');
+  assert.deepEqual([await controls(phone), await phone.locator('tbody th a').allInnerTexts()], [0, ['order-today']]);
+
+  await read(desktop, '/ledgers/demo/transactions');
+  assert.equal(await desktop.getByRole('button', { name: /Menu|Filters/ }).count(), 0);
+  assert.ok(await controls(desktop) > 10);
+});
+
+promise('a period is picked, and the picker shows that of the address', async ({ visit }) => {
+  const [pay, page] = [await newLedger('picked'), await visit(open)];
+  const user = plain(page);
+  await pay('winter', '700', { effectiveAt: '2025-01-10' });
+  await pay('spring', '55', { effectiveAt: '2025-04-10' });
+  await read(page, '/ledgers/picked');
+  for (const [part, fields, query, sum] of [
+    ['January', { Year: '2025' }, '?period=2025-01', '7.00'], ['Quarter 2', {}, '?period=2025-Q2', '0.55'],
+    ['Whole year', {}, '?period=2025', '7.55'], ['Custom dates', { From: '2025-02-01' }, '?effectiveFrom=2025-02-01', '0.55'],
+    ['All dates', {}, '', '7.55'],
+  ]) {
+    await user.pick('Period', part);
+    for (const [label, text] of Object.entries(fields)) {
+      await user.fill(label, text);
+    }
+
+    has(await user.press('Show'), `Debits equal credits ${sum} ${sum}`);
+    assert.deepEqual([new URL(page.url()).search, await page.locator('[name=part] :checked').textContent()], [query, part]);
+  }
+
+  await read(page, '/ledgers/picked/accounts/ada?period=2025-01-10');
+  assert.equal(await page.getByLabel('Before').inputValue(), '2025-01-11');
+});
