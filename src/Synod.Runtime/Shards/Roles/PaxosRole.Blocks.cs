@@ -1,0 +1,296 @@
+using Microsoft.Extensions.Logging;
+
+namespace Synod.Runtime;
+
+/// <content>One turn of the loop, and the preparation of the next block while this one is decided.</content>
+internal sealed partial class PaxosRole
+{
+    /// <summary>One turn of the loop: all waiting commands become one block, and are answered when it is chosen.</summary>
+    /// <returns>False if there was nothing to do.</returns>
+    private async ValueTask<bool> LeadOnceAsync(CancellationToken cancellationToken)
+    {
+        var confirmations = _mailbox.TakeConfirmations();
+        try
+        {
+            var pending = TakePrepared() ?? await ExecuteAsync(cancellationToken);
+            if (!pending.Draft.Stage.HasEnded
+                && pending.Draft.IsEmpty && (confirmations.Exists(c => c.Time > _chain.State.HeadTimestamp) || MayBeContradicted(pending)))
+            {
+                pending.Draft.PassTime();
+            }
+
+            var hasWork = pending.Count + confirmations.Count > 0 || !pending.Draft.IsEmpty;
+            if (!pending.Draft.IsEmpty)
+            {
+                await ProposeInDoubtAsync(cancellationToken);
+            }
+            else if (hasWork)
+            {
+                // Refusals and repeats are reads, so they too need a confirmation of leadership.
+                await _proposer.ConfirmAsync(cancellationToken);
+                await AnswerInDoubtAsync(cancellationToken);
+            }
+
+            _inDoubt = null;
+            confirmations.ForEach(c => c.Done.TrySetResult());
+            _mailbox.RemoveFinished();
+            return hasWork;
+        }
+        catch
+        {
+            // The reads wait for the next turn, or get the failure that prevents it.
+            _mailbox.PutBack(confirmations);
+            throw;
+        }
+    }
+
+    // A hidden block (see MayHideBlock) may have an earlier copy of a refused command. The directory's refusals are final anyway.
+    private bool MayBeContradicted(PendingBlock pending) => _proposer.MayHideBlock && pending.HasRefusal && Key != ShardKey.Directory;
+
+    private async ValueTask<PendingBlock> ExecuteAsync(CancellationToken cancellationToken, bool refusesSkippedSources = false)
+    {
+        var taken = _mailbox.Take(_options.CommandsPerBlock);
+        var pending = new PendingBlock(_chain.State.Draft(TimeFor(taken), _proposer.Self.Value), taken);
+        pending.Draft.Calendar = _calendar;
+        pending.Draft.Entropy = _ports.Entropy.Fill;
+        pending.Draft.RefusesSkippedSources = refusesSkippedSources;
+        _inDoubt = pending;
+        var ahead = _ahead?.Begins(taken) == true ? _ahead : null;
+        _ahead = null;
+        if (_expectsNew && AreManyTransactions(taken))
+        {
+            ExpireDue(pending);
+            if (await ExecuteAsNewAsync(pending, cancellationToken))
+            {
+                return pending;
+            }
+
+            pending.PutBack();
+            return await ExecuteAsync(cancellationToken);
+        }
+
+        var history = await ReadHistoryAsync(pending, ahead, cancellationToken);
+        _expectsNew = history.IsEmpty;
+        ExpireDue(pending);
+        pending.Execute(history, _ports.Entropy);
+        if (!pending.Draft.SkipsSources || await MaySkipSourcesAsync(cancellationToken))
+        {
+            return pending;
+        }
+
+        pending.PutBack();
+        return await ExecuteAsync(cancellationToken, refusesSkippedSources: true);
+    }
+
+    // Only execution shows that a total needs the newer format, so the gate is here and not before the shard.
+    private async ValueTask<bool> MaySkipSourcesAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (!_maySkipSources && _ports.RequireFormatAsync is { } requireAsync)
+            {
+                await requireAsync(StoreFormats.WithSkippedSources, cancellationToken);
+            }
+
+            return _maySkipSources = true;
+        }
+        catch (Exception e) when (e is UpgradeIncompleteException or UnavailableException)
+        {
+            _log.LogWarning("{Shard} refuses a total whose empty source is closed or frozen. {Reason}", Key, e.Message);
+            return false;
+        }
+    }
+
+    // While the index's blobs fail, only the commands that need them are refused. A failure of the loop would demote each silo in turn.
+    private async ValueTask<History> ReadHistoryAsync(PendingBlock pending, LookAhead? ahead, CancellationToken cancellationToken)
+    {
+        try
+        {
+            (var history, pending.LookUp) = await _earlier.ForAsync(pending.Taken, _chain.State, ahead, cancellationToken);
+            return history;
+        }
+        catch (StoreException e) when (e.IsOfBlobs)
+        {
+            var readable = new ReadableCommands(
+                async some => (await _earlier.ForAsync(some, _chain.State, ahead: null, cancellationToken)).History);
+            var history = await readable.ReadAsync(pending.Taken);
+            readable.LeftOut.ForEach(left => pending.LeaveOut(left.Commands, left.Why));
+            return history;
+        }
+    }
+
+    /// <summary>
+    /// Executes transactions on the assumption that all are new, while the index checks that assumption. It nearly always holds.
+    /// </summary>
+    /// <returns>True if all were new. Otherwise the execution must be discarded.</returns>
+    private async ValueTask<bool> ExecuteAsNewAsync(
+        PendingBlock pending, CancellationToken cancellationToken, Action? executed = null)
+    {
+        var asking = _earlier.FindNoneAsync(pending.Taken, cancellationToken);
+        pending.Execute(History.Empty, _ports.Entropy);
+        executed?.Invoke();
+        pending.LookUp = await asking;
+        return _expectsNew = pending.LookUp is not null;
+    }
+
+    // Reservations and formulas must wait until the previous block is decided.
+    private bool AreManyTransactions(List<TakenCommands> commands) =>
+        commands.Sum(c => c.Count) >= _options.ManyCommands
+        && commands.TrueForAll(c => c.Source.Transactions is { ArePostings: true });
+
+    private Timestamp TimeFor(List<TakenCommands> commands)
+    {
+        var time = Now();
+        foreach (var (source, first, count) in commands)
+        {
+            for (var i = first; !source.AreColumns && i < first + count; i++)
+            {
+                if (source[i] is CrossShardCommand { NotBefore: var least } && least > time)
+                {
+                    time = least;
+                }
+            }
+        }
+
+        return time;
+    }
+
+    private void ExpireDue(PendingBlock pending) =>
+        pending.Draft.ExpireDue(Math.Max(_options.ExpiriesPerBlock, Math.Min(pending.Count, Block.MaxEntries / 2)));
+
+    /// <summary>Gets the block chosen, applies it, and answers its callers. Under load it prepares the next block meanwhile.</summary>
+    private async ValueTask ProposeInDoubtAsync(CancellationToken cancellationToken)
+    {
+        var pending = _inDoubt!;
+        if (pending.Count < _options.ManyCommands && !_mailbox.HasMore)
+        {
+            await ProposeAsync(pending, cancellationToken);
+            await _chain.CommitAsync(pending.Draft, pending.LookUp, cancellationToken);
+            await AnswerInDoubtAsync(cancellationToken);
+            return;
+        }
+
+        var ahead = new NextBlockPreparation();
+        var proposing = ProposeBehindAsync(pending, cancellationToken);
+        var preparing = PrepareAsync(pending, ahead, cancellationToken);
+        try
+        {
+            await proposing;
+            if (!ahead.TryEnd())
+            {
+                // The preparation reads the state, which is about to change.
+                await ahead.Executed;
+            }
+
+            await _chain.CommitAsync(pending.Draft, pending.LookUp, cancellationToken);
+            await AnswerInDoubtAsync(cancellationToken);
+        }
+        catch
+        {
+            // The block failed: drop the draft on top of it. The preparation reads the block, so wait for it to end.
+            ahead.TryEnd();
+            await preparing;
+            ahead.Prepared?.PutBack();
+            throw;
+        }
+
+        // The block's callers are answered already. Only the loop waits for the look-up.
+        await preparing;
+        _prepared = ahead.Prepared;
+        _ahead = _prepared is null ? ahead.Found : null;
+    }
+
+    // Seals and proposes the block in the background. Meanwhile the loop only reads the block and the state.
+    private async Task ProposeBehindAsync(PendingBlock pending, CancellationToken cancellationToken)
+    {
+        await Task.Yield();
+        await ProposeAsync(pending, cancellationToken);
+    }
+
+    private async ValueTask ProposeAsync(PendingBlock pending, CancellationToken cancellationToken)
+    {
+        using var activity = ShardTracing.StartBlock(Key, pending);
+        var start = _ports.Time.GetTimestamp();
+
+        // Raised before any acceptor has the block. Otherwise an older program could open the store and find entries that it cannot read.
+        if (pending.Draft.StoreFormat > _storeFormat && _ports.Format is { } format)
+        {
+            await format.RaiseAsync(pending.Draft.StoreFormat, cancellationToken);
+            _storeFormat = pending.Draft.StoreFormat;
+        }
+
+        await _proposer.ProposeAsync(await pending.SealAsync(), cancellationToken);
+        ShardMetrics.CountBlock(pending.Count, _ports.Time.GetElapsedTime(start));
+    }
+
+    private async ValueTask AnswerInDoubtAsync(CancellationToken cancellationToken)
+    {
+        await _reads.AnswerAsync(_inDoubt!, cancellationToken);
+        _inDoubt = null;
+    }
+
+    /// <summary>
+    /// Looks up the commands for the next block while this one is decided. If they are many postings, executes them on top of this
+    /// block.
+    /// </summary>
+    private async Task PrepareAsync(PendingBlock pending, NextBlockPreparation ahead, CancellationToken cancellationToken)
+    {
+        if (pending.Count >= _options.ManyCommands)
+        {
+            // Callers of large batches often have the next one ready, which is worth waiting for until the block is decided.
+            await Task.WhenAny(_mailbox.MoreAsync(), ahead.Ended);
+        }
+
+        var waiting = _mailbox.Peek(_options.CommandsPerBlock);
+        if (!_expectsNew || !AreManyTransactions(waiting))
+        {
+            ahead.Found = waiting.Count > 0 ? await _earlier.AheadAsync(waiting, pending.Draft, cancellationToken) : null;
+            return;
+        }
+
+        // Yield once, so that on a single thread the current block is sent to the acceptors first.
+        await Task.Yield();
+        if (!IsSignerDue && !IsMoveDue(_chain.State) && !_pauses.IsPaused && ahead.TryBegin())
+        {
+            try
+            {
+                await PrepareNewAsync(pending, ahead, cancellationToken);
+            }
+            finally
+            {
+                ahead.EndExecution();
+            }
+        }
+    }
+
+    private async ValueTask PrepareNewAsync(PendingBlock pending, NextBlockPreparation ahead, CancellationToken cancellationToken)
+    {
+        if (_chain.State.DraftAfter(pending.Draft, Now(), _proposer.Self.Value) is { } draft)
+        {
+            // Commands may have arrived or been given up since the peek.
+            var taken = _mailbox.Take(_options.CommandsPerBlock);
+            var prepared = new PendingBlock(draft, taken);
+            if (AreManyTransactions(taken) && await ExecuteAsNewAsync(prepared, cancellationToken, ahead.EndExecution))
+            {
+                ahead.Prepared = prepared;
+            }
+            else
+            {
+                prepared.PutBack();
+            }
+        }
+    }
+
+    /// <summary>The block that was executed while the one before it was decided; null if there is none.</summary>
+    private PendingBlock? TakePrepared()
+    {
+        if (_prepared is not { } pending)
+        {
+            return null;
+        }
+
+        (_inDoubt, _prepared) = (pending, null);
+        pending.Draft.Settle();
+        return pending;
+    }
+}
